@@ -7,7 +7,7 @@ namespace Holdfast.Primitives;
 public static class FeatureLevels
 {
     /// <summary>The highest level that this program knows.</summary>
-    public const uint Newest = 9;
+    public const uint Newest = 10;
 
     /// <summary>The first level at which a batch may have keys in several partitions.</summary>
     public const uint Transactions = 4;
@@ -29,4 +29,10 @@ public static class FeatureLevels
 
     /// <summary>The first level at which there may be libraries of functions for scripts.</summary>
     public const uint Libraries = 9;
+
+    /// <summary>The first level at which keys may hold streams.</summary>
+    public const uint Streams = 10;
+
+    /// <summary>The first level at which a leader may evict keys.</summary>
+    public const uint Eviction = 10;
 }
