@@ -7,8 +7,9 @@ internal static class MemberFaults
 {
     public static IReadOnlyList<FaultAction> All { get; } =
     [
+        // A group of two voters needs both, so none gives up its vote while a disk is lost, or may turn out to be.
         new(FaultKind.MembershipChange, (world, random) =>
-            world.Hosts.Any(host => host.IsLost) ? null : NodeFaults.Control(world, random, FaultKind.MembershipChange, ControlAction.ChangeMembership)),
+            world.Hosts.Any(host => host.IsLost || host.Disk.IsDamaged) ? null : NodeFaults.Control(world, random, FaultKind.MembershipChange, ControlAction.ChangeMembership)),
         new(FaultKind.ReplicaMove, (world, random) => NodeFaults.Control(world, random, FaultKind.ReplicaMove, ControlAction.MoveReplica)),
         new(FaultKind.CrashInMove, CrashInMove),
         new(FaultKind.NodeJoins, Join),
