@@ -87,7 +87,7 @@ public class EngineSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.TakesOpenForCommitted, null, 1)]
     [InlineData(PlantedBug.TakesOpenForAborted, null, 8)]
     [InlineData(PlantedBug.FinishesAgain, null, 1)]
-    [InlineData(PlantedBug.ForgetsEndedTransactions, null, 84)]
+    [InlineData(PlantedBug.ForgetsEndedTransactions, nameof(EndedTransactionsStayOver), 2)]
     [InlineData(PlantedBug.ChangesHomes, null, 1)]
     public void A_planted_bug_is_found(PlantedBug bug, string? rule, ulong seed)
     {

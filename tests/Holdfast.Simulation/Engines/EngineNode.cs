@@ -244,7 +244,8 @@ public sealed class EngineNode : ISimNode
         Entry found = raft.EntriesFrom(index).Span[0];
         CommandKind kind = KindOf(group, found);
         uint level = group.IsSystem && found.Kind == EntryKind.Command ? LevelOf(SystemCommand.Parser.ParseFrom(found.Data.Span)) : LevelOf(kind);
-        entry = new EntryFacts(found.Id.Term, Crc32C.Compute(found.Data.Span, (uint)found.Kind), level, kind == CommandKind.Decide);
+        TransactionId finishes = kind == CommandKind.Finish && StoredNames.TryFindStep(found.Data.Span, out _, out TransactionBody step) ? step.Id : default;
+        entry = new EntryFacts(found.Id.Term, Crc32C.Compute(found.Data.Span, (uint)found.Kind), level, kind == CommandKind.Decide, finishes);
         return true;
     }
 

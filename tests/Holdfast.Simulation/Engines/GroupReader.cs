@@ -80,6 +80,7 @@ internal sealed class GroupReader
             OpenTransactions = state.OpenTransactions.Count,
             Lockers = state.Locks.Count,
             PreparedFor = HomeOfPrepared(state),
+            Prepared = state.OpenTransactions.Count == 0 ? null : [.. state.OpenTransactions.Where(id => IsPrepared(state, id, out _))],
         } : facts with { FeatureLevel = (uint)sight.Checksum };
     }
 
@@ -99,7 +100,7 @@ internal sealed class GroupReader
     {
         foreach (TransactionId id in state.OpenTransactions)
         {
-            if (state.TryFind(id, out TransactionNote note) && note.Kind == TransactionNoteKind.Intent)
+            if (IsPrepared(state, id, out TransactionNote note))
             {
                 return note.Body.Home;
             }
@@ -107,6 +108,8 @@ internal sealed class GroupReader
 
         return null;
     }
+
+    private static bool IsPrepared(KeyspaceState state, TransactionId id, out TransactionNote note) => state.TryFind(id, out note) && note.Kind == TransactionNoteKind.Intent;
 
     /// <summary>All that the facts of a replica follow from. The checksum stands for the whole state; of the system group's, only its feature level counts.</summary>
     private readonly record struct Sight(

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 
@@ -41,6 +42,7 @@ public enum GroupRole
 /// <param name="OpenTransactions">How many transactions over partitions somebody still has to finish, as far as this replica knows.</param>
 /// <param name="Lockers">How many of them hold names.</param>
 /// <param name="PreparedFor">The partition that decides one of them which is prepared here; null while there is none.</param>
+/// <param name="Prepared">Those of them that are prepared here; null while none is open.</param>
 public sealed record GroupFacts(
     GroupId Group,
     ReplicaId Replica,
@@ -58,11 +60,13 @@ public sealed record GroupFacts(
     Configuration? Members = null,
     int OpenTransactions = 0,
     int Lockers = 0,
-    PartitionId? PreparedFor = null);
+    PartitionId? PreparedFor = null,
+    IReadOnlyList<TransactionId>? Prepared = null);
 
 /// <summary>What tells one log entry from another.</summary>
 /// <param name="Term">The term in which it was proposed.</param>
 /// <param name="Checksum">The CRC-32C of its bytes.</param>
 /// <param name="FeatureLevel">The feature level that a program must know to read it.</param>
 /// <param name="Decides">It decides a transaction over partitions.</param>
-public readonly record struct EntryFacts(Term Term, uint Checksum, uint FeatureLevel = 0, bool Decides = false);
+/// <param name="Finishes">The transaction whose end it tells, if any.</param>
+public readonly record struct EntryFacts(Term Term, uint Checksum, uint FeatureLevel = 0, bool Decides = false, TransactionId Finishes = default);

@@ -46,6 +46,7 @@ public sealed class SeedRunner : IDisposable
         world.Invariants.Add(new LearnersFollowTheCommit());
         world.Invariants.Add(new EqualStates());
         world.Invariants.Add(new LevelsInOrder());
+        world.Invariants.Add(new EndedTransactionsStayOver());
     }
 
     private bool HasDoneEnough =>

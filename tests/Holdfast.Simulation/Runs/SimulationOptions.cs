@@ -49,6 +49,7 @@ public sealed record SimulationOptions
             PlantedBug.BeginsLostReplicas => [FaultKind.WipedDisk],
             PlantedBug.ReplacesNeededDisks => [FaultKind.MislaidDisk],
             PlantedBug.OldCopyVotes => [FaultKind.RestoredCopy],
+            PlantedBug.ForgetsEndedTransactions => [FaultKind.CrashInTransaction],
             PlantedBug.PreparedTooSoon => [FaultKind.Upgrade],
             PlantedBug.LosesLocksInSnapshots or PlantedBug.TakesOpenForCommitted or PlantedBug.TakesOpenForAborted => [FaultKind.CrashInTransaction, FaultKind.ForcedSnapshot],
             _ => Faults,
