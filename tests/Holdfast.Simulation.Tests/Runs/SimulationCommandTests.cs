@@ -12,6 +12,7 @@ public sealed class SimulationCommandTests : IDisposable
     [InlineData("--seed", "x")]
     [InlineData("--seeds", "5..4")]
     [InlineData("--soak", "10")]
+    [InlineData("--seed", "1", "--from", "2")]
     [InlineData("--seed", "1", "--plant", "gremlin")]
     [InlineData("--seed", "1", "--faults", "Partition,gremlin")]
     public void Bad_usage_is_told_and_has_status_2(params string[] args)
@@ -30,6 +31,13 @@ public sealed class SimulationCommandTests : IDisposable
         Assert.Contains("seed 4:", text);
         Assert.Contains("2 seeds,", text);
         Assert.Contains(nameof(FaultKind.Partition), text);
+    }
+
+    [Fact]
+    public void A_soak_begins_with_the_seed_that_it_is_told()
+    {
+        Assert.Equal(1, Run("--soak", "1h", "--from", "7", "--plant", nameof(PlantedBug.ReadsWithoutRound), "--types", "strings", "--locks", "no"));
+        Assert.StartsWith("seed 7:", _output.ToString());
     }
 
     [Fact]

@@ -6,7 +6,7 @@ namespace Holdfast.Simulation;
 /// <summary>What the program takes: see <see cref="Usage"/>.</summary>
 public static class SimulationCommand
 {
-    private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]";
+    private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
@@ -53,6 +53,8 @@ public static class SimulationCommand
     {
         options = new SimulationOptions();
         IEnumerable<ulong>? found = null;
+        TimeSpan? soak = null;
+        ulong? from = null;
         for (int i = 0; i < args.Count; i += 2)
         {
             string value = i + 1 < args.Count ? args[i + 1] : "";
@@ -65,7 +67,10 @@ public static class SimulationCommand
                     found = Range(first, last);
                     break;
                 case "--soak" when TryParseDuration(value, out TimeSpan time):
-                    found = For(time);
+                    soak = time;
+                    break;
+                case "--from" when args.Contains("--soak") && ulong.TryParse(value, CultureInfo.InvariantCulture, out ulong start):
+                    from = start;
                     break;
                 case "--plant" when Enum.TryParse(value, ignoreCase: true, out PlantedBug bug):
                     options = options.Planting(bug);
@@ -88,6 +93,7 @@ public static class SimulationCommand
             }
         }
 
+        found = soak is null ? found : For(soak.Value, from);
         seeds = found ?? [];
         return found is not null;
     }
@@ -145,11 +151,11 @@ public static class SimulationCommand
         yield return last;
     }
 
-    // A soak begins where no earlier one began; each seed that it prints can be run again by itself.
-    private static IEnumerable<ulong> For(TimeSpan time)
+    // Unless it is told, a soak begins where no earlier one began; each seed that it prints can be run again by itself.
+    private static IEnumerable<ulong> For(TimeSpan time, ulong? from)
     {
         Stopwatch watch = Stopwatch.StartNew();
-        for (ulong seed = (ulong)Stopwatch.GetTimestamp(); watch.Elapsed < time; seed++)
+        for (ulong seed = from ?? (ulong)Stopwatch.GetTimestamp(); watch.Elapsed < time; seed++)
         {
             yield return seed;
         }
