@@ -51,11 +51,14 @@ fail() {
 # The results are read from the test runner's own files: its words on the terminal are for people.
 count() { grep -ho "<Counters [^>]*" "$results"/*.trx 2>/dev/null | grep -o " $1=\"[0-9]*\"" | tr -dc '0-9\n' | awk '{ n += $1 } END { print n + 0 }'; }
 
+# The simulator runs the same code for minutes, and there the learning pays: a seed takes a quarter less.
+learn_hot_code() { unset DOTNET_TieredPGO DOTNET_TC_CallCountThreshold; }
+
 simulate() { exec dotnet run --project tests/Holdfast.Simulation -c Release -- "$@"; }
 
 case "${1:-}" in
   --seed) simulate --seed "${2:?a seed}" "${@:3}" ;;
-  --soak) simulate --soak "${2:-60m}" ;;
+  --soak) learn_hot_code; simulate --soak "${2:-60m}" "${@:3}" ;;
 esac
 
 install_tools
@@ -81,7 +84,7 @@ simulator=tests/Holdfast.Simulation.Tests/Holdfast.Simulation.Tests.csproj
 processes=tests/Holdfast.EndToEnd/Holdfast.EndToEnd.csproj
 early="FullyQualifiedName!~EndToEnd.Tools&FullyQualifiedName!~EndToEnd.WebConsole&FullyQualifiedName!~EndToEnd.Tls&FullyQualifiedName!~EndToEnd.Users"
 later="FullyQualifiedName~EndToEnd.Tools|FullyQualifiedName~EndToEnd.WebConsole|FullyQualifiedName~EndToEnd.Tls|FullyQualifiedName~EndToEnd.Users"
-(renice -n 19 "$BASHPID" >/dev/null; patience=20min run_tests "$simulator") >"$results/simulator.log" 2>&1 &
+(renice -n 19 "$BASHPID" >/dev/null; learn_hot_code; patience=20min run_tests "$simulator") >"$results/simulator.log" 2>&1 &
 simulated=$!
 run_tests "$processes" "$early" >"$results/processes.log" 2>&1 &
 processed=$!

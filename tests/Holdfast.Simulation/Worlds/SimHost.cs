@@ -12,6 +12,9 @@ public sealed class SimHost
     private readonly SeededRandom _random;
     private readonly Queue<Action<ISimNode>> _held = [];
     private readonly List<Action<SimHost>> _toldOfEnd = [];
+    private readonly List<GroupFacts> _groups = [];
+    private (int Boot, long Steps) _groupsAsOf;
+    private long _steps;
     private bool _flushScheduled;
     private bool _knewMap;
     private long _pausedUntil;
@@ -58,6 +61,22 @@ public sealed class SimHost
 
     /// <summary>What changed about the running process's replicas.</summary>
     internal GroupChanges Changes { get; } = new();
+
+    /// <summary>The replicas of the running process. They are read once for each step, since stories ask every few µs.</summary>
+    internal List<GroupFacts> Groups
+    {
+        get
+        {
+            if (_groupsAsOf != (Boot, _steps))
+            {
+                _groupsAsOf = (Boot, _steps);
+                _groups.Clear();
+                Node?.ReadGroups(_groups);
+            }
+
+            return _groups;
+        }
+    }
 
     /// <summary>It stands still.</summary>
     public bool IsPaused => _world.Now < _pausedUntil;
@@ -333,6 +352,7 @@ public sealed class SimHost
             return;
         }
 
+        _steps++;
         try
         {
             step(node);

@@ -89,16 +89,7 @@ internal static class CrashInTransaction
     }
 
     /// <summary>Whether another partition has prepared something that this one decides.</summary>
-    public static bool IsPreparedFor(World world, PartitionId home)
-    {
-        List<GroupFacts> facts = [];
-        foreach (SimHost host in world.Hosts)
-        {
-            host.Node?.ReadGroups(facts);
-        }
-
-        return facts.Exists(group => group.PreparedFor == home);
-    }
+    public static bool IsPreparedFor(World world, PartitionId home) => world.Hosts.Any(host => host.Groups.Exists(group => group.PreparedFor == home));
 
     /// <summary>Asks a node to hand over some group that it leads, again and again, until it no more leads this one.</summary>
     private static Func<bool> HandsOver(World world, Stage stage, SimHost leader)

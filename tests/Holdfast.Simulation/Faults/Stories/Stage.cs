@@ -8,7 +8,6 @@ internal sealed class Stage
     private readonly World _world;
     private readonly GroupId _group;
     private readonly List<LinkFault> _cuts = [];
-    private readonly List<GroupFacts> _facts = [];
 
     private Stage(World world, GroupId group, SimHost leader)
     {
@@ -53,10 +52,15 @@ internal sealed class Stage
     }
 
     /// <summary>The group's replica on a node; null while there is none.</summary>
-    public GroupFacts? Of(SimHost host) => Of(host, _group, _facts);
+    public GroupFacts? Of(SimHost host) => Among(host.Groups, _group);
 
     /// <summary>Any group's replica on a node; null while there is none.</summary>
-    public static GroupFacts? Of(SimHost host, GroupId group) => Of(host, group, []);
+    public static GroupFacts? Of(SimHost host, GroupId group)
+    {
+        List<GroupFacts> facts = [];
+        host.Node?.ReadGroups(facts);
+        return Among(facts, group);
+    }
 
     /// <summary>The last index of a node's log; zero while it is down.</summary>
     public LogIndex Last(SimHost host) => Of(host)?.Last ?? LogIndex.Zero;
@@ -95,13 +99,17 @@ internal sealed class Stage
         _world.Network.Add(cut);
     }
 
-    // Stories ask every few µs, so they bring a list that is there already.
-    private static GroupFacts? Of(SimHost host, GroupId group, List<GroupFacts> facts)
+    private static GroupFacts? Among(List<GroupFacts> replicas, GroupId group)
     {
-        facts.Clear();
-        host.Node?.ReadGroups(facts);
-        int at = facts.FindIndex(f => f.Group == group);
-        return at < 0 ? null : facts[at];
+        foreach (GroupFacts facts in replicas)
+        {
+            if (facts.Group == group)
+            {
+                return facts;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>All links between some nodes and the others.</summary>

@@ -55,14 +55,7 @@ internal static class Upgrade
         return () => world.Now >= until;
     }
 
-    private static bool HasPartitions(SimHost host) => Partitions(host).Any(facts => facts.Applied > LogIndex.Zero);
+    private static bool HasPartitions(SimHost host) => host.Groups.Exists(facts => !facts.Group.IsSystem && facts.Applied > LogIndex.Zero);
 
-    private static bool HasNewestLevel(SimHost host) => HasPartitions(host) && Partitions(host).All(facts => facts.FeatureLevel == FeatureLevels.Newest);
-
-    private static IEnumerable<GroupFacts> Partitions(SimHost host)
-    {
-        List<GroupFacts> facts = [];
-        host.Node?.ReadGroups(facts);
-        return facts.Where(group => !group.Group.IsSystem);
-    }
+    private static bool HasNewestLevel(SimHost host) => HasPartitions(host) && host.Groups.TrueForAll(facts => facts.Group.IsSystem || facts.FeatureLevel == FeatureLevels.Newest);
 }
