@@ -98,8 +98,8 @@ internal sealed class LockContender(World world, int number, TokenLog log, Seede
     {
         if (writes > 0)
         {
-            // Now and then for longer than it has the lock.
-            long rest = random.Chance(0.1) ? 2 * _milliseconds * VirtualTime.Millisecond : random.Next(30_000);
+            // Now and then for longer than it has the lock; not at the end, which would then have no bound.
+            long rest = !_isOver && random.Chance(0.1) ? 2 * _milliseconds * VirtualTime.Millisecond : random.Next(30_000);
             After(rest, () => Write(() => Hold(writes - 1)));
         }
         else if (random.Chance(0.3))

@@ -7,8 +7,8 @@ internal sealed class LockFight
 {
     private const int Contenders = 5;
 
-    /// <summary>Longer than any of them keeps it, with what a busy cluster takes.</summary>
-    private const long FreeMicros = 20 * VirtualTime.Second;
+    /// <summary>Longer than it takes when each leaves it to expire, one after the other, with what a busy cluster takes.</summary>
+    private const long FreeMicros = 30 * VirtualTime.Second;
 
     private readonly World _world;
     private readonly TokenLog _log = new();
