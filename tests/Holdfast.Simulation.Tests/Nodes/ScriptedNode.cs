@@ -86,9 +86,9 @@ internal sealed class ScriptedNode : ISimNode
 /// <summary>A world of scripted nodes, all of them up.</summary>
 internal sealed class ScriptedWorld : ISimNodeFactory
 {
-    public ScriptedWorld(ulong seed = 1, int nodes = 3)
+    public ScriptedWorld(ulong seed = 1, int nodes = 3, int proxies = 0)
     {
-        World = new World(seed, new WorldOptions { Nodes = nodes }, this);
+        World = new World(seed, new WorldOptions { Nodes = nodes, Proxies = proxies }, this);
         World.StartFounders();
         World.Run(VirtualTime.Second);
     }

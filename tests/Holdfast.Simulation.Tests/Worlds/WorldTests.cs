@@ -7,6 +7,18 @@ public class WorldTests
     private readonly ScriptedWorld _world = new();
 
     [Fact]
+    public void Proxies_do_not_make_up_for_a_wrong_clock_when_one_node_of_three_is_lost()
+    {
+        World world = new ScriptedWorld(seed: 2, proxies: 2).World;
+        world.Hosts[0].Clock.JumpWall(-60 * VirtualTime.Second);
+        world.Hosts[3].Clock.JumpWall(-60 * VirtualTime.Second);
+        Assert.Equal(long.MaxValue, world.ClocksLostAt);
+
+        world.Hosts[1].LoseDisk();
+        Assert.Equal(world.Now, world.ClocksLostAt);
+    }
+
+    [Fact]
     public void What_falls_on_one_moment_happens_in_the_order_scheduled()
     {
         List<int> happened = [];

@@ -156,10 +156,10 @@ public sealed class World : IDisposable
     /// <summary>Somebody set a wall clock, or a node with a right one may be lost.</summary>
     internal void ClockWasSet()
     {
-        // Of two clocks nobody can tell which is the wrong one.
-        int members = _hosts.Count(host => host is { IsInUse: true, IsLost: false });
+        // Of two clocks nobody can tell which is the wrong one. That of a proxy has no say.
+        int members = _hosts.Count(host => host is { IsInUse: true, IsLost: false, IsProxy: false });
         int most = members < 3 ? 0 : ((members / 2) + 1) / 2;
-        if (ClocksLostAt == long.MaxValue && _hosts.Count(host => host.Clock.IsWrong) > most)
+        if (ClocksLostAt == long.MaxValue && _hosts.Count(host => host is { IsProxy: false, Clock.IsWrong: true }) > most)
         {
             ClocksLostAt = Now;
         }
