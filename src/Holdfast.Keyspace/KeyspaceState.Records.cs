@@ -66,6 +66,12 @@ public sealed partial class KeyspaceState
         }
         else
         {
+            if (target.Stored.Type == KeyType.Stream)
+            {
+                // Its blocked consumers are to hear that it has gone.
+                KeyChanged?.Invoke(target.Key);
+            }
+
             _state.Replace(target.Place, target.Stored, record);
             Dismiss(target.Stored, held, showOld);
         }

@@ -275,7 +275,8 @@ public class NativeFormatTests
             + " SInter=70 SInterCard=71 SInterStore=72 SUnion=73 SUnionStore=74 SDiff=75 SDiffStore=76 ZAdd=80 ZIncrBy=81 ZRem=82 ZCard=83 ZScore=84"
             + " ZMScore=85 ZRank=86 ZRevRank=87 ZPopMin=88 ZPopMax=89 ZMPop=90 ZRandMember=91 ZScan=92 ZRange=93 ZRevRange=94 ZRangeByScore=95"
             + " ZRevRangeByScore=96 ZRangeByLex=97 ZRevRangeByLex=98 ZRangeStore=99 ZCount=100 ZLexCount=101 ZRemRangeByRank=102 ZRemRangeByScore=103"
-            + " ZRemRangeByLex=104 ZUnion=105 ZInter=106 ZDiff=107 ZUnionStore=108 ZInterStore=109 ZDiffStore=110 ZInterCard=111 GeoAdd=120 GeoDist=121 GeoHash=122 GeoPos=123 GeoSearch=124 GeoSearchStore=125 GeoRadius=126 GeoRadiusStore=127 GeoRadiusByMember=128 GeoRadiusByMemberStore=129 PfAdd=140 PfCount=141 PfMerge=142 Sort=150 SortStore=151 Restore=152 Describe=180 Edit=181 Lock=190 Renew=191 Unlock=192 Fence=193", Numbers<Function>());
+            + " ZRemRangeByLex=104 ZUnion=105 ZInter=106 ZDiff=107 ZUnionStore=108 ZInterStore=109 ZDiffStore=110 ZInterCard=111 GeoAdd=120 GeoDist=121 GeoHash=122 GeoPos=123 GeoSearch=124 GeoSearchStore=125 GeoRadius=126 GeoRadiusStore=127 GeoRadiusByMember=128 GeoRadiusByMemberStore=129 PfAdd=140 PfCount=141 PfMerge=142 Sort=150 SortStore=151 Restore=152 Describe=180 Edit=181 Lock=190 Renew=191 Unlock=192 Fence=193"
+            + " XAdd=200 XRange=201 XRevRange=202 XLen=203 XDel=204 XTrim=205 XTrimStep=206 XSetId=207 XRead=210 XReadGroup=211 XPeek=212 XGroupCreate=220 XGroupSetId=221 XGroupDestroy=222 XGroupCreateConsumer=223 XGroupDelConsumer=224 XAck=225 XPending=226 XClaim=227 XAutoClaim=228 XInfoStream=230 XInfoGroups=231 XInfoConsumers=232", Numbers<Function>());
         Assert.Equal("Null=0 Integer=1 Bytes=2 Array=3 Map=4 Double=5 Set=6 Pairs=7 NullArray=8 Ok=9 Number=10", Numbers<ResultKind>());
         Assert.Equal("Done=0 NotApplied=1 Unknown=2", Numbers<Outcome>());
         Assert.Equal(

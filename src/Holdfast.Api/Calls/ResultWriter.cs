@@ -43,6 +43,9 @@ public enum ResultKind : byte
 /// <summary>Writes the result of a call: a tree, in the order in which front ends write it. Each node is its <see cref="ResultKind"/> and what that says.</summary>
 public readonly ref struct ResultWriter(IBufferWriter<byte> output)
 {
+    /// <summary>The bytes that begin an array, before its results.</summary>
+    public const int HeadBytes = 1 + sizeof(uint);
+
     /// <summary>Nothing.</summary>
     public void Null() => Plain(ResultKind.Null);
 
@@ -104,9 +107,9 @@ public readonly ref struct ResultWriter(IBufferWriter<byte> output)
 
     private void Head(ResultKind kind, int count)
     {
-        Span<byte> span = output.GetSpan(1 + sizeof(uint));
+        Span<byte> span = output.GetSpan(HeadBytes);
         span[0] = (byte)kind;
         BinaryPrimitives.WriteUInt32LittleEndian(span[1..], (uint)count);
-        output.Advance(1 + sizeof(uint));
+        output.Advance(HeadBytes);
     }
 }

@@ -53,43 +53,30 @@ public enum Function : ushort
 
     /// <summary>HSET.</summary>
     HSet = 20,
-
     /// <summary>HMSET.</summary>
     HMSet = 21,
-
     /// <summary>HSETNX.</summary>
     HSetNx = 22,
-
     /// <summary>HGET.</summary>
     HGet = 23,
-
     /// <summary>HMGET.</summary>
     HMGet = 24,
-
     /// <summary>HGETALL.</summary>
     HGetAll = 25,
-
     /// <summary>HKEYS.</summary>
     HKeys = 26,
-
     /// <summary>HVALS.</summary>
     HVals = 27,
-
     /// <summary>HLEN.</summary>
     HLen = 28,
-
     /// <summary>HEXISTS.</summary>
     HExists = 29,
-
     /// <summary>HSTRLEN.</summary>
     HStrLen = 30,
-
     /// <summary>HDEL.</summary>
     HDel = 31,
-
     /// <summary>HINCRBY.</summary>
     HIncrBy = 32,
-
     /// <summary>HINCRBYFLOAT.</summary>
     HIncrByFloat = 33,
 
@@ -98,49 +85,34 @@ public enum Function : ushort
 
     /// <summary>HSCAN.</summary>
     HScan = 35,
-
     /// <summary>LPUSH.</summary>
     LPush = 40,
-
     /// <summary>RPUSH.</summary>
     RPush = 41,
-
     /// <summary>LPUSHX.</summary>
     LPushX = 42,
-
     /// <summary>RPUSHX.</summary>
     RPushX = 43,
-
     /// <summary>LPOP.</summary>
     LPop = 44,
-
     /// <summary>RPOP.</summary>
     RPop = 45,
-
     /// <summary>LLEN.</summary>
     LLen = 46,
-
     /// <summary>LINDEX.</summary>
     LIndex = 47,
-
     /// <summary>LSET.</summary>
     LSet = 48,
-
     /// <summary>LINSERT.</summary>
     LInsert = 49,
-
     /// <summary>LRANGE.</summary>
     LRange = 50,
-
     /// <summary>LTRIM.</summary>
     LTrim = 51,
-
     /// <summary>LREM.</summary>
     LRem = 52,
-
     /// <summary>LPOS.</summary>
     LPos = 53,
-
     /// <summary>LMOVE.</summary>
     LMove = 54,
 
@@ -149,22 +121,16 @@ public enum Function : ushort
 
     /// <summary>SADD.</summary>
     SAdd = 60,
-
     /// <summary>SREM.</summary>
     SRem = 61,
-
     /// <summary>SCARD.</summary>
     SCard = 62,
-
     /// <summary>SISMEMBER.</summary>
     SIsMember = 63,
-
     /// <summary>SMISMEMBER.</summary>
     SMIsMember = 64,
-
     /// <summary>SMEMBERS.</summary>
     SMembers = 65,
-
     /// <summary>SMOVE.</summary>
     SMove = 66,
 
@@ -176,7 +142,6 @@ public enum Function : ushort
 
     /// <summary>SSCAN.</summary>
     SScan = 69,
-
     /// <summary>SINTER.</summary>
     SInter = 70,
 
@@ -185,46 +150,32 @@ public enum Function : ushort
 
     /// <summary>SINTERSTORE.</summary>
     SInterStore = 72,
-
     /// <summary>SUNION.</summary>
     SUnion = 73,
-
     /// <summary>SUNIONSTORE.</summary>
     SUnionStore = 74,
-
     /// <summary>SDIFF.</summary>
     SDiff = 75,
-
     /// <summary>SDIFFSTORE.</summary>
     SDiffStore = 76,
-
     /// <summary>ZADD.</summary>
     ZAdd = 80,
-
     /// <summary>ZINCRBY.</summary>
     ZIncrBy = 81,
-
     /// <summary>ZREM.</summary>
     ZRem = 82,
-
     /// <summary>ZCARD.</summary>
     ZCard = 83,
-
     /// <summary>ZSCORE.</summary>
     ZScore = 84,
-
     /// <summary>ZMSCORE.</summary>
     ZMScore = 85,
-
     /// <summary>ZRANK.</summary>
     ZRank = 86,
-
     /// <summary>ZREVRANK.</summary>
     ZRevRank = 87,
-
     /// <summary>ZPOPMIN.</summary>
     ZPopMin = 88,
-
     /// <summary>ZPOPMAX.</summary>
     ZPopMax = 89,
 
@@ -236,40 +187,28 @@ public enum Function : ushort
 
     /// <summary>ZSCAN.</summary>
     ZScan = 92,
-
     /// <summary>ZRANGE.</summary>
     ZRange = 93,
-
     /// <summary>ZREVRANGE.</summary>
     ZRevRange = 94,
-
     /// <summary>ZRANGEBYSCORE.</summary>
     ZRangeByScore = 95,
-
     /// <summary>ZREVRANGEBYSCORE.</summary>
     ZRevRangeByScore = 96,
-
     /// <summary>ZRANGEBYLEX.</summary>
     ZRangeByLex = 97,
-
     /// <summary>ZREVRANGEBYLEX.</summary>
     ZRevRangeByLex = 98,
-
     /// <summary>ZRANGESTORE.</summary>
     ZRangeStore = 99,
-
     /// <summary>ZCOUNT.</summary>
     ZCount = 100,
-
     /// <summary>ZLEXCOUNT.</summary>
     ZLexCount = 101,
-
     /// <summary>ZREMRANGEBYRANK.</summary>
     ZRemRangeByRank = 102,
-
     /// <summary>ZREMRANGEBYSCORE.</summary>
     ZRemRangeByScore = 103,
-
     /// <summary>ZREMRANGEBYLEX.</summary>
     ZRemRangeByLex = 104,
 
@@ -296,19 +235,14 @@ public enum Function : ushort
 
     /// <summary>GEOADD.</summary>
     GeoAdd = 120,
-
     /// <summary>GEODIST.</summary>
     GeoDist = 121,
-
     /// <summary>GEOHASH.</summary>
     GeoHash = 122,
-
     /// <summary>GEOPOS.</summary>
     GeoPos = 123,
-
     /// <summary>GEOSEARCH.</summary>
     GeoSearch = 124,
-
     /// <summary>GEOSEARCHSTORE.</summary>
     GeoSearchStore = 125,
 
@@ -326,10 +260,8 @@ public enum Function : ushort
 
     /// <summary>PFADD.</summary>
     PfAdd = 140,
-
     /// <summary>PFCOUNT.</summary>
     PfCount = 141,
-
     /// <summary>PFMERGE.</summary>
     PfMerge = 142,
 
@@ -362,4 +294,58 @@ public enum Function : ushort
 
     /// <summary>A lock's key and its token (u64): fails the batch that it stands in unless the lock is held with that token.</summary>
     Fence = 193,
+
+    /// <summary>XADD.</summary>
+    XAdd = 200,
+    /// <summary>XRANGE.</summary>
+    XRange = 201,
+    /// <summary>XREVRANGE.</summary>
+    XRevRange = 202,
+    /// <summary>XLEN.</summary>
+    XLen = 203,
+    /// <summary>XDEL.</summary>
+    XDel = 204,
+
+    /// <summary>XTRIM, as far as one call goes.</summary>
+    XTrim = 205,
+
+    /// <summary>As <see cref="XTrim"/>, but the count is negative when another call has more to remove.</summary>
+    XTrimStep = 206,
+
+    /// <summary>XSETID.</summary>
+    XSetId = 207,
+
+    /// <summary>The keys, COUNT (0: none), <see cref="StreamReadOptions"/>, and an ID for each key. The result is an array of keys with their entries, or none.</summary>
+    XRead = 210,
+
+    /// <summary>As <see cref="XRead"/>, with the group and the consumer behind the keys.</summary>
+    XReadGroup = 211,
+
+    /// <summary>A key, its ID as XREAD or XREADGROUP have it, and the group if any. The result is whether a read would find something (1 or 0), and the ID that it would read after.</summary>
+    XPeek = 212,
+
+    /// <summary>XGROUP CREATE.</summary>
+    XGroupCreate = 220,
+    /// <summary>XGROUP SETID.</summary>
+    XGroupSetId = 221,
+    /// <summary>XGROUP DESTROY.</summary>
+    XGroupDestroy = 222,
+    /// <summary>XGROUP CREATECONSUMER.</summary>
+    XGroupCreateConsumer = 223,
+    /// <summary>XGROUP DELCONSUMER.</summary>
+    XGroupDelConsumer = 224,
+    /// <summary>XACK.</summary>
+    XAck = 225,
+    /// <summary>XPENDING.</summary>
+    XPending = 226,
+    /// <summary>XCLAIM.</summary>
+    XClaim = 227,
+    /// <summary>XAUTOCLAIM.</summary>
+    XAutoClaim = 228,
+    /// <summary>XINFO STREAM.</summary>
+    XInfoStream = 230,
+    /// <summary>XINFO GROUPS.</summary>
+    XInfoGroups = 231,
+    /// <summary>XINFO CONSUMERS.</summary>
+    XInfoConsumers = 232,
 }

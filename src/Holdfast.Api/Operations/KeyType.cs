@@ -19,6 +19,9 @@ public enum KeyType : byte
 
     /// <summary>Fields, each with a value.</summary>
     Hash = 4,
+
+    /// <summary>Entries in the order of their IDs, and the groups that consume them.</summary>
+    Stream = 5,
 }
 
 /// <summary>The names of types.</summary>
@@ -32,6 +35,7 @@ public static class KeyTypeNames
         KeyType.Set => "set",
         KeyType.SortedSet => "zset",
         KeyType.Hash => "hash",
+        KeyType.Stream => "stream",
         _ => throw Invariant.Unreachable("every type has a name"),
     };
 

@@ -15,10 +15,10 @@ public enum EditStep : byte
     /// <summary>A list's element became another: <see cref="EditItem.Index"/>, <see cref="EditItem.Value"/>.</summary>
     Set = 3,
 
-    /// <summary>A field has a value, a member is there, or has a score (an f64, little-endian): <see cref="EditItem.Name"/>, <see cref="EditItem.Value"/>.</summary>
+    /// <summary>A field or an item of a stream has a value, a member is there, or has a score (an f64, little-endian): <see cref="EditItem.Name"/>, <see cref="EditItem.Value"/>.</summary>
     Put = 4,
 
-    /// <summary>A field or member is gone: <see cref="EditItem.Name"/>.</summary>
+    /// <summary>A field or member is gone, or an item of a stream with all that belongs to it: <see cref="EditItem.Name"/>.</summary>
     Take = 5,
 
     /// <summary>What the key had before is gone; what follows is all that it has.</summary>
@@ -34,6 +34,12 @@ public enum EditStep : byte
     /// First in a log, of a collection that is told in parts: what follows are its elements from an index on, in the place of those that it has from there on: <see cref="EditItem.Index"/>.
     /// </summary>
     Resume = 9,
+
+    /// <summary>A stream has an item that it didn't have (<see cref="StreamItem"/>): <see cref="EditItem.Name"/>, <see cref="EditItem.Value"/>.</summary>
+    Add = 10,
+
+    /// <summary>A stream's entries up to one are gone, and that one too: <see cref="EditItem.Name"/>.</summary>
+    Trim = 11,
 }
 
 /// <summary>The names of steps.</summary>
@@ -111,13 +117,13 @@ public static class EditLog
             writer.Varint((ulong)item.Count);
         }
 
-        if (item.Step is EditStep.Put or EditStep.Take)
+        if (HasName(item.Step))
         {
             writer.Varint((uint)item.Name.Length);
             writer.Bytes(item.Name);
         }
 
-        if (item.Step is EditStep.Insert or EditStep.Set or EditStep.Put)
+        if (HasValue(item.Step))
         {
             writer.Varint((uint)item.Value.Length);
             writer.Bytes(item.Value);
@@ -125,6 +131,10 @@ public static class EditLog
 
         output.Advance(writer.Written);
     }
+
+    internal static bool HasName(EditStep step) => step is EditStep.Put or EditStep.Take or EditStep.Add or EditStep.Trim;
+
+    internal static bool HasValue(EditStep step) => step is EditStep.Insert or EditStep.Set or EditStep.Put or EditStep.Add;
 }
 
 /// <summary>Reads an <see cref="EditLog"/>, in place.</summary>
@@ -157,9 +167,9 @@ public ref struct EditReader
         var step = (EditStep)_reader.Byte();
         ulong index = step is EditStep.Insert or EditStep.Remove or EditStep.Set or EditStep.Resume ? _reader.Varint() : 0;
         ulong count = step == EditStep.Remove ? _reader.Varint() : 0;
-        ReadOnlySpan<byte> name = step is EditStep.Put or EditStep.Take ? _reader.Bytes(_reader.Varint()) : default;
-        ReadOnlySpan<byte> value = step is EditStep.Insert or EditStep.Set or EditStep.Put ? _reader.Bytes(_reader.Varint()) : default;
-        Failed = _reader.Failed || step is < EditStep.Insert or > EditStep.Resume;
+        ReadOnlySpan<byte> name = EditLog.HasName(step) ? _reader.Bytes(_reader.Varint()) : default;
+        ReadOnlySpan<byte> value = EditLog.HasValue(step) ? _reader.Bytes(_reader.Varint()) : default;
+        Failed = _reader.Failed || step is < EditStep.Insert or > EditStep.Trim;
         item = new EditItem { Step = step, Index = (long)index, Count = (long)count, Name = name, Value = value };
         return !Failed;
     }

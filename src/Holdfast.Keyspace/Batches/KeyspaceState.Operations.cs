@@ -25,7 +25,7 @@ public sealed partial class KeyspaceState
     /// <summary>What a measure says of a key's type: nothing for a string, else its number.</summary>
     public static ReadOnlySpan<byte> NameOf(KeyType type) => type == KeyType.String ? default : TypeNumbers.Slice((int)type, 1);
 
-    private static ReadOnlySpan<byte> TypeNumbers => [0, 1, 2, 3, 4];
+    private static ReadOnlySpan<byte> TypeNumbers => [0, 1, 2, 3, 4, 5];
 
     // Copies a key with its deadline, and removes the source when it is renamed.
     private ApplyStatus Copy(scoped in Target source, in Command command, ref ApplyResult result)

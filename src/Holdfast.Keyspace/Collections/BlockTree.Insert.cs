@@ -8,7 +8,8 @@ internal sealed unsafe partial class BlockTree
     /// <summary>Adds an item before that of an index, or at the end.</summary>
     /// <param name="index">The item's index from then on.</param>
     /// <param name="item">Its bytes, which must not lie in this tree.</param>
-    public void Insert(long index, scoped ReadOnlySpan<byte> item)
+    /// <param name="isOfRun">Whether the next item will most likely follow it, as at the end.</param>
+    public void Insert(long index, scoped ReadOnlySpan<byte> item, bool isOfRun = false)
     {
         Invariant.Require(index >= 0 && index <= Count, "an item is inserted among the others");
         if (Root.IsNone)
@@ -34,7 +35,7 @@ internal sealed unsafe partial class BlockTree
             }
 
             bool isAtSide = path.At == 0 || path.At == leaf.Count;
-            if (isAtSide && (index == 0 || index == Count || leaf.Count == 1 || item.Length > Block.Largest / 2))
+            if (isAtSide && (isOfRun || index == 0 || index == Count || leaf.Count == 1 || item.Length > Block.Largest / 2))
             {
                 // Leaves that a run has filled stay full, and a large item gets a leaf of its own, unless the next leaf has room.
                 if (atEnd && path.At > 0 && index < Count)
@@ -47,7 +48,7 @@ internal sealed unsafe partial class BlockTree
                 break;
             }
 
-            Split(path, item.Length > Block.Largest / 2 ? path.At : leaf.Middle());
+            Split(path, isOfRun || item.Length > Block.Largest / 2 ? path.At : leaf.Middle());
         }
 
         Count++;

@@ -53,17 +53,20 @@ internal sealed unsafe partial class BlockTree
     /// <param name="sought">The bytes.</param>
     /// <param name="isBeginning">Whether an item is what is sought if it begins so; else it must be the same.</param>
     /// <param name="found">Whether there is such an item.</param>
-    public long Find(ReadOnlySpan<byte> sought, bool isBeginning, out bool found)
+    public long Find(ReadOnlySpan<byte> sought, bool isBeginning, out bool found) => Find(Root, sought, isBeginning, out found);
+
+    /// <summary>The same, among the items beneath a block.</summary>
+    public static long Find(Block root, ReadOnlySpan<byte> sought, bool isBeginning, out bool found)
     {
         found = false;
-        if (Root.IsNone)
+        if (root.IsNone)
         {
             return 0;
         }
 
         var key = new SoughtItem(sought, isBeginning);
         long index = 0;
-        Block block = Root;
+        Block block = root;
         while (!block.IsLeaf)
         {
             int child = key.ChildIn(block);

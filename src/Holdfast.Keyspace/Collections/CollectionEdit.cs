@@ -199,6 +199,17 @@ internal abstract class CollectionEdit
         }
     }
 
+    /// <summary>Of a large collection whose sum doesn't depend on the order: counts an item that comes or goes.</summary>
+    protected void Weigh(ReadOnlySpan<byte> item, bool isAdded)
+    {
+        if (IsLarge)
+        {
+            ulong sum = Hasher.SumOf(item);
+            Sum += isAdded ? sum : 0 - sum;
+            Bytes += isAdded ? StoredBytesOf(item) : -StoredBytesOf(item);
+        }
+    }
+
     /// <summary>Lays the items out as those of a large collection are, and adds them up.</summary>
     protected abstract void Spread();
 

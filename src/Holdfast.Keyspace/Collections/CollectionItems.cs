@@ -22,6 +22,12 @@ internal static unsafe class CollectionItems
             name = SortedSetEdit.Split(item, out _);
             value = default;
         }
+        else if (type == KeyType.Stream)
+        {
+            _ = StreamItem.TryRead(item, out _, out int length);
+            name = item[..length];
+            value = item[length..];
+        }
         else if (type != KeyType.List)
         {
             MapEdit.Split(item, out name, out value);
@@ -64,12 +70,18 @@ internal static unsafe class CollectionItems
                 value = score;
             }
 
+            if (record.Type == KeyType.Stream && name[0] == (byte)StreamPart.Owned)
+            {
+                // These come last, and follow from the others.
+                break;
+            }
+
             if (output.WrittenCount + name.Length + value.Length > maxBytes && !(atLeastOne && cursor.Index == from))
             {
                 return cursor.Index;
             }
 
-            EditStep step = record.Type == KeyType.List ? EditStep.Insert : EditStep.Put;
+            EditStep step = record.Type switch { KeyType.List => EditStep.Insert, KeyType.Stream => EditStep.Add, _ => EditStep.Put };
             EditLog.Add(new EditItem { Step = step, Index = cursor.Index, Name = name, Value = value }, output);
         }
 

@@ -16,6 +16,7 @@ internal static class EditReplay
             bool isList = reader.Type == KeyType.List;
             isSound = item.Step switch
             {
+                EditStep.Add or EditStep.Put or EditStep.Take or EditStep.Trim when reader.Type == KeyType.Stream => StreamItem.TryRead(item, out _),
                 EditStep.Insert => isList && item.Index >= 0 && item.Index <= count++,
                 EditStep.Set => isList && item.Index >= 0 && item.Index < count,
                 EditStep.Remove => isList && item is { Index: >= 0, Count: >= 0 } && item.Index + item.Count <= count,
@@ -66,6 +67,9 @@ internal static class EditReplay
                 case SortedSetEdit set when item.Step == EditStep.Take:
                     set.Remove(item.Name);
                     break;
+                case StreamEdit stream when StreamItem.TryRead(item, out StreamItem part):
+                    Apply(item.Step, part, stream);
+                    break;
                 default:
                     // A collection that is cleared was opened anew.
                     break;
@@ -91,6 +95,18 @@ internal static class EditReplay
                 break;
             default:
                 break;
+        }
+    }
+
+    private static void Apply(EditStep step, in StreamItem item, StreamEdit stream)
+    {
+        if (step == EditStep.Trim)
+        {
+            stream.Trim(stream.View.Entries(StreamId.Zero, item.Id).Count);
+        }
+        else
+        {
+            _ = step == EditStep.Take ? stream.Take(item) : stream.Put(item);
         }
     }
 

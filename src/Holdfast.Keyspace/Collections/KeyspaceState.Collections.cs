@@ -5,7 +5,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
-/// <content>Lists, sets, sorted sets and hashes: what functions work with, and what becomes of it.</content>
+/// <content>Lists, sets, sorted sets, hashes and streams: what functions work with, and what becomes of it.</content>
 public sealed partial class KeyspaceState
 {
     // What a copied collection holds is told up to so many bytes. Part of what snapshots mean: never changes.
@@ -95,9 +95,9 @@ public sealed partial class KeyspaceState
     /// <summary>What Redis would keep a collection as, going by its elements as they are: it remembers longer ones, which are gone.</summary>
     internal ReadOnlySpan<byte> EncodingOf(in CallKey key, KeyType type)
     {
-        if (type == KeyType.List)
+        if (type is KeyType.List or KeyType.Stream)
         {
-            return "quicklist"u8;
+            return type == KeyType.List ? "quicklist"u8 : "stream"u8;
         }
 
         ItemCursor items = CollectionItems.Of(new Target(this, key.Slot, key.Key).Record);

@@ -184,14 +184,4 @@ internal sealed class MapEdit : CollectionEdit
         writer.Bytes(value);
         return _item.AsSpan(0, size);
     }
-
-    private void Weigh(ReadOnlySpan<byte> item, bool isAdded)
-    {
-        if (IsLarge)
-        {
-            ulong sum = Hasher.SumOf(item);
-            Sum += isAdded ? sum : 0 - sum;
-            Bytes += isAdded ? StoredBytesOf(item) : -StoredBytesOf(item);
-        }
-    }
 }

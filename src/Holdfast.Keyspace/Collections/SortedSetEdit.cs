@@ -246,11 +246,4 @@ internal sealed class SortedSetEdit : CollectionEdit
             _item = GC.AllocateUninitializedArray<byte>(size);
         }
     }
-
-    private void Weigh(ReadOnlySpan<byte> item, bool isAdded)
-    {
-        ulong sum = Hasher.SumOf(item);
-        Sum += isAdded ? sum : 0 - sum;
-        Bytes += isAdded ? StoredBytesOf(item) : -StoredBytesOf(item);
-    }
 }

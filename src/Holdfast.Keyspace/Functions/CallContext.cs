@@ -44,6 +44,9 @@ internal ref struct CallContext
     /// <summary>The longest value, in bytes.</summary>
     public readonly int MaxValueBytes => _keyspace.MaxValueBytes;
 
+    /// <summary>What time it is for the call, in ms since the Unix epoch. A write needs <see cref="OperationRow.NeedsTime"/> for it.</summary>
+    public readonly ulong NowMs => _keyspace.CallTimeMs;
+
     /// <summary>The result, for the function to write once it is sure to succeed.</summary>
     public readonly ResultWriter Result => new(_result);
 

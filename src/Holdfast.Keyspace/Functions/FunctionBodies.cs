@@ -14,7 +14,8 @@ internal static class FunctionBodies
 {
     private static readonly Dictionary<Function, FunctionBody> Bodies = new(
         HashFunctions.All.Concat(ListFunctions.All).Concat(SetFunctions.All).Concat(SortedSetFunctions.All).Concat(SortedSetRanges.All).Concat(SortedSetAlgebra.All)
-        .Concat(HyperLogLogFunctions.All).Concat(GeoFunctions.All).Concat(GeoSearchFunctions.All).Concat(SortFunctions.All).Concat(LockFunctions.All))
+        .Concat(HyperLogLogFunctions.All).Concat(GeoFunctions.All).Concat(GeoSearchFunctions.All).Concat(SortFunctions.All).Concat(LockFunctions.All)
+        .Concat(EntryFunctions.All).Concat(ReadFunctions.All).Concat(GroupFunctions.All).Concat(PendingFunctions.All).Concat(ClaimFunctions.All).Concat(InfoFunctions.All))
     {
         [Function.GetRange] = StringFunctions.GetRange,
         [Function.SetRange] = StringFunctions.SetRange,

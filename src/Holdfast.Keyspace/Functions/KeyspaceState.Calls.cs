@@ -16,6 +16,10 @@ public sealed partial class KeyspaceState
 
     private ArrayBufferWriter<byte> _callResult = new();
     private byte[] _callScratch = [];
+    private ulong _queryMs;
+
+    /// <summary>What time it is for the call that is carried out.</summary>
+    internal ulong CallTimeMs => Math.Max(_actingMs, _queryMs);
 
     /// <summary>The longest value, in bytes.</summary>
     internal int MaxValueBytes => _options.MaxValueBytes;
@@ -30,10 +34,13 @@ public sealed partial class KeyspaceState
     /// <param name="body">A whole <see cref="CallBody"/> of a function that changes nothing.</param>
     /// <param name="slots">The slots of its keys, each a u16.</param>
     /// <param name="result">The result.</param>
-    public ApplyStatus Query(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, out ReadOnlySpan<byte> result)
+    /// <param name="nowMs">The clock, for results that say how long ago something was: group time stands still while nobody writes.</param>
+    public ApplyStatus Query(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, out ReadOnlySpan<byte> result, ulong nowMs = 0)
     {
         Invariant.Require(!CallBody.FunctionOf(body).Row().IsWrite, "a query changes nothing");
+        _queryMs = nowMs;
         ApplyStatus status = Run(Command.Call(body, slots));
+        _queryMs = 0;
         result = _callResult.WrittenSpan;
         return status;
     }

@@ -37,22 +37,14 @@ internal static class WholeFunctions
         ReadOnlySpan<byte> deadline = call.Next();
         var reader = new EditReader(log);
         bool isNew = reader.TryRead(out EditItem first) && first.Step == EditStep.Clear;
-        CollectionEdit edit;
-        switch (reader.Type)
+        if (!IsCollection(reader.Type))
         {
-            case KeyType.List when isNew || call.TryOpenList(key, out _):
-                edit = Open<ListEdit>(call, key, reader.Type, isNew);
-                break;
-            case KeyType.Set or KeyType.Hash when isNew || (reader.Type == KeyType.Set ? call.TryOpenSet(key, out _) : call.TryOpenHash(key, out _)):
-                edit = Open<MapEdit>(call, key, reader.Type, isNew);
-                break;
-            case KeyType.SortedSet when isNew || call.TryOpenSortedSet(key, out _):
-                edit = Open<SortedSetEdit>(call, key, reader.Type, isNew);
-                break;
-            case KeyType.List or KeyType.Set or KeyType.Hash or KeyType.SortedSet:
-                return ApplyStatus.WrongType;
-            default:
-                return call.Refuse("the log is of a type that this version doesn't know"u8);
+            return call.Refuse("the log is of a type that this version doesn't know"u8);
+        }
+
+        if (Open(call, key, reader.Type, isNew) is not { } edit)
+        {
+            return ApplyStatus.WrongType;
         }
 
         if (deadline.Length is not (0 or sizeof(ulong)) || !EditReplay.IsSound(log, edit.Count))
@@ -118,27 +110,12 @@ internal static class WholeFunctions
     private static ApplyStatus RestoreCollection(in CallContext call, in CallKey key, ReadOnlySpan<byte> log, Lifetime lifetime)
     {
         var reader = new EditReader(log);
-        if (!reader.TryRead(out EditItem first) || first.Step != EditStep.Clear || !EditReplay.IsSound(log, count: 0))
+        if (!IsCollection(reader.Type) || !reader.TryRead(out EditItem first) || first.Step != EditStep.Clear || !EditReplay.IsSound(log, count: 0))
         {
             return call.Refuse("Bad data format"u8);
         }
 
-        CollectionEdit edit;
-        switch (reader.Type)
-        {
-            case KeyType.List:
-                edit = call.Replace<ListEdit>(key, reader.Type);
-                break;
-            case KeyType.Set or KeyType.Hash:
-                edit = call.Replace<MapEdit>(key, reader.Type);
-                break;
-            case KeyType.SortedSet:
-                edit = call.Replace<SortedSetEdit>(key, reader.Type);
-                break;
-            default:
-                return call.Refuse("Bad data format"u8);
-        }
-
+        CollectionEdit edit = Open(call, key, reader.Type, isNew: true)!;
         EditReplay.Apply(log, edit);
         if (lifetime != Lifetime.None)
         {
@@ -148,15 +125,17 @@ internal static class WholeFunctions
         return ApplyStatus.Applied;
     }
 
-    private static TEdit Open<TEdit>(in CallContext call, in CallKey key, KeyType type, bool isNew)
-        where TEdit : CollectionEdit, new()
-    {
-        if (isNew)
-        {
-            return call.Replace<TEdit>(key, type);
-        }
+    private static bool IsCollection(KeyType type) => type is >= KeyType.List and <= KeyType.Stream;
 
-        _ = call.TryOpen(key, type, out TEdit edit);
-        return edit;
-    }
+    // Null when the key holds another type, and is not to be replaced.
+    private static CollectionEdit? Open(in CallContext call, in CallKey key, KeyType type, bool isNew) => type switch
+    {
+        KeyType.List => Open<ListEdit>(call, key, type, isNew),
+        KeyType.SortedSet => Open<SortedSetEdit>(call, key, type, isNew),
+        KeyType.Stream => Open<StreamEdit>(call, key, type, isNew),
+        _ => Open<MapEdit>(call, key, type, isNew),
+    };
+
+    private static TEdit? Open<TEdit>(in CallContext call, in CallKey key, KeyType type, bool isNew)
+        where TEdit : CollectionEdit, new() => isNew ? call.Replace<TEdit>(key, type) : call.TryOpen(key, type, out TEdit edit) ? edit : null;
 }

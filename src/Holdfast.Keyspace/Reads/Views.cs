@@ -29,8 +29,8 @@ public readonly ref struct ValueView
     /// <summary>What the key holds.</summary>
     public KeyType Type { get; internal init; }
 
-    /// <summary>How many elements a collection has.</summary>
-    public long Elements { get; internal init; }
+    /// <summary>How many elements a collection has; of a stream's items, the entries alone.</summary>
+    public long Elements { get => Type == KeyType.Stream ? StreamView.Of(Collection).Length : field; internal init; }
 
     /// <summary>Whether it is a collection that may take more than one part to tell.</summary>
     public bool IsLong => Collection is { IsNone: false } && Collection.LogicalBytes > MostToldAtOnce;
@@ -39,6 +39,15 @@ public readonly ref struct ValueView
     internal long Bytes => Collection.IsNone ? Value.Length : Collection.LogicalBytes;
 
     internal Record Collection { get; init; }
+
+    /// <summary>How many entries a stream has for a blocked reader; null when it is no stream, or lacks the reader's group.</summary>
+    public long? EntriesFor(StreamWait wait)
+    {
+        StreamView stream = Type == KeyType.Stream ? StreamView.Of(Collection) : default;
+        return wait.Group is not null ? stream.TryGetGroup(wait.Group, out StreamItem group) ? stream.EntriesAfter(group.Id).Count : null
+            : stream.Exists ? stream.EntriesAfter(wait.After).Count
+            : null;
+    }
 
     /// <summary>Writes an <see cref="EditLog"/> that builds the collection, or goes on with one that did in part.</summary>
     /// <param name="from">The first element.</param>

@@ -29,6 +29,7 @@ internal sealed class CollectionLoader(ElementHasher hasher, BlockHeap blocks)
             KeyType.List => _edits.Take<ListEdit>(),
             KeyType.Set or KeyType.Hash => _edits.Take<MapEdit>(),
             KeyType.SortedSet => _edits.Take<SortedSetEdit>(),
+            KeyType.Stream => _edits.Take<StreamEdit>(),
             _ => throw SnapshotFormatException.Because($"it holds a collection of type {(byte)head.Type}, which this program does not know"),
         };
         SnapshotFormatException.Require(head is { Items: > 0, ItemBytes: > 0 }, "it holds a collection without items");

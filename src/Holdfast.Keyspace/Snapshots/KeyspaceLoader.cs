@@ -303,7 +303,7 @@ public sealed class KeyspaceLoader : IDisposable
     {
         if (_head.Type != KeyType.String && !_record.IsTree)
         {
-            SnapshotFormatException.Require(_head.Type <= KeyType.Hash && Block.IsEmbeddedLeaf(_record.Value), "it holds a collection that is none");
+            SnapshotFormatException.Require(_head.Type <= KeyType.Stream && Block.IsEmbeddedLeaf(_record.Value), "it holds a collection that is none");
             _record.Become(_head.Type, isTree: false);
         }
 

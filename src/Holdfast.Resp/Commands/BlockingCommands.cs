@@ -47,7 +47,7 @@ internal static class BlockingCommands
 
     private static void PopOne(RespSession session, in RespCommand command, Function function, ReadOnlySpan<byte> end, KeyType type)
     {
-        byte[][] keys = Take(command, 1, command.Count - 1);
+        byte[][] keys = command.Copy(1, command.Count - 1);
         Block(session, command[command.Count - 1], new(ReplyShape.Popped, type, new CallArguments(function, keys, [end.ToArray()]), keys.Length));
     }
 
@@ -62,7 +62,7 @@ internal static class BlockingCommands
 
         KeyArguments keys = spec.Keys.In(command);
         int end = keys.First + keys.Count;
-        CallArguments call = new(function, Take(command, keys.First, end), Take(command, end, command.Count));
+        CallArguments call = new(function, command.Copy(keys.First, end), command.Copy(end, command.Count));
         bool isWell = IsEnd(command[end], type) && (command.Count == end + 1
             || (command.Count == end + 3 && Ascii.EqualsIgnoreCase(command[end + 1], "count"u8) && IntegerText.TryParse(command[end + 2], out long count) && count > 0));
         if (isWell)
@@ -91,17 +91,6 @@ internal static class BlockingCommands
         {
             session.Block(pop, milliseconds);
         }
-    }
-
-    private static byte[][] Take(in RespCommand command, int first, int end)
-    {
-        byte[][] taken = new byte[end - first][];
-        for (int i = first; i < end; i++)
-        {
-            taken[i - first] = command[i].ToArray();
-        }
-
-        return taken;
     }
 
     private static bool IsEnd(ReadOnlySpan<byte> word, KeyType type) => type == KeyType.List

@@ -106,7 +106,7 @@ internal static class CommandCommands
     public static void GetKeys(RespSession session, in RespCommand command)
     {
         int count = command.Count - 2;
-        if (CommandTable.FindByFullName(command[2]) is not { } spec)
+        if (CommandTable.Find(command.From(2)) is not { } spec)
         {
             session.Writer.Error("ERR Invalid command specified"u8);
             return;

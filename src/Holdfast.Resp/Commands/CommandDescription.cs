@@ -32,10 +32,10 @@ internal static class CommandDescription
         writer.Bulk(spec.FullName);
         writer.Integer(spec.Arity);
         IEnumerable<string> traits = TraitNames.Where(trait => (spec.Traits & trait.Trait) != CommandTraits.None).Select(trait => trait.Name);
-        WriteStatuses(writer, [.. traits, .. spec.Keys.CountAt > 0 || spec.Keys.Options is not null ? ["movablekeys"] : (string[])[]]);
-        writer.Integer(spec.Keys.AreAllCounted ? 0 : spec.Keys.First);
-        writer.Integer(spec.Keys.AreAllCounted ? 0 : spec.Keys.Last);
-        writer.Integer(spec.Keys.AreAllCounted ? 0 : spec.Keys.Step);
+        WriteStatuses(writer, [.. traits, .. spec.Keys.CountAt > 0 || spec.Keys.AreAllMovable || spec.Keys.Options is not null ? ["movablekeys"] : (string[])[]]);
+        writer.Integer(spec.Keys.AreAllMovable ? 0 : spec.Keys.First);
+        writer.Integer(spec.Keys.AreAllMovable ? 0 : spec.Keys.Last);
+        writer.Integer(spec.Keys.AreAllMovable ? 0 : spec.Keys.Step);
         WriteStatuses(writer, Categories(spec));
         writer.Set(spec.Tips.Count);
         foreach (string tip in spec.Tips)
@@ -179,6 +179,14 @@ internal static class CommandDescription
         writer.Bulk("flags"u8);
         WriteStatuses(writer, keys.Access.Split(' '));
         writer.Bulk("begin_search"u8);
+        if (keys.StreamsFrom > 0)
+        {
+            WriteKeyword(writer, "STREAMS", keys.StreamsFrom);
+            writer.Bulk("find_keys"u8);
+            WriteSearch(writer, "range", [("lastkey", -1), ("keystep", 1), ("limit", 2)]);
+            return;
+        }
+
         WriteSearch(writer, "index", [("index", keys.AreAllCounted ? keys.CountAt : keys.First)]);
         writer.Bulk("find_keys"u8);
         if (keys.AreAllCounted)
@@ -212,17 +220,22 @@ internal static class CommandDescription
             return;
         }
 
+        WriteKeyword(writer, option.Keyword, from);
+        writer.Bulk("find_keys"u8);
+        WriteSearch(writer, "range", [("lastkey", 0), ("keystep", 1), ("limit", 0)]);
+    }
+
+    private static void WriteKeyword(RespWriter writer, string keyword, int from)
+    {
         writer.Map(2);
         writer.Bulk("type"u8);
         writer.Bulk("keyword"u8);
         writer.Bulk("spec"u8);
         writer.Map(2);
         writer.Bulk("keyword"u8);
-        writer.Bulk(option.Keyword);
+        writer.Bulk(keyword);
         writer.Bulk("startfrom"u8);
         writer.Integer(from);
-        writer.Bulk("find_keys"u8);
-        WriteSearch(writer, "range", [("lastkey", 0), ("keystep", 1), ("limit", 0)]);
     }
 
     private static void WriteSearch(RespWriter writer, string type, (string Name, int Value)[] fields)

@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Resp.Protocol;
 
@@ -43,11 +44,20 @@ internal readonly record struct KeyPositions(int First, int Last, int Step, stri
     /// <summary>As many keys as an argument says, which stands before them.</summary>
     public static KeyPositions Counted(int countAt, string access) => new(countAt + 1, countAt + 1, 1, access) { CountAt = countAt };
 
+    /// <summary>The first half of the arguments behind the word STREAMS, which stands at an argument or later.</summary>
+    public static KeyPositions OfStreams(int from, string access) => new(from + 1, -1, 1, access) { StreamsFrom = from };
+
     /// <summary>A source and a destination.</summary>
     public static KeyPositions Two(string source, string destination) => new(1, 2, 1, source) { OtherAccess = destination };
 
     /// <summary>The argument that says how many keys follow it; 0 when none does.</summary>
     public int CountAt { get; init; }
+
+    /// <summary>From which argument on the word STREAMS may stand; 0 when the keys don't follow it.</summary>
+    public int StreamsFrom { get; init; }
+
+    /// <summary>Whether no key has a fixed place.</summary>
+    public bool AreAllMovable => AreAllCounted || StreamsFrom > 0;
 
     /// <summary>Keys among its options; null when there are none.</summary>
     public OptionKeys? Options { get; init; }
@@ -66,6 +76,12 @@ internal readonly record struct KeyPositions(int First, int Last, int Step, stri
             return new KeyArguments(First, option, 1, 2);
         }
 
+        if (StreamsFrom > 0)
+        {
+            int first = FindStreams(command, skipped) + 1;
+            return new KeyArguments(first, first + 1, 1, first < count && (count - first) % 2 == 0 ? (count - first) / 2 : 0);
+        }
+
         if (CountAt == 0)
         {
             int last = Last < 0 ? count + Last : Last;
@@ -76,6 +92,18 @@ internal readonly record struct KeyPositions(int First, int Last, int Step, stri
         bool isNumber = CountAt < count && IntegerText.TryParse(command[skipped + CountAt], out counted);
         int followed = isNumber ? (int)Math.Clamp(counted, 0, count - CountAt - 1) : 0;
         return AreAllCounted ? new KeyArguments(First, First + 1, 1, followed) : new KeyArguments(First, CountAt + 1, 1, 1 + followed);
+    }
+
+    // A group or consumer may be called so, too.
+    private static int FindStreams(in RespCommand command, int skipped)
+    {
+        int at = skipped + 1;
+        while (at < command.Count && !Ascii.EqualsIgnoreCase(command[at], "streams"u8))
+        {
+            at += Ascii.EqualsIgnoreCase(command[at], "group"u8) ? 3 : 1;
+        }
+
+        return at - skipped;
     }
 
     /// <summary>As Redis concludes it from the flags.</summary>

@@ -17,7 +17,7 @@ internal static class FaultText
     public const string Stopping = "CLUSTERDOWN not-applied: the node is stopping";
 
     // What a function refuses with a code of Redis' own begins with it.
-    private static readonly byte[][] Codes = [.. new[] { "WRONGTYPE ", "INVALIDOBJ ", "BUSYKEY " }.Select(Encoding.ASCII.GetBytes)];
+    private static readonly byte[][] Codes = [.. new[] { "WRONGTYPE ", "INVALIDOBJ ", "BUSYKEY ", "BUSYGROUP ", "NOGROUP ", "UNBLOCKED " }.Select(Encoding.ASCII.GetBytes)];
 
     /// <summary>Writes the error for a request that failed.</summary>
     public static void Write(RespWriter writer, in Reply reply, bool isWrite) =>

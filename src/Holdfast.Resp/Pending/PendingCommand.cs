@@ -66,6 +66,9 @@ internal enum ReplyShape : byte
     /// <summary>The result of a function that takes an element from the first of several keys: key and element in one array.</summary>
     Popped,
 
+    /// <summary>The result of a function that reads streams: keys, each with its entries.</summary>
+    Streams,
+
     /// <summary>The result of a function that is the only operation of a batch.</summary>
     ItemResult,
 

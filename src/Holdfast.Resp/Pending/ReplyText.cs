@@ -75,6 +75,9 @@ internal static class ReplyText
             case ReplyShape.Taken:
                 ResultText.Write(writer, reply.Payload, beginsWithKey: true);
                 break;
+            case ReplyShape.Streams:
+                ResultText.WriteStreams(writer, reply.Payload);
+                break;
             case ReplyShape.Dump:
                 WriteDump(writer, reply.Payload);
                 break;

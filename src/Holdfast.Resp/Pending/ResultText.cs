@@ -65,6 +65,33 @@ internal static class ResultText
         }
     }
 
+    /// <summary>Writes streams with their entries: in RESP3 a map, in RESP2 an array of pairs.</summary>
+    public static void WriteStreams(RespWriter writer, ReadOnlySpan<byte> result)
+    {
+        if (!IsKnown(result) || !new ResultReader(result).TryRead(out ResultNode streams) || streams.Kind != ResultKind.Array)
+        {
+            Write(writer, result);
+            return;
+        }
+
+        writer.Keyed((int)streams.Number);
+        WriteKeyed(writer, result[ResultWriter.HeadBytes..]);
+    }
+
+    /// <summary>Writes what such an array holds.</summary>
+    public static void WriteKeyed(RespWriter writer, ReadOnlySpan<byte> streams)
+    {
+        var reader = new ResultReader(streams);
+        while (reader.TryRead(out _) && reader.TryRead(out ResultNode key))
+        {
+            writer.Key(KeyDatabase.NameOf(key.Bytes));
+            for (long left = 1; left > 0 && reader.TryRead(out ResultNode node); left += (node.Kind == ResultKind.Array ? node.Number : 0) - 1)
+            {
+                Write(writer, node, ref reader);
+            }
+        }
+    }
+
     private static bool IsNested(ResultKind kind) => kind is ResultKind.Array or ResultKind.Map or ResultKind.Set or ResultKind.Pairs;
 
     private static void Write(RespWriter writer, scoped in ResultNode node, scoped ref ResultReader reader)

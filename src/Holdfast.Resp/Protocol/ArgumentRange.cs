@@ -15,6 +15,18 @@ internal readonly ref struct RespCommand(ReadOnlySpan<byte> source, ReadOnlySpan
     /// <summary>The command that its arguments from one on are.</summary>
     public RespCommand From(int index) => new(_source, _arguments[index..]);
 
+    /// <summary>Copies of the arguments from one up to another, which is not among them.</summary>
+    public byte[][] Copy(int first, int end)
+    {
+        byte[][] copies = new byte[end - first][];
+        for (int i = first; i < end; i++)
+        {
+            copies[i - first] = this[i].ToArray();
+        }
+
+        return copies;
+    }
+
     /// <summary>About how many bytes it came in.</summary>
     public int Bytes => _arguments[^1].Offset + _arguments[^1].Length - _arguments[0].Offset;
 

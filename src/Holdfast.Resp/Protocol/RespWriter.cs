@@ -137,6 +137,20 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool resp3, Erro
         }
     }
 
+    /// <summary>Begins so many values, each after its <see cref="Key"/>: in RESP3 a map, in RESP2 an array of pairs.</summary>
+    public void Keyed(int count) => Number(resp3 ? (byte)'%' : (byte)'*', count);
+
+    /// <summary>Begins one of the <see cref="Keyed"/> values.</summary>
+    public void Key(ReadOnlySpan<byte> key)
+    {
+        if (!resp3)
+        {
+            Array(2);
+        }
+
+        Bulk(key);
+    }
+
     /// <summary>Begins a set: in RESP2 an array.</summary>
     public void Set(int count) => Number(resp3 ? (byte)'~' : (byte)'*', count);
 

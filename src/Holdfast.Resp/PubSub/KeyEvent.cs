@@ -26,6 +26,11 @@ internal readonly record struct KeyEvent(KeyEventClasses Class, string Name)
     {
         List<KeyEvent> events = [];
         var reader = new EditReader(change.Value);
+        if (reader.Type == KeyType.Stream && change.Value.Length > 1)
+        {
+            return [.. StreamEvents.Of(change.Value).Select(static name => new KeyEvent(KeyEventClasses.Stream, name))];
+        }
+
         while (reader.TryRead(out EditItem item))
         {
             if (NameOf(reader.Type, item) is { } name && !events.Exists(known => known.Name == name))

@@ -1,5 +1,7 @@
 using Holdfast.Access;
+using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
+using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp;
 
@@ -9,10 +11,16 @@ public sealed partial class RespSession
     /// <summary>Whether the client waits for elements. What it sends meanwhile is for later, and when it leaves that is to be noticed.</summary>
     public bool IsBlocked => Blocked is not null;
 
+    /// <summary>Whether the command at hand is a script's.</summary>
+    internal bool IsOfScript => Server.Gate is CopiesGate;
+
+    /// <summary>Whether the keys of the command at hand are in several partitions.</summary>
+    internal bool HasKeysOverPartitions => _isOverPartitions;
+
     /// <summary>The session's time, in monotonic µs.</summary>
     internal long NowMicros => _nowMicros;
 
-    private BlockingPop? Blocked => _pending.Count == 1 && _pending[_pending.First].Gathered is BlockingPop { IsWaiting: true } pop ? pop : null;
+    private WaitingReply? Blocked => _pending.Count == 1 && _pending[_pending.First].Gathered is WaitingReply { IsWaiting: true } waiting ? waiting : null;
 
     /// <summary>Ends the client's wait, with an error or as if its time were over (CLIENT UNBLOCK).</summary>
     public void Unblock(bool withError)
@@ -36,7 +44,20 @@ public sealed partial class RespSession
         BlockingPop blocking = new(pop, _isOverPartitions, _login.User) { Number = NextNumber, IsWrite = true };
         Gather(blocking, exclusive: true);
         blocking.Start(this, milliseconds);
-        Client.IsBlocked = true;
+    }
+
+    /// <summary>Makes the command at hand pending on reads of its streams one by one; it waits for so many ms if they find nothing, 0 standing for any time.</summary>
+    internal void ReadStreams(StreamQuery query, long? milliseconds)
+    {
+        if (_isCall && milliseconds is not null)
+        {
+            RefuseInCall($"{_spec!.FullName} block");
+            return;
+        }
+
+        StreamReading reading = new(query, _login.User) { Number = NextNumber, IsWrite = query.Group is not null };
+        Gather(reading, exclusive: true);
+        reading.Start(this, milliseconds);
     }
 
     /// <summary>A command takes time from now on: it only waited before.</summary>

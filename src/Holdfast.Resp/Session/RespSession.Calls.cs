@@ -25,14 +25,16 @@ public sealed partial class RespSession
     /// </summary>
     private bool IsForCalls(CommandSpec spec)
     {
-        if (!_isCall || IsFraming || !(OfConnections.Contains(spec.FullName) || (spec.MayBlock && !Transaction.IsOpen)))
+        if (!_isCall || IsFraming || !(OfConnections.Contains(spec.FullName) || (spec is { MayBlock: true, Keys.StreamsFrom: 0 } && !Transaction.IsOpen)))
         {
             return true;
         }
 
-        Writer.Error($"ERR '{spec.FullName}' needs a connection of the Redis protocol");
+        RefuseInCall(spec.FullName);
         return Deny(default);
     }
+
+    private void RefuseInCall(string what) => Writer.Error($"ERR '{what}' needs a connection of the Redis protocol");
 
     /// <summary>What the command exceeds of what the user may take; null when nothing. A call was counted as a request when its caller was let in.</summary>
     private string? FindExceeded(in RespCommand command)

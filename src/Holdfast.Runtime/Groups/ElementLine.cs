@@ -15,6 +15,7 @@ internal sealed class ElementLine(byte[] key, Slot slot)
 
     private readonly List<ElementWaiter> _waiters = [];
     private readonly List<Turn> _turns = [];
+    private bool _hadReaders;
 
     /// <summary>The key.</summary>
     public byte[] Key => key;
@@ -38,6 +39,7 @@ internal sealed class ElementLine(byte[] key, Slot slot)
         }
 
         _waiters.Insert(at, waiter);
+        _hadReaders |= waiter.Wait.Stream is not null;
     }
 
     /// <summary>Who waits has no turn any more, and doesn't wait; gives what it asked, if it did.</summary>
@@ -81,8 +83,13 @@ internal sealed class ElementLine(byte[] key, Slot slot)
             return;
         }
 
+        if (_hadReaders)
+        {
+            TakeReaders(value, nowMicros, next);
+        }
+
         KeyType? type = isThere ? value.Type : null;
-        long left = (isThere ? value.Elements : 1) - _turns.Count;
+        long left = type == KeyType.Stream ? 0 : (isThere ? value.Elements : 1) - _turns.Count(static turn => turn.Stream is null);
         for (int i = 0; i < _waiters.Count && left > 0; i++)
         {
             ElementWaiter waiter = _waiters[i];
@@ -111,7 +118,43 @@ internal sealed class ElementLine(byte[] key, Slot slot)
         return !bugs.KeepsTurns && _turns.RemoveAll(turn => turn.UntilMicros <= nowMicros) > 0;
     }
 
-    private readonly record struct Turn(ulong Asker, long UntilMicros, bool IsToMake);
+    // All readers of a stream that it has something for; of a group's consumers only as many as take its entries, or all once the group has gone.
+    private void TakeReaders(scoped in ValueView value, long nowMicros, List<ElementWaiter> next)
+    {
+        Dictionary<byte[], long?>? leftOfGroups = null;
+        int kept = 0;
+        for (int i = 0; i < _waiters.Count; i++)
+        {
+            ElementWaiter waiter = _waiters[i];
+            bool isTurn = waiter.Wait.Stream is { Group: null } reader && value.EntriesFor(reader) > 0;
+            if (waiter.Wait.Stream is { Group: { } group } consumer)
+            {
+                leftOfGroups ??= new(BytesComparer.Instance);
+                long? left = leftOfGroups.TryGetValue(group, out long? known) ? known : value.EntriesFor(consumer) - PromisedTo(group);
+                isTurn = left is null or > 0;
+                leftOfGroups[group] = left - consumer.Count;
+                if (left > 0)
+                {
+                    _turns.Add(new Turn(waiter.Wait.Asker, nowMicros + TurnMicros, IsToMake: false, consumer));
+                }
+            }
+
+            if (isTurn)
+            {
+                next.Add(waiter);
+            }
+            else
+            {
+                _waiters[kept++] = waiter;
+            }
+        }
+
+        _waiters.RemoveRange(kept, _waiters.Count - kept);
+    }
+
+    private long PromisedTo(byte[] group) => _turns.Sum(turn => turn.Stream is { } consumer && group.AsSpan().SequenceEqual(consumer.Group) ? consumer.Count : 0L);
+
+    private readonly record struct Turn(ulong Asker, long UntilMicros, bool IsToMake, StreamWait? Stream = null);
 }
 
 /// <summary>A request that waits for a key.</summary>

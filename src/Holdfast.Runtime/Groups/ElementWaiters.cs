@@ -7,7 +7,7 @@ using Holdfast.Runtime.Time;
 namespace Holdfast.Runtime.Groups;
 
 /// <summary>
-/// Who waits for lists and sorted sets to get elements (<see cref="Operation.Await"/>), or for keys to go (<see cref="Operation.AwaitAbsence"/>), at the partition's leader. It only
+/// Who waits for lists, sorted sets and streams to get elements (<see cref="Operation.Await"/>), or for keys to go (<see cref="Operation.AwaitAbsence"/>), at the partition's leader. It only
 /// tells whose turn it is: an element is taken, and a lock, by a write like others, so that it goes to one alone whatever becomes of the leader.
 /// </summary>
 internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, ClusterClock clock)
@@ -105,7 +105,7 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
 
     // Who comes for the first time is told at once of what can't be taken from: that is an error, which the write gives.
     private bool HoldsOther(in Request request, Slot slot, in ElementWait wait) =>
-        !wait.HasWaited && wait.Type is not null && machine.State.TryGet(slot, request.Key, out var value) && value.Type != wait.Type;
+        !wait.HasWaited && wait.Type is not (null or KeyType.Stream) && machine.State.TryGet(slot, request.Key, out var value) && value.Type != wait.Type;
 
     private ElementLine? Find(ReadOnlySpan<byte> key) =>
         _lines.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out ElementLine? line) ? line : null;

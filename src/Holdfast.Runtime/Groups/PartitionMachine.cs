@@ -210,6 +210,7 @@ internal sealed partial class PartitionMachine(
                 KeyType.List => "the key holds a list, which the command LRANGE reads"u8,
                 KeyType.Set => "the key holds a set, which the commands SMEMBERS and SSCAN read"u8,
                 KeyType.SortedSet => "the key holds a sorted set, which the command ZRANGE reads"u8,
+                KeyType.Stream => "the key holds a stream, which the command XRANGE reads"u8,
                 _ => "the key holds a hash, which the commands HGETALL and HSCAN read"u8,
             };
             return;
@@ -235,7 +236,7 @@ internal sealed partial class PartitionMachine(
 
     private void Query(in Request request, Slot slot, ref Reply reply)
     {
-        FaultCode fault = FaultOf(State.Query(request.Value, _slots.Of(request.Value, PartitionBy), out ReadOnlySpan<byte> result));
+        FaultCode fault = FaultOf(State.Query(request.Value, _slots.Of(request.Value, PartitionBy), out ReadOnlySpan<byte> result, clock.UnixMs));
         reply.Fault = fault;
         reply.Outcome = fault == FaultCode.None ? Outcome.Done : Outcome.NotApplied;
         if (State.TryGet(slot, request.Key, out ValueView value))

@@ -21,7 +21,7 @@ internal static class LevelCheck
     {
         if (request.Operation != Operation.Batch)
         {
-            uint level = IsOfDatabase(request) ? FeatureLevels.Collections : request.Row().Level;
+            uint level = IsOfDatabase(request) ? FeatureLevels.Collections : LevelOf(request);
             return level != FeatureLevels.Transactions ? level
                 : StepRequest.BodyOf(request) is var body && body.Is(TransactionFlags.OfDatabase) ? FeatureLevels.Collections
                 : body.IsAboutAll ? FeatureLevels.WholeTransactions
@@ -32,11 +32,24 @@ internal static class LevelCheck
         ReadOnlySpan<byte> operations = request.Value;
         while (Request.TryRead(operations, out Request operation, out int consumed) == OperationStatus.Done)
         {
-            highest = Math.Max(highest, operation.Operation.HasKey() ? operation.Row().Level : IsOfDatabase(operation) ? FeatureLevels.Collections : FeatureLevels.WholeTransactions);
+            highest = Math.Max(highest, operation.Operation.HasKey() ? LevelOf(operation) : IsOfDatabase(operation) ? FeatureLevels.Collections : FeatureLevels.WholeTransactions);
             operations = operations[consumed..];
         }
 
         return highest;
+    }
+
+    // Two functions are older than a type that they may bring.
+    private static uint LevelOf(in Request request)
+    {
+        if (request.Operation != Operation.Call || !CallBody.TryRead(request.Value, out CallBody call) || call is not { Function: Function.Edit or Function.Restore, ArgumentCount: > 1 })
+        {
+            return request.Row().Level;
+        }
+
+        ArgumentReader arguments = call.Arguments;
+        arguments.Next();
+        return arguments.Next() is [(byte)KeyType.Stream, ..] ? FeatureLevels.Streams : request.Row().Level;
     }
 
     private static bool IsOfDatabase(in Request request) => request is { Operation: Operation.Flush, Argument: > 0 };

@@ -20,6 +20,7 @@ internal sealed class CollectionWorld : IDisposable
     private readonly int _elements;
     private readonly int _longest;
     private ulong _stamp = 1;
+    private int _lastEntry = 1;
 
     public CollectionWorld(ulong seed, int elements, int longest)
     {
@@ -135,6 +136,11 @@ internal sealed class CollectionWorld : IDisposable
 
     private Command RandomCall()
     {
+        if (_random.Chance(0.2))
+        {
+            return RandomStreamCall();
+        }
+
         Function function = _random.Chance(0.4) ? Growing[_random.Next(Growing.Length)] : Functions[_random.Next(Functions.Length)];
         string name = function.Row().Name;
         int keys = function is Function.LMove or Function.SMove or Function.ZRangeStore ? 2
@@ -149,6 +155,27 @@ internal sealed class CollectionWorld : IDisposable
 
         arguments.AddRange(RandomArguments(function));
         return Call(function, keys, arguments);
+    }
+
+    private Command RandomStreamCall()
+    {
+        byte[] Id() => Text(_lastEntry - _random.Next(Math.Min(_lastEntry, _elements)));
+        byte[] Name() => Text(_random.Next(2));
+        (Function function, byte[][] arguments) = _random.Next(40) switch
+        {
+            < 20 => (Function.XAdd, [Text(++_lastEntry), RandomElement(), RandomElement()]),
+            < 25 => (Function.XReadGroup, [Name(), Name(), Text(_random.Next(9)), [0], _random.Chance(0.8) ? ">"u8.ToArray() : Id()]),
+            < 28 => (Function.XGroupCreate, [Name(), Id()]),
+            < 31 => (Function.XAck, [Name(), Id(), Id(), Id()]),
+            31 => (Function.XDel, [Id(), Id()]),
+            32 => (Function.XTrim, ["MAXLEN"u8.ToArray(), "~"u8.ToArray(), Text(_random.Next(_elements))]),
+            33 => (Function.XTrim, ["MINID"u8.ToArray(), Id()]),
+            34 => (Function.XAutoClaim, [Name(), Name(), Text(0), Id()]),
+            35 => (Function.XGroupDelConsumer, [Name(), Name()]),
+            36 => (Function.XGroupDestroy, [Name()]),
+            _ => (Function.XInfoStream, new[] { "FULL"u8.ToArray() }),
+        };
+        return Call(function, keys: 1, [RandomKey('x'), .. arguments]);
     }
 
     private IEnumerable<byte[]> RandomArguments(Function function)
@@ -204,7 +231,7 @@ internal sealed class CollectionWorld : IDisposable
     private byte[] RandomEnd() => (_random.Chance(0.5) ? "LEFT"u8 : "RIGHT"u8).ToArray();
 
     // Mostly keys of the type that a function works with.
-    private byte[] RandomKey(char type = '?') => Encoding.ASCII.GetBytes($"{(type == '?' || _random.Chance(0.01) ? "hlsz"[_random.Next(4)] : type)}{_random.Next(3)}");
+    private byte[] RandomKey(char type = '?') => Encoding.ASCII.GetBytes($"{(type == '?' || _random.Chance(0.01) ? "hlszx"[_random.Next(5)] : type)}{_random.Next(3)}");
 
     private byte[] RandomElement()
     {

@@ -107,6 +107,12 @@ public sealed class RedisConformanceTests
         Compare(preamble, [.. CollectionCorpus.Lines, .. CollectionCorpus.Random(seed, count: 20_000)], partitions);
 
     [RedisTheory]
+    [InlineData("", 1, 1)]
+    [InlineData("HELLO 3\r\n", 2, 4)]
+    public void Streams_are_those_of_redis(string preamble, int seed, int partitions) =>
+        Compare(preamble, [.. StreamCorpus.Lines, .. StreamCorpus.Random(seed, count: 3_000)], partitions);
+
+    [RedisTheory]
     [InlineData("", 1)]
     [InlineData("HELLO 3\r\n", 2)]
     [InlineData("", 3)]

@@ -21,9 +21,9 @@ internal sealed class FakeWaiters(Func<string, (KeyType Type, long Length)> meas
         string key = Encoding.Latin1.GetString(request.Key);
         Remove(waiter => waiter.Key == key && waiter.Wait.Ticket == wait.Ticket, isTurn: false);
         _turns.Remove((key, wait.Ticket));
-        Waiter added = new(key, wait, request.Id, nowMs() + request.Argument, replies);
         (KeyType type, long length) = measure(key);
-        if (request.Argument == 0 || (!wait.HasWaited && length > 0 && type != wait.Type))
+        Waiter added = new(key, wait, request.Id, nowMs() + request.Argument, replies, (type, length));
+        if (request.Argument == 0 || (wait is { HasWaited: false, Stream: null } && length > 0 && type != wait.Type))
         {
             added.Answer(isTurn: request.Argument > 0);
         }
@@ -40,7 +40,9 @@ internal sealed class FakeWaiters(Func<string, (KeyType Type, long Length)> meas
         foreach (Waiter waiter in _waiters.OrderBy(waiter => waiter.Wait.Ticket).ToArray())
         {
             (KeyType type, long length) = measure(waiter.Key);
-            if (type == waiter.Wait.Type && length > _turns.Count(turn => turn.Key == waiter.Key))
+
+            // Readers of streams are woken more often than need be, which they must bear.
+            if (waiter.Wait.Stream is not null ? (type, length) != waiter.Found : type == waiter.Wait.Type && length > _turns.Count(turn => turn.Key == waiter.Key))
             {
                 _turns.Add((waiter.Key, waiter.Wait.Ticket));
                 Remove(other => other == waiter, isTurn: true);
@@ -61,7 +63,7 @@ internal sealed class FakeWaiters(Func<string, (KeyType Type, long Length)> meas
         _waiters.RemoveAll(match);
     }
 
-    private sealed record Waiter(string Key, ElementWait Wait, ulong Id, long UntilMs, List<byte[]> Replies)
+    private sealed record Waiter(string Key, ElementWait Wait, ulong Id, long UntilMs, List<byte[]> Replies, (KeyType, long) Found)
     {
         public void Answer(bool isTurn, FaultCode fault = FaultCode.None)
         {

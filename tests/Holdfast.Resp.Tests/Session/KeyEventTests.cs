@@ -25,6 +25,10 @@ public sealed class KeyEventTests : IDisposable
     [InlineData("HSET k f v g w;HDEL k f;EXPIRE k 100;PERSIST k", "hset hdel expire persist")]
     [InlineData("SADD k a b;SREM k a", "sadd srem")]
     [InlineData("ZADD k 1 a 2 b;ZREM k a", "zadd zrem")]
+    [InlineData("XADD k 1 a b;XADD k MAXLEN 1 2 a b;XDEL k 2;XSETID k 3;EXPIRE k 100", "xadd xadd xtrim xdel xsetid expire")]
+    [InlineData(
+        "XGROUP CREATE k g $ MKSTREAM;XADD k 1 a b;XREADGROUP GROUP g c STREAMS k >;XACK k g 1;XGROUP SETID k g 0;XGROUP DELCONSUMER k g c;XGROUP DESTROY k g",
+        "xgroup-create xadd xgroup-createconsumer xgroup-setid xgroup-delconsumer xgroup-destroy")]
     [InlineData("SELECT 5;SET k v", "set@5")]
     public void Each_change_of_a_key_is_an_event(string commands, string events)
     {

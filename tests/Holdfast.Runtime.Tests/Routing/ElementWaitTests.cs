@@ -5,7 +5,7 @@ using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Routing;
 
-/// <summary>Clients of different nodes that wait until a list has elements.</summary>
+/// <summary>Clients of different nodes that wait until a list has elements, or a stream entries.</summary>
 public sealed class ElementWaitTests : IDisposable
 {
     private const int Long = 20_000;
@@ -112,6 +112,43 @@ public sealed class ElementWaitTests : IDisposable
     }
 
     [Fact]
+    public void An_entry_wakes_all_readers_that_lack_it_and_one_consumer_of_each_group()
+    {
+        Call(Function.XGroupCreate, ["q", "g", "$", "MKSTREAM"]);
+        Call(Function.XGroupCreate, ["q", "h", "$"]);
+        ulong[] woken = [Read(ticket: 1), Read(ticket: 2), Read(ticket: 3, group: "g"), Read(ticket: 4, group: "h")];
+        ulong[] others = [Read(ticket: 5, after: 1), Read(ticket: 6, group: "g")];
+        _cluster.Steps(20);
+        Assert.DoesNotContain(woken, IsTurn);
+
+        Call(Function.XAdd, ["q", "1", "a", "b"]);
+        _cluster.Until(() => woken.All(IsTurn));
+        _cluster.Steps(20);
+        Assert.DoesNotContain(others, IsTurn);
+
+        Call(Function.XAdd, ["q", "2", "a", "b"]);
+        _cluster.Steps(20);
+        Assert.True(others.All(IsTurn));
+    }
+
+    [Theory]
+    [InlineData(Operation.Call)]
+    [InlineData(Operation.Delete)]
+    [InlineData(Operation.Put)]
+    public void All_consumers_are_woken_when_their_group_goes(Operation operation)
+    {
+        Call(Function.XGroupCreate, ["q", "g", "$", "MKSTREAM"]);
+        ulong[] consumers = [Read(ticket: 1, group: "g"), Read(ticket: 2, group: "g")];
+        ulong reader = Read(ticket: 3);
+        _cluster.Steps(20);
+        _sessions[0].Submit(operation == Operation.Call
+            ? Fakes.Requests.Call(++_id, Function.XGroupDestroy, ["q", "g"], timeoutMs: Long)
+            : Fakes.Requests.Encode(new Request { Id = ++_id, Operation = operation, Key = "q"u8 }));
+        _cluster.Until(() => consumers.All(IsTurn));
+        Assert.Null(_sink.Find(reader));
+    }
+
+    [Fact]
     public void Who_says_neither_type_nor_place_is_refused()
     {
         _sessions[0].Submit(Fakes.Requests.Encode(new Request { Id = ++_id, Operation = Operation.Await, Key = "q"u8, Argument = Long }));
@@ -121,10 +158,13 @@ public sealed class ElementWaitTests : IDisposable
 
     private bool IsTurn(ulong wait) => _sink.Find(wait) is { IsDone: true } reply && (reply.Flags & ReplyFlags.Found) != ReplyFlags.None;
 
-    private ulong Wait(ulong ticket, int node, long milliseconds = Long, KeyType type = KeyType.List)
+    private ulong Read(ulong ticket, ulong after = 0, string? group = null) =>
+        Wait(ticket, (int)ticket % 4, Long, KeyType.Stream, new StreamWait(new StreamId(after, 0), group is null ? null : Encoding.ASCII.GetBytes(group), Count: 1));
+
+    private ulong Wait(ulong ticket, int node, long milliseconds = Long, KeyType type = KeyType.List, StreamWait? stream = null)
     {
-        byte[] wait = new byte[ElementWait.Size];
-        new ElementWait(type, HasWaited: false, ticket).Write(wait);
+        byte[] wait = new byte[ElementWait.Size + (stream?.Size ?? 0)];
+        new ElementWait(type, HasWaited: false, ticket) { Stream = stream }.Write(wait);
         _sessions[node].Submit(Fakes.Requests.Encode(new Request
         {
             Id = ++_id,

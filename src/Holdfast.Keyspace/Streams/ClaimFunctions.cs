@@ -1,0 +1,241 @@
+using Holdfast.Api;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>The functions that hand pending entries to another consumer.</summary>
+internal static class ClaimFunctions
+{
+    // Of XAUTOCLAIM, as in Redis.
+    private const int DefaultCount = 100;
+    private const int AttemptsOfEach = 10;
+    private const long MostCount = long.MaxValue / 16;
+
+    public static IEnumerable<KeyValuePair<Function, FunctionBody>> All { get; } = new Dictionary<Function, FunctionBody>
+    {
+        [Function.XClaim] = Claim,
+        [Function.XAutoClaim] = AutoClaim,
+    };
+
+    private enum Verdict
+    {
+        Left,
+        Claimed,
+        Deleted,
+        ResultIsFull,
+    }
+
+    private static ApplyStatus Claim(ref CallContext call)
+    {
+        CallKey key = call.NextKey();
+        var claim = new Claimant(call.Next(), call.Next(), call.NowMs);
+        ApplyStatus status = Open(call, key, claim, out StreamEdit stream);
+        if (status != ApplyStatus.Applied)
+        {
+            return status;
+        }
+
+        if (!DecimalInteger.TryParse(call.Next(), out claim.LeastIdleMs))
+        {
+            return call.Refuse("Invalid min-idle-time argument for XCLAIM"u8);
+        }
+
+        List<StreamId> ids = [];
+        for (CallContext ahead = call; ahead.ArgumentsLeft > 0 && StreamCalls.TryParseId(ahead.Next(), out StreamId id); call = ahead)
+        {
+            ids.Add(id);
+        }
+
+        StreamId lastId = StreamId.Zero;
+        while (status == ApplyStatus.Applied && call.ArgumentsLeft > 0)
+        {
+            status = ReadOption(ref call, ref claim, ref lastId);
+        }
+
+        if (status != ApplyStatus.Applied)
+        {
+            return status;
+        }
+
+        if (stream.View.TryGetGroup(claim.Group, out StreamItem group) && lastId > group.Id)
+        {
+            stream.Put(group with { Group = claim.Group, Id = lastId });
+        }
+
+        foreach (StreamId id in ids)
+        {
+            claim.Try(stream, id);
+        }
+
+        claim.Write(call.Result, stream.View);
+        return status;
+    }
+
+    private static ApplyStatus ReadOption(ref CallContext call, scoped ref Claimant claim, ref StreamId lastId)
+    {
+        ReadOnlySpan<byte> word = call.Next();
+        bool isIdle = word.Is("idle"u8);
+        if (word.Is("force"u8) || word.Is("justid"u8))
+        {
+            claim.Forces |= word.Is("force"u8);
+            claim.ShowsIdsAlone |= word.Is("justid"u8);
+            return ApplyStatus.Applied;
+        }
+
+        if (call.ArgumentsLeft > 0 && (isIdle || word.Is("time"u8)))
+        {
+            bool isNumber = DecimalInteger.TryParse(call.Next(), out long given);
+            ulong timeMs = isIdle ? call.NowMs - (ulong)given : (ulong)given;
+            claim.DeliveredMs = Math.Min(timeMs, call.NowMs);
+            return isNumber ? ApplyStatus.Applied : call.Refuse(isIdle ? "Invalid IDLE option argument for XCLAIM"u8 : "Invalid TIME option argument for XCLAIM"u8);
+        }
+
+        if (call.ArgumentsLeft > 0 && word.Is("retrycount"u8))
+        {
+            return DecimalInteger.TryParse(call.Next(), out claim.Deliveries) ? ApplyStatus.Applied : call.Refuse("Invalid RETRYCOUNT option argument for XCLAIM"u8);
+        }
+
+        if (call.ArgumentsLeft > 0 && word.Is("lastid"u8))
+        {
+            return StreamCalls.TryParseId(call.Next(), out lastId) ? ApplyStatus.Applied : call.RefuseId();
+        }
+
+        return call.Refuse([.. "Unrecognized XCLAIM option '"u8, .. StreamCalls.Shorten(word), .. "'"u8]);
+    }
+
+    private static ApplyStatus AutoClaim(ref CallContext call)
+    {
+        CallKey key = call.NextKey();
+        var claim = new Claimant(call.Next(), call.Next(), call.NowMs);
+        ApplyStatus status = ReadAutoClaim(ref call, ref claim, out StreamId start, out long count);
+        if (status != ApplyStatus.Applied || (status = Open(call, key, claim, out StreamEdit stream)) != ApplyStatus.Applied)
+        {
+            return status;
+        }
+
+        // With one more, where the next call goes on.
+        int attempts = (int)Math.Min(count * AttemptsOfEach, StreamCalls.MostDelivered);
+        List<StreamId> ids = stream.View.IdsOf(stream.View.PendingOf(claim.Group, start, StreamId.Max).Take(attempts + 1));
+        List<StreamId> deleted = [];
+        int next = 0;
+        while (next < Math.Min(attempts, ids.Count) && count > 0 && claim.Try(stream, ids[next]) is var verdict and not Verdict.ResultIsFull)
+        {
+            if (verdict == Verdict.Deleted)
+            {
+                deleted.Add(ids[next]);
+            }
+
+            count -= verdict == Verdict.Left ? 0 : 1;
+            next++;
+        }
+
+        call.Result.Array(3);
+        call.Result.Id(next < ids.Count ? ids[next] : StreamId.Zero);
+        claim.Write(call.Result, stream.View);
+        call.Result.Array(deleted.Count);
+        foreach (StreamId id in deleted)
+        {
+            call.Result.Id(id);
+        }
+
+        return status;
+    }
+
+    private static ApplyStatus ReadAutoClaim(ref CallContext call, scoped ref Claimant claim, out StreamId start, out long count)
+    {
+        (start, count) = (default, DefaultCount);
+        ApplyStatus status = DecimalInteger.TryParse(call.Next(), out claim.LeastIdleMs)
+            ? call.ReadBound(call.Next(), isEnd: false, out start)
+            : call.Refuse("Invalid min-idle-time argument for XAUTOCLAIM"u8);
+        while (status == ApplyStatus.Applied && call.ArgumentsLeft > 0)
+        {
+            ReadOnlySpan<byte> word = call.Next();
+            if (word.Is("count"u8) && call.ArgumentsLeft > 0)
+            {
+                status = DecimalInteger.TryParse(call.Next(), out count) && count is > 0 and <= MostCount ? status : call.Refuse("COUNT must be > 0"u8);
+            }
+            else
+            {
+                claim.ShowsIdsAlone = true;
+                status = word.Is("justid"u8) ? status : call.RefuseSyntax();
+            }
+        }
+
+        return status;
+    }
+
+    private static ApplyStatus Open(in CallContext call, in CallKey key, in Claimant claim, out StreamEdit stream)
+    {
+        ApplyStatus status = PendingFunctions.OpenGroup(call, key, claim.Group, out stream);
+        return status == ApplyStatus.Applied && claim.Consumer.Length > StreamItem.MaxNameBytes ? call.RefuseLongName() : status;
+    }
+
+    private ref struct Claimant(ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, ulong nowMs)
+    {
+        public long LeastIdleMs;
+
+        /// <summary>What the count of deliveries becomes; negative: it goes on.</summary>
+        public long Deliveries = -1;
+
+        private readonly List<StreamId> _claimed = [];
+        private readonly ulong _nowMs = nowMs;
+        private long _budget = StreamCalls.MostShownBytes;
+
+        public ReadOnlySpan<byte> Group { get; } = group;
+
+        public ReadOnlySpan<byte> Consumer { get; } = consumer;
+
+        public ulong DeliveredMs { get; set; } = nowMs;
+
+        /// <summary>Whether it takes entries that are pending for nobody, too.</summary>
+        public bool Forces { get; set; }
+
+        public bool ShowsIdsAlone { get; set; }
+
+        public Verdict Try(StreamEdit stream, StreamId id)
+        {
+            var claimed = new StreamItem { Part = StreamPart.Pending, Group = Group, Id = id, Consumer = Consumer, TimeMs = DeliveredMs };
+            if (!stream.View.TryGetEntry(id, out StreamItem entry))
+            {
+                return stream.Take(claimed) ? Verdict.Deleted : Verdict.Left;
+            }
+
+            bool isPending = stream.View.TryGet(claimed, out StreamItem pending);
+            if (isPending ? (long)(_nowMs - Math.Min(pending.TimeMs, _nowMs)) < LeastIdleMs : !Forces)
+            {
+                return Verdict.Left;
+            }
+
+            if (!ShowsIdsAlone && !StreamCalls.TryAfford(entry, ref _budget))
+            {
+                return Verdict.ResultIsFull;
+            }
+
+            long deliveries = Deliveries >= 0 ? Deliveries : (isPending ? pending.Count : 1) + (ShowsIdsAlone ? 0 : 1);
+            if (_claimed.Count == 0)
+            {
+                stream.See(Group, Consumer, _nowMs);
+            }
+
+            stream.Put(claimed with { Count = deliveries });
+            _claimed.Add(id);
+            return Verdict.Claimed;
+        }
+
+        /// <summary>Writes the array of what it has claimed.</summary>
+        public readonly void Write(ResultWriter result, StreamView stream)
+        {
+            result.Array(_claimed.Count);
+            foreach (StreamId id in _claimed)
+            {
+                if (!ShowsIdsAlone && stream.TryGetEntry(id, out StreamItem entry))
+                {
+                    result.Entry(entry);
+                }
+                else
+                {
+                    result.Id(id);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,200 @@
+using Holdfast.Api;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>XINFO: the functions that describe a stream, its groups and their consumers.</summary>
+internal static class InfoFunctions
+{
+    private const int DefaultCount = 10;
+
+    // Clients expect the size of Redis' radix tree. How blocks are cut here differs between replicas, so they get what Redis would need at least.
+    private const int EntriesOfNode = 100;
+
+    public static IEnumerable<KeyValuePair<Function, FunctionBody>> All { get; } = new Dictionary<Function, FunctionBody>
+    {
+        [Function.XInfoStream] = Stream,
+        [Function.XInfoGroups] = Groups,
+        [Function.XInfoConsumers] = Consumers,
+    };
+
+    private static ApplyStatus Stream(ref CallContext call)
+    {
+        ApplyStatus status = Open(call, call.NextKey(), out StreamView stream);
+        bool isFull = call.ArgumentsLeft > 0;
+        long count = DefaultCount;
+        if (status == ApplyStatus.Applied && isFull)
+        {
+            status = call.ArgumentsLeft is not (1 or 3) || !call.Next().Is("full"u8) || (call.ArgumentsLeft > 0 && !call.Next().Is("count"u8))
+                ? call.RefuseSubcommand("XINFO"u8, "STREAM"u8)
+                : call.ArgumentsLeft == 0 || DecimalInteger.TryParse(call.Next(), out count) ? status : ApplyStatus.NotAnInteger;
+        }
+
+        if (status != ApplyStatus.Applied)
+        {
+            return status;
+        }
+
+        ResultWriter result = call.Result;
+        StreamItem counters = stream.Counters;
+        long nodes = (stream.Length + EntriesOfNode - 1) / EntriesOfNode;
+        result.Map(isFull ? 9 : 10);
+        result.Named("length"u8).Integer(stream.Length);
+        result.Named("radix-tree-keys"u8).Integer(nodes);
+        result.Named("radix-tree-nodes"u8).Integer(nodes + 1);
+        result.Named("last-generated-id"u8).Id(counters.Id);
+        result.Named("max-deleted-entry-id"u8).Id(counters.MaxDeletedId);
+        result.Named("entries-added"u8).Integer(counters.Count);
+        result.Named("recorded-first-entry-id"u8).Id(stream.FirstId);
+        if (isFull)
+        {
+            WriteAll(call, stream, count < 0 ? DefaultCount : count == 0 ? long.MaxValue : count);
+        }
+        else
+        {
+            result.Named("groups"u8).Integer(stream.Groups.Count);
+            WriteEnd(result.Named("first-entry"u8), stream, 0);
+            WriteEnd(result.Named("last-entry"u8), stream, stream.Length - 1);
+        }
+
+        return call.EndReading();
+    }
+
+    private static void WriteEnd(ResultWriter result, StreamView stream, long index)
+    {
+        if (stream.Length > 0)
+        {
+            result.Entry(stream[index]);
+        }
+        else
+        {
+            result.Null();
+        }
+    }
+
+    private static void WriteAll(in CallContext call, StreamView stream, long count)
+    {
+        ResultWriter result = call.Result;
+        result.Bytes("entries"u8);
+        call.WriteEntries(stream, new ItemRange(0, stream.Length).Take(count));
+        result.Named("groups"u8).Array((int)stream.Groups.Count);
+        foreach (long index in stream.ByName(stream.Groups))
+        {
+            StreamItem group = stream[index];
+            result.Map(7);
+            result.Named("name"u8).Bytes(group.Group);
+            WriteProgress(result, stream, group);
+            WritePending(call, stream, stream.PendingOf(group.Group), count);
+            ItemRange consumers = stream.ConsumersOf(group.Group);
+            result.Named("consumers"u8).Array((int)consumers.Count);
+            foreach (long at in stream.ByName(consumers))
+            {
+                StreamItem consumer = stream[at];
+                result.Map(4);
+                result.Named("name"u8).Bytes(consumer.Consumer);
+                result.Named("seen-time"u8).Integer((long)consumer.TimeMs);
+                WritePending(call, stream, stream.OwnedBy(group.Group, consumer.Consumer), count);
+            }
+        }
+    }
+
+    private static void WritePending(in CallContext call, StreamView stream, ItemRange range, long count)
+    {
+        ResultWriter result = call.Result;
+        result.Named("pel-count"u8).Integer(range.Count);
+        result.Named("pending"u8).Array((int)range.Take(count).Count);
+        for (StreamCursor items = stream.In(range.Take(count)); !call.HasLongResult && items.MoveNext();)
+        {
+            bool namesConsumer = items.Current.Part == StreamPart.Pending;
+            StreamItem pending = stream.PendingAt(items.Current);
+            result.Array(namesConsumer ? 4 : 3);
+            result.Id(pending.Id);
+            if (namesConsumer)
+            {
+                result.Bytes(pending.Consumer);
+            }
+
+            result.Integer((long)pending.TimeMs);
+            result.Integer(pending.Count);
+        }
+    }
+
+    private static ApplyStatus Groups(ref CallContext call)
+    {
+        ApplyStatus status = Open(call, call.NextKey(), out StreamView stream);
+        if (status != ApplyStatus.Applied)
+        {
+            return status;
+        }
+
+        ResultWriter result = call.Result;
+        result.Array((int)stream.Groups.Count);
+        foreach (long index in stream.ByName(stream.Groups))
+        {
+            StreamItem group = stream[index];
+            result.Map(6);
+            result.Named("name"u8).Bytes(group.Group);
+            result.Named("consumers"u8).Integer(stream.ConsumersOf(group.Group).Count);
+            result.Named("pending"u8).Integer(stream.PendingOf(group.Group).Count);
+            WriteProgress(result, stream, group);
+        }
+
+        return call.EndReading();
+    }
+
+    private static void WriteProgress(ResultWriter result, StreamView stream, scoped in StreamItem group)
+    {
+        result.Named("last-delivered-id"u8).Id(group.Id);
+        result.Named("entries-read"u8).IntegerOrNull(group.Count == StreamItem.UnknownCount ? null : group.Count);
+        result.Named("lag"u8).IntegerOrNull(new StreamProgress(stream).LagOf(group));
+    }
+
+    private static ApplyStatus Consumers(ref CallContext call)
+    {
+        CallKey key = call.NextKey();
+        ReadOnlySpan<byte> group = call.Next();
+        ApplyStatus status = Open(call, key, out StreamView stream);
+        if (status != ApplyStatus.Applied || !stream.TryGetGroup(group, out _))
+        {
+            return status != ApplyStatus.Applied ? status : call.RefuseGroup(key, group);
+        }
+
+        ResultWriter result = call.Result;
+        ItemRange consumers = stream.ConsumersOf(group);
+        result.Array((int)consumers.Count);
+        foreach (long index in stream.ByName(consumers))
+        {
+            StreamItem consumer = stream[index];
+            result.Map(3);
+            result.Named("name"u8).Bytes(consumer.Consumer);
+            result.Named("pending"u8).Integer(stream.OwnedBy(group, consumer.Consumer).Count);
+            result.Named("idle"u8).Integer(call.IdleSince(consumer.TimeMs));
+        }
+
+        return call.EndReading();
+    }
+
+    private static ApplyStatus Open(in CallContext call, in CallKey key, out StreamView stream)
+    {
+        bool isStream = call.TryOpenStream(key, out StreamEdit edit);
+        stream = isStream ? edit.View : default;
+        return !isStream ? ApplyStatus.WrongType : stream.Exists ? ApplyStatus.Applied : call.RefuseAbsentKey();
+    }
+
+    private static ResultWriter Named(this ResultWriter result, scoped ReadOnlySpan<byte> name)
+    {
+        result.Bytes(name);
+        return result;
+    }
+
+    private static void IntegerOrNull(this ResultWriter result, long? number)
+    {
+        if (number is { } known)
+        {
+            result.Integer(known);
+        }
+        else
+        {
+            result.Null();
+        }
+    }
+}

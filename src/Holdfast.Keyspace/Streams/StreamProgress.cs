@@ -1,0 +1,44 @@
+using Holdfast.Api;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>How many entries a group has read, and still has to. Deletions in the middle of a stream may leave both unknown; the rules are those of Redis 7.0.</summary>
+internal readonly struct StreamProgress
+{
+    private readonly StreamId _first;
+    private readonly StreamId _last;
+    private readonly StreamId _maxDeleted;
+    private readonly long _length;
+    private readonly long _added;
+
+    public StreamProgress(StreamView stream)
+    {
+        StreamItem counters = stream.Counters;
+        (_first, _last, _maxDeleted, _length, _added) = (stream.FirstId, counters.Id, counters.MaxDeletedId, stream.Length, counters.Count);
+    }
+
+    /// <summary>How many entries a group has read with the next one, when it had read so many before.</summary>
+    public long ReadWith(StreamId next, long read) =>
+        read != StreamItem.UnknownCount && !HasGapFrom(next) ? read + 1 : _added > 0 ? Estimate(next) : read;
+
+    /// <summary>How many entries were not delivered to a group yet; null when that is unknown.</summary>
+    public long? LagOf(scoped in StreamItem group)
+    {
+        long read = _added > 0 && group.Count != StreamItem.UnknownCount && !HasGapFrom(group.Id) ? group.Count : Estimate(group.Id);
+        return read == StreamItem.UnknownCount ? null : _added - read;
+    }
+
+    private bool HasGapFrom(StreamId id) => _length > 0 && _maxDeleted != StreamId.Zero && _first <= _maxDeleted && id <= _maxDeleted;
+
+    // How many entries were ever added up to an ID.
+    private long Estimate(StreamId id)
+    {
+        if (_added == 0 || id == _last || (_length == 0 && id < _last))
+        {
+            return _added;
+        }
+
+        bool isWhole = _maxDeleted == StreamId.Zero || _maxDeleted < _first;
+        return id > _last || id > _first || !isWhole ? StreamItem.UnknownCount : _added - _length + (id == _first ? 1 : 0);
+    }
+}

@@ -1,0 +1,101 @@
+using Holdfast.Api;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>MAXLEN or MINID with their options, of XADD and XTRIM.</summary>
+internal struct StreamTrim
+{
+    // All of these are part of what the log means, and never change.
+    // With ~ entries go in whole runs, as Redis drops whole nodes of so many entries or bytes.
+    private const int EntriesOfRun = 100;
+    private const int BytesOfRun = 4096;
+    private const int DefaultLimit = 100 * EntriesOfRun;
+
+    // One call removes no more than this, which takes a few ms.
+    private const int MostEntries = 50_000;
+    private const int MostBytes = 16 << 20;
+
+    private long? _maxLength;
+    private StreamId? _minId;
+    private long? _limit;
+    private bool _isApproximate;
+
+    private readonly bool HasStrategy => _maxLength is not null || _minId is not null;
+
+    /// <summary>Reads an option with its arguments; null when the word is none.</summary>
+    public ApplyStatus? Read(scoped ReadOnlySpan<byte> word, ref CallContext call) =>
+        call.ArgumentsLeft == 0 ? null
+        : word.Is("maxlen"u8) ? ReadStrategy(ref call, isByLength: true)
+        : word.Is("minid"u8) ? ReadStrategy(ref call, isByLength: false)
+        : word.Is("limit"u8) ? ReadLimit(ref call)
+        : null;
+
+    /// <summary>Checks that the options fit together.</summary>
+    public readonly ApplyStatus Check(in CallContext call, bool needsStrategy) =>
+        _limit > 0 && !HasStrategy ? call.Refuse("syntax error, LIMIT cannot be used without specifying a trimming strategy"u8)
+        : needsStrategy && !HasStrategy ? call.Refuse("syntax error, XTRIM must be called with a trimming strategy"u8)
+        : _limit is not null && !_isApproximate ? call.Refuse("syntax error, LIMIT cannot be used without the special ~ option"u8)
+        : ApplyStatus.Applied;
+
+    /// <summary>Removes entries, and gives how many.</summary>
+    /// <param name="stream">The stream.</param>
+    /// <param name="hasMore">Whether another call would go on where the bound of one call stopped this one.</param>
+    public readonly long Apply(StreamEdit stream, out bool hasMore)
+    {
+        StreamView view = stream.View;
+        long excess = _maxLength is { } length ? view.Length - length : _minId?.Previous is { } last ? view.Entries(StreamId.Zero, last).Count : 0;
+        long limit = !_isApproximate || _limit == 0 ? long.MaxValue : _limit ?? DefaultLimit;
+        long wanted = Math.Min(excess, limit);
+        long seen = 0;
+        long bytes = 0;
+        (long count, long bytesOfRuns) = (0, 0);
+        for (ItemCursor entries = stream.Items.From(0); seen < Math.Min(wanted, MostEntries) && bytes < MostBytes && entries.MoveNext();)
+        {
+            seen++;
+            bytes += entries.Current.Length;
+            if (!_isApproximate || seen - count == EntriesOfRun || bytes - bytesOfRuns >= BytesOfRun)
+            {
+                (count, bytesOfRuns) = (seen, bytes);
+            }
+        }
+
+        // The last run is whole when nothing follows it.
+        count = seen > count && seen == view.Length ? seen : count;
+        hasMore = seen < wanted && limit == long.MaxValue;
+        stream.Trim(count);
+        return count;
+    }
+
+    private ApplyStatus ReadStrategy(ref CallContext call, bool isByLength)
+    {
+        if (HasStrategy)
+        {
+            return call.Refuse("syntax error, MAXLEN and MINID options at the same time are not compatible"u8);
+        }
+
+        ReadOnlySpan<byte> threshold = call.Next();
+        if (call.ArgumentsLeft > 0 && threshold is [(byte)'~' or (byte)'='])
+        {
+            _isApproximate = threshold[0] == '~';
+            threshold = call.Next();
+        }
+
+        if (!isByLength)
+        {
+            bool isId = StreamCalls.TryParseId(threshold, out StreamId id);
+            _minId = id;
+            return isId ? ApplyStatus.Applied : call.RefuseId();
+        }
+
+        bool isNumber = DecimalInteger.TryParse(threshold, out long length);
+        _maxLength = length;
+        return !isNumber ? ApplyStatus.NotAnInteger : length < 0 ? call.Refuse("The MAXLEN argument must be >= 0."u8) : ApplyStatus.Applied;
+    }
+
+    private ApplyStatus ReadLimit(ref CallContext call)
+    {
+        bool isNumber = DecimalInteger.TryParse(call.Next(), out long limit);
+        _limit = limit;
+        return !isNumber ? ApplyStatus.NotAnInteger : limit < 0 ? call.Refuse("The LIMIT argument must be >= 0."u8) : ApplyStatus.Applied;
+    }
+}

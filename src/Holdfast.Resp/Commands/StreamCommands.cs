@@ -1,0 +1,106 @@
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Resp.Pending;
+using Holdfast.Resp.Protocol;
+
+namespace Holdfast.Resp.Commands;
+
+/// <summary>The commands on streams that are more than one call.</summary>
+internal static class StreamCommands
+{
+    private const int MostStreams = 10_000;
+    private const string Syntax = "ERR syntax error";
+
+    private static readonly CommandHandler TrimOnce = FunctionCommands.Of(Function.XTrim);
+
+    /// <summary>XTRIM key MAXLEN|MINID [=|~] threshold [LIMIT count]. A transaction has room for one step.</summary>
+    public static void Trim(RespSession session, in RespCommand command)
+    {
+        if (session.Transaction.IsTaking || command.Count > CallBody.MaxArguments)
+        {
+            TrimOnce(session, command);
+            return;
+        }
+
+        StreamTrimming trimming = new(new CallArguments(Function.XTrimStep, [command[1].ToArray()], command.Copy(2, command.Count))) { Number = session.NextNumber, IsWrite = true };
+        session.Gather(trimming, exclusive: true);
+        trimming.Start(session);
+    }
+
+    /// <summary>XREAD [COUNT count] [BLOCK ms] STREAMS key... id...</summary>
+    public static void Read(RespSession session, in RespCommand command) => Read(session, command, hasGroup: false);
+
+    /// <summary>XREADGROUP GROUP group consumer [COUNT count] [BLOCK ms] [NOACK] STREAMS key... id...</summary>
+    public static void ReadGroup(RespSession session, in RespCommand command) => Read(session, command, hasGroup: true);
+
+    private static void Read(RespSession session, in RespCommand command, bool hasGroup)
+    {
+        var query = new StreamQuery([], [], Group: null, Consumer: [], Count: 0, StreamReadOptions.None);
+        long? milliseconds = null;
+        string? error = null;
+        for (int at = 1; error is null && query.Keys.Length == 0; at++)
+        {
+            error = at == command.Count ? Syntax
+                : IsOption(command, at, "block"u8, arguments: 1) ? ReadTimeout(session, command, ++at, out milliseconds)
+                : ReadOption(command, ref at, hasGroup, ref query);
+        }
+
+        error ??= hasGroup && query.Group is null ? "ERR Missing GROUP option for XREADGROUP" : null;
+        if (error is not null)
+        {
+            session.Writer.Error(error);
+        }
+        else if (session.Transaction.IsTaking || (milliseconds is null && !session.HasKeysOverPartitions))
+        {
+            session.Ask(ReplyShape.Streams, query.ReadAll().ToRequest());
+        }
+        else
+        {
+            session.ReadStreams(query, milliseconds);
+        }
+    }
+
+    // Moves to the option's last argument; gives an error, or null.
+    private static string? ReadOption(in RespCommand command, ref int at, bool hasGroup, ref StreamQuery query)
+    {
+        if (IsOption(command, at, "count"u8, arguments: 1))
+        {
+            bool isNumber = IntegerText.TryParse(command[++at], out long count);
+            query = query with { Count = Math.Max(count, 0) };
+            return isNumber ? null : Encoding.ASCII.GetString(StringCommands.NotAnInteger);
+        }
+
+        if (IsOption(command, at, "streams"u8, arguments: 1))
+        {
+            (int streams, int odd) = Math.DivRem(command.Count - at - 1, 2);
+            query = query with { Keys = command.Copy(at + 1, at + 1 + streams), Ids = command.Copy(at + 1 + streams, command.Count) };
+            return odd != 0 ? "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified."
+                : streams > MostStreams ? "ERR one command reads at most 10,000 streams"
+                : null;
+        }
+
+        if (IsOption(command, at, "group"u8, arguments: 2))
+        {
+            query = query with { Group = command[++at].ToArray(), Consumer = command[++at].ToArray() };
+            return hasGroup ? null : "ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.";
+        }
+
+        query = query with { Options = StreamReadOptions.NoAck };
+        return !IsOption(command, at, "noack"u8, arguments: 0) ? Syntax
+            : hasGroup ? null
+            : "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.";
+    }
+
+    private static string? ReadTimeout(RespSession session, in RespCommand command, int at, out long? milliseconds)
+    {
+        bool isNumber = IntegerText.TryParse(command[at], out long given);
+        milliseconds = given;
+        return session.IsOfScript ? $"ERR {Encoding.ASCII.GetString(command[0])} command is not allowed with BLOCK option from scripts"
+            : !isNumber ? "ERR timeout is not an integer or out of range"
+            : given < 0 ? "ERR timeout is negative"
+            : null;
+    }
+
+    private static bool IsOption(in RespCommand command, int at, ReadOnlySpan<byte> word, int arguments) =>
+        at + arguments < command.Count && Ascii.EqualsIgnoreCase(command[at], word);
+}

@@ -1,0 +1,134 @@
+using Holdfast.Access;
+using Holdfast.Api;
+
+namespace Holdfast.Resp.Commands;
+
+/// <summary>The rows of commands on the consumer groups of streams.</summary>
+internal static class StreamGroupRows
+{
+    /// <summary>The rows.</summary>
+    public static IReadOnlyList<CommandSpec> All { get; } =
+    [
+        new("xgroup", -2, CommandTraits.None, CommandCommands.Help)
+        {
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "A container for commands on consumer groups",
+            Complexity = "Depends on subcommand.",
+            Subcommands =
+            [
+                new("create", -5, CommandTraits.Write | CommandTraits.DenyOom, FunctionCommands.Of(Function.XGroupCreate))
+                {
+                    Arguments = "key groupname id [MKSTREAM] [ENTRIESREAD entries_read:integer]",
+                    Keys = KeyPositions.Second("RW insert"),
+                    Topics = CommandCategories.Stream,
+                    Group = "stream",
+                    Since = "5.0.0",
+                    Summary = "Create a consumer group.",
+                    Complexity = "O(log(N))",
+                },
+                new("createconsumer", 5, CommandTraits.Write | CommandTraits.DenyOom, FunctionCommands.Of(Function.XGroupCreateConsumer))
+                {
+                    Arguments = "key groupname consumername",
+                    Keys = KeyPositions.Second("RW insert"),
+                    Topics = CommandCategories.Stream,
+                    Group = "stream",
+                    Since = "6.2.0",
+                    Summary = "Add a consumer to a group.",
+                    Complexity = "O(log(N))",
+                },
+                new("delconsumer", 5, CommandTraits.Write, FunctionCommands.Of(Function.XGroupDelConsumer))
+                {
+                    Arguments = "key groupname consumername",
+                    Keys = KeyPositions.Second("RW delete"),
+                    Topics = CommandCategories.Stream,
+                    Group = "stream",
+                    Since = "5.0.0",
+                    Summary = "Remove a consumer from a group.",
+                    Complexity = "O(M*log(N)) for its M pending entries",
+                },
+                new("destroy", 4, CommandTraits.Write, FunctionCommands.Of(Function.XGroupDestroy))
+                {
+                    Arguments = "key groupname",
+                    Keys = KeyPositions.Second("RW delete"),
+                    Topics = CommandCategories.Stream,
+                    Group = "stream",
+                    Since = "5.0.0",
+                    Summary = "Remove a consumer group.",
+                    Complexity = "O(M) for its M pending entries",
+                },
+                new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
+                {
+                    Topics = CommandCategories.Stream,
+                    Group = "stream",
+                    Since = "5.0.0",
+                    Summary = "Show helpful text about the different subcommands.",
+                },
+                new("setid", -5, CommandTraits.Write, FunctionCommands.Of(Function.XGroupSetId))
+                {
+                    Arguments = "key groupname id [ENTRIESREAD entries_read:integer]",
+                    Keys = KeyPositions.Second("RW update"),
+                    Topics = CommandCategories.Stream,
+                    Group = "stream",
+                    Since = "5.0.0",
+                    Summary = "Set the last ID that a consumer group has delivered.",
+                    Complexity = "O(log(N))",
+                },
+            ],
+        },
+        new("xreadgroup", -7, CommandTraits.Write | CommandTraits.Blocking, StreamCommands.ReadGroup)
+        {
+            Arguments = "GROUP group_consumer{group consumer} [COUNT count:integer] [BLOCK milliseconds:integer] [NOACK] STREAMS streams{key... id...}",
+            Keys = KeyPositions.OfStreams(4, "RO access"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "Deliver entries of streams to a consumer of a group, or block until there are some",
+            Limits = "delivers at most 10,000 entries of a stream at once",
+            Complexity = "O(M*log(N)) for M entries",
+        },
+        new("xack", -4, CommandTraits.Write | CommandTraits.Fast, FunctionCommands.Of(Function.XAck))
+        {
+            Arguments = "key group id...",
+            Keys = KeyPositions.One("RW update"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "Acknowledge entries, so that they are no longer pending in a group",
+            Complexity = "O(log(N)) for each entry",
+        },
+        new("xpending", -3, CommandTraits.ReadOnly, FunctionCommands.Of(Function.XPending))
+        {
+            Arguments = "key group [filters{[IDLE min-idle-time:integer] start end count:integer [consumer]}]",
+            Keys = KeyPositions.One("RO access"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "Get the entries that a group has delivered and that are not acknowledged",
+            Complexity = "O(M) for the M pending entries that it looks at",
+            Tips = ["nondeterministic_output"],
+        },
+        new("xclaim", -6, CommandTraits.Write | CommandTraits.Fast, FunctionCommands.Of(Function.XClaim))
+        {
+            Arguments = "key group consumer min-idle-time id... [IDLE ms:integer] [TIME unix-time-milliseconds:unix-time] [RETRYCOUNT count:integer] [FORCE] [JUSTID] [LASTID lastid]",
+            Keys = KeyPositions.One("RW update"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "Hand pending entries to another consumer",
+            Complexity = "O(log(N)) for each entry",
+            Tips = ["nondeterministic_output"],
+        },
+        new("xautoclaim", -6, CommandTraits.Write | CommandTraits.Fast, FunctionCommands.Of(Function.XAutoClaim))
+        {
+            Arguments = "key group consumer min-idle-time start [COUNT count:integer] [JUSTID]",
+            Keys = KeyPositions.One("RW delete"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "6.2.0",
+            Summary = "Hand the entries that were pending for a time to another consumer",
+            Complexity = "O(M*log(N)) for the M pending entries that it looks at",
+            Tips = ["nondeterministic_output"],
+        },
+    ];
+}

@@ -1,0 +1,147 @@
+using Holdfast.Access;
+using Holdfast.Api;
+
+namespace Holdfast.Resp.Commands;
+
+/// <summary>The rows of commands on the entries of streams.</summary>
+internal static class StreamRows
+{
+    /// <summary>The rows.</summary>
+    public static IReadOnlyList<CommandSpec> All { get; } =
+    [
+        new("xadd", -5, CommandTraits.Write | CommandTraits.DenyOom | CommandTraits.Fast, FunctionCommands.Of(Function.XAdd))
+        {
+            Arguments = "key [NOMKSTREAM] [trim{strategy(MAXLEN|MINID) [operator] threshold [LIMIT count:integer]}] id field_value{field value}...",
+            Keys = KeyPositions.One("RW update"),
+            KeyNotes = "UPDATE instead of INSERT because of the optional trimming feature",
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "Append an entry to a stream",
+            Limits = "trims at most 50,000 entries at once",
+            Complexity = "O(log(N)), and O(M) for the M entries that it trims",
+            Tips = ["nondeterministic_output"],
+        },
+        new("xrange", -4, CommandTraits.ReadOnly, FunctionCommands.Of(Function.XRange))
+        {
+            Arguments = "key start end [COUNT count:integer]",
+            Keys = KeyPositions.One("RO access"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "Get the entries of a stream between two IDs",
+            Complexity = "O(log(N)+M) for M entries",
+        },
+        new("xrevrange", -4, CommandTraits.ReadOnly, FunctionCommands.Of(Function.XRevRange))
+        {
+            Arguments = "key end start [COUNT count:integer]",
+            Keys = KeyPositions.One("RO access"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "Get the entries of a stream between two IDs, the newest first",
+            Complexity = "O(log(N)+M) for M entries",
+        },
+        new("xlen", 2, CommandTraits.ReadOnly | CommandTraits.Fast, FunctionCommands.Of(Function.XLen))
+        {
+            Arguments = "key",
+            Keys = KeyPositions.One("RO"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "Get the number of entries in a stream",
+            Complexity = "O(log(N))",
+        },
+        new("xdel", -3, CommandTraits.Write | CommandTraits.Fast, FunctionCommands.Of(Function.XDel))
+        {
+            Arguments = "key id...",
+            Keys = KeyPositions.One("RW delete"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "Remove entries from a stream",
+            Complexity = "O(log(N)) for each entry",
+        },
+        new("xtrim", -4, CommandTraits.Write, StreamCommands.Trim)
+        {
+            Arguments = "key trim{strategy(MAXLEN|MINID) [operator] threshold [LIMIT count:integer]}",
+            Keys = KeyPositions.One("RW delete"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "Remove the oldest entries of a stream",
+            Limits = "trims in steps of 50,000 entries, and takes one step in a transaction",
+            Complexity = "O(M) for the M entries that it removes",
+            Tips = ["nondeterministic_output"],
+        },
+        new("xsetid", -3, CommandTraits.Write | CommandTraits.DenyOom | CommandTraits.Fast, FunctionCommands.Of(Function.XSetId))
+        {
+            Arguments = "key last-id [ENTRIESADDED entries_added:integer] [MAXDELETEDID max_deleted_entry_id]",
+            Keys = KeyPositions.One("RW update"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "Set the last ID of a stream",
+            Complexity = "O(log(N))",
+        },
+        new("xread", -4, CommandTraits.ReadOnly | CommandTraits.Blocking, StreamCommands.Read)
+        {
+            Arguments = "[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS streams{key... id...}",
+            Keys = KeyPositions.OfStreams(1, "RO access"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "Get the entries of streams after some IDs, or block until there are some",
+            Limits = "gives about 16 MiB of entries at once",
+            Complexity = "O(log(N)+M) for the M entries of each stream",
+        },
+        new("xinfo", -2, CommandTraits.None, CommandCommands.Help)
+        {
+            Group = "stream",
+            Since = "5.0.0",
+            Summary = "A container for commands that describe streams",
+            Complexity = "Depends on subcommand.",
+            Subcommands =
+            [
+                new("consumers", 4, CommandTraits.ReadOnly, FunctionCommands.Of(Function.XInfoConsumers))
+                {
+                    Arguments = "key groupname",
+                    Keys = KeyPositions.Second("RO access"),
+                    Topics = CommandCategories.Stream,
+                    Group = "stream",
+                    Since = "5.0.0",
+                    Summary = "List the consumers of a group.",
+                    Complexity = "O(M*log(N)) for M consumers",
+                    Tips = ["nondeterministic_output"],
+                },
+                new("groups", 3, CommandTraits.ReadOnly, FunctionCommands.Of(Function.XInfoGroups))
+                {
+                    Arguments = "key",
+                    Keys = KeyPositions.Second("RO access"),
+                    Topics = CommandCategories.Stream,
+                    Group = "stream",
+                    Since = "5.0.0",
+                    Summary = "List the consumer groups of a stream.",
+                    Complexity = "O(M*log(N)) for M groups",
+                },
+                new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
+                {
+                    Topics = CommandCategories.Stream,
+                    Group = "stream",
+                    Since = "5.0.0",
+                    Summary = "Show helpful text about the different subcommands.",
+                },
+                new("stream", -3, CommandTraits.ReadOnly, FunctionCommands.Of(Function.XInfoStream))
+                {
+                    Arguments = "key [full{FULL [COUNT count:integer]}]",
+                    Keys = KeyPositions.Second("RO access"),
+                    Topics = CommandCategories.Stream,
+                    Group = "stream",
+                    Since = "5.0.0",
+                    Summary = "Describe a stream.",
+                    Complexity = "O(log(N)); with FULL, O(M) for the M entries, groups and consumers that it shows",
+                },
+            ],
+        },
+    ];
+}

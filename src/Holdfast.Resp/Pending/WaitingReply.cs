@@ -1,0 +1,185 @@
+using System.Security.Cryptography;
+using Holdfast.Access;
+using Holdfast.Api;
+
+namespace Holdfast.Resp.Pending;
+
+/// <summary>
+/// The reply to a command that waits while its keys have nothing for it. It waits for its turn at the leader of each key (<see cref="Operation.Await"/>), then asks for what it
+/// wants with a request like any other. Where somebody else was faster it waits again, in its old place.
+/// </summary>
+/// <param name="keys">The keys that it waits for, each once.</param>
+/// <param name="user">Who gave the command.</param>
+internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : GatheredReply
+{
+    /// <summary>Who waits longer asks again, so that one that was forgotten somewhere doesn't wait for ever.</summary>
+    private const long MostWaitMs = 30_000;
+
+    /// <summary>Nobody sees the end of that.</summary>
+    private const long Ever = 1L << 50;
+
+    private readonly bool[] _asked = new bool[keys.Count];
+    private UInt128 _ticket;
+    private long _untilMicros;
+    private bool _isOver;
+
+    /// <summary>Whether it waits, so that its client may leave without losing anything.</summary>
+    public bool IsWaiting { get; private set; }
+
+    /// <summary>Whether it has asked for a turn.</summary>
+    protected bool HasWaited { get; private set; }
+
+    /// <summary>Ends the wait, with an error if there is one, else as if its time were over.</summary>
+    public void End(RespSession session, ReadOnlySpan<byte> error)
+    {
+        if (!error.IsEmpty)
+        {
+            Fail(error);
+        }
+
+        Leave(session);
+    }
+
+    /// <summary>Gives up its places.</summary>
+    public void Leave(RespSession session)
+    {
+        (_isOver, IsWaiting, Outstanding) = (true, false, 0);
+        for (int i = 0; HasWaited && i < keys.Count; i++)
+        {
+            Ask(session, i, milliseconds: 0, RequestId.Unheard);
+        }
+    }
+
+    /// <summary>Takes its place in time, and may wait for so many ms from now on; 0 stands for any time.</summary>
+    protected void Arrive(RespSession session, long milliseconds)
+    {
+        // Two nodes may number their clients alike.
+        ulong client = ((ulong)session.Client.Id << 32) | (uint)RandomNumberGenerator.GetInt32(int.MaxValue);
+        _ticket = new UInt128((ulong)session.Server.Clock.UnixTimeMicroseconds, client);
+        _untilMicros = milliseconds is 0 or >= Ever ? long.MaxValue : session.NowMicros + (milliseconds * 1_000);
+        Outstanding = 1;
+    }
+
+    /// <summary>Waits for a turn at any key.</summary>
+    protected void Await(RespSession session)
+    {
+        IsWaiting = session.Client.IsBlocked = true;
+        long left = Math.Min(((_untilMicros - session.NowMicros) / 1_000) + 1, MostWaitMs);
+        for (int i = 0; i < keys.Count; i++)
+        {
+            if (!_asked[i])
+            {
+                _asked[i] = true;
+                Ask(session, i, Math.Max(left, 1), RequestId.Of(Number, i));
+            }
+        }
+
+        HasWaited = true;
+    }
+
+    /// <summary>The id for one of its own requests, whose reply goes to <see cref="TakeOwn"/>.</summary>
+    protected ulong IdOf(int part) => RequestId.Of(Number, (2 * keys.Count) + part);
+
+    /// <summary>Ends with the fault of a reply.</summary>
+    protected void FailBy(RespSession session, in Reply reply) => End(session, FaultText.Of(reply.Fault, reply.Outcome, reply.Payload, IsWrite));
+
+    /// <summary>What it waits for at a key, without its place.</summary>
+    protected abstract ElementWait WaitAt(int key);
+
+    /// <summary>It is its turn at a key.</summary>
+    protected abstract void UseTurn(RespSession session, int key);
+
+    /// <summary>Takes the reply to one of its own requests.</summary>
+    protected abstract void TakeOwn(RespSession session, int part, in Reply reply);
+
+    /// <inheritdoc/>
+    protected sealed override bool IsResult(FaultCode fault) => true;
+
+    /// <inheritdoc/>
+    protected sealed override bool Take(RespSession session, int part, in Reply reply)
+    {
+        if (part >= 2 * keys.Count)
+        {
+            TakeOwn(session, part - (2 * keys.Count), reply);
+        }
+        else if (part < keys.Count)
+        {
+            TakeTurn(session, part, reply);
+        }
+        else
+        {
+            TakeLeader(session, part - keys.Count, reply);
+        }
+
+        Outstanding = _isOver ? 0 : 1;
+        return false;
+    }
+
+    private void TakeTurn(RespSession session, int key, in Reply reply)
+    {
+        _asked[key] = false;
+        if (!IsWaiting)
+        {
+            return;
+        }
+
+        if (reply.Fault == FaultCode.NoLeader)
+        {
+            // A read finds the next leader, or fails as others do.
+            _asked[key] = true;
+            session.Send(new Request { Operation = Operation.Measure, Key = keys[key], Id = RequestId.Of(Number, keys.Count + key) }, mayBeStale: false);
+        }
+        else if (reply.Fault is not (FaultCode.None or FaultCode.Timeout))
+        {
+            FailBy(session, reply);
+        }
+        else if ((reply.Flags & ReplyFlags.Found) != ReplyFlags.None)
+        {
+            BeginTurn(session, key);
+        }
+        else if (session.NowMicros >= _untilMicros)
+        {
+            Leave(session);
+        }
+        else
+        {
+            Await(session);
+        }
+    }
+
+    // While it uses a turn at another key, what that brings must not be lost.
+    private void TakeLeader(RespSession session, int key, in Reply reply)
+    {
+        _asked[key] = false;
+        if (IsWaiting && reply.Fault == FaultCode.None)
+        {
+            Await(session);
+        }
+        else if (IsWaiting)
+        {
+            FailBy(session, reply);
+        }
+    }
+
+    private void BeginTurn(RespSession session, int key)
+    {
+        IsWaiting = false;
+        session.RestartTime(Number);
+        if (session.MayStillActAs(user))
+        {
+            UseTurn(session, key);
+        }
+        else
+        {
+            End(session, "NOPERM ACLs rules changed between the moment the command was given and the moment it could be carried out."u8);
+        }
+    }
+
+    private void Ask(RespSession session, int key, long milliseconds, ulong id)
+    {
+        ElementWait wait = WaitAt(key) with { HasWaited = HasWaited, Ticket = _ticket };
+        Span<byte> value = stackalloc byte[ElementWait.Size + (wait.Stream?.Size ?? 0)];
+        wait.Write(value);
+        session.Send(new Request { Operation = Operation.Await, Key = keys[key], Value = value, Argument = milliseconds, Id = id }, mayBeStale: false, waitMs: (uint)milliseconds);
+    }
+}

@@ -1,0 +1,126 @@
+using Holdfast.Resp.Tests.Fakes;
+
+namespace Holdfast.Resp.Tests.Commands;
+
+/// <summary>What streams do that can't be compared with Redis byte by byte: times, waiting, and Holdfast's own bounds.</summary>
+public sealed class StreamCommandTests : IDisposable
+{
+    private const string Entry = "*1\r\n*2\r\n$1\r\ns\r\n*1\r\n*2\r\n$3\r\n2-0\r\n*2\r\n$1\r\na\r\n$1\r\nb\r\n";
+
+    private readonly FakeNode _node = new();
+    private readonly FakeConnection _client;
+    private readonly FakeConnection _other;
+
+    public StreamCommandTests() => (_client, _other) = (_node.Connect(), _node.Connect());
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        _other.Dispose();
+    }
+
+    [Fact]
+    public void An_id_is_the_time_and_never_goes_back()
+    {
+        Assert.Equal("$15\r\n1700000000123-0\r\n$15\r\n1700000000123-1\r\n", _client.Send("XADD s * a b\r\nXADD s * a b\r\n"));
+        _node.Clock.UnixTimeMicroseconds += 2_000;
+        Assert.Equal("$15\r\n1700000000125-0\r\n", _client.Send("XADD s * a b\r\n"));
+        Assert.Equal("+OK\r\n$15\r\n1800000000000-8\r\n", _client.Send("XSETID s 1800000000000-7\r\nXADD s * a b\r\n"));
+    }
+
+    [Fact]
+    public void Pending_entries_grow_idle_while_nobody_writes()
+    {
+        _client.Send("XADD s 1 a b\r\nXGROUP CREATE s g 0\r\nXREADGROUP GROUP g c STREAMS s >\r\n");
+        _node.Clock.UnixTimeMicroseconds += 300_000;
+        Assert.Equal("*1\r\n*4\r\n$3\r\n1-0\r\n$1\r\nc\r\n:300\r\n:1\r\n", _client.Send("XPENDING s g - + 1\r\n"));
+        Assert.EndsWith("idle\r\n:300\r\n", _client.Send("XINFO CONSUMERS s g\r\n"), StringComparison.Ordinal);
+        Assert.Equal("*0\r\n*1\r\n$3\r\n1-0\r\n", _client.Send("XCLAIM s g d 301 1 JUSTID\r\nXCLAIM s g d 300 1 JUSTID\r\n"));
+    }
+
+    [Theory]
+    [InlineData("XREAD BLOCK 0 STREAMS r s $ $")]
+    [InlineData("XREADGROUP GROUP g c BLOCK 0 STREAMS r s > >")]
+    public void A_blocked_reader_gets_what_is_added_and_then_goes_on(string command)
+    {
+        _other.Send("XADD s 1 a b\r\nXGROUP CREATE s g $\r\nXGROUP CREATE r g $ MKSTREAM\r\n");
+        Assert.Equal("", _client.Send(command + "\r\nPING\r\n"));
+        Assert.True(_client.Session.IsBlocked);
+        _other.Send("XADD s 2 a b\r\n");
+        Assert.Equal(Entry + "+PONG\r\n", _client.Send(""));
+        Assert.Equal(0, _node.Gate.Waiters.Count);
+    }
+
+    [Fact]
+    public void A_consumer_that_was_too_slow_waits_on_until_its_time_is_over()
+    {
+        _client.Send("XGROUP CREATE s g $ MKSTREAM\r\nXREADGROUP GROUP g c BLOCK 1500 STREAMS s >\r\n");
+        Assert.EndsWith(Entry, _other.Send("MULTI\r\nXADD s 2 a b\r\nXREADGROUP GROUP g d STREAMS s >\r\nEXEC\r\n"), StringComparison.Ordinal);
+        Assert.Equal("", _client.Send(""));
+        _node.Clock.MonotonicMs += 1_500;
+        _node.Clock.UnixTimeMicroseconds += 1_600_000;
+        Assert.Equal("*-1\r\n", _client.Send(""));
+    }
+
+    [Theory]
+    [InlineData("DEL s", "-UNBLOCKED the stream key no longer exists\r\n")]
+    [InlineData("SET s text", "-UNBLOCKED the stream key no longer exists\r\n")]
+    [InlineData("MULTI\r\nXGROUP DESTROY s g\r\nXADD s 2 a b\r\nEXEC", "-NOGROUP the consumer group this client was blocked on no longer exists\r\n")]
+    public void A_blocked_consumer_hears_that_its_stream_or_group_has_gone(string change, string expected)
+    {
+        _client.Send("XGROUP CREATE s g $ MKSTREAM\r\nXREADGROUP GROUP g c BLOCK 0 STREAMS s >\r\n");
+        _other.Send(change + "\r\n");
+        Assert.Equal(expected, _client.Send(""));
+    }
+
+    [Fact]
+    public void A_blocked_reader_without_a_group_outlasts_another_type()
+    {
+        _client.Send("XREAD BLOCK 0 STREAMS s $\r\n");
+        _other.Send("SET s text\r\n");
+        Assert.Equal("", _client.Send(""));
+        _other.Send("DEL s\r\nXADD s 2 a b\r\n");
+        Assert.Equal(Entry, _client.Send(""));
+    }
+
+    [Fact]
+    public void Trimming_takes_as_many_steps_as_it_needs_but_one_in_a_transaction()
+    {
+        Fill(entries: 70, bytes: 1 << 20);
+        Assert.Equal("+OK\r\n+QUEUED\r\n*1\r\n:16\r\n", _client.Send("MULTI\r\nXTRIM s MAXLEN 1\r\nEXEC\r\n"));
+        Assert.Equal(":53\r\n:1\r\n", _client.Send("XTRIM s MAXLEN 1\r\nXLEN s\r\n"));
+    }
+
+    [Fact]
+    public void A_group_is_delivered_no_more_than_a_reply_holds()
+    {
+        Fill(entries: 3, bytes: 7 << 20);
+        _client.Send("XGROUP CREATE s g 0\r\n");
+        Assert.StartsWith("*1\r\n*2\r\n$1\r\ns\r\n*2\r\n", _client.Send("XREADGROUP GROUP g c STREAMS s >\r\n"), StringComparison.Ordinal);
+        Assert.StartsWith("*4\r\n:2\r\n", _client.Send("XPENDING s g\r\n"), StringComparison.Ordinal);
+        Assert.StartsWith("*1\r\n*2\r\n$1\r\ns\r\n*1\r\n*2\r\n$3\r\n3-0\r\n", _client.Send("XREADGROUP GROUP g c STREAMS s >\r\n"), StringComparison.Ordinal);
+        Assert.StartsWith("*3\r\n$3\r\n3-0\r\n*2\r\n", _client.Send("XAUTOCLAIM s g d 0 0\r\n"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("XGROUP CREATE s NAME 0")]
+    [InlineData("XGROUP CREATECONSUMER s g NAME")]
+    [InlineData("XREADGROUP GROUP g NAME STREAMS s >")]
+    [InlineData("XCLAIM s g NAME 0 1 FORCE")]
+    public void A_name_has_at_most_1024_bytes(string command)
+    {
+        _client.Send("XADD s 1 a b\r\nXGROUP CREATE s g 0\r\n");
+        string With(int length) => command.Replace("NAME", new string('n', length), StringComparison.Ordinal) + "\r\n";
+        Assert.Equal("-ERR the name of a group or consumer has at most 1024 bytes\r\n", _client.Send(With(1025)));
+        Assert.NotEqual('-', _client.Send(With(1024))[0]);
+    }
+
+    private void Fill(int entries, int bytes)
+    {
+        string value = new('v', bytes);
+        for (int id = 1; id <= entries; id++)
+        {
+            _client.Call("XADD", "s", $"{id}-0", "f", value);
+        }
+    }
+}
