@@ -182,43 +182,6 @@ internal static class ClientCommands
         }
     }
 
-    /// <summary>CLIENT TRACKING ON|OFF [option ...]: it is always off.</summary>
-    public static void Tracking(RespSession session, in RespCommand command)
-    {
-        if (Ascii.EqualsIgnoreCase(command[2], "on"u8))
-        {
-            session.Writer.Error("ERR CLIENT TRACKING is not supported: clients are not told of changed keys, and must not cache them"u8);
-        }
-        else if (Ascii.EqualsIgnoreCase(command[2], "off"u8) && command.Count == 3)
-        {
-            session.Writer.Ok();
-        }
-        else
-        {
-            session.Writer.Error("ERR syntax error"u8);
-        }
-    }
-
-    /// <summary>CLIENT TRACKINGINFO.</summary>
-    public static void TrackingInfo(RespSession session, in RespCommand command)
-    {
-        session.Writer.Map(3);
-        session.Writer.Bulk("flags"u8);
-        session.Writer.Set(1);
-        session.Writer.Bulk("off"u8);
-        session.Writer.Bulk("redirect"u8);
-        session.Writer.Integer(-1);
-        session.Writer.Bulk("prefixes"u8);
-        session.Writer.Array(0);
-    }
-
-    /// <summary>CLIENT GETREDIR.</summary>
-    public static void GetRedirection(RespSession session, in RespCommand command) => session.Writer.Integer(-1);
-
-    /// <summary>CLIENT CACHING YES|NO.</summary>
-    public static void Caching(RespSession session, in RespCommand command) => session.Writer.Error(
-        "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled"u8);
-
     /// <summary>Reads a name, which has no spaces or control characters; answers with an error about <paramref name="what"/> otherwise.</summary>
     public static bool TryReadName(RespSession session, ReadOnlySpan<byte> bytes, string what, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out string? name)
     {

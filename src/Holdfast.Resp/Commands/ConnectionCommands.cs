@@ -45,6 +45,7 @@ internal static class ConnectionCommands
     {
         session.Writer.Ok();
         session.StopListening();
+        session.StopTracking();
         session.CloseAfterReplies();
     }
 
@@ -53,6 +54,7 @@ internal static class ConnectionCommands
     {
         session.TurnReplies(on: true);
         session.StopListening();
+        session.StopTracking();
         session.Client.Resp3 = false;
         session.Client.Name = "";
         session.TakesStaleReads = false;

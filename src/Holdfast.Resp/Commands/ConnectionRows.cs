@@ -26,7 +26,7 @@ internal static class ConnectionRows
             Complexity = "Depends on subcommand.",
             Subcommands =
             [
-                new("caching", 3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.Caching)
+                new("caching", 3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, TrackingCommands.Caching)
                 {
                     Arguments = "mode(YES|NO)",
                     Topics = CommandCategories.Connection,
@@ -41,7 +41,7 @@ internal static class ConnectionRows
                     Since = "2.6.9",
                     Summary = "Get the current connection name",
                 },
-                new("getredir", 2, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.GetRedirection)
+                new("getredir", 2, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, TrackingCommands.GetRedirection)
                 {
                     Topics = CommandCategories.Connection,
                     Group = "connection",
@@ -89,6 +89,15 @@ internal static class ConnectionRows
                     Complexity = "O(N) where N is the number of client connections",
                     Tips = ["nondeterministic_output"],
                 },
+                new("missed", 3, CommandTraits.NoScript, TrackingCommands.Missed)
+                {
+                    Arguments = "position",
+                    Topics = CommandCategories.Connection,
+                    Group = "connection",
+                    Since = "7.0.0",
+                    Summary = "Get the tracked keys that changed since a position (Holdfast only)",
+                    Complexity = "O(N) where N is the number of changes since the position",
+                },
                 new("no-evict", 3, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.OnOrOff)
                 {
                     Arguments = "enabled(ON|OFF)",
@@ -114,6 +123,14 @@ internal static class ConnectionRows
                     Summary = "Stop processing commands from clients for some time",
                     Limits = "is refused",
                 },
+                new("position", 2, CommandTraits.NoScript, TrackingCommands.Position)
+                {
+                    Topics = CommandCategories.Connection,
+                    Group = "connection",
+                    Since = "7.0.0",
+                    Summary = "Get the position in the history up to which invalidations were sent (Holdfast only)",
+                    Complexity = "O(N) where N is the number of partitions",
+                },
                 new("reply", 3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.ReplyMode)
                 {
                     Arguments = "on_off_skip(ON|OFF|SKIP)",
@@ -138,17 +155,17 @@ internal static class ConnectionRows
                     Since = "2.6.9",
                     Summary = "Set the current connection name",
                 },
-                new("tracking", -3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.Tracking)
+                new("tracking", -3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, TrackingCommands.Tracking)
                 {
-                    Arguments = "status(ON|OFF)",
+                    Arguments = "status(ON|OFF) [REDIRECT client-id:integer] [PREFIX prefix]... [BCAST] [OPTIN] [OPTOUT] [NOLOOP]",
                     Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "6.0.0",
                     Summary = "Enable or disable server assisted client side caching support",
-                    Limits = "is refused: clients keep no copies that the server tells them to drop",
+                    Limits = "invalidations may follow the writer's reply by some ms; REDIRECT needs a connection of the same user to the same node",
                     Complexity = "O(1). Some options may introduce additional complexity.",
                 },
-                new("trackinginfo", 2, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.TrackingInfo)
+                new("trackinginfo", 2, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, TrackingCommands.Info)
                 {
                     Topics = CommandCategories.Connection,
                     Group = "connection",

@@ -10,8 +10,8 @@ internal sealed class DatabaseSwap(int one, int other, int partitions) : Gathere
     /// <summary>Each may have its like in the other database, which makes three operations of a batch.</summary>
     private const int MostKeys = Limits.MaxBatchOperations / 3;
 
-    // Names that no client can see: there is no such database, and nobody sees the middle of the change.
-    private static readonly byte[] Aside = [.. KeyDatabase.Others, .. "-:"u8];
+    /// <summary>Names that no client can see: there is no such database, and nobody sees the middle of the change.</summary>
+    public static readonly byte[] Aside = [.. KeyDatabase.Others, .. "-:"u8];
 
     private readonly HashSet<byte[]>[] _names = [new(BytesComparer.Instance), new(BytesComparer.Instance)];
 

@@ -3,27 +3,19 @@ using System.Globalization;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.Changes;
 
 namespace Holdfast.Resp.PubSub;
 
 /// <summary>
-/// Tells those who listen at this node what happens to keys. It follows the changes of all partitions, from any replica, while somebody listens to channels for that. Used
-/// on the thread of the sessions.
+/// Tells those who listen at this node what happens to keys. It reads the feed while somebody listens to channels for that. Used on the thread of the sessions.
 /// </summary>
-internal sealed class KeyEvents(IRequestGate gate) : IReplySink
+internal sealed class KeyEvents(ChangeFeed feed) : IChangeReader
 {
-    private const int WaitMs = 10_000;
-
-    // For the way there and back.
-    private const int TimeoutMs = WaitMs + 5_000;
-
     private static readonly byte[] Ours = "__key"u8.ToArray();
 
     private readonly HashSet<RespSession> _listeners = [];
-    private readonly ArrayBufferWriter<byte> _request = new();
     private readonly ArrayBufferWriter<byte> _channel = new();
-    private IRequestSession? _session;
-    private bool[] _follows = [];
 
     /// <summary>What is told to those who listen to more than these channels. Who names them is told all, if nothing else is set.</summary>
     public KeyEventClasses Classes { get; set; }
@@ -36,87 +28,19 @@ internal sealed class KeyEvents(IRequestGate gate) : IReplySink
     {
         if (!channels[ChannelKind.Channel].Any(name => IsOurs(name)) && !channels[ChannelKind.Pattern].Any(pattern => IsOurs(pattern) || Ours.AsSpan().StartsWith(GlobPattern.LiteralPrefix(pattern))))
         {
-            _listeners.Remove(session);
+            if (_listeners.Remove(session) && _listeners.Count == 0)
+            {
+                feed.Remove(this);
+            }
         }
         else if (_listeners.Add(session) && _listeners.Count == 1)
         {
-            Follow();
+            feed.Add(this);
         }
     }
 
     /// <inheritdoc/>
-    public void OnReplies(ReadOnlySpan<byte> replies)
-    {
-        while (Reply.TryRead(replies, out Reply reply, out int consumed) == OperationStatus.Done)
-        {
-            replies = replies[consumed..];
-            int partition = (int)(reply.Id / 2);
-            if (_listeners.Count == 0)
-            {
-                _follows[partition] = false;
-                continue;
-            }
-
-            if (reply.Fault != FaultCode.None)
-            {
-                // A read waits until there is a leader.
-                Ask(Operation.Count, partition, after: null);
-                continue;
-            }
-
-            bool wasWaiting = reply.Id % 2 == 1;
-            ReadOnlySpan<byte> page = wasWaiting ? default : reply.Payload;
-            while (ChangeItem.TryRead(ref page, out ChangeItem change))
-            {
-                Tell(change);
-            }
-
-            Ask(Operation.Changes, partition, wasWaiting ? null : new Revision((ulong)reply.Number));
-        }
-
-        _session!.Submit(_request.WrittenSpan);
-        _request.ResetWrittenCount();
-    }
-
-    private void Follow()
-    {
-        _session ??= gate.Open(this);
-        if (_follows.Length < gate.PartitionCount)
-        {
-            Array.Resize(ref _follows, gate.PartitionCount);
-        }
-
-        for (int partition = 0; partition < _follows.Length; partition++)
-        {
-            if (!_follows[partition])
-            {
-                _follows[partition] = true;
-                Ask(Operation.Changes, partition, after: null);
-            }
-        }
-
-        _session.Submit(_request.WrittenSpan);
-        _request.ResetWrittenCount();
-    }
-
-    // Without a revision: from now on.
-    private void Ask(Operation operation, int partition, Revision? after)
-    {
-        bool isPoll = operation == Operation.Changes;
-        new Request
-        {
-            Operation = operation,
-            Flags = !isPoll ? RequestFlags.None : after is null ? RequestFlags.Stale | RequestFlags.FromNow : RequestFlags.Stale,
-            Id = ((ulong)partition * 2) + (isPoll ? 0UL : 1),
-            TimeoutMs = TimeoutMs,
-            Partition = new PartitionId((uint)partition),
-            Revision = after ?? Revision.None,
-            Argument = isPoll ? WaitMs : 0,
-            Value = isPoll ? ChangeItem.AskForEdits : default,
-        }.Write(_request);
-    }
-
-    private void Tell(in ChangeItem change)
+    public void OnChange(in ChangeItem change)
     {
         ReadOnlySpan<byte> key = KeyDatabase.NameOf(change.Key);
         string database = KeyDatabase.Of(change.Key).ToString(CultureInfo.InvariantCulture);

@@ -138,6 +138,7 @@ internal sealed class ScriptHost
             return;
         }
 
+        _run!.Tracking?.OnScriptCall(_run, _command.Command);
         ReadOnlySpan<byte> reply = _calls.Call(_command.Encoded, _repliesInResp3);
         if (_copies!.LacksKey)
         {

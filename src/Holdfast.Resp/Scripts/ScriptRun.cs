@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp.Scripts;
 
@@ -15,6 +16,7 @@ internal sealed class ScriptRun(RespSession session, StoredScript script, byte[]
 {
     private readonly ArrayBufferWriter<byte> _result = new(64);
     private readonly ArrayBufferWriter<byte> _messages = new();
+    private bool _hasTrackedKeys;
 
     /// <summary>The script.</summary>
     public StoredScript Script => script;
@@ -40,6 +42,12 @@ internal sealed class ScriptRun(RespSession session, StoredScript script, byte[]
     /// <summary>Whether the result is in RESP3.</summary>
     public bool Resp3 { get; } = session.Client.Resp3;
 
+    /// <summary>What its caller tracks; null when that caches nothing.</summary>
+    public TrackingClient? Tracking { get; } = session.Tracking;
+
+    /// <summary>Whether what it reads is tracked.</summary>
+    public bool TracksReads { get; } = session.Tracking is { TracksReads: true };
+
     /// <summary>What the last run gave, as a reply.</summary>
     public ReadOnlySpan<byte> Result => _result.WrittenSpan;
 
@@ -48,6 +56,14 @@ internal sealed class ScriptRun(RespSession session, StoredScript script, byte[]
 
     /// <summary>The bytes that come with the call.</summary>
     public int Bytes { get; } = keys.Sum(key => key.Length) + arguments.Sum(argument => argument.Length);
+
+    /// <summary>All of <see cref="KeyNames"/> the first time, then none: as in Redis, they are tracked once the script reads anything.</summary>
+    public IReadOnlyList<byte[]> TakeUntrackedKeys()
+    {
+        IReadOnlyList<byte[]> untracked = _hasTrackedKeys ? [] : KeyNames;
+        _hasTrackedKeys = true;
+        return untracked;
+    }
 
     /// <summary>Its changes are made: publishes what it wanted to.</summary>
     public void Publish(RespSession caller) => caller.Forward(_messages.WrittenSpan);

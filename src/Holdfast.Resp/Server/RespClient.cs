@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp.Server;
 
@@ -21,6 +22,9 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
 
     /// <summary>The address and port that it connected to.</summary>
     public string LocalAddress { get; } = localAddress;
+
+    /// <summary>Its session, for the thread of that alone.</summary>
+    public RespSession? Session { get; set; }
 
     /// <summary>What it has left unread.</summary>
     public UnreadReplies Unread { get; } = unread;
@@ -77,13 +81,18 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
     /// <summary>The line of CLIENT LIST, in Redis' fields as far as they mean something here.</summary>
     public string Describe(long nowMs) => string.Create(
         CultureInfo.InvariantCulture,
-        $"id={Id} addr={RemoteAddress} laddr={LocalAddress} fd=-1 name={Name} age={(nowMs - _createdMs) / 1000} idle={(nowMs - ActiveMs) / 1000} flags={Flags} db={Database} sub={Listening.Channels} psub={Listening.Patterns} ssub={Listening.ShardChannels} multi={QueuedCommands} qbuf={InputBytes} qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 omem=0 tot-mem=0 events=r cmd={LastCommand} user={UserName} redir=-1 resp={(Resp3 ? 3 : 2)} lib-name={LibraryName} lib-ver={LibraryVersion}\n");
+        $"id={Id} addr={RemoteAddress} laddr={LocalAddress} fd=-1 name={Name} age={(nowMs - _createdMs) / 1000} idle={(nowMs - ActiveMs) / 1000} flags={Flags} db={Database} sub={Listening.Channels} psub={Listening.Patterns} ssub={Listening.ShardChannels} multi={QueuedCommands} qbuf={InputBytes} qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 omem=0 tot-mem=0 events=r cmd={LastCommand} user={UserName} redir={Session?.Tracking?.Redirect ?? -1} resp={(Resp3 ? 3 : 2)} lib-name={LibraryName} lib-ver={LibraryVersion}\n");
 
     private string Flags
     {
         get
         {
             string flags = (IsListener ? "P" : "") + (QueuedCommands >= 0 ? "x" : "") + (IsBlocked ? "b" : "");
+            if (Session?.Tracking is { } tracking)
+            {
+                flags += "t" + (tracking.IsRedirectBroken ? "R" : "") + (tracking.Has(TrackingOptions.Broadcast) ? "B" : "");
+            }
+
             return flags.Length == 0 ? "N" : flags;
         }
     }

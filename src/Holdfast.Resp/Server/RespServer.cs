@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Resp.Changes;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Scripts.Functions;
 using Holdfast.Resp.Server;
+using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp;
 
@@ -79,8 +81,14 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>The functions that they have.</summary>
     internal FunctionStore Functions => field ??= new FunctionStore(Libraries);
 
+    /// <summary>The changes of all partitions, while somebody here needs them.</summary>
+    internal ChangeFeed Changes { get; } = new(gate, clock);
+
     /// <summary>What is told of changes of keys.</summary>
-    internal KeyEvents KeyEvents { get; } = new(gate);
+    internal KeyEvents KeyEvents => field ??= new KeyEvents(Changes);
+
+    /// <summary>Which clients cache which keys.</summary>
+    internal Tracker Tracker => field ??= new Tracker(Changes);
 
     /// <summary>The last commands that took long.</summary>
     internal SlowLog SlowLog { get; } = new();
@@ -126,6 +134,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
 
     /// <summary>The open sessions by number.</summary>
     internal IEnumerable<RespClient> Clients => _clients.Values.OrderBy(client => client.Id);
+
+    /// <summary>The open session of a number; null when there is none.</summary>
+    internal RespClient? FindClient(long id) => _clients.GetValueOrDefault(id);
 
     /// <summary>Takes a new session in. One for a call is no connection that INFO counts.</summary>
     internal RespClient Register(string remoteAddress, string localAddress, IRespOutput output, UnreadReplies unread, bool isCall)

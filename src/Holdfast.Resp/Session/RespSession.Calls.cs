@@ -10,7 +10,7 @@ public sealed partial class RespSession
     /// <summary>What is about the connection, or replies more than once.</summary>
     private static readonly FrozenSet<string> OfConnections = new[]
     {
-        "auth", "hello", "reset", "quit", "client|reply", "multi", "exec", "discard", "watch", "unwatch",
+        "auth", "hello", "reset", "quit", "client|reply", "client|tracking", "multi", "exec", "discard", "watch", "unwatch",
         "subscribe", "psubscribe", "ssubscribe", "unsubscribe", "punsubscribe", "sunsubscribe", "monitor",
     }.ToFrozenSet();
 

@@ -19,10 +19,12 @@ public sealed partial class RespSession : IMessageSink
     private Backlog? _backlog;
 
     /// <summary>Whether the client listens to channels, so that it gets what it did not ask for.</summary>
-    public bool IsListening => _channels.Count > 0;
+    internal bool IsListening => _channels.Count > 0;
 
     /// <summary>Whether the client is told messages where it expects replies, so that it may give few commands.</summary>
     internal bool IsOnlyListening => !Client.Resp3 && IsListening;
+
+    private long WaitingBytes => _output.UnsentBytes + (_later?.WrittenCount ?? 0);
 
     private bool MayTellNow => _later is null && _unfinished is null && (Client.Resp3 || _pending.Count == 0);
 
@@ -39,7 +41,7 @@ public sealed partial class RespSession : IMessageSink
         IBufferWriter<byte> output = MayTellNow ? _output.Writer : _later ??= new();
         PushText.Write(new RespWriter(output, Client.Resp3), message);
         Server.Statistics.Give(_output.UnsentBytes - unsent);
-        if (_backlog!.IsTooMuch(_output.UnsentBytes + (_later?.WrittenCount ?? 0), _nowMs))
+        if (_backlog!.IsTooMuch(WaitingBytes, _nowMs))
         {
             Server.Messages.Cut();
             CutOff();
@@ -79,6 +81,7 @@ public sealed partial class RespSession : IMessageSink
     public void OnDrained()
     {
         _unread.Count(0, _nowMs);
+        _pushedBytes = 0;
         _backlog?.Clear();
     }
 
@@ -88,7 +91,7 @@ public sealed partial class RespSession : IMessageSink
         if (_channels == None)
         {
             _channels = new ClientChannels();
-            _backlog = new Backlog(Options, Server.Backlogs);
+            _backlog ??= new Backlog(Options, Server.Backlogs);
         }
 
         if (_channels.Add(kind, name))
@@ -210,6 +213,7 @@ public sealed partial class RespSession : IMessageSink
 
     private void CutOff()
     {
+        StopTracking();
         StopListening();
         HandOver();
         _later = null;

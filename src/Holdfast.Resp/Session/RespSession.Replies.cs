@@ -66,6 +66,12 @@ public sealed partial class RespSession
             return;
         }
 
+        if (Tracking is not null && NeedsBatchToTrack(shape, request))
+        {
+            AskAsItem(shape, request);
+            return;
+        }
+
         request.Id = RequestId.Of(_pending.Next, 0);
         if (_isOverPartitions)
         {
@@ -100,7 +106,13 @@ public sealed partial class RespSession
             return;
         }
 
-        // Keys of several partitions are only together in a batch. One that is sequential says in the function's words why it failed.
+        // Keys of several partitions are only together in a batch.
+        AskAsItem(shape, request);
+    }
+
+    // A batch that is sequential says in the function's words why it failed.
+    private void AskAsItem(ReplyShape shape, Request request)
+    {
         BatchBuilder batch = new();
         batch.Add(request);
         AskForBatch(shape == ReplyShape.Taken ? ReplyShape.ItemTaken : ReplyShape.ItemResult, batch.ToRequest(request.Key, sequential: true));
@@ -136,7 +148,13 @@ public sealed partial class RespSession
     internal void Send(Request request, bool mayBeStale = true, uint waitMs = 0)
     {
         request.TimeoutMs = Options.RequestTimeoutMs + waitMs;
-        if (mayBeStale && ReadsStale && IsStaleRead(request))
+        if (Tracking is not null)
+        {
+            // Its reads are never stale: a replica may be behind the feed, and nothing would invalidate what it shows.
+            request.Flags &= ~RequestFlags.WithoutRevisions;
+            Tracking.Writes.OnRequest(request);
+        }
+        else if (mayBeStale && ReadsStale && IsStaleRead(request))
         {
             request.Flags |= RequestFlags.Stale;
         }
@@ -223,6 +241,7 @@ public sealed partial class RespSession
             _login.Meter.Count(reply.Payload.Length, _nowMs);
         }
 
+        Tracking?.Writes.OnReply(reply);
         ulong number = RequestId.Command(reply.Id);
         if (IsOver(number))
         {
@@ -349,6 +368,7 @@ public sealed partial class RespSession
             command.Gathered?.Release(_held);
             _held.Release(command.Held);
             _pending.RemoveFirst();
+            SendInvalidations();
         }
 
         _held.Trim();

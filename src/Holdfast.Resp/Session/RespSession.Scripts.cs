@@ -39,6 +39,7 @@ public sealed partial class RespSession
     {
         // What came before it is to take effect before it.
         HandOver();
+        Tracking?.OnScripts();
         Invariant.Require(_gate.TryRun(RequestId.Of(NextNumber, 0), program, keys, Options.RequestTimeoutMs), "nodes and proxies run programs");
     }
 }

@@ -28,7 +28,7 @@ public sealed partial class RespSession
 
     /// <summary>The keys that the transaction has added before the command at hand, as far as they match a pattern and the user may see them.</summary>
     internal IReadOnlyList<byte[]> AddedKeys(byte[]? pattern) =>
-        Moment is null ? [] : 
+        Moment is null ? [] :
         [
             .. Moment.Added.Select(key => KeyDatabase.NameOf(key).ToArray()).Where(name => (pattern is null || GlobPattern.Matches(pattern, name)) && MayRead(name)),
         ];
@@ -63,6 +63,7 @@ public sealed partial class RespSession
         else
         {
             Transaction.AnswerLate(this);
+            Tracking?.OnExecute();
             SendTransaction(queue);
         }
 
@@ -178,6 +179,7 @@ public sealed partial class RespSession
                     Transaction.Join(PartitionOfKeys(spec, command));
                 }
 
+                Tracking?.OnCommand(spec, command, isQueued: false);
                 spec.Handler(this, command);
             }
         }
@@ -241,6 +243,7 @@ public sealed partial class RespSession
                 Transaction.Join(spec.OverPartitions ? null : PartitionOfKeys(spec, command));
             }
 
+            Tracking?.OnCommand(spec, command, isQueued: true);
             spec.Handler(this, command);
         }
 
@@ -249,6 +252,33 @@ public sealed partial class RespSession
 
     private bool CanServe(CommandSpec spec, in RespCommand command) =>
         !spec.IsData || (CanReachData(spec, command) && ServesKeys(spec, command));
+
+    private bool CanReachData(CommandSpec spec, in RespCommand command)
+    {
+        if (Server.IsStopping)
+        {
+            Writer.Error(FaultText.Stopping);
+            return false;
+        }
+
+        if (Server.Gate.PartitionCount == 0)
+        {
+            Writer.Error(FaultText.Starting);
+            return false;
+        }
+
+        KeyArguments keys = spec.Keys.In(command);
+        for (int i = 0; i < keys.Count; i++)
+        {
+            if (command[keys[i]].Length is 0 or > Limits.MaxKeyBytes)
+            {
+                Writer.Error("ERR invalid-key not-applied: a key has 1 to 4096 bytes"u8);
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>Whether a slot is that of the transaction, or of what is watched; any is while there is neither.</summary>
     private bool IsWithTransaction(int slot, IRouteMap routes) => Transaction.Key.IsEmpty || routes.SlotOf(Transaction.Key) == slot;

@@ -59,6 +59,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
         _isCall = login is not null;
         _unread = new UnreadReplies(options, server.Unread);
         Client = server.Register(caller.Address, localAddress, output, _unread, _isCall);
+        Client.Session = this;
         _caller = caller;
         _connectedAs = UserMeter.Unlimited;
         _login = login ?? server.Access.Begin(_caller);
@@ -144,6 +145,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
             _parser.Next();
         }
 
+        SettleTracking();
         CountUnread();
         Client.InputBytes = input.Length - consumed;
         Server.Statistics.Take(consumed, _nowMs);
@@ -173,6 +175,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
         }
 
         GoOnWithTransaction();
+        SettleTracking();
         CountUnread();
         Server.Statistics.Give(_output.UnsentBytes - unsent);
         if (_hits + _misses > 0)
@@ -199,6 +202,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
         _requests.Clear();
         EndMoment();
         Blocked?.Leave(this);
+        StopTracking();
         StopListening();
         HandOver();
 
@@ -279,6 +283,11 @@ public sealed partial class RespSession : IReplySink, IDisposable
             CarryOut(spec, command, given);
         }
 
+        if (Tracking is not null && !Transaction.IsOpen)
+        {
+            Tracking.AfterCommand(spec);
+        }
+
         _names.Trim();
         Client.QueuedCommands = Transaction.QueuedCommands;
 
@@ -340,33 +349,6 @@ public sealed partial class RespSession : IReplySink, IDisposable
         }
 
         return partition;
-    }
-
-    private bool CanReachData(CommandSpec spec, in RespCommand command)
-    {
-        if (Server.IsStopping)
-        {
-            Writer.Error(FaultText.Stopping);
-            return false;
-        }
-
-        if (Server.Gate.PartitionCount == 0)
-        {
-            Writer.Error(FaultText.Starting);
-            return false;
-        }
-
-        KeyArguments keys = spec.Keys.In(command);
-        for (int i = 0; i < keys.Count; i++)
-        {
-            if (command[keys[i]].Length is 0 or > Limits.MaxKeyBytes)
-            {
-                Writer.Error("ERR invalid-key not-applied: a key has 1 to 4096 bytes"u8);
-                return false;
-            }
-        }
-
-        return true;
     }
 
     private void CountUnread()

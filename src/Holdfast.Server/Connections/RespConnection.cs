@@ -93,7 +93,7 @@ internal sealed class RespConnection(RespOptions options, RespServer server, Cli
     public void Changed()
     {
         // A message is no answer: a node that stops would wait for the end of them.
-        AnsweredMicros = Session.IsListening ? AnsweredMicros : Connection.Loop.NowMicros;
+        AnsweredMicros = Session.GetsPushes ? AnsweredMicros : Connection.Loop.NowMicros;
         Settle();
     }
 

@@ -1,15 +1,8 @@
-using System.Net.Sockets;
-using System.Text;
-using Holdfast.Resp.Tests.Fakes;
-
 namespace Holdfast.Resp.Tests.Conformance;
 
 /// <summary>Several clients that listen and speak get the same bytes as from a real Redis 7.0.</summary>
 public sealed class PubSubConformanceTests
 {
-    private const string Resp3 = "HELLO 3";
-
-    // "a: PING" is what client a sends. An empty line lets all begin anew.
     private static readonly string[] Talks =
     [
         "a: SUBSCRIBE news weather news", "b: PUBLISH news 1", "b: PUBLISH none 1", "a: PING", "a: PING x", "a: PING x y", "a: GET k", "a: NONSENSE", "a: MULTI", "a: HELLO 3",
@@ -35,90 +28,8 @@ public sealed class PubSubConformanceTests
     ];
 
     [RedisFact]
-    public void Who_listens_in_resp2_gets_what_redis_sends() => Compare([], Talks);
+    public void Who_listens_in_resp2_gets_what_redis_sends() => Conversation.Compare([], Talks);
 
     [RedisFact]
-    public void Who_listens_in_resp3_gets_what_redis_sends() => Compare(["a", "b", "c"], [.. Talks.Where(line => line is not ("a: HELLO 3" or "a: RESET" or "a: CLIENT INFO")), "", .. OfResp3]);
-
-    private static void Compare(string[] ofResp3, string[] talks)
-    {
-        using RedisServer redis = new();
-        List<string> differences = [];
-        Dictionary<string, (Socket Redis, FakeConnection Ours)> clients = [];
-        FakeNode node = new();
-        foreach (string line in talks)
-        {
-            if (line.Length == 0)
-            {
-                Close(clients);
-                continue;
-            }
-
-            string name = line[..1];
-            if (!clients.TryGetValue(name, out (Socket Redis, FakeConnection Ours) client))
-            {
-                clients[name] = client = (redis.Connect(), node.Connect());
-                if (ofResp3.Contains(name))
-                {
-                    RedisServer.Exchange(client.Redis, Resp3 + "\r\nECHO up\r\n", "$2\r\nup\r\n");
-                    client.Ours.Send(Resp3 + "\r\n");
-                }
-            }
-
-            client.Ours.Feed(line[3..] + "\r\n");
-            client.Redis.Send(Encoding.Latin1.GetBytes(line[3..] + "\r\n"));
-            node.Gate.DeliverAll();
-            foreach ((string who, (Socket socket, FakeConnection ours)) in clients)
-            {
-                string actual = ours.Send("");
-                string expected = Read(socket, actual.Length);
-                if (WithoutId(expected) != WithoutId(actual))
-                {
-                    differences.Add($"> {line}\nredis to {who}: {expected}\nours:       {actual}");
-                }
-            }
-        }
-
-        Close(clients);
-        Assert.True(differences.Count == 0, string.Join('\n', differences));
-        Assert.Equal(0, node.Gate.Channels.Listeners);
-    }
-
-    /// <summary>Reads as many bytes as are expected, and what comes right after them.</summary>
-    private static string Read(Socket socket, int expected)
-    {
-        StringBuilder text = new();
-        byte[] buffer = new byte[65536];
-        while (text.Length < expected ? socket.Poll(2_000_000, SelectMode.SelectRead) : socket.Poll(2_000, SelectMode.SelectRead))
-        {
-            int read = socket.Receive(buffer);
-            if (read == 0)
-            {
-                break;
-            }
-
-            text.Append(Encoding.Latin1.GetString(buffer, 0, read));
-        }
-
-        return text.ToString();
-    }
-
-    /// <summary>HELLO tells the client's number.</summary>
-    private static string WithoutId(string text)
-    {
-        const string Id = "$2\r\nid\r\n:";
-        int start = text.IndexOf(Id, StringComparison.Ordinal);
-        return start < 0 ? text : text.Remove(start + Id.Length, text.IndexOf('\r', start + Id.Length) - start - Id.Length);
-    }
-
-    private static void Close(Dictionary<string, (Socket Redis, FakeConnection Ours)> clients)
-    {
-        foreach ((Socket socket, FakeConnection ours) in clients.Values)
-        {
-            socket.Dispose();
-            ours.Dispose();
-        }
-
-        clients.Clear();
-    }
+    public void Who_listens_in_resp3_gets_what_redis_sends() => Conversation.Compare(["a", "b", "c"], [.. Talks.Where(line => line is not ("a: HELLO 3" or "a: RESET" or "a: CLIENT INFO")), "", .. OfResp3]);
 }

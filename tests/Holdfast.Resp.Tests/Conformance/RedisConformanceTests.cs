@@ -199,10 +199,10 @@ public sealed class RedisConformanceTests
     [RedisFact]
     public void Commands_are_described_as_in_redis()
     {
-        // Redis 7.0 has none of the commands that came later, and containers hold more there.
+        // Redis 7.0 has none of the commands that came later or are our own, and containers hold more there.
         string[] lines =
         [
-            .. CommandTable.Rows.Where(spec => spec.Subcommands.Count == 0 && Version.Parse(spec.Since) < new Version(7, 1))
+            .. CommandTable.Rows.Where(spec => spec.Subcommands.Count == 0 && Version.Parse(spec.Since) < new Version(7, 1) && !spec.Summary.EndsWith("(Holdfast only)", StringComparison.Ordinal))
                 .Select(spec => $"COMMAND INFO {spec.FullName}"),
         ];
         Compare("", lines);

@@ -25,7 +25,14 @@ public sealed class FakeConnection : IRespOutput, IDisposable
     public IBufferWriter<byte> Writer => _output;
 
     /// <summary>Stands for bytes that the client does not take.</summary>
-    public long UnsentBytes { get; set; }
+    public long UnsentBytes
+    {
+        get => field + (CountsOutput ? _output.WrittenCount : 0);
+        set;
+    }
+
+    /// <summary>Whether what was written and not taken counts as unsent, too.</summary>
+    public bool CountsOutput { get; set; }
 
     public bool CloseRequested { get; private set; }
 

@@ -57,6 +57,15 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     /// <summary>The libraries of functions.</summary>
     public FunctionLibraries Libraries => _store?.Libraries ?? FunctionLibraries.None;
 
+    /// <summary>Whether the replica that answers polls for changes is behind: it has none.</summary>
+    public bool IsBehind { get; set; }
+
+    /// <summary>Whether the changes that are asked for are not kept any more.</summary>
+    public bool HasGap { get; set; }
+
+    /// <summary>Whether the replies to all but requests for changes stay where they are.</summary>
+    public bool HoldsReplies { get; set; }
+
     public int OpenSessions => _sessions.Count;
 
     /// <summary>Where the time of every request went.</summary>
@@ -89,6 +98,9 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
         }
     }
 
+    /// <summary>Answers all who wait for changes, as when their time is over.</summary>
+    public void EndPolls() => _sessions.ForEach(session => session.AnswerPolls(evenOfNothing: true));
+
     /// <summary>Delivers at most so many of the replies that wait; returns how many.</summary>
     public int Deliver(int max)
     {
@@ -100,7 +112,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             session.AnswerPolls();
             List<byte[]> replies = session.Replies;
             Arrange(replies);
-            byte[][] batch = [.. replies.Take(max)];
+            byte[][] batch = [.. replies.Take(HoldsReplies && session.Sink is RespSession ? 0 : max)];
             replies.RemoveRange(0, batch.Length);
             delivered += batch.Length;
             if (batch.Length > 0)
@@ -142,16 +154,12 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
         Log.Add(request.Operation == Operation.Batch ? FakeBatch.Describe(request) : $"{request.Operation} {subject}");
         if (Fails(request.Operation, subject) is { } fault)
         {
-            ArrayBufferWriter<byte> output = new();
-            new Reply { Id = request.Id, Fault = fault.Code, Outcome = fault.Outcome, Payload = Encoding.UTF8.GetBytes(fault.Detail) }.Write(output);
-            return output.WrittenSpan.ToArray();
+            return Encode(new Reply { Id = request.Id, Fault = fault.Code, Outcome = fault.Outcome, Payload = Encoding.UTF8.GetBytes(fault.Detail) });
         }
 
         if (request.Operation == Operation.SetUser)
         {
-            ArrayBufferWriter<byte> done = new();
-            new Reply { Id = request.Id, Outcome = Outcome.Done }.Write(done);
-            return done.WrittenSpan.ToArray();
+            return Encode(new Reply { Id = request.Id, Outcome = Outcome.Done });
         }
 
         _store ??= new MemoryStore(_partitions, NowMs, MaxValueBytes);
@@ -160,7 +168,20 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             request.Argument = PageKeys;
         }
 
-        return _store.Carry(request);
+        byte[] reply = _store.Carry(request);
+        if (HasGap && request.Operation == Operation.Changes && Reply.TryRead(reply, out Reply page, out _) == OperationStatus.Done && !page.Payload.IsEmpty)
+        {
+            return Encode(page with { Flags = ReplyFlags.Gap, Payload = default });
+        }
+
+        return reply;
+    }
+
+    private static byte[] Encode(in Reply reply)
+    {
+        ArrayBufferWriter<byte> output = new();
+        reply.Write(output);
+        return output.WrittenSpan.ToArray();
     }
 
     private sealed class FakeSession(FakeGate gate, IReplySink sink) : IRequestSession
@@ -178,7 +199,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             {
                 Assert.Equal(OperationStatus.Done, Request.TryRead(requests, out Request request, out int consumed));
                 requests = requests[consumed..];
-                if (request.Operation == Operation.Changes)
+                if (request.Operation == Operation.Changes && request.Flags.HasFlag(RequestFlags.Stale))
                 {
                     _polls.Add((request.Id, request.Partition, request.Revision, request.Flags));
                     AnswerPolls();
@@ -195,14 +216,20 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
         }
 
         /// <summary>Answers those who wait for changes of which there are some.</summary>
-        public void AnswerPolls() => _polls.RemoveAll(poll =>
+        public void AnswerPolls(bool evenOfNothing = false) => _polls.RemoveAll(poll =>
         {
-            byte[] encoded = gate.Carry(new Request
+            bool isFirst = poll.Flags.HasFlag(RequestFlags.FromNow);
+            byte[] encoded = gate.IsBehind && !isFirst ? Encode(new Reply { Id = poll.Id, Number = (long)poll.After.Value }) : gate.Carry(new Request
             {
-                Operation = Operation.Changes, Id = poll.Id, Partition = poll.Partition, Revision = poll.After, Flags = poll.Flags, Value = ChangeItem.AskForEdits,
+                Operation = Operation.Changes,
+                Id = poll.Id,
+                Partition = poll.Partition,
+                Revision = poll.After,
+                Flags = poll.Flags,
+                Value = ChangeItem.AskForEdits,
             });
             Reply.TryRead(encoded, out Reply reply, out _);
-            bool isAnswered = !reply.Payload.IsEmpty || poll.Flags.HasFlag(RequestFlags.FromNow);
+            bool isAnswered = !reply.Payload.IsEmpty || reply.Flags.HasFlag(ReplyFlags.Gap) || isFirst || evenOfNothing;
             if (isAnswered)
             {
                 Replies.Add(encoded);

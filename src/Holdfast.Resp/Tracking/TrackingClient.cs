@@ -1,0 +1,188 @@
+using Holdfast.Access;
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Pending;
+using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Scripts;
+
+namespace Holdfast.Resp.Tracking;
+
+/// <summary>What one connection tracks. A key is entered before its read is sent, so the feed can't pass a later change of it unnoticed.</summary>
+internal sealed partial class TrackingClient(RespSession session, Tracker tracker)
+{
+    private readonly List<byte[]> _prefixes = [];
+    private readonly List<byte[]> _readInTransaction = [];
+
+    // With the number of the last command that read each.
+    private Dictionary<TrackedKey, ulong> _keys = [];
+    private ulong? _lastRead;
+    private ulong _scriptCommand;
+    private bool _hasEnded;
+
+    /// <summary>Its connection.</summary>
+    public RespSession Session => session;
+
+    /// <summary>How it tracks.</summary>
+    public TrackingOptions Options { get; private set; }
+
+    /// <summary>The id of the connection that gets its invalidations; zero when it gets them itself.</summary>
+    public long Redirect { get; private set; }
+
+    /// <summary>Whether an invalidation was lost, since that connection is gone.</summary>
+    public bool IsRedirectBroken { get; private set; }
+
+    /// <summary>Whether CLIENT CACHING holds for the command at hand.</summary>
+    public bool IsException { get; set; }
+
+    /// <summary>Its prefixes, in order.</summary>
+    public IReadOnlyList<byte[]> Prefixes => _prefixes;
+
+    /// <summary>How many keys it may have cached, of those that it read.</summary>
+    public int KeyCount => _keys.Count;
+
+    /// <summary>What its own writes change.</summary>
+    public OwnWrites Writes { get; } = new();
+
+    /// <summary>Whether what the command at hand reads is tracked.</summary>
+    public bool TracksReads => !Has(TrackingOptions.Broadcast) && IsException == Has(TrackingOptions.OptIn);
+
+    /// <summary>Whether it has an option.</summary>
+    public bool Has(TrackingOptions option) => (Options & option) != TrackingOptions.None;
+
+    /// <summary>Tracks with these options from now on, and these prefixes besides those that it has.</summary>
+    public void Configure(TrackingOptions options, long redirect, IEnumerable<byte[]> prefixes)
+    {
+        (Options, Redirect, IsRedirectBroken) = (options, redirect, false);
+        IsException &= Has(TrackingOptions.OptIn | TrackingOptions.OptOut);
+        foreach (byte[] prefix in prefixes.Where(prefix => !_prefixes.Exists(known => known.AsSpan().SequenceEqual(prefix))))
+        {
+            _prefixes.Add(prefix);
+            tracker.Prefixes.Add(prefix, this);
+        }
+
+        _prefixes.Sort(ByBytes);
+        tracker.Add(this);
+    }
+
+    /// <summary>Tracks nothing any more.</summary>
+    public void End()
+    {
+        _hasEnded = true;
+        ForgetKeys();
+        _prefixes.ForEach(prefix => tracker.Prefixes.Remove(prefix, this));
+        tracker.Remove(this);
+    }
+
+    /// <summary>Whether changes of a key are invalidated for it.</summary>
+    public bool Tracks(ReadOnlySpan<byte> name) =>
+        Has(TrackingOptions.Broadcast) ? PrefixOf(name) >= 0 && !name.StartsWith(DatabaseSwap.Aside) : FindKey(name) is not null;
+
+    /// <summary>A command, whose keys have their whole names, is about to be carried out or queued.</summary>
+    public void OnCommand(CommandSpec spec, in RespCommand command, bool isQueued)
+    {
+        if (!IsRead(spec) || !TracksReads)
+        {
+            return;
+        }
+
+        KeyArguments keys = spec.Keys.In(command);
+        for (int i = 0; i < keys.Count; i++)
+        {
+            if (isQueued)
+            {
+                _readInTransaction.Add(command[keys[i]].ToArray());
+            }
+            else
+            {
+                Track(command[keys[i]], session.NextNumber);
+            }
+        }
+    }
+
+    /// <summary>The transaction is about to be sent. A key that was entered when its command was queued could have been invalidated since.</summary>
+    public void OnExecute() => _readInTransaction.ForEach(key => Track(key, session.NextNumber));
+
+    /// <summary>A command was carried out, outside of a transaction or as its end.</summary>
+    public void AfterCommand(CommandSpec? spec)
+    {
+        _readInTransaction.Clear();
+        IsException &= spec?.FullName.StartsWith("client|", StringComparison.Ordinal) == true;
+    }
+
+    /// <summary>The command at hand runs scripts. No other follows before it is answered.</summary>
+    public void OnScripts() => _scriptCommand = session.NextNumber;
+
+    /// <summary>A script is about to call a command. Its keys are checked again after its run, so it is not too late to enter them.</summary>
+    public void OnScriptCall(ScriptRun run, in RespCommand command)
+    {
+        if (_hasEnded || CommandTable.Find(command) is not { } spec)
+        {
+            return;
+        }
+
+        bool isTracked = run.TracksReads && IsRead(spec);
+        foreach (byte[] declared in isTracked ? run.TakeUntrackedKeys() : [])
+        {
+            Track(declared, _scriptCommand);
+        }
+
+        KeyArguments keys = spec.Keys.AreKeys ? spec.Keys.In(command) : default;
+        for (int i = 0; i < keys.Count; i++)
+        {
+            byte[] key = [.. KeyDatabase.Prefix(run.Database), .. command[keys[i]]];
+            if (isTracked && command[keys[i]].Length <= Limits.MaxKeyBytes && session.MayRead(command[keys[i]]))
+            {
+                Track(key, _scriptCommand);
+            }
+            else if (((i == 0 ? spec.Keys.Needs : spec.Keys.OtherNeeds) & KeyAccess.Write) != KeyAccess.None && key.Length > 0 && Tracks(KeyDatabase.NameOf(key)))
+            {
+                Writes.OnScriptWrite(_scriptCommand, key);
+            }
+        }
+    }
+
+    private static bool IsRead(CommandSpec spec) =>
+        spec.Keys.AreKeys && (spec.Traits & CommandTraits.ReadOnly) != CommandTraits.None && (spec.Topics & CommandCategories.Scripting) == CommandCategories.None;
+
+    private static int ByBytes(byte[] one, byte[] other) => one.AsSpan().SequenceCompareTo(other);
+
+    private void Track(ReadOnlySpan<byte> key, ulong command)
+    {
+        _keys[tracker.Keys.Add(KeyDatabase.NameOf(key), this)] = command;
+        _lastRead = command;
+        _isEmptied = false;
+    }
+
+    private TrackedKey? FindKey(ReadOnlySpan<byte> name) => tracker.Keys.Find(name) is { } key && _keys.ContainsKey(key) ? key : null;
+
+    /// <summary>The place of the prefix that a name begins with; negative when there is none.</summary>
+    private int PrefixOf(ReadOnlySpan<byte> name)
+    {
+        // Prefixes don't overlap, except for the empty one: only that and the last one up to the name can match.
+        int low = 0;
+        for (int high = _prefixes.Count; low < high;)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = _prefixes[middle].AsSpan().SequenceCompareTo(name) <= 0 ? (middle + 1, high) : (low, middle);
+        }
+
+        return low > 0 && name.StartsWith(_prefixes[low - 1]) ? low - 1 : _prefixes is [[], ..] ? 0 : -1;
+    }
+
+    private void Forget(TrackedKey key)
+    {
+        _keys.Remove(key);
+        tracker.Keys.Remove(key, this);
+    }
+
+    private void ForgetKeys()
+    {
+        foreach (TrackedKey key in _keys.Keys)
+        {
+            tracker.Keys.Remove(key, this);
+        }
+
+        _keys = [];
+    }
+}
