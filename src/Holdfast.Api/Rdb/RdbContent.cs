@@ -50,6 +50,22 @@ internal sealed class RdbContent(KeyType type, int maxBytes)
         return !double.IsNaN(score) && Put(member, bytes);
     }
 
+    /// <summary>Adds an item of a stream.</summary>
+    public bool Add(in StreamItem item)
+    {
+        IsTooLarge |= _log.WrittenCount + (long)item.MaxBytes > maxBytes;
+        if (!IsTooLarge)
+        {
+            item.AddTo(_log);
+            _count++;
+        }
+
+        return !IsTooLarge;
+    }
+
+    /// <summary>Adds an item of a stream that a later part replaces, so it is not counted.</summary>
+    public void AddForNow(in StreamItem item) => item.AddTo(_log, EditStep.Put);
+
     private static bool TryReadScore(ReadOnlySpan<byte> digits, out double score)
     {
         bool isNegative = digits is [(byte)'-', ..];

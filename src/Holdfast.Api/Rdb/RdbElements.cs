@@ -57,6 +57,9 @@ internal ref struct ListPackReader(ReadOnlySpan<byte> source)
     /// <summary>Whether it is not what it has to be.</summary>
     public bool Failed { get; private set; } = source.Length <= HeaderBytes || BinaryPrimitives.ReadUInt32LittleEndian(source) != source.Length;
 
+    /// <summary>How many bytes the length behind an element takes.</summary>
+    public static int BytesOfLength(int length) => length < 128 ? 1 : length < 16383 ? 2 : length < 2097151 ? 3 : length < 268435455 ? 4 : 5;
+
     /// <summary>The next element; false at the end, and after a failure.</summary>
     public bool TryRead(out RdbElement element)
     {
@@ -69,7 +72,7 @@ internal ref struct ListPackReader(ReadOnlySpan<byte> source)
 
         element = Read(_rest);
         int length = element.Bytes;
-        int lengthBytes = length < 128 ? 1 : length < 16383 ? 2 : length < 2097151 ? 3 : length < 268435455 ? 4 : 5;
+        int lengthBytes = BytesOfLength(length);
         if (length == 0 || _rest.Length <= length + lengthBytes || !IsLength(_rest.Slice(length, lengthBytes), length))
         {
             Failed = true;

@@ -4,7 +4,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
-/// <summary>Reads values as RDB files of Redis 2.6 to 7.0 have them: strings, lists, sets, sorted sets and hashes.</summary>
+/// <summary>Reads values as RDB files of Redis 2.6 to 7.0 have them: strings, lists, sets, sorted sets, hashes and streams.</summary>
 internal static class RdbValueReader
 {
     private const int PlainElement = 1;
@@ -30,7 +30,7 @@ internal static class RdbValueReader
         }
 
         // What came later isn't in dumps of the versions that are read.
-        if (type > RdbType.ListOfListPacks || TypeOf(type) is not { } keyType)
+        if (type > RdbType.Stream2 || TypeOf(type) is not { } keyType)
         {
             return RdbStatus.Unknown;
         }
@@ -40,6 +40,7 @@ internal static class RdbValueReader
         {
             RdbType.ListOfZipLists or RdbType.ListOfListPacks => ReadParts(ref reader, type, collection),
             RdbType.List or RdbType.Set or RdbType.Hash or RdbType.SortedSet or RdbType.SortedSetOfDigits => ReadPlain(ref reader, type, collection),
+            RdbType.Stream or RdbType.Stream2 => ReadStream(ref reader, type, collection),
             _ => ReadPacked(reader.String(), type, keyType, collection),
         };
         content = collection.Written.ToArray();
@@ -59,8 +60,21 @@ internal static class RdbValueReader
         RdbType.SortedSet or RdbType.SortedSetOfDigits or RdbType.SortedSetZipList or RdbType.SortedSetListPack => KeyType.SortedSet,
         RdbType.Hash or RdbType.HashZipMap or RdbType.HashZipList or RdbType.HashListPack or RdbType.HashOfFieldsThatExpire or RdbType.HashListPackOfFieldsThatExpire
             or RdbType.EarlyHashOfFieldsThatExpire or RdbType.EarlyHashListPackOfFieldsThatExpire or RdbType.ValkeyHashOfFieldsThatExpire => KeyType.Hash,
+        RdbType.Stream or RdbType.Stream2 or RdbType.Stream3 or RdbType.Stream4 or RdbType.Stream5 => KeyType.Stream,
         _ => null,
     };
+
+    private static bool ReadStream(ref RdbReader reader, RdbType type, RdbContent collection)
+    {
+        var stream = new RdbStreamReader(type);
+        bool isSound = true;
+        while (isSound && !stream.IsDone && !reader.Failed)
+        {
+            isSound = stream.TryReadPiece(ref reader, collection);
+        }
+
+        return isSound;
+    }
 
     private static bool ReadPlain(ref RdbReader reader, RdbType type, RdbContent collection)
     {

@@ -4,7 +4,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
-/// <summary>Writes values as RDB files have them, in the plain forms that all versions read.</summary>
+/// <summary>Writes values as RDB files have them, in the plainest forms that hold all of them.</summary>
 internal static class RdbValueWriter
 {
     private const int MaxShortLength = 63;
@@ -23,11 +23,18 @@ internal static class RdbValueWriter
             KeyType.Set => RdbType.Set,
             KeyType.SortedSet => RdbType.SortedSet,
             KeyType.Hash => RdbType.Hash,
+            KeyType.Stream => RdbType.Stream2,
             _ => throw Invariant.Unreachable("a key holds one of these"),
         })]);
         if (type == KeyType.String)
         {
             WriteString(content[1..], output);
+            return;
+        }
+
+        if (type == KeyType.Stream)
+        {
+            RdbStreamWriter.Write(content, output);
             return;
         }
 
@@ -86,7 +93,8 @@ internal static class RdbValueWriter
             && System.Buffers.Text.Utf8Formatter.TryFormat(number, digits, out int length) && digits[..length].SequenceEqual(value);
     }
 
-    private static void WriteLength(ulong length, IBufferWriter<byte> output)
+    /// <summary>Writes a length, a count or another number without a sign.</summary>
+    public static void WriteLength(ulong length, IBufferWriter<byte> output)
     {
         Span<byte> bytes = stackalloc byte[1 + sizeof(ulong)];
         int size = 1;
@@ -99,12 +107,17 @@ internal static class RdbValueWriter
             BinaryPrimitives.WriteUInt16BigEndian(bytes, (ushort)(0x4000 | length));
             size = sizeof(ushort);
         }
+        else if (length <= uint.MaxValue)
+        {
+            bytes[0] = 0x80;
+            BinaryPrimitives.WriteUInt32BigEndian(bytes[1..], (uint)length);
+            size += sizeof(uint);
+        }
         else
         {
-            // No value has 4 GiB.
-            bytes[0] = 0x80;
-            BinaryPrimitives.WriteUInt32BigEndian(bytes[1..], checked((uint)length));
-            size += sizeof(uint);
+            bytes[0] = 0x81;
+            BinaryPrimitives.WriteUInt64BigEndian(bytes[1..], length);
+            size += sizeof(ulong);
         }
 
         output.Write(bytes[..size]);

@@ -17,6 +17,19 @@ public ref struct StreamFields(ReadOnlySpan<byte> fields)
         writer.Bytes(text);
     }
 
+    /// <summary>Fields and values, by turns, in their stored form.</summary>
+    public static byte[] Of(IReadOnlyList<byte[]> texts)
+    {
+        byte[] fields = new byte[texts.Sum(static text => SizeOf(text))];
+        var writer = new ByteWriter(fields);
+        foreach (byte[] text in texts)
+        {
+            Write(ref writer, text);
+        }
+
+        return fields;
+    }
+
     /// <summary>How many fields and values there are together; -1 when the last is cut off.</summary>
     public static int Count(ReadOnlySpan<byte> fields)
     {

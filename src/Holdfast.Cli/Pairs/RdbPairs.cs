@@ -9,7 +9,7 @@ internal sealed class RdbPairs(UnknownFields unknown, TimeProvider clock)
 {
     private const int MinBuffer = 1 << 20;
 
-    /// <summary>What can't be passed over in this much isn't read: a stream or the value of a module.</summary>
+    /// <summary>What can't be passed over in this much isn't read: the value of a module.</summary>
     private const int MaxBuffer = 1 << 30;
 
     /// <summary>How much later keys expire than the file says.</summary>
@@ -38,25 +38,29 @@ internal sealed class RdbPairs(UnknownFields unknown, TimeProvider clock)
     /// <exception cref="RdbFormatException">It is damaged.</exception>
     public async IAsyncEnumerable<Pair> ReadAsync(Stream input, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        byte[]? expired = null;
-        await foreach (RdbFileItem item in ItemsAsync(input, MayGoOn ? static (_, _) => { } : null, cancellationToken))
+        bool isFirstPart = true;
+        bool isOver = false;
+        await foreach (RdbFileItem item in ItemsAsync(input, MayGoOn ? static (_, _) => { }
+        : null, cancellationToken))
         {
             if (item.Kind == RdbItemKind.UnknownKey || (item.Kind == RdbItemKind.Library && !PassesLibraries) || item.Left.Length > 0)
             {
                 unknown.Add(item.Kind == RdbItemKind.Library ? "libraries of functions" : item.Kind == RdbItemKind.UnknownKey ? $"keys of the type {item.Left}" : item.Left);
             }
 
-            if (item.Kind != RdbItemKind.Key || (expired is not null && item.Key.AsSpan().SequenceEqual(expired)))
+            if (item.Kind != RdbItemKind.Key)
             {
                 continue;
             }
 
             long deadlineMs = item.DeadlineMs == 0 ? 0 : item.DeadlineMs + (long)Later.TotalMilliseconds;
-            bool isOver = deadlineMs > 0 && deadlineMs <= clock.GetUtcNow().ToUnixTimeMilliseconds();
-            expired = isOver && !item.IsLast ? item.Key : null;
+
+            // All parts of a key are taken or none, and it must not expire before the last has come.
+            isOver = isFirstPart ? deadlineMs > 0 && deadlineMs <= clock.GetUtcNow().ToUnixTimeMilliseconds() : isOver;
+            isFirstPart = item.IsLast;
             if (!isOver)
             {
-                yield return new Pair([.. KeyDatabase.Prefix(item.Database), .. item.Key], item.Value, null, Line: 0) { Type = item.Type, DeadlineMs = deadlineMs };
+                yield return new Pair([.. KeyDatabase.Prefix(item.Database), .. item.Key], item.Value, null, Line: 0) { Type = item.Type, DeadlineMs = item.IsLast ? deadlineMs : 0 };
             }
         }
     }

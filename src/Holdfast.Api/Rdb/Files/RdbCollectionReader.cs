@@ -10,6 +10,7 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type)
     private const int PartBytes = 1 << 20;
 
     private readonly KeyType _keyType = RdbValueReader.TypeOf(type)!.Value;
+    private readonly RdbStreamReader? _stream = RdbValueReader.TypeOf(type) == KeyType.Stream ? new RdbStreamReader(type) : null;
     private ulong _left = 1;
     private long _count;
     private long _expiring;
@@ -19,6 +20,9 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type)
 
     /// <summary>What it is.</summary>
     public string TypeName => _keyType.Name();
+
+    /// <summary>Why it was refused.</summary>
+    public string Problem => _stream is { HasLongName: true } ? $"has a group or consumer whose name is longer than {StreamItem.MaxNameBytes} bytes" : "is damaged";
 
     // Whether it is written as one string, with all elements in it.
     private bool IsPacked => type is not (RdbType.List or RdbType.Set or RdbType.SortedSetOfDigits or RdbType.Hash or RdbType.SortedSet or RdbType.ListOfZipLists or RdbType.ListOfListPacks
@@ -33,7 +37,7 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type)
             reader.Int64();
         }
 
-        _left = IsPacked ? 1 : reader.Length();
+        _left = IsPacked || _stream is not null ? 1 : reader.Length();
     }
 
     /// <summary>Reads some elements; null when there isn't even one whole.</summary>
@@ -41,10 +45,11 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type)
     {
         isSound = true;
         RdbContent part = new RdbContent(_keyType, int.MaxValue).Begin(_count);
+        int bytesBefore = reader.LeftBytes;
         while (_left > 0 && part.Written.Length < PartBytes)
         {
             RdbReader next = reader;
-            isSound = TryReadOne(ref next, part);
+            isSound = _stream?.TryReadPiece(ref next, part) ?? TryReadOne(ref next, part);
             if (!isSound || next.IsTooLarge)
             {
                 reader = next;
@@ -57,25 +62,26 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type)
             }
 
             reader = next;
-            _left--;
+            _left -= _stream is { IsDone: false } ? 0UL : 1;
         }
 
         bool isLast = _left == 0;
-        if (!isLast && part.Count == _count)
+        if (!isLast && reader.LeftBytes == bytesBefore)
         {
             reader.Fail();
             return null;
         }
 
         // Redis has written empty collections at times, which are no keys.
+        bool saysNothing = isLast ? part.Count == 0 : part.Count == _count;
         _count = part.Count;
-        return _count == 0 ? new RdbFileItem(RdbItemKind.None) : item with
+        _stream?.EndPart(part);
+        return saysNothing ? new RdbFileItem(RdbItemKind.None) { IsLast = isLast } : item with
         {
             Type = _keyType,
             Value = part.Written.ToArray(),
             IsLast = isLast,
-            DeadlineMs = isLast ? item.DeadlineMs : 0,
-            Left = isLast && _expiring > 0 ? "deadlines of hash fields" : "",
+            Left = !isLast ? "" : _expiring > 0 ? "deadlines of hash fields" : _stream is { HasProducers: true } ? "IDs that XADD IDMP remembers" : "",
         };
     }
 

@@ -38,7 +38,7 @@ public sealed record RdbFileItem(RdbItemKind Kind)
     /// <summary>Whether no part of the value follows.</summary>
     public bool IsLast { get; init; } = true;
 
-    /// <summary>When the key expires, in ms since the Unix epoch; zero for never.</summary>
+    /// <summary>When the key expires, in ms since the Unix epoch; zero for never. Each part of a value has it.</summary>
     public long DeadlineMs { get; init; }
 
     /// <summary>What of it is left out; empty when nothing is.</summary>

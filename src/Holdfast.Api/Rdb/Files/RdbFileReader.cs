@@ -133,7 +133,7 @@ public sealed class RdbFileReader(int maxValueBytes)
                 return new RdbFileItem(RdbItemKind.Library) { Value = reader.String().ToArray() };
             default:
                 RdbType type = _isValkey && code == HashOfValkey ? RdbType.ValkeyHashOfFieldsThatExpire : (RdbType)code;
-                bool isKnown = type == RdbType.String || RdbSkips.NameOf(type) is not null || RdbValueReader.TypeOf(type) is not null;
+                bool isKnown = type is RdbType.String or RdbType.Module || RdbValueReader.TypeOf(type) is not null;
                 return isKnown && !(_isValkey && code > HashOfValkey) ? ReadKey(ref reader, type) : throw Refuse($"it has something of kind {code}, which this program doesn't know");
         }
 
@@ -152,10 +152,11 @@ public sealed class RdbFileReader(int maxValueBytes)
         {
             key = key with { Type = KeyType.String, Value = reader.String().ToArray() };
         }
-        else if (RdbSkips.NameOf(type) is { } unknown)
+        else if (type == RdbType.Module)
         {
-            RdbSkips.Pass(ref reader, type);
-            key = key with { Kind = RdbItemKind.UnknownKey, Left = unknown };
+            reader.Length();
+            RdbSkips.PassModule(ref reader);
+            key = key with { Kind = RdbItemKind.UnknownKey, Left = "module" };
         }
         else
         {
@@ -174,7 +175,7 @@ public sealed class RdbFileReader(int maxValueBytes)
         RdbFileItem? part = _open!.ReadPart(ref reader, out bool isSound);
         if (!isSound)
         {
-            throw Refuse($"the {_open.TypeName} at the key '{Encoding.UTF8.GetString(_open.Key)}' is damaged");
+            throw Refuse($"the {_open.TypeName} at the key '{Encoding.UTF8.GetString(_open.Key)}' {_open.Problem}");
         }
 
         if (part is { IsLast: true })
