@@ -34,6 +34,20 @@ public static class EditJson
     {
         json.WriteStartObject();
         json.WriteString("op"u8, item.Step.Word());
+        if (type == KeyType.Stream && StreamItem.TryRead(item, out StreamItem part))
+        {
+            StreamItemJson.Write(json, part, withValue: EditLog.HasValue(item.Step));
+        }
+        else
+        {
+            WriteElement(json, type, item);
+        }
+
+        json.WriteEndObject();
+    }
+
+    private static void WriteElement(Utf8JsonWriter json, KeyType type, in EditItem item)
+    {
         if (item.Step is EditStep.Insert or EditStep.Set or EditStep.Remove)
         {
             json.WriteNumber("index"u8, item.Index);
@@ -64,8 +78,6 @@ public static class EditJson
         {
             json.WriteString("encoding"u8, "base64"u8);
         }
-
-        json.WriteEndObject();
     }
 
     private static void Write(Utf8JsonWriter json, string name, ReadOnlySpan<byte> bytes, bool isText)

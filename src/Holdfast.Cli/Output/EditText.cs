@@ -8,7 +8,7 @@ using Holdfast.Client;
 
 namespace Holdfast.Cli.Output;
 
-/// <summary>What was done to a list, set, sorted set or hash.</summary>
+/// <summary>What was done to a list, set, sorted set, hash or stream.</summary>
 internal static class EditText
 {
     /// <summary>One line, such as <c>list insert 0 a; remove 5 1</c>. An event that says nothing was done gave the key another deadline.</summary>
@@ -41,6 +41,8 @@ internal static class EditText
     private static string Of(WatchEdit edit, KeyType type) => edit.Step switch
     {
         EditStep.Untold => "…",
+        EditStep.Add or EditStep.Put when type == KeyType.Stream => $"{edit.Step.Word()} {NameOf(edit.StreamItem)} {ValueOf(edit.StreamItem)}".TrimEnd(),
+        EditStep.Take or EditStep.Trim when type == KeyType.Stream => $"{edit.Step.Word()} {NameOf(edit.StreamItem)}",
         EditStep.Insert or EditStep.Set => string.Create(CultureInfo.InvariantCulture, $"{edit.Step.Word()} {edit.Index} {PlainText.Of(edit.Value.Span)}"),
         EditStep.Remove => string.Create(CultureInfo.InvariantCulture, $"{edit.Step.Word()} {edit.Index} {edit.Count}"),
         EditStep.Put when type == KeyType.SortedSet => string.Create(
@@ -49,4 +51,29 @@ internal static class EditText
         EditStep.Put or EditStep.Take => $"{edit.Step.Word()} {PlainText.Of(edit.Name.Span)}",
         _ => edit.Step.Word(),
     };
+
+    private static string NameOf(in StreamItem item) => item.Part.Word() + item.Part switch
+    {
+        StreamPart.Entry => $" {item.Id}",
+        StreamPart.Group => $" {PlainText.Of(item.Group)}",
+        StreamPart.Consumer => $" {PlainText.Of(item.Group)} {PlainText.Of(item.Consumer)}",
+        StreamPart.Pending => $" {PlainText.Of(item.Group)} {item.Id}",
+        _ => "",
+    };
+
+    private static string ValueOf(in StreamItem item)
+    {
+        List<string> words = item.Part switch
+        {
+            StreamPart.Counters or StreamPart.Group => [item.Id.ToString()],
+            StreamPart.Pending => [PlainText.Of(item.Consumer)],
+            _ => [],
+        };
+        for (var fields = new StreamFields(item.Fields); fields.TryRead(out ReadOnlySpan<byte> text);)
+        {
+            words.Add(PlainText.Of(text));
+        }
+
+        return string.Join(' ', words);
+    }
 }

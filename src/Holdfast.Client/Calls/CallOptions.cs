@@ -79,7 +79,7 @@ public sealed record ListOptions
     public bool KeysOnly { get; init; }
 
     /// <summary>
-    /// Whether to list keys of all types. Without it a listing with values has those of strings alone, and one of keys has all. Of a list, set, sorted set or hash it tells
+    /// Whether to list keys of all types. Without it a listing with values has those of strings alone, and one of keys has all. Of a list, set, sorted set, hash or stream it tells
     /// <see cref="ListItem.Type"/> and <see cref="ListItem.Elements"/>, and no value.
     /// </summary>
     public bool AllTypes { get; init; }

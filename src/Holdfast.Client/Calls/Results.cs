@@ -30,7 +30,7 @@ public sealed record ListItem(byte[] Key, byte[] Value, Revision Revision, TimeS
     /// <summary>What the key holds.</summary>
     public KeyType Type { get; init; }
 
-    /// <summary>How many elements a list, set, sorted set or hash has; of a string zero.</summary>
+    /// <summary>How many elements a list, set, sorted set or hash has, or entries a stream; of a string zero.</summary>
     public long Elements { get; init; }
 
     /// <summary>Of a part of a collection (<see cref="ListOptions.WithElements"/>): its first element.</summary>

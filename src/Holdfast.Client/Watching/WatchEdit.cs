@@ -2,11 +2,13 @@ using Holdfast.Api;
 
 namespace Holdfast.Client;
 
-/// <summary>A step of what was done to a list, set, sorted set or hash. Immutable.</summary>
+/// <summary>A step of what was done to a list, set, sorted set, hash or stream. Immutable.</summary>
 public sealed class WatchEdit
 {
-    private WatchEdit(in EditItem item) =>
-        (Step, Index, Count, Name, Value) = (item.Step, item.Index, item.Count, item.Name.ToArray(), item.Value.ToArray());
+    private readonly KeyType _type;
+
+    private WatchEdit(KeyType type, in EditItem item) =>
+        (_type, Step, Index, Count, Name, Value) = (type, item.Step, item.Index, item.Count, item.Name.ToArray(), item.Value.ToArray());
 
     /// <summary>What was done, and which of the rest it has.</summary>
     public EditStep Step { get; }
@@ -23,6 +25,13 @@ public sealed class WatchEdit
     /// <summary>The element or value; of a member of a sorted set its score, as a little-endian f64.</summary>
     public ReadOnlyMemory<byte> Value { get; }
 
+    /// <summary>
+    /// Of a stream, the entry, group, consumer or pending entry that the step is about; of one that was removed, only what names it. Its <see cref="StreamItem.Part"/> is
+    /// <see cref="StreamPart.None"/> for other types, and for steps that are about no item.
+    /// </summary>
+    internal StreamItem StreamItem =>
+        _type == KeyType.Stream && StreamItem.TryRead(new EditItem { Step = Step, Name = Name.Span, Value = Value.Span }, out StreamItem item) ? item : default;
+
     /// <summary>The steps of an <see cref="EditLog"/> that mean something to who watches.</summary>
     internal static IReadOnlyList<WatchEdit> ListOf(ReadOnlySpan<byte> log)
     {
@@ -32,7 +41,7 @@ public sealed class WatchEdit
         {
             if (item.Step != EditStep.Enlarge)
             {
-                edits.Add(new WatchEdit(item));
+                edits.Add(new WatchEdit(reader.Type, item));
             }
         }
 

@@ -6,7 +6,7 @@ public sealed record WatchOptions
     /// <summary>Only keys that begin with this.</summary>
     public ReadOnlyMemory<byte> Prefix { get; init; }
 
-    /// <summary>Whether what is done to lists, sets, sorted sets and hashes is told, too: events of the kind <see cref="WatchEventKind.Edit"/>.</summary>
+    /// <summary>Whether what is done to lists, sets, sorted sets, hashes and streams is told, too: events of the kind <see cref="WatchEventKind.Edit"/>.</summary>
     public bool Edits { get; init; }
 
     /// <summary>Whether edits are told with all that was done, for who keeps a copy: as <see cref="WatchEvent.Log"/> in the place of <see cref="WatchEvent.Edits"/>.</summary>

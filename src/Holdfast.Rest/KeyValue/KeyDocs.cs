@@ -15,8 +15,8 @@ internal static class KeyDocs
           "size":{"type":"integer","description":"With `preview`: the bytes of the whole value"},
           "value":{"type":"string","description":"The value, or its base64; not there with `keys_only`, or where there is a `type`"},
           "encoding":{"enum":["utf8","base64"]},
-          "type":{"enum":["list","set","zset","hash"],"description":"In listings, where the key holds no string"},
-          "elements":{"type":"integer","description":"How many elements that has"},
+          "type":{"enum":["list","set","zset","hash","stream"],"description":"In listings, where the key holds no string"},
+          "elements":{"type":"integer","description":"How many elements that has; of a stream, entries"},
           "revision":{"type":"integer"},
           "ttl":{"type":["integer","null"],"description":"The milliseconds until the key expires; null: it never does"}}}
         """;

@@ -38,7 +38,7 @@ internal static class ListingDocs
         ParameterDoc.Number("limit", "The most items"),
         ParameterDoc.Flag("keys_only", "Leaves the values out"),
         ParameterDoc.Number("preview", "Shows only so many bytes of each value, and its size", $"\"minimum\":1,\"maximum\":{Limits.MaxPreviewBytes}"),
-        ParameterDoc.Query("type", "Only keys that hold this", """{"enum":["string","list","set","zset","hash"]}"""),
+        ParameterDoc.Query("type", "Only keys that hold this", """{"enum":["string","list","set","zset","hash","stream"]}"""),
         ParameterDoc.Flag("snapshot", "Shows all pairs as they were at one moment"),
         ParameterDoc.Number(CountCalls.Parameter, "Counts the keys instead, up to so many"),
     ];

@@ -12,7 +12,7 @@ internal static class WatchDocs
         Parameters =
         [
             ParameterDoc.Query("prefix", "What the keys begin with"), Parameters.KeyEncoding, ParameterDoc.Query("from", "The id of the event to go on after; without it, from now on"),
-            ParameterDoc.Flag("edits", "Also tells what is done to lists, sets, sorted sets and hashes"),
+            ParameterDoc.Flag("edits", "Also tells what is done to lists, sets, sorted sets, hashes and streams"),
             ParameterDoc.Header("Last-Event-ID", "The same, as browsers send it"),
         ],
         Answers = [new AnswerDoc(200, "The events", new ContentDoc("text/event-stream", Shape.Text))],

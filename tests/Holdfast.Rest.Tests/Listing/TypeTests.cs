@@ -29,9 +29,9 @@ public sealed class TypeTests : HostedTest
     [Fact]
     public async Task A_type_that_there_is_not_is_refused()
     {
-        Answer answer = await Host.SendAsync("GET", "/v1/kv?type=stream");
+        Answer answer = await Host.SendAsync("GET", "/v1/kv?type=graph");
         Assert.Equal(400, answer.Status);
-        Assert.Contains("string, list, set, zset, hash", answer.Text, StringComparison.Ordinal);
+        Assert.Contains("string, list, set, zset, hash, stream", answer.Text, StringComparison.Ordinal);
     }
 
     [Theory]
