@@ -23,9 +23,9 @@ public enum BackupKind
 public sealed record BackupManifest
 {
     /// <summary>The newest format that this version reads.</summary>
-    public const int NewestFormat = 2;
+    public const int NewestFormat = 3;
 
-    /// <summary>The format of the manifest and of its files: 2 where these have changes of collections (<see cref="Api.ChangeKind.Edit"/>), so that older versions refuse it.</summary>
+    /// <summary>The format of the manifest and of its files: 2 where these have changes of collections (<see cref="Api.ChangeKind.Edit"/>), 3 of streams, so that older versions refuse it.</summary>
     public int Format { get; init; } = 1;
 
     /// <summary>What it is of.</summary>

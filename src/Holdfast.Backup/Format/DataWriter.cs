@@ -30,7 +30,7 @@ internal sealed class DataWriter(IBackupStore store, string cluster, string id) 
     /// <summary>Appends changes of one partition.</summary>
     public async Task AddAsync(int partition, ReadOnlyMemory<byte> changes, CancellationToken cancellation)
     {
-        Format = Format == 1 && HasEdits(changes.Span) ? 2 : Format;
+        Format = Math.Max(Format, FormatOf(changes.Span));
         _packer ??= new GZipStream(_packed, CompressionLevel.Fastest, leaveOpen: true);
         byte[] header = new byte[BlockHeaderBytes];
         BinaryPrimitives.WriteInt32LittleEndian(header, partition);
@@ -66,15 +66,15 @@ internal sealed class DataWriter(IBackupStore store, string cluster, string id) 
         await _packed.DisposeAsync();
     }
 
-    private static bool HasEdits(ReadOnlySpan<byte> changes)
+    private static int FormatOf(ReadOnlySpan<byte> changes)
     {
-        bool found = false;
-        while (!found && ChangeItem.TryRead(ref changes, out ChangeItem change))
+        int format = 1;
+        while (ChangeItem.TryRead(ref changes, out ChangeItem change))
         {
-            found = change.Kind == ChangeKind.Edit;
+            format = Math.Max(format, change.Kind != ChangeKind.Edit ? 1 : new EditReader(change.Value).Type == KeyType.Stream ? 3 : 2);
         }
 
-        return found;
+        return format;
     }
 
     private async Task EndFileAsync(CancellationToken cancellation)

@@ -27,6 +27,10 @@ internal static class CollectionText
                 case EditStep.Put:
                     elements.Add($"{Encoding.UTF8.GetString(item.Name)}:{Encoding.UTF8.GetString(item.Value)}");
                     break;
+                case EditStep.Add:
+                    Assert.True(StreamItem.TryRead(item, out StreamItem part));
+                    elements.Add(TextOf(part));
+                    break;
                 case EditStep.Resume:
                     Assert.Equal(elements.Count, item.Index);
                     break;
@@ -37,6 +41,17 @@ internal static class CollectionText
         }
 
         Assert.False(reader.Failed);
+    }
+
+    private static string TextOf(in StreamItem item)
+    {
+        List<string> words = [item.Part.Word(), Encoding.UTF8.GetString(item.Group), Encoding.UTF8.GetString(item.Consumer), $"{item.Id}", $"{item.MaxDeletedId}", $"{item.Count}", $"{item.TimeMs}"];
+        for (var fields = new StreamFields(item.Fields); fields.TryRead(out ReadOnlySpan<byte> text);)
+        {
+            words.Add(Encoding.UTF8.GetString(text));
+        }
+
+        return string.Join(':', words.Where(static word => word is not ("" or "0" or "0-0")));
     }
 
     /// <summary>All elements; of many a few and what stands for all.</summary>

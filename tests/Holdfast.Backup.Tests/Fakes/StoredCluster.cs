@@ -180,7 +180,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
                 }
 
                 value = CollectionText.Of(pair.Type, elements);
-                Assert.Equal(pair.Elements, elements.Count);
+                Assert.Equal(pair.Elements, pair.Type == KeyType.Stream ? elements.Count(static item => item.StartsWith("entry:", StringComparison.Ordinal)) : elements.Count);
                 elements.Clear();
             }
 

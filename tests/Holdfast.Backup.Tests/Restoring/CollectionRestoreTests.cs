@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Backup.Format;
 using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Taking;
 using Holdfast.Backup.Tests.Fakes;
@@ -6,7 +7,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Tests.Restoring;
 
-/// <summary>What is restored of lists, sets, sorted sets and hashes, of backups that were taken while others wrote.</summary>
+/// <summary>What is restored of lists, sets, sorted sets, hashes and streams, of backups that were taken while others wrote.</summary>
 public sealed class CollectionRestoreTests : IDisposable
 {
     private const string Id = "0123456789abcdef0123456789abcdef";
@@ -100,6 +101,48 @@ public sealed class CollectionRestoreTests : IDisposable
         await RestoreAsync(other, new RestoreOptions());
         Assert.Equal(_cluster.AtLastMoment, other.All());
         Assert.Equal(6, other.All().Count);
+    }
+
+    [Fact]
+    public async Task A_long_stream_comes_back_with_its_groups_though_it_was_written_and_read_meanwhile()
+    {
+        string rest = new('x', 400);
+        for (int i = 1; i <= 6_000; i++)
+        {
+            _cluster.Call(Function.XAdd, 1, "jobs", $"{i}-0", "job", rest);
+        }
+
+        void Deliver(string consumer, int count) => Assert.True(_cluster.Call(Function.XReadGroup, 1, "jobs", "workers", consumer, $"{count}", "\0", ">"));
+        Assert.True(_cluster.Call(Function.XGroupCreate, 1, "jobs", "workers", "0"));
+        Deliver(rest, 4_000);
+        int asked = 0;
+        _cluster.WhenAsked = () =>
+        {
+            asked++;
+            Assert.True(_cluster.Call(Function.XAdd, 1, "jobs", "MAXLEN", "5990", $"{6_000 + asked}-0", "job", "new"));
+            Deliver($"worker {asked % 3}", 2);
+            Assert.True(_cluster.Call(Function.XAck, 1, "jobs", "workers", $"{asked}-0"));
+            Assert.True(_cluster.Call(Function.XDel, 1, "jobs", $"{3_000 + asked}-0"));
+            Assert.True(_cluster.Call(Function.XGroupCreate, 1, "jobs", $"group {asked}", "$"));
+            Assert.True(_cluster.Call(Function.XGroupDestroy, 1, "jobs", $"group {asked - 2}"));
+        };
+        BackupWork work = await TakeAsync();
+        _cluster.Copy("jobs", "other jobs");
+        await work.StepAsync(default);
+        using var other = new StoredCluster(2);
+        await RestoreAsync(other, new RestoreOptions());
+        Assert.Equal(_cluster.AtLastMoment, other.All());
+        Assert.Equal(2, other.All().Count);
+    }
+
+    [Theory]
+    [InlineData(Function.RPush, 2)]
+    [InlineData(Function.XAdd, 3)]
+    public async Task A_backup_names_the_oldest_format_that_has_its_types(Function function, int format)
+    {
+        Assert.True(_cluster.Call(function, 1, "key", "1-0", "a", "b"));
+        await TakeAsync();
+        Assert.Equal(format, _store.Files.Where(static file => file.Key.Contains("/pairs/", StringComparison.Ordinal)).Select(static file => ManifestText.Read(file.Key, file.Value).Format).Single());
     }
 
     [Fact]
