@@ -12,9 +12,9 @@ using Holdfast.Cli.Output;
 namespace Holdfast.Cli.Pairs;
 
 /// <summary>
-/// A key that holds no string, as an object: <c>{"key":"k","list":["a","b"]}</c>, and so <c>set</c>; <c>"hash":{"field":"value"}</c>, <c>"zset":{"member":1.5}</c>. A long one has several, of
-/// which those after the first say at which element they begin: <c>"from":5000</c>. With <c>"encoding":"base64"</c> all its elements are in base64. Programs that don't know this refuse
-/// it, since it has no <c>value</c>.
+/// A key that holds no string, as an object: <c>{"key":"k","list":["a","b"]}</c>, and so <c>set</c>; <c>"hash":{"field":"value"}</c>, <c>"zset":{"member":1.5}</c>, and
+/// <see cref="StreamFormat"/>. A long one has several, of which those after the first say at which element they begin: <c>"from":5000</c>. With <c>"encoding":"base64"</c> all its elements are in base64.
+/// Programs that don't know this refuse it, since it has no <c>value</c>.
 /// </summary>
 internal static class CollectionFormat
 {
@@ -25,6 +25,7 @@ internal static class CollectionFormat
         "set" => KeyType.Set,
         "zset" => KeyType.SortedSet,
         "hash" => KeyType.Hash,
+        "stream" => KeyType.Stream,
         _ => null,
     };
 
@@ -44,12 +45,15 @@ internal static class CollectionFormat
             writer.WriteString("key_encoding", "base64");
         }
 
-        bool isText = IsText(log);
-        writer.WritePropertyName(new EditReader(log).Type.Name());
-        WriteElements(writer, log, isText);
-        if (!isText)
+        KeyType type = new EditReader(log).Type;
+        writer.WritePropertyName(type.Name());
+        if (type == KeyType.Stream)
         {
-            writer.WriteString("encoding", "base64");
+            StreamFormat.Write(writer, log);
+        }
+        else
+        {
+            WriteElements(writer, log, IsText(log));
         }
 
         if (from > 0)
@@ -84,6 +88,13 @@ internal static class CollectionFormat
         if (!reader.Read() || reader.TokenType != (hasNames ? JsonTokenType.StartObject : JsonTokenType.StartArray))
         {
             throw new BadLineException(line, $"the \"{type.Name()}\" is no {(hasNames ? "object" : "array")}");
+        }
+
+        if (type == KeyType.Stream)
+        {
+            using JsonDocument items = JsonDocument.ParseValue(ref reader);
+            StreamFormat.Read(items.RootElement, from, isBase64, line, log);
+            return log.WrittenSpan.ToArray();
         }
 
         for (long index = from; reader.Read() && reader.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray); index++)
@@ -153,6 +164,11 @@ internal static class CollectionFormat
         {
             writer.WriteEndArray();
         }
+
+        if (!isText)
+        {
+            writer.WriteString("encoding", "base64");
+        }
     }
 
     private static void WriteBytes(Utf8JsonWriter writer, ReadOnlySpan<byte> bytes, bool isText)
@@ -191,7 +207,9 @@ internal static class CollectionFormat
         return isText;
     }
 
-    private static byte[] BytesOf(ref Utf8JsonReader reader, bool isBase64, long line)
+    /// <summary>The bytes of the element that a reader stands at.</summary>
+    /// <exception cref="BadLineException">It is none.</exception>
+    public static byte[] BytesOf(ref Utf8JsonReader reader, bool isBase64, long line)
     {
         if (reader.TokenType is not (JsonTokenType.String or JsonTokenType.PropertyName))
         {

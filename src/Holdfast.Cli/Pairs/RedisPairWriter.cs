@@ -41,7 +41,14 @@ internal sealed class RedisPairWriter(TimeProvider clock) : IPairWriter
                 _writer.Add("DEL", key);
             }
 
-            AddElements(key, item.Value);
+            if (item.Type == KeyType.Stream)
+            {
+                AddStream(key, item.Value);
+            }
+            else
+            {
+                AddElements(key, item.Value);
+            }
         }
 
         // A collection must not expire before its last part has come.
@@ -60,6 +67,17 @@ internal sealed class RedisPairWriter(TimeProvider clock) : IPairWriter
 
     public void Dispose()
     {
+    }
+
+    private void AddStream(ReadOnlyMemory<byte> key, ReadOnlySpan<byte> log)
+    {
+        var commands = new StreamCommands(key, isBeforeRedis7: false, words => _writer.Add(words));
+        for (var reader = new EditReader(log); reader.TryRead(out EditItem step);)
+        {
+            commands.TryAdd(step);
+        }
+
+        commands.End();
     }
 
     private void AddElements(ReadOnlyMemory<byte> key, ReadOnlySpan<byte> log)

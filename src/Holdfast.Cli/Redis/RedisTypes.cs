@@ -11,6 +11,7 @@ internal static class RedisTypes
         "set" => "SCARD",
         "hash" => "HLEN",
         "zset" => "ZCARD",
+        "stream" => "XLEN",
         _ => null,
     };
 }

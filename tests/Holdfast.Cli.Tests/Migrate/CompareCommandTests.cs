@@ -99,7 +99,7 @@ public sealed class CompareCommandTests : IAsyncLifetime, IDisposable
         foreach (string line in (string[])
             [
                 "missing here 0 only-there",
-                "missing here 0 stream there is no type stream here",
+                "missing here 0 stream",
                 "missing there 3 only-here",
                 "missing there 3 three",
                 "type 0 list a list there, something else here",
@@ -119,6 +119,28 @@ public sealed class CompareCommandTests : IAsyncLifetime, IDisposable
 
         JsonElement report = JsonDocument.Parse((await CompareAsync(1, () => Task.CompletedTask, "--json", "--limit", "2")).Output).RootElement;
         Assert.Equal((13, 2, false), (report.GetProperty("different").GetInt32(), report.GetProperty("differences").GetArrayLength(), report.GetProperty("same").GetBoolean()));
+    }
+
+    [RedisFact]
+    public async Task Streams_are_compared_by_their_entries_groups_and_pending_entries()
+    {
+        (string Key, string There, string Here, string How)[] streams =
+        [
+            ("same", "XLEN k", "XREADGROUP GROUP g c STREAMS k 0", ""),
+            ("last", "XSETID k 900-0", "XLEN k", "the last ID is 900-0 there, 600-0 here"),
+            ("fields", "XADD k 601-0 a 1", "XADD k 601-0 a 2", "the entry 601-0 has other fields"),
+            ("holes", "XDEL k 590-0", "XDEL k 591-0", "the entry 591-0 is missing here"),
+            ("groups", "XLEN k", "XGROUP CREATE k h 0", "the group \"h\" is missing there"),
+            ("moved", "XGROUP SETID k g 7-0", "XLEN k", "the group \"g\" is at 7-0 there, at 550-0 here"),
+            ("owner", "XCLAIM k g d 0 540-0", "XLEN k", "the entry 540-0 of the group \"g\" is pending for \"d\" there, pending for \"c\" here"),
+        ];
+        string[] making = ["SELECT 0", .. Enumerable.Range(1, 600).Select(i => $"XADD k {i}-0 a 1"), "XGROUP CREATE k g 0", "XREADGROUP GROUP g c COUNT 550 STREAMS k >"];
+        await GiveAsync(_there!, [.. making, .. streams.SelectMany(stream => (string[])[$"COPY k {stream.Key}", stream.There.Replace(" k", $" {stream.Key}", StringComparison.Ordinal)])]);
+        await GiveAsync(_here!, [.. making, .. streams.SelectMany(stream => (string[])[$"COPY k {stream.Key}", stream.Here.Replace(" k", $" {stream.Key}", StringComparison.Ordinal)])]);
+
+        string said = Plain(await CompareAsync(1, () => Task.CompletedTask));
+        Assert.All(streams.Skip(1), stream => Assert.Contains($"value 0 {stream.Key} {stream.How}", said, StringComparison.Ordinal));
+        Assert.Contains("6 keys differ", said, StringComparison.Ordinal);
     }
 
     [RedisFact]

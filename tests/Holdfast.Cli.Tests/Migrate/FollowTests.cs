@@ -21,22 +21,27 @@ public sealed class FollowTests : IDisposable
         await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
         await old.GiveAsync(
             "SET text 1", "RPUSH list a b c", "HSET hash f v g w", "SADD set x y", "ZADD zset 1.5 ann 2 bob", "SET soon 1 EX 9000", "SET extended 1 PX 300", "SELECT 5", "SET far 1", "SET away 1", "SELECT 0");
+        await old.GiveAsync(StreamSamples.Making);
         await old.AskAsync("FUNCTION", "LOAD", "#!lua name=shop\nredis.register_function('one', function() return 1 end)");
         Task<int> follow = FollowAsync(node, out CliRun run);
         await SameAsync(cluster, old);
 
         // The copy had a deadline that is moved before it comes.
-        await old.GiveAsync("PERSIST extended", "MULTI", "INCR text", "RPUSH list d", "EXEC", "HDEL hash f", "SPOP set", "ZINCRBY zset 2.25 ann", "SELECT 5", "FLUSHDB", "SET new 1 EX 5000", "SELECT 0", "XADD stream * a 1");
+        await old.GiveAsync("PERSIST extended", "MULTI", "INCR text", "RPUSH list d", "EXEC", "HDEL hash f", "SPOP set", "ZINCRBY zset 2.25 ann", "SELECT 5", "FLUSHDB", "SET new 1 EX 5000", "SELECT 0");
+        await old.GiveAsync(StreamSamples.Changing);
         await old.AskAsync("EVAL", "for i = 1, 500 do redis.call('rpush', 'long', i) end redis.call('expire', 'long', 5000)", "0");
-        await old.AskAsync("DEL", "stream");
+        await old.GiveAsync($"SET {new string('k', Api.Limits.MaxKeyBytes + 1)} 1", $"DEL {new string('k', Api.Limits.MaxKeyBytes + 1)}");
         await SameAsync(cluster, old);
         Assert.Equal("1", await cluster.AskAsync("FCALL", "one", "0"));
+
+        // A replica of Redis 7.0 would go on counting from the dump, and so overstate the group's lag.
+        Assert.DoesNotContain("last-delivered-id 8-1 entries-read 4 ", await cluster.AskAsync("XINFO", "GROUPS", "jobs"), StringComparison.Ordinal);
 
         var other = new CliRun { HasNodes = true };
         Assert.True(await other.RunAsync("migrate", "switch", "--endpoint", node.Endpoint.ToString(), "--hold", "200ms") == 0, other.Error);
         Assert.Equal(0, await follow);
         Assert.Contains("the cluster has taken over", run.Output, StringComparison.Ordinal);
-        Assert.Contains("left out 1 of XADD", run.Output, StringComparison.Ordinal);
+        Assert.Contains("left out 1 of SET", run.Output, StringComparison.Ordinal);
         Assert.Equal(await old.ListAsync(), await cluster.ListAsync());
 
         await cluster.GiveAsync("SET text mine");

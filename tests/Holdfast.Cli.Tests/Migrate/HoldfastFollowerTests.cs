@@ -15,6 +15,7 @@ public sealed class HoldfastFollowerTests
         await using ServerKeys to = await ServerKeys.OpenAsync(node.Endpoint);
         await from.GiveAsync(Enumerable.Range(0, 500).Select(i => $"SET key{i} {i}"));
         await from.GiveAsync("RPUSH list a b c", "HSET hash f v", "ZADD board 1.5 ann", "SADD tags x y", "SET short 1 EX 9000", "SELECT 7", "SADD far 1", "SELECT 0");
+        await from.GiveAsync([.. StreamSamples.Making, .. StreamSamples.Long(fieldBytes: 1)]);
         await from.AskAsync("FUNCTION", "LOAD", "#!lua name=shop\nredis.register_function('buy', function() return 7 end)");
         await to.GiveAsync("SET mine 1");
 
@@ -29,6 +30,7 @@ public sealed class HoldfastFollowerTests
             await SameAsync(from, to);
         });
         await from.GiveAsync("LINSERT list BEFORE b new", "DEL key3", "HSET hash g w", "SET passing 1 PX 1", "SUNIONSTORE all tags tags");
+        await from.GiveAsync([.. StreamSamples.Changing, "DEL long"]);
         string said = await FollowAsync(node, address, async () =>
         {
             await SameAsync(from, to);

@@ -22,18 +22,19 @@ public sealed class MirrorTests : IDisposable
         await using var node = new HostedNode();
         await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
         await using ServerKeys old = await StartRedisAsync();
-        string[] both = ["SET same 1", "RPUSH queue a b c d e", "HSET user name Ada", "ZADD board 1 ann 2 bob", "SADD tags x y", "SET short 1 EX 9000"];
+        string[] both = ["SET same 1", "RPUSH queue a b c d e", "HSET user name Ada", "ZADD board 1 ann 2 bob", "SADD tags x y", "SET short 1 EX 9000", .. StreamSamples.Making];
         await cluster.GiveAsync(both);
-        await old.GiveAsync([.. both, "XADD stream * a 1", "SET stray 1"]);
+        await old.GiveAsync([.. both, "SET stray 1"]);
         await SwitchAsync(node.Client);
 
         await cluster.GiveAsync(
             "INCR same", "LPUSH queue 0", "RPOP queue", "LREM queue 1 b", "LINSERT queue BEFORE c new", "LSET queue 0 first", "HSET user mail a@b c 2", "HDEL user name", "ZINCRBY board 5.25 ann",
             "ZPOPMIN board", "SREM tags x", "SADD tags z", "EXPIRE user 5000", "PERSIST short", "SADD new 1 2 3", "SUNIONSTORE union tags new", "RENAME same other", "SELECT 5", "HSET far f v",
             "SELECT 0", "SET gone 1 PX 1", "RPUSH passing 1", "LPOP passing");
+        await cluster.GiveAsync(StreamSamples.Changing);
 
         Assert.Contains("has all that the cluster had acknowledged", await MirrorAsync(node, () => SameAsync(cluster, old, "0 stray string 1")), StringComparison.Ordinal);
-        Assert.Equal("1", await old.AskAsync("XLEN", "stream"));
+        Assert.Contains("max-deleted-entry-id 6-1 entries-added 9", await old.AskAsync("XINFO", "STREAM", "twin"), StringComparison.Ordinal);
     }
 
     [RedisFact]
@@ -94,13 +95,12 @@ public sealed class MirrorTests : IDisposable
             await cluster.GiveAsync("FLUSHALL", "RPUSH key1 anew", "SELECT 3", "RPUSH list c", "SELECT 0");
             await SameAsync(cluster, old);
         });
-        Assert.Equal("1", await old.AskAsync("XLEN", "stream"));
     }
 
     private static string AnyCommand(Random random)
     {
         (int key, int element) = (random.Next(6), random.Next(30));
-        return random.Next(26) switch
+        return random.Next(30) switch
         {
             0 => $"SET s{key} {element}",
             1 => $"INCR s{key}",
@@ -119,11 +119,14 @@ public sealed class MirrorTests : IDisposable
             17 or 18 => $"ZADD z{key} {random.Next(100) / 7.0:R} m{element}",
             19 => $"ZPOPMIN z{key} 2",
             20 => $"ZREMRANGEBYRANK z{key} -3 -2",
-            21 => $"PEXPIRE {"slhtz"[random.Next(5)]}{key} {random.Next(1, 200)}",
-            22 => $"PERSIST {"slhtz"[random.Next(5)]}{key}",
-            23 => $"DEL {"slhtz"[random.Next(5)]}{key}",
-            24 => $"COPY {"slhtz"[random.Next(5)]}{key} {"slhtz"[random.Next(5)]}{random.Next(6, 9)} REPLACE",
-            _ => $"EXPIRE {"slhtz"[random.Next(5)]}{key} 10000",
+            21 => $"PEXPIRE {"slhtzx"[random.Next(6)]}{key} {random.Next(1, 200)}",
+            22 => $"PERSIST {"slhtzx"[random.Next(6)]}{key}",
+            23 => $"DEL {"slhtzx"[random.Next(6)]}{key}",
+            24 => $"COPY {"slhtzx"[random.Next(6)]}{key} {"slhtzx"[random.Next(6)]}{random.Next(6, 9)} REPLACE",
+            25 or 26 => $"XADD x{key} * f {element}",
+            27 => $"XADD x{key} MAXLEN {element} * f 1",
+            28 => $"XGROUP CREATE x{key} g{random.Next()} $ MKSTREAM",
+            _ => $"EXPIRE {"slhtzx"[random.Next(6)]}{key} 10000",
         };
     }
 
@@ -138,7 +141,7 @@ public sealed class MirrorTests : IDisposable
         while (true)
         {
             string wanted = string.Join('\n', (await cluster.ListAsync()).Split('\n').Concat(more).Where(line => line.Length > 0).Order(StringComparer.Ordinal));
-            string found = string.Join('\n', (await old.ListAsync()).Split('\n').Where(line => !line.Contains(" stream ", StringComparison.Ordinal)));
+            string found = await old.ListAsync();
             if (wanted == found)
             {
                 return;

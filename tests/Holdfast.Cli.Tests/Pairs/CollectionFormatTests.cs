@@ -8,7 +8,7 @@ using Holdfast.Cli.Pairs;
 
 namespace Holdfast.Cli.Tests.Pairs;
 
-/// <summary>Lists, sets, sorted sets and hashes in files of pairs.</summary>
+/// <summary>Lists, sets, sorted sets, hashes and streams in files of pairs.</summary>
 public class CollectionFormatTests
 {
     [Theory]
@@ -18,6 +18,9 @@ public class CollectionFormatTests
     [InlineData("""{"key":"k","zset":{"a":-1.5,"b":"inf","c":0.1}}""")]
     [InlineData("""{"key":"k","hash":{"/w==":"AA=="},"encoding":"base64"}""")]
     [InlineData("""{"key":"/w==","key_encoding":"base64","list":["c"],"from":70000}""")]
+    [InlineData("""{"key":"k","stream":[{"part":"entry","id":"1-0","fields":["YQ==","/w=="],"encoding":"base64"},{"part":"counters","last_id":"2-0","max_deleted_id":"2-0","entries_added":2}]}""")]
+    [InlineData("""{"key":"k","stream":[{"part":"group","group":"g","last_id":"0-0","entries_read":null},{"part":"consumer","group":"g","consumer":"c","seen_ms":5}],"from":70000}""")]
+    [InlineData("""{"key":"k","stream":[{"part":"pending","group":"g","id":"1-0","consumer":"c","delivered_ms":5,"deliveries":2}],"from":70000}""")]
     public async Task What_is_read_is_written_the_same(string line)
     {
         Pair pair = Assert.Single(await ReadAsync(line));
@@ -34,11 +37,26 @@ public class CollectionFormatTests
     [InlineData("""{"key":"k","zset":{"a":"nan"}}""", "a score is no number")]
     [InlineData("""{"key":"k","list":["a"],"from":1.5}""", "the \"from\" is not the number of an element")]
     [InlineData("""{"key":"k","LIST":["a"]}""", "the \"value\" is missing")]
+    [InlineData("""{"key":"k","stream":["a"]}""", "an item of a stream is no object")]
+    [InlineData("""{"key":"k","stream":[{"part":"owned"}]}""", "is none of entry, counters")]
+    [InlineData("""{"key":"k","stream":[{"fields":["a",1]}]}""", "lacks its \"id\"")]
+    [InlineData("""{"key":"k","stream":[{"id":"*","fields":["a",1]}]}""", "the \"id\" is no ID")]
+    [InlineData("""{"key":"k","stream":[{"id":"1-0","fields":["a"]}]}""", "no pairs of names and values")]
+    [InlineData("""{"key":"k","stream":[{"id":"2-0","fields":["a",1]},{"id":"2-0","fields":["a",1]}]}""", "must have an ID above 2-0")]
+    [InlineData("""{"key":"k","stream":[{"id":"2-0","fields":["a",1]},{"part":"counters","last_id":"1-0","max_deleted_id":"0-0"}]}""", "counters are below its entries")]
+    [InlineData("""{"key":"k","stream":[{"part":"group","group":"g","last_id":"0"},{"id":"2-0","fields":["a",1]}]}""", "must be in this order")]
+    [InlineData("""{"key":"k","stream":[{"part":"consumer","group":"g","consumer":"c"}]}""", "group is missing")]
+    [InlineData("""{"key":"k","stream":[{"part":"pending","group":"g","consumer":"c","id":"1-0"}]}""", "consumer of the pending entry 1-0 is missing")]
     public async Task What_is_no_collection_is_refused(string line, string why)
     {
         BadLineException refused = await Assert.ThrowsAsync<BadLineException>(() => ReadAsync(line));
         Assert.Contains(why, refused.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task The_counters_of_a_stream_follow_from_its_entries_where_they_are_missing() => Assert.Equal(
+        """{"key":"k","stream":[{"part":"entry","id":"5-0","fields":["a","1"]},{"part":"counters","last_id":"5-0","max_deleted_id":"0-0","entries_added":1}]}""" + "\n",
+        Written(Assert.Single(await ReadAsync("""{"key":"k","stream":[{"id":5,"fields":["a",1]}]}""")), from: 0));
 
     [Fact]
     public async Task Beside_a_value_they_are_fields_like_others()

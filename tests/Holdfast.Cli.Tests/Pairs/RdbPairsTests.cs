@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Text;
+using System.Text.RegularExpressions;
 using Holdfast.Api;
 using Holdfast.Backup.Tests.Fakes;
 using Holdfast.Cli.Pairs;
@@ -22,6 +23,7 @@ public sealed class RdbPairsTests
         set/large = set a: b: c:
         set/numbers = set 1: 2: 300000:
         set/small = set a: b:
+        stream = stream consumer:g:c:T counters:T-0:1 entry:T-0:a:b group:g:T-0:1 pending:g:c:T-0:1:T
         text = hello
         zset/large = zset a:1 b:-2.5 c:-Infinity
         zset/small = zset a:1 b:2.5 c:Infinity
@@ -42,7 +44,7 @@ public sealed class RdbPairsTests
         var unknown = new UnknownFields();
         string[] expected = [.. (hasFields ? $"{Keys}\n{Fields}" : Keys).Split('\n')];
         Assert.Equal(expected.Order(StringComparer.Ordinal), (await ReadAsync(Read(file), unknown)).Order(StringComparer.Ordinal));
-        foreach (string left in (string[])["\"keys of the type stream\" (1×)", "\"libraries of functions\" (1×)", .. hasFields ? ["\"deadlines of hash fields\" (2×)"] : (string[])[]])
+        foreach (string left in (string[])["\"libraries of functions\" (1×)", .. hasFields ? ["\"deadlines of hash fields\" (2×)"] : (string[])[]])
         {
             Assert.Contains(left, unknown.ToString(), StringComparison.Ordinal);
         }
@@ -109,6 +111,14 @@ public sealed class RdbPairsTests
         Assert.Equal(Enumerable.Range(0, Count).Select(i => $"an element of some length: {i:D8}"), elements);
     }
 
+    [Fact]
+    public async Task No_part_is_taken_of_a_large_collection_that_has_expired()
+    {
+        byte[] element = [0x80, 0, 0x10, 0, 0, .. new byte[1 << 20]];
+        byte[] file = [.. "REDIS0010"u8, 252, 1, .. new byte[7], 1, 1, (byte)'l', 3, .. element, .. element, .. element, 0, 1, (byte)'k', 1, (byte)'v', 255, .. new byte[8]];
+        Assert.Equal(["k = v"], await ReadAsync(file, new UnknownFields()));
+    }
+
     private static byte[] Read(string name)
     {
         using Stream fixture = typeof(RdbPairsTests).Assembly.GetManifestResourceStream(name)!;
@@ -137,6 +147,9 @@ public sealed class RdbPairsTests
             }
 
             string value = pair.Type == KeyType.String ? Text(pair.Value) : CollectionText.Of(pair.Type, elements);
+
+            // Each server made its stream at another time.
+            value = Regex.Replace(value, @"\d{13}", "T", RegexOptions.NonBacktracking);
             value = value.Length < 100 ? value : $"{value[..9]}…";
             pairs.Add($"{Text(pair.Key)} = {value}{(pair.DeadlineMs > 0 ? $", until {pair.DeadlineMs}" : "")}");
         }

@@ -117,15 +117,30 @@ internal sealed class ServerKeys : IAsyncDisposable
                 "set" => ["SMEMBERS", key],
                 "hash" => ["HGETALL", key],
                 "zset" => ["ZRANGE", key, 0, -1, "WITHSCORES"],
+                "stream" => ["XINFO", "STREAM", key, "FULL", "COUNT", 0],
                 _ => ["GET", key],
             },
             CancellationToken.None);
         IEnumerable<string> items = type is "hash" ? value.Items.Chunk(2).Select(pair => $"{pair[0].Text}={pair[1].Text}") : value.Items.Select(Text);
+        items = type is "stream" ? OfStream(value) : items;
         string text = value.Items.Count == 0 ? Text(value) : string.Join(' ', type is "set" or "hash" ? items.Order(StringComparer.Ordinal) : items);
 
         // Deadlines pass from server to server in whole milliseconds.
         long end = (await _link.CallAsync(["PEXPIRETIME", key], CancellationToken.None)).Number;
         return string.Create(CultureInfo.InvariantCulture, $"{type} {text}{(end > 0 ? $" until {end / 1000}" : "")}");
+    }
+
+    // Without what servers may have apart: times, counts of entries, and how entries are stored.
+    private static IEnumerable<string> OfStream(RedisReply info)
+    {
+        static RedisReply Member(RedisReply map, string name) => map.Items.Chunk(2).First(member => member[0].Text == name)[1];
+        yield return $"{Text(Member(info, "entries"))} last {Text(Member(info, "last-generated-id"))}";
+        foreach (RedisReply group in Member(info, "groups").Items)
+        {
+            yield return $"group {Text(Member(group, "name"))} at {Text(Member(group, "last-delivered-id"))}";
+            yield return $"of {string.Join(',', Member(group, "consumers").Items.Select(consumer => Text(Member(consumer, "name"))))}";
+            yield return string.Join(',', Member(group, "pending").Items.Select(pending => $"{pending.Items[0].Text}:{pending.Items[1].Text}*{pending.Items[3].Text}"));
+        }
     }
 
     private static string Text(RedisReply reply) => reply.Items.Count > 0 ? string.Join(' ', reply.Items.Select(Text)) : reply.Bytes is { } bytes ? Encoding.Latin1.GetString(bytes) : "null";

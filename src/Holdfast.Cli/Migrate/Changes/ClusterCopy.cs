@@ -139,7 +139,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
             {
                 // Without an element there is no key.
                 bool isThere = !countOf.TryGetValue(story, out long? count) || count > 0;
-                if (isThere && story.ToCommands(count ?? 0) is { } found && commands.Count + found.Count <= MostCommands)
+                if (isThere && story.ToCommands(count ?? 0, _target.IsBeforeRedis7) is { } found && commands.Count + found.Count <= MostCommands)
                 {
                     commands.AddRange(found);
                 }
@@ -168,7 +168,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     /// <summary>Writes keys as they are now, whatever the copy has of them.</summary>
     private async Task WriteWholeAsync(IReadOnlyList<(uint Partition, byte[] Key)> keys, CancellationToken cancellationToken)
     {
-        var writer = new KeyWriter(_target.Ahead, [], commands => WriteAsync(commands, cancellationToken));
+        var writer = new KeyWriter(_target.Ahead, _target.IsBeforeRedis7, [], commands => WriteAsync(commands, cancellationToken));
         await foreach (ReadKey key in _reader.ReadAsync(keys, cancellationToken))
         {
             await writer.AddAsync(key);
@@ -181,7 +181,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     /// <summary>Copies the next keys of a partition.</summary>
     private async Task CopyAsync(uint partition, CancellationToken cancellationToken)
     {
-        var writer = new KeyWriter(_target.Ahead, CopyPlace.PositionsOf(Place.Token), commands => WriteAsync(commands, cancellationToken));
+        var writer = new KeyWriter(_target.Ahead, _target.IsBeforeRedis7, CopyPlace.PositionsOf(Place.Token), commands => WriteAsync(commands, cancellationToken));
         (IReadOnlyList<ReadKey> keys, bool isLast) = await _reader.ReadPageAsync(partition, Place.After, cancellationToken);
         foreach (ReadKey key in keys)
         {

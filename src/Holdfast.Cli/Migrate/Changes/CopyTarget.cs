@@ -28,6 +28,9 @@ internal sealed class CopyTarget : IAsyncDisposable
     /// <summary>The keys that it has newer than that.</summary>
     public KeysAhead Ahead { get; private set; }
 
+    /// <summary>Whether the server is older than Redis 7, which added options to the commands of streams.</summary>
+    public bool IsBeforeRedis7 { get; private set; }
+
     /// <summary>Reads how far a copy is.</summary>
     /// <param name="link">The server; the copy's from now on.</param>
     /// <param name="recordKey">The key that says it.</param>
@@ -40,6 +43,7 @@ internal sealed class CopyTarget : IAsyncDisposable
             link.Add("SELECT", 0);
             target.AddWatch();
             link.Add("HGETALL", target._aheadKey);
+            link.Add("PEXPIRETIME", recordKey);
             await link.SendAsync(cancellationToken);
             (await link.ReadAsync(cancellationToken)).OrThrow();
             target._record = await target.ReadWatchedAsync(cancellationToken);
@@ -49,6 +53,7 @@ internal sealed class CopyTarget : IAsyncDisposable
                 target.Ahead.Load(fields[i].Bytes!, fields[i + 1].Text!);
             }
 
+            target.IsBeforeRedis7 = (await link.ReadAsync(cancellationToken)).IsError;
             return target;
         }
         catch
@@ -72,7 +77,8 @@ internal sealed class CopyTarget : IAsyncDisposable
     }
 
     /// <summary>
-    /// How many elements keys have; null of one that holds something else. Until the next <see cref="TryWriteAsync"/> nobody may change them.
+    /// How many elements keys have; null of one that holds something else. A stream counts as one, since it exists without entries, too.
+    /// Until the next <see cref="TryWriteAsync"/> nobody may change them.
     /// </summary>
     public async Task<long?[]> CountAsync(IReadOnlyList<(byte[] Key, KeyType Type)> keys, CancellationToken cancellationToken)
     {
@@ -86,7 +92,7 @@ internal sealed class CopyTarget : IAsyncDisposable
 
             RedisWord name = KeyDatabase.NameOf(key).ToArray();
             _link.Add("WATCH", name);
-            _link.Add(type switch { KeyType.List => "LLEN", KeyType.Hash => "HLEN", KeyType.Set => "SCARD", _ => "ZCARD" }, name);
+            _link.Add(type == KeyType.Stream ? "TYPE" : RedisTypes.LengthCommandOf(type.Name())!, name);
             isOurs.AddRange(true, false);
         }
 
@@ -98,6 +104,10 @@ internal sealed class CopyTarget : IAsyncDisposable
             if (isOur)
             {
                 reply.OrThrow();
+            }
+            else if (keys[counts.Count].Type == KeyType.Stream)
+            {
+                counts.Add(reply.OrThrow().Text == KeyType.Stream.Name() ? 1 : null);
             }
             else
             {
@@ -139,7 +149,7 @@ internal sealed class CopyTarget : IAsyncDisposable
     {
         RedisReply[] types = await AskAsync(_link, "TYPE", keys, cancellationToken);
         _database = 0;
-        return [.. keys.Zip(types).Where(key => key.Second.Text is "string" or "list" or "set" or "zset" or "hash").Select(key => key.First)];
+        return [.. keys.Zip(types).Where(key => KeyTypeNames.Find(key.Second.Text!) is not null).Select(key => key.First)];
     }
 
     /// <summary>Asks a server the same of several keys.</summary>

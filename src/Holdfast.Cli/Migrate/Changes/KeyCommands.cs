@@ -9,10 +9,15 @@ namespace Holdfast.Cli.Migrate.Changes;
 /// <summary>
 /// The commands that do to a key of one server what was done to it at another: plain ones, which all versions of Redis know. Not thread-safe.
 /// </summary>
-internal sealed class KeyCommands(byte[] key)
+/// <param name="key">The key.</param>
+/// <param name="isBeforeRedis7">Whether the server that gets them is that old, which only matters to streams.</param>
+internal sealed class KeyCommands(byte[] key, bool isBeforeRedis7 = false)
 {
     /// <summary>What would take more is cheaper to read and write as a whole.</summary>
     private const int MostCommands = 1_000;
+
+    /// <summary>A stream takes a command for each entry even when it is written as a whole.</summary>
+    private const int MostCommandsOfStream = 4_000;
 
     /// <summary>So many words of elements go into one command.</summary>
     private const int MostWords = 1_000;
@@ -30,6 +35,7 @@ internal sealed class KeyCommands(byte[] key)
     private readonly List<RedisWord> _open = [];
     private string _openName = "";
     private long _openBytes;
+    private StreamCommands? _stream;
 
     /// <summary>The elements that the key has, where that is known: only lists need it.</summary>
     public long Count { get; set; }
@@ -80,11 +86,12 @@ internal sealed class KeyCommands(byte[] key)
                 _ => reader.Type switch
                 {
                     KeyType.List => TryEditList(item),
+                    KeyType.Stream => (_stream ??= new StreamCommands(_name, isBeforeRedis7, words => _commands.Add(new KeyCommand(key, _database, words)))).TryAdd(item),
                     KeyType.SortedSet when item.Step == EditStep.Remove => Add("ZREMRANGEBYRANK", _name, item.Index, item.Index + item.Count - 1),
                     _ => TryEditMembers(reader.Type, item),
                 },
             };
-            if (!isDone || (_commands.Count > MostCommands && !isPart))
+            if (!isDone || (_commands.Count > (_stream is null ? MostCommands : MostCommandsOfStream) && !isPart))
             {
                 return false;
             }
@@ -184,6 +191,8 @@ internal sealed class KeyCommands(byte[] key)
 
     private void Close()
     {
+        _stream?.End();
+        _stream = null;
         if (_open.Count > 0)
         {
             _commands.Add(new KeyCommand(key, _database, [.. _open]));

@@ -5,9 +5,10 @@ namespace Holdfast.Cli.Migrate.Changes;
 
 /// <summary>Writes whole keys to a copy, as many in a transaction as it can well take.</summary>
 /// <param name="ahead">The keys that are newer than the rest of the copy.</param>
+/// <param name="isBeforeRedis7">Whether the copy is that old.</param>
 /// <param name="positions">The revisions that the copy has got to in each partition; empty where all keys are to be taken for newer.</param>
 /// <param name="write">Carries out commands as one change.</param>
-internal sealed class KeyWriter(KeysAhead ahead, ulong[] positions, Func<IReadOnlyList<KeyCommand>, Task> write)
+internal sealed class KeyWriter(KeysAhead ahead, bool isBeforeRedis7, ulong[] positions, Func<IReadOnlyList<KeyCommand>, Task> write)
 {
     private const int MostCommands = 4_000;
     private const long MostBytes = 4 << 20;
@@ -19,7 +20,7 @@ internal sealed class KeyWriter(KeysAhead ahead, ulong[] positions, Func<IReadOn
     public async Task AddAsync(ReadKey read)
     {
         (uint partition, byte[] key, ListItem? item, ulong deadlineMs) = read;
-        var commands = new KeyCommands(key);
+        var commands = new KeyCommands(key, isBeforeRedis7);
         if (item is null)
         {
             commands.Delete();
@@ -29,7 +30,15 @@ internal sealed class KeyWriter(KeysAhead ahead, ulong[] positions, Func<IReadOn
         else
         {
             Write(commands, item, deadlineMs);
-            Add(commands.Take());
+            KeyCommand[][] pieces = [.. commands.Take().Chunk(MostCommands)];
+            foreach (KeyCommand[] piece in pieces.SkipLast(1))
+            {
+                // A stream takes a command for each entry, which may be more than a transaction can have.
+                Add([.. piece, ahead.Set(key, partition, revision: 0)]);
+                await EndAsync();
+            }
+
+            Add(pieces.LastOrDefault([]));
             ulong revision = item.Next > 0 ? 0 : item.Revision.Value;
             bool isNewer = positions.Length == 0 || item.Revision.Value > positions[partition];
             Add(isNewer || item.Next > 0 ? [ahead.Set(key, partition, revision)] : ahead.Forget(key));

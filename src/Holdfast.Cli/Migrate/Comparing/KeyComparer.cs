@@ -190,6 +190,7 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
 
         await pair.Here.SendAsync(cancellationToken);
         var pages = new List<(KeyLook Key, string Cursor)>();
+        var streams = new List<KeyLook>();
         foreach (KeyLook key in keys)
         {
             RedisReply length = await pair.Here.ReadAsync(cancellationToken);
@@ -202,11 +203,17 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
             {
                 differs(key, DifferenceKind.Value, $"{key.Length:N0} elements there, {length.Number:N0} here", key.Length.GetHashCode());
             }
+            else if (key.Type == "stream")
+            {
+                streams.Add(key);
+            }
             else
             {
                 pages.Add((key, ElementPages.Ends));
             }
         }
+
+        await new StreamComparer(pair, differs).CompareAsync(streams, cancellationToken);
 
         // The first pages of all keys, then the second ones of those that are longer, and so on.
         while (pages.Count > 0)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Holdfast.Cli.Redis;
 
 namespace Holdfast.Cli.Migrate.Following;
 
@@ -12,7 +13,8 @@ internal static class NewerCommands
     /// <summary>The commands that do the same; often the command itself.</summary>
     public static IReadOnlyList<IReadOnlyList<byte[]>> Split(IReadOnlyList<byte[]> words)
     {
-        switch (Encoding.ASCII.GetString(words[0]).ToUpperInvariant())
+        string name = Encoding.ASCII.GetString(words[0]).ToUpperInvariant();
+        switch (name)
         {
             case "SET" when words.Count > 3:
                 return [[.. words.Take(3), .. Lasting(words, 3)]];
@@ -28,7 +30,7 @@ internal static class NewerCommands
             case "HGETDEL" when words.Count > 4:
                 return [["HDEL"u8.ToArray(), words[1], .. words.Skip(4)]];
             default:
-                return [words];
+                return ReplicatedStreams.Split(name, words);
         }
     }
 

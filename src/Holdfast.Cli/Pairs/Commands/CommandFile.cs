@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Cli.Input;
+using Holdfast.Cli.Redis;
 using Holdfast.Primitives;
 
 namespace Holdfast.Cli.Pairs.Commands;
@@ -74,6 +75,7 @@ internal sealed class CommandFile(PipeReader text, long firstLine, string head, 
                     break;
                 default:
                     Mark = Mark.Length > 0 ? Mark : MarkOf(command);
+                    command = ReplicatedStreams.Split(command.Name, command.Words) is [var plain] && plain != command.Words ? new FileCommand([.. plain], command.Line, command.Next) : command;
                     command = command with { Database = command.Name == "FLUSHALL" ? 0 : database };
                     transaction?.Add(command);
                     if (transaction is null && !isAbove)

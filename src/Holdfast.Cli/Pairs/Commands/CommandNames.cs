@@ -11,19 +11,19 @@ internal static class CommandNames
         HSET HMSET HSETNX HDEL HINCRBY HINCRBYFLOAT LPUSH RPUSH LPUSHX RPUSHX LPOP RPOP LSET LINSERT LTRIM LREM LMOVE RPOPLPUSH
         SADD SREM SMOVE SPOP SINTERSTORE SUNIONSTORE SDIFFSTORE ZADD ZINCRBY ZREM ZPOPMIN ZPOPMAX ZRANGESTORE ZUNIONSTORE ZINTERSTORE ZDIFFSTORE
         ZREMRANGEBYRANK ZREMRANGEBYSCORE ZREMRANGEBYLEX PFADD PFMERGE GEOADD GEOSEARCHSTORE EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST
-        DEL UNLINK RENAME RENAMENX COPY MOVE RESTORE
+        DEL UNLINK RENAME RENAMENX COPY MOVE RESTORE XADD XDEL XTRIM XSETID XACK XCLAIM XAUTOCLAIM
         """);
 
     /// <summary>Others that such a file may begin with.</summary>
-    private static readonly FrozenSet<string> Further = Set("SELECT SWAPDB EVAL FCALL FUNCTION SCRIPT BITOP AUTH HELLO CLIENT CONFIG GET HGETALL XADD XGROUP");
+    private static readonly FrozenSet<string> Further = Set("SELECT SWAPDB EVAL FCALL FUNCTION SCRIPT BITOP AUTH HELLO CLIENT CONFIG GET HGETALL XGROUP");
 
     /// <summary>Those that stand alone on a line.</summary>
     private static readonly FrozenSet<string> Alone = Set("MULTI EXEC DISCARD FLUSHALL FLUSHDB PING QUIT");
 
-    /// <summary>They are about the connection that they are sent on, or about what there is none of here: functions, streams and deadlines of hash fields.</summary>
+    /// <summary>They are about the connection that they are sent on, or about what there is none of here: functions, what XADD IDMP remembers, and deadlines of hash fields.</summary>
     private static readonly FrozenSet<string> WithoutUse = Set("""
         AUTH HELLO CLIENT RESET QUIT EXIT PING ECHO WATCH UNWATCH READONLY READWRITE ASKING MONITOR SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE
-        FUNCTION SCRIPT XADD XDEL XTRIM XGROUP XSETID XACK XCLAIM XAUTOCLAIM XREADGROUP HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HPERSIST
+        FUNCTION SCRIPT XCFGSET XIDMPRECORD XNACK HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HPERSIST
         """);
 
     /// <summary>Whether its first word is a key.</summary>

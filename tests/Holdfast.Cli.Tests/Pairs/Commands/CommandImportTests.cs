@@ -26,7 +26,7 @@ public sealed class CommandImportTests(ServedNode node) : IClassFixture<ServedNo
         ZADD board 1.5 ann 2 bob
         EXPIRE board 1000
         PING
-        XADD stream * a b
+        HPERSIST hash FIELDS 1 f
         SELECT 3
         SET three 3
         """;
@@ -58,7 +58,7 @@ public sealed class CommandImportTests(ServedNode node) : IClassFixture<ServedNo
         Assert.True(await ImportAsync(Encoding.GetEncoding(encoding).GetBytes(text)) == 0, _cli.Error);
 
         Assert.StartsWith("8 commands carried out, 0 retried", _cli.Output, StringComparison.Ordinal);
-        Assert.Equal("holdfast: left out what import doesn't know: \"PING\" (1×), \"XADD\" (1×)\n", _cli.Error);
+        Assert.Equal("holdfast: left out what import doesn't know: \"PING\" (1×), \"HPERSIST\" (1×)\n", _cli.Error);
         Assert.Equal("hello \"you\"\n", await node.AskAsync("GET greeting"));
         Assert.Equal("2", await node.AskAsync("GET a"));
         Assert.Equal("w x y", await node.AskAsync("LRANGE list 0 -1"));
