@@ -35,6 +35,9 @@ public readonly ref struct ValueView
     /// <summary>Whether it is a collection that may take more than one part to tell.</summary>
     public bool IsLong => Collection is { IsNone: false } && Collection.LogicalBytes > MostToldAtOnce;
 
+    /// <summary>Whether another keyspace can <see cref="KeyspaceState.Borrow"/> it.</summary>
+    public bool CanBeLent => Collection is { IsNone: false, IsTree: true };
+
     /// <summary>The bytes of a string, or of a collection's elements.</summary>
     internal long Bytes => Collection.IsNone ? Value.Length : Collection.LogicalBytes;
 

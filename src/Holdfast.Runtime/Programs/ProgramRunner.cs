@@ -14,7 +14,7 @@ namespace Holdfast.Runtime.Programs;
 /// Runs programs on keys, at the node or proxy that was asked (docs/adr/0039): reads their keys, runs them on copies, and has what they changed done as one batch, on condition that all
 /// keys still are what was read.
 /// </summary>
-internal sealed class ProgramRunner : IReplySink
+internal sealed partial class ProgramRunner : IReplySink
 {
     /// <summary>How many that need the same key run one after the other on the same copies, and become one change.</summary>
     private const int MostTogether = 64;
@@ -26,6 +26,7 @@ internal sealed class ProgramRunner : IReplySink
 
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
+    private readonly Lenders _lenders;
     private readonly ClusterClock _clock;
     private readonly SeededRandom _random;
     private readonly Func<KeyspaceState> _newScratch;
@@ -35,9 +36,6 @@ internal sealed class ProgramRunner : IReplySink
     // Those under way, by the first key that they need, with those that wait for the same one.
     private readonly Dictionary<string, Queue<KeyProgram>> _lines = [];
     private readonly List<ProgramGroup> _groups = [];
-
-    // The keys of those that were disturbed: who comes later waits for them, so that each has its turn.
-    private readonly NameLocks _turns = new();
     private ulong _lastNumber;
     private ulong _lastGroup;
     private long _nowMicros;
@@ -51,7 +49,7 @@ internal sealed class ProgramRunner : IReplySink
     /// <param name="newScratch">Makes an empty keyspace to run on.</param>
     public ProgramRunner(EngineOptions options, RoutingTable table, ClusterClock clock, SeededRandom random, IRequestRouter router, Func<KeyspaceState> newScratch)
     {
-        (_options, _table, _clock, _random, _newScratch) = (options, table, clock, random, newScratch);
+        (_options, _table, _lenders, _clock, _random, _newScratch) = (options, table, new Lenders(table), clock, random, newScratch);
         Session = new EngineSession(router, this, isForwarder: false) { IsCounted = false };
     }
 
@@ -126,37 +124,6 @@ internal sealed class ProgramRunner : IReplySink
         }
     }
 
-    private void TakeTurn(ProgramGroup group, IEnumerable<byte[]> keys)
-    {
-        foreach (byte[] key in keys)
-        {
-            _turns.Hold(group.Ticket, group.Age, key, isWritten: true);
-        }
-
-        group.IsWaiting = IsInTheWay(group, keys);
-    }
-
-    /// <summary>Whether an older one that was disturbed needs one of some keys.</summary>
-    private bool IsInTheWay(ProgramGroup group, IEnumerable<byte[]> keys) => keys.Any(key => _turns.OldestInTheWay(key, writes: true, group.Ticket) < group.Age);
-
-    private void LeaveTurn(ProgramGroup group)
-    {
-        if (!_turns.IsHolder(group.Ticket))
-        {
-            return;
-        }
-
-        _turns.Release(group.Ticket);
-        foreach (ProgramGroup next in _groups.Where(next => next.IsWaiting).ToArray())
-        {
-            if (!IsInTheWay(next, next.Keys))
-            {
-                next.IsWaiting = false;
-                Read(next);
-            }
-        }
-    }
-
     /// <summary>Reads all keys that the programs are known to need, once it is known what time it is. What the first attempt reads may be old, since it is checked in the end.</summary>
     private void Read(ProgramGroup group)
     {
@@ -181,9 +148,14 @@ internal sealed class ProgramRunner : IReplySink
     {
         foreach (ReadKey key in group.Reading.Keys.Where(key => !key.IsAsked))
         {
-            key.IsAsked = true;
-            Ask(group, key, new Request { Operation = Operation.Query, Key = key.Name, Value = KeyContent.Ask(key.Name) });
-            Ask(group, key, new Request { Operation = Operation.Deadline, Key = key.Name });
+            key.BeginAsking(_lenders.Find(key.Name));
+            if (key.Lender is null)
+            {
+                Ask(group, key, new Request { Operation = Operation.Query, Key = key.Name, Value = KeyContent.Ask(key.Name) });
+            }
+
+            // A lender that may have been behind answers once it has caught up.
+            Ask(group, key, new Request { Operation = Operation.Deadline, Key = key.Name, MaxStalenessMs = key.Lender is not null && group.Attempt > 1 ? 0 : null });
         }
 
         if (group.Reading.IsDone)
@@ -239,6 +211,12 @@ internal sealed class ProgramRunner : IReplySink
     private void Run(ProgramGroup group)
     {
         KeyReading reading = group.Reading;
+        if (!_lenders.TryConfirm(reading))
+        {
+            ReadMissing(group);
+            return;
+        }
+
         if (!reading.IsSound)
         {
             BeginAnew(group);

@@ -73,14 +73,23 @@ internal sealed class ReadKey(byte[] name)
     /// <summary>Whether it was asked for.</summary>
     public bool IsAsked { get; set; }
 
-    /// <summary>Whether both answers have come.</summary>
-    public bool IsDone => _ofValue is not null && _ofDeadline is not null;
+    /// <summary>The replica's state on this node that lends its collection; null when it is copied. Of a key that is lent, the deadline alone is asked for.</summary>
+    public KeyspaceState? Lender { get; set; }
+
+    /// <summary>Whether all answers have come.</summary>
+    public bool IsDone => (_ofValue is not null || Lender is not null) && _ofDeadline is not null;
 
     /// <summary>Whether both answers are about one state of the key.</summary>
-    public bool IsOfOneMoment => _ofValue == _ofDeadline;
+    public bool IsOfOneMoment => Lender is not null || _ofValue == _ofDeadline;
 
     /// <summary>The revision of its copy in a <see cref="ScratchRun"/>; none when it was absent.</summary>
     public Revision Copy { get; set; }
+
+    /// <summary>It is asked for, whatever was known of it.</summary>
+    public void BeginAsking(KeyspaceState? lender) => (IsAsked, Lender, _ofValue, _ofDeadline) = (true, lender, null, null);
+
+    /// <summary>It is what its lender has now.</summary>
+    public void Take(scoped in ValueView lent) => (Type, _ofValue) = (lent.Type, lent.Revision);
 
     /// <summary>Takes an answer.</summary>
     public void Take(Operation operation, in Reply reply)

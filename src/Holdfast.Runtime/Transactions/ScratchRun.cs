@@ -46,10 +46,17 @@ internal sealed class ScratchRun : IDisposable
         _machine = new PartitionMachine(scratch, default, default, self, clock) { PartitionBy = partitionBy };
         (_partitionBy, _self) = (partitionBy, self);
         _nowMs = clock.UnixMs;
-        foreach (ReadKey key in reading.Keys.Where(key => key.Revision != Revision.None))
+        foreach (ReadKey key in reading.Keys.Where(key => key.Revision != Revision.None || key.Lender is not null))
         {
             key.Copy = Revision.None;
-            if (key.Type == KeyType.String)
+            if (key.Lender is { } lender)
+            {
+                Slot slot = SlotHash.Of(key.Name, partitionBy);
+                _ = lender.TryGet(slot, key.Name, out ValueView lent);
+                scratch.Borrow(slot, key.Name, lent, _nowMs);
+                key.Take(lent);
+            }
+            else if (key.Type == KeyType.String)
             {
                 Expiry expiry = key.DeadlineMs == 0 ? default : Expiry.At((long)key.DeadlineMs);
                 Apply(new Request { Operation = Operation.Put, Key = key.Name, Value = key.Value.Span, Expiry = expiry });
@@ -267,7 +274,11 @@ internal sealed class ScratchRun : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _machine.State.Dispose();
+    public void Dispose()
+    {
+        _machine.State.GiveBack();
+        _machine.State.Dispose();
+    }
 
     private static bool TryAdd(BatchBuilder changes, in Request change)
     {

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Groups;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Programs;
@@ -169,6 +170,58 @@ public sealed class ProgramRunnerTests : IDisposable
         }
     }
 
+    [Fact]
+    public void A_large_list_that_nodes_borrow_and_a_proxy_copies_loses_no_element_and_leaves_no_memory_behind()
+    {
+        const int First = 3_000;
+        const int Rounds = 15;
+        Call(Function.RPush, ["list", .. Enumerable.Range(0, First).Select(i => $"{i}")]);
+        for (int i = 0; i < Rounds; i++)
+        {
+            for (uint node = 0; node <= Proxy; node++)
+            {
+                Run(node, new Appending("list"), ["list"]);
+            }
+
+            _cluster.Steps(3);
+        }
+
+        AllAnswered();
+        Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone));
+        var reading = new Appending("list") { Shows = true };
+        Run(1, reading, []);
+        AllAnswered();
+        Assert.Equal(Enumerable.Range(0, First + (Rounds * (Nodes + 1))).Select(i => $"{i}"), reading.Elements);
+
+        PartitionReplica[] replicas = [.. _cluster.Nodes.SelectMany(node => node.Engine.Replicas.OfType<PartitionReplica>())];
+        Assert.All(replicas, replica => Assert.Equal(replica.Machine.State.Checksum, replica.Machine.State.RecomputeChecksum()));
+        Call(Function.LTrim, ["list", "1", "0"]);
+        _cluster.Until(() => replicas.All(replica => replica.Machine.State.UsedBytes == 0));
+    }
+
+    [Fact]
+    public void A_list_that_is_too_large_to_copy_can_be_borrowed()
+    {
+        for (int i = 0; i < 3; i++)
+        {
+            Call(Function.RPush, ["list", new string(' ', 9 << 20)]);
+        }
+
+        _cluster.Until(() => _cluster[1].Engine.Replicas.Sum(replica => replica.StateBytes) > 27 << 20);
+        Run(1, new Appending("list"), ["list"]);
+        AllAnswered();
+        Assert.True(_sink.Replies[^1].IsDone);
+        Run(Proxy, new Appending("list"), ["list"]);
+        AllAnswered();
+        Assert.Equal(FaultCode.ValueTooLarge, _sink.Replies[^1].Fault);
+    }
+
+    private void Call(Function function, string[] arguments)
+    {
+        _cluster[0].Engine.Open(_sink).Submit(Fakes.Requests.Call(++_lastId, function, arguments));
+        AllAnswered();
+    }
+
     private void Run(uint node, IKeyProgram program, string[] keys, uint timeoutMs = 0) =>
         Assert.True((node == Proxy ? _proxy.Engine : (IEngine)_cluster[node].Engine).Open(_sink).TryRun(++_lastId, program, [.. keys.Select(Encoding.UTF8.GetBytes)], timeoutMs));
 
@@ -213,6 +266,38 @@ public sealed class ProgramRunnerTests : IDisposable
             Assert.Equal(OperationStatus.Done, Reply.TryRead(replies.WrittenSpan, out Reply reply, out int consumed));
             Assert.Equal(replies.WrittenCount, consumed);
             return Encoding.UTF8.GetString(reply.Payload);
+        }
+    }
+
+    /// <summary>Adds a list's length to it, as its last element.</summary>
+    private sealed class Appending(string key) : IKeyProgram
+    {
+        public bool Shows { get; init; }
+
+        /// <summary>If it <see cref="Shows"/>: what the list had before.</summary>
+        public string[] Elements { get; private set; } = [];
+
+        public void Run(IKeyCopies copies)
+        {
+            if (Ask(copies, Function.LLen) is [string length])
+            {
+                Elements = Shows ? Ask(copies, Function.LRange, "0", "-1")[1..] : [];
+                Ask(copies, Function.RPush, length);
+            }
+        }
+
+        private string[] Ask(IKeyCopies copies, Function function, params string[] arguments)
+        {
+            var replies = new ArrayBufferWriter<byte>();
+            copies.CarryOut(Fakes.Requests.Call(0, function, [key, .. arguments]), replies);
+            Assert.Equal(OperationStatus.Done, Reply.TryRead(replies.WrittenSpan, out Reply reply, out _));
+            List<string> nodes = [];
+            for (var result = new ResultReader(reply.Payload); !copies.LacksKey && result.TryRead(out ResultNode node);)
+            {
+                nodes.Add(node.Kind == ResultKind.Bytes ? Encoding.UTF8.GetString(node.Bytes) : $"{node.Number}");
+            }
+
+            return [.. nodes];
         }
     }
 
