@@ -42,10 +42,17 @@ internal struct StreamTrim
     /// <param name="hasMore">Whether another call would go on where the bound of one call stopped this one.</param>
     public readonly long Apply(StreamEdit stream, out bool hasMore)
     {
+        hasMore = false;
+        if (!HasStrategy)
+        {
+            return 0;
+        }
+
         StreamView view = stream.View;
         long excess = _maxLength is { } length ? view.Length - length : _minId?.Previous is { } last ? view.Entries(StreamId.Zero, last).Count : 0;
         long limit = !_isApproximate || _limit == 0 ? long.MaxValue : _limit ?? DefaultLimit;
         long wanted = Math.Min(excess, limit);
+        long gone = view.Counters.Count - view.Length;
         long seen = 0;
         long bytes = 0;
         (long count, long bytesOfRuns) = (0, 0);
@@ -53,7 +60,7 @@ internal struct StreamTrim
         {
             seen++;
             bytes += entries.Current.Length;
-            if (!_isApproximate || seen - count == EntriesOfRun || bytes - bytesOfRuns >= BytesOfRun)
+            if (!_isApproximate || (gone + seen) % EntriesOfRun == 0 || bytes - bytesOfRuns >= BytesOfRun)
             {
                 (count, bytesOfRuns) = (seen, bytes);
             }
