@@ -29,6 +29,7 @@ install_tools() {
   command -v curl >/dev/null || missing+=(curl)
   command -v chromium >/dev/null || missing+=(chromium)
   /usr/bin/python3 -c 'import redis' 2>/dev/null || missing+=(python3-redis)
+  /usr/bin/python3 -c 'import rq' 2>/dev/null || missing+=(python3-rq)
   [ ${#missing[@]} -eq 0 ] && return
   if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
     echo "installing ${missing[*]}"

@@ -160,6 +160,35 @@ public sealed class NodeLibraryTests(SteadyCluster steady)
             """);
     }
 
+    [FactNeedingNodeClients]
+    public async Task BullMQ_does_what_its_first_page_shows()
+    {
+        await AssertAsync("""
+            const { Queue, Worker, QueueEvents, FlowProducer } = require('bullmq');
+            const [here, there] = ports.map(port => ({ connection: { port } }));
+            const queue = new Queue('Paint', here);
+            const events = new QueueEvents('Paint', there);
+            await events.waitUntilReady();
+            const painted = [];
+            const paint = async job => {
+              if (job.data.color === 'none') throw new Error('no such color');
+              painted.push(job.data.color);
+              return Object.values(await job.getChildrenValues()).concat(job.data.color).join('+');
+            };
+            new Worker('Paint', paint, there);
+            new Worker('Prime', paint, here);
+
+            const ended = async job => (await job).waitUntilFinished(events).catch(error => error.message);
+            const cars = [await ended(queue.add('cars', { color: 'blue' })), await ended(queue.add('cars', { color: 'none' })), await ended(queue.add('cars', { color: 'red' }, { delay: 100 }))];
+            const children = [{ name: 'primer', queueName: 'Prime', data: { color: 'grey' } }];
+            const flow = await ended((await new FlowProducer(here).add({ name: 'coat', queueName: 'Paint', data: { color: 'green' }, children })).job);
+            const { completed, failed } = await queue.getJobCounts();
+            await Promise.all([queue, new Queue('Prime', here)].map(each => each.obliterate({ force: true })));
+            return { cars, flow, painted, completed, failed };
+            """,
+            """{"cars": ["blue", "no such color", "red"], "flow": "grey+green", "painted": ["blue", "red", "grey", "green"], "completed": 3, "failed": 1}""");
+    }
+
     private async Task AssertAsync(string body, string expected)
     {
         string ports = string.Create(CultureInfo.InvariantCulture, $"[{steady.Nodes.PortOf(0)}, {steady.ProxyPort}]");

@@ -17,7 +17,7 @@ internal sealed class FactNeedingNodeClientsAttribute : FactAttribute
 internal static class NodeClients
 {
     private const string Versions =
-        "ioredis@5.4.1 redis@5.12.1 connect-redis@9.0.0 express-session@1.19.0 redlock@4.2.0 rate-limiter-flexible@11.6.2 bull@4.16.5";
+        "ioredis@5.4.1 redis@5.12.1 connect-redis@9.0.0 express-session@1.19.0 redlock@4.2.0 rate-limiter-flexible@11.6.2 bull@4.16.5 bullmq@6.9.0";
 
     private const string Script = """
         const [client, keys, ...ports] = process.argv.slice(2);

@@ -130,7 +130,7 @@ internal static class RedisPy
     /// <summary>The system's Python: others don't see its packages.</summary>
     public const string Python = "/usr/bin/python3";
 
-    public static readonly Lazy<bool> IsInstalled = new(CanImport);
+    public static readonly Lazy<bool> IsInstalled = new(() => CanImport("redis"));
 
-    private static bool CanImport() => File.Exists(Python) && Tool.RunAsync(Python, ["-c", "import redis"]).GetAwaiter().GetResult().Status == 0;
+    public static bool CanImport(string package) => File.Exists(Python) && Tool.RunAsync(Python, ["-c", $"import {package}"]).GetAwaiter().GetResult().Status == 0;
 }
