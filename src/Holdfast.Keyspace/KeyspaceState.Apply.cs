@@ -66,6 +66,9 @@ public sealed partial class KeyspaceState
             case CommandKind.Advance:
                 Advance(command, ref result);
                 break;
+            case CommandKind.Evict:
+                Evict(command, ref result);
+                break;
             case CommandKind.Batch:
                 BeginTransaction();
                 ApplyBatch(command, command.Origin.IsNone ? BatchUse.Plain : BatchUse.Kept, ref result, batchResults);
@@ -137,6 +140,7 @@ public sealed partial class KeyspaceState
         }
 
         var target = new Target(this, command.Slot, command.Key);
+        NoteUses(command, target.Stored);
         result.Found = !target.Record.IsNone;
         if (result.Found)
         {

@@ -15,7 +15,7 @@ public sealed partial class KeyspaceState
     /// <summary>Looks a key up.</summary>
     public bool TryGet(Slot slot, ReadOnlySpan<byte> key, out ValueView value)
     {
-        Record record = _state.Find(_state.PlaceOf(slot, key), slot, key);
+        Record record = _found = _state.Find(_state.PlaceOf(slot, key), slot, key);
         bool found = !record.IsNone && !IsPast(record);
         value = found ? record.View : default;
         return found;

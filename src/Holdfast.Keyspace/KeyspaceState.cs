@@ -164,6 +164,7 @@ public sealed partial class KeyspaceState : IDisposable
         LoseFlushedCuts();
         FreeEndedCuts(ref budget);
         _state.FreeAbandoned(ref budget);
+        ForgetEvictedIfFreed();
         _sessions.State.FreeAbandoned(ref budget);
         bool moreHistory = _history.Reclaim(ref budget);
         while (budget > 0 && _leftBehind.TryPeek(out SlabHeap? heap))

@@ -225,6 +225,18 @@ public sealed record NodeView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long MaxMemoryBytes { get; init; }
 
+    /// <summary>Its <c>--maxmemory-policy</c>; null for <c>noeviction</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? MaxmemoryPolicy { get; init; }
+
+    /// <summary>How many keys it has evicted as a leader since it started.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long EvictedKeys { get; init; }
+
+    /// <summary>Whether keys are evicted when its memory is full, so that no write is refused.</summary>
+    [JsonIgnore]
+    public bool MakesRoom { get; init; }
+
     /// <summary>Its disk.</summary>
     public required DiskView Disk { get; init; }
 

@@ -17,10 +17,10 @@ public static class LockHolder
         Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{attempt:x16} {name}"));
 
     /// <summary>The name for people; all of a holder that has another form.</summary>
-    public static string NameOf(ReadOnlySpan<byte> holder)
-    {
-        bool hasId = holder.Length > IdDigits && holder[IdDigits] == ' '
-            && Utf8Parser.TryParse(holder[..IdDigits], out ulong _, out int digits, 'x') && digits == IdDigits;
-        return Encoding.UTF8.GetString(hasId ? holder[(IdDigits + 1)..] : holder);
-    }
+    public static string NameOf(ReadOnlySpan<byte> holder) => Encoding.UTF8.GetString(IsOfAttempt(holder) ? holder[(IdDigits + 1)..] : holder);
+
+    /// <summary>Whether it has the form that <see cref="Of"/> gives.</summary>
+    public static bool IsOfAttempt(ReadOnlySpan<byte> holder) =>
+        holder.Length > IdDigits && holder[IdDigits] == ' '
+        && Utf8Parser.TryParse(holder[..IdDigits], out ulong _, out int digits, 'x') && digits == IdDigits;
 }

@@ -24,12 +24,15 @@ public enum ChangeKind : byte
     /// (<see cref="ChangeItem.AskForEdits"/>).
     /// </summary>
     Edit = 5,
+
+    /// <summary>It was evicted. Histories and snapshots alone have this kind: readers get a <see cref="Delete"/> (<see cref="ChangeItem.IsEvicted"/>).</summary>
+    Evict = 6,
 }
 
 /// <summary>
 /// One change of a partition, as a reply to <see cref="Operation.Changes"/> carries it (little-endian):
 /// <code>
-///  0 u8 kind   1 u8 whether it names a transaction (0 or 1)   2 u16 key length   4 u32 value length   8 u64 revision   16 u64 deadline in ms since the Unix epoch (0: none)
+///  0 u8 kind   1 u8 marks (1: it names a transaction, 2: evicted)   2 u16 key length   4 u32 value length   8 u64 revision   16 u64 deadline in ms since the Unix epoch (0: none)
 /// 24 u64 time to live in ms (0: none)   32 key, value, two u64 of the transaction if it names one
 /// </code>
 /// </summary>
@@ -37,6 +40,9 @@ public ref struct ChangeItem
 {
     /// <summary>The bytes before the key.</summary>
     public const int HeaderBytes = 32;
+
+    private const int TransactionMark = 1;
+    private const int EvictedMark = 2;
 
     /// <summary>
     /// What a request for changes has as its value, so that they name their transactions. Who does not ask gets them as earlier versions read them; and those leave
@@ -52,6 +58,9 @@ public ref struct ChangeItem
 
     /// <summary>What happened.</summary>
     public ChangeKind Kind;
+
+    /// <summary>Whether a delete is an eviction. Told to those alone who ask for it (<see cref="AndEvictions"/>): earlier versions refuse the mark.</summary>
+    public bool IsEvicted;
 
     /// <summary>The partition's revision: each change has one of its own, and those of a page rise.</summary>
     public Revision Revision;
@@ -71,6 +80,12 @@ public ref struct ChangeItem
     /// <summary>What it was changed with, in this partition and in others; none when it stood alone.</summary>
     public TransactionId Transaction;
 
+    /// <summary>One of the values above, and which deletes are evictions, too.</summary>
+    public static byte[] AndEvictions(ReadOnlySpan<byte> asked) => [asked[0], asked.Length > 1 ? asked[1] : (byte)0, 1];
+
+    /// <summary>Whether the value of a request was made by <see cref="AndEvictions"/>.</summary>
+    public static bool AsksForEvictions(ReadOnlySpan<byte> asked) => asked is [_, _, 1, ..];
+
     /// <summary>Encodes this item.</summary>
     public readonly void Write(IBufferWriter<byte> output)
     {
@@ -78,7 +93,7 @@ public ref struct ChangeItem
         int size = end + (Transaction.IsNone ? 0 : TransactionId.Size);
         Span<byte> span = output.GetSpan(size);
         span[0] = (byte)Kind;
-        span[1] = Transaction.IsNone ? (byte)0 : (byte)1;
+        span[1] = (byte)((Transaction.IsNone ? 0 : TransactionMark) | (IsEvicted ? EvictedMark : 0));
         BinaryPrimitives.WriteUInt16LittleEndian(span[2..], (ushort)Key.Length);
         BinaryPrimitives.WriteUInt32LittleEndian(span[4..], (uint)Value.Length);
         BinaryPrimitives.WriteUInt64LittleEndian(span[8..], Revision.Value);
@@ -106,13 +121,14 @@ public ref struct ChangeItem
         int keyLength = BinaryPrimitives.ReadUInt16LittleEndian(page[2..]);
         uint valueLength = BinaryPrimitives.ReadUInt32LittleEndian(page[4..]);
         long end = HeaderBytes + keyLength + (long)valueLength;
-        long size = end + (page[1] * TransactionId.Size);
-        if (page[0] is < (byte)ChangeKind.Put or > (byte)ChangeKind.Edit || page[1] > 1 || size > page.Length)
+        long size = end + ((page[1] & TransactionMark) * TransactionId.Size);
+        if (page[0] is < (byte)ChangeKind.Put or > (byte)ChangeKind.Edit || page[1] > (TransactionMark | EvictedMark) || size > page.Length)
         {
             return false;
         }
 
         item.Kind = (ChangeKind)page[0];
+        item.IsEvicted = (page[1] & EvictedMark) != 0;
         item.Revision = new Revision(BinaryPrimitives.ReadUInt64LittleEndian(page[8..]));
         item.DeadlineMs = BinaryPrimitives.ReadUInt64LittleEndian(page[16..]);
         item.TimeToLiveMs = BinaryPrimitives.ReadUInt64LittleEndian(page[24..]);

@@ -119,6 +119,14 @@ internal static class ServerSettings
         "max-memory", "The most memory for keys and values: 512MiB, 2G, auto for half of a container's limit (off)", null, Parsers.MaxMemory(LeastMemory),
         "a number of bytes from 1MiB on, such as 512MiB or 2G, or off");
 
+    private static readonly Setting<EvictionPolicy> Eviction = new(
+        "maxmemory-policy", "Which keys are evicted at --max-memory, as in Redis: allkeys-lru, volatile-ttl and so on (noeviction)", EvictionPolicy.NoEviction,
+        EvictionPolicies.TryParse, $"one of {string.Join(", ", EvictionPolicies.Names)}");
+
+    private static readonly Setting<int> EvictionSamples = new(
+        "maxmemory-samples", "How many keys are compared for each that is evicted (5)", MemorySettings.DefaultSamples,
+        Parsers.Between(1, MemorySettings.MaxSamples), $"a number from 1 to {MemorySettings.MaxSamples}");
+
     private static readonly Setting<WatchHistory?> History = new(
         "watch-history", "How much each partition keeps of its changes, for watches: BYTES[,TIME] (64MiB,10m)", null, Parsers.WatchHistory!,
         "a number of bytes from 64KiB on, such as 64MiB, or that and a duration, such as 64MiB,10m");
@@ -157,7 +165,7 @@ internal static class ServerSettings
     public static IReadOnlyList<Setting> OfServer { get; } =
     [
         Id, Port, Peers, Join, Zone, Weight, DeadAfter, Data, Partitions, Replicas, PartitionKey, Bind, Advertise, Insecure, SecretFile, SecretOptional, AuditLog, OtlpEndpoint, Backups, Engines, Reads, MaxClockDrift, Fsync,
-        DiskFaults, IdlePoll, MaxMemory, MaxValueBytes, History, MaxFeatureLevel, HttpPort, RespPort, RespClusterPort, PeerPort, AllowedHosts, MaxKeysReply,
+        DiskFaults, IdlePoll, MaxMemory, Eviction, EvictionSamples, MaxValueBytes, History, MaxFeatureLevel, HttpPort, RespPort, RespClusterPort, PeerPort, AllowedHosts, MaxKeysReply,
         .. TlsSettings.All,
     ];
 
@@ -216,6 +224,8 @@ internal static class ServerSettings
             DiskFaults = DiskFaults.In(sources),
             IdlePoll = IdlePoll.In(sources),
             MaxMemoryBytes = MaxMemory.In(sources) is Parsers.HalfOfMemory ? null : MaxMemory.In(sources),
+            EvictionPolicy = Eviction.In(sources),
+            EvictionSamples = EvictionSamples.In(sources),
             TakesHalfOfMemory = MaxMemory.In(sources) is Parsers.HalfOfMemory,
             MaxValueBytes = MaxValueBytes.In(sources),
             WatchHistory = History.In(sources),

@@ -48,7 +48,7 @@ public ref partial struct Command
 
     /// <summary>
     /// The bytes to put or append; of a batch, its operations in stored form; of a call, a <see cref="Api.CallBody"/>; of a step of a transaction, an
-    /// <see cref="Api.TransactionBody"/>.
+    /// <see cref="Api.TransactionBody"/>; of an eviction, its victims.
     /// </summary>
     public ReadOnlySpan<byte> Value { get; internal set; }
 
@@ -186,6 +186,10 @@ public ref partial struct Command
     /// </summary>
     public static Command Advance(ulong stampMs, uint limit) =>
         new() { Kind = CommandKind.Advance, StampMs = stampMs, Limit = limit };
+
+    /// <summary>Evicts keys.</summary>
+    /// <param name="victims">What <see cref="KeyspaceState.TryAddVictim"/> wrote.</param>
+    public static Command Evict(ReadOnlySpan<byte> victims) => new() { Kind = CommandKind.Evict, Value = victims };
 
     /// <summary>Raises the partition's feature level, so that what the commands after it mean changes at one index on all replicas.</summary>
     public static Command Level(uint level) => new() { Kind = CommandKind.Level, Limit = level };

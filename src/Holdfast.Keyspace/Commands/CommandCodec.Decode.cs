@@ -65,13 +65,13 @@ public static partial class CommandCodec
     {
         bool known = inBatch
             ? BatchOperations.MayHold(command.Kind)
-            : command.Kind is (>= CommandKind.Put and <= CommandKind.Batch) or (>= CommandKind.Touch and <= CommandKind.FlushDatabase);
+            : command.Kind is (>= CommandKind.Put and <= CommandKind.Batch) or (>= CommandKind.Touch and <= CommandKind.Evict);
         if (!known)
         {
             return CommandError.UnknownKind;
         }
 
-        CommandFlags blocks = inBatch || command.Kind is CommandKind.Level or CommandKind.Compare ? CommandFlags.None
+        CommandFlags blocks = inBatch || command.Kind is CommandKind.Level or CommandKind.Compare or CommandKind.Evict ? CommandFlags.None
             : command.Kind is CommandKind.Advance or CommandKind.Prepare or CommandKind.Finish or CommandKind.Resolve ? CommandFlags.HasStamp
             : CommandFlags.HasStamp | OriginFlags;
         if ((command.Flags & ~(FlagsOf(command.Kind) | blocks)) != CommandFlags.None)
@@ -147,6 +147,9 @@ public static partial class CommandCodec
             case CommandKind.Skip:
                 command.Bound = new Revision(reader.UInt64());
                 return CommandError.None;
+            case CommandKind.Evict:
+                command.Value = reader.Bytes32();
+                return Victims.AreValid(command.Value) ? CommandError.None : CommandError.OutOfRange;
             case CommandKind.Batch:
                 command.Mode = (BatchMode)reader.Byte();
                 command.Limit = reader.UInt16();

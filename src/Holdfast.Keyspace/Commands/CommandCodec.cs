@@ -53,6 +53,7 @@ public enum CommandError
 /// prepare, decide, finish, resolve   body                    see Api.TransactionBody; its operations are a batch as above, or nothing
 /// compare
 /// skip       revision u64
+/// evict      u32+bytes: for each key slot u16, revision u64, key u16+bytes
 ///
 /// get        slot u16, key u16+bytes
 /// measure    slot u16, key u16+bytes
@@ -61,7 +62,7 @@ public enum CommandError
 /// rename     slot u16, key u16+bytes, slot u16, destination u16+bytes
 /// </code>
 /// The revision is there when the condition is on one, the expiry when the flags say so: a deadline or a time to live. Blocks 9
-/// and 10 go with block 8 alone, not with each other, and not with an advance; a touch always has block 9, a level and a compare none. The steps of a
+/// and 10 go with block 8 alone, not with each other, and not with an advance; a touch always has block 9, a level, a compare and an evict none. The steps of a
 /// transaction have block 8, and only a decision another one. Blocks 11..15 are kept for
 /// others.
 /// </summary>
@@ -89,6 +90,7 @@ public static partial class CommandCodec
         CommandKind.Expire => sizeof(ushort) + sizeof(byte) + SizeOf(command.Lifetime) + SizeOfKey(command.Key),
         CommandKind.Advance or CommandKind.Level or CommandKind.FlushDatabase => sizeof(uint),
         CommandKind.Skip => sizeof(ulong),
+        CommandKind.Evict => sizeof(uint) + command.Value.Length,
         CommandKind.Batch => sizeof(byte) + sizeof(ushort) + sizeof(uint) + command.Value.Length,
         CommandKind.Call => command.Value.Length + command.Slots.Length,
         >= CommandKind.Prepare and <= CommandKind.Resolve => command.Value.Length,
@@ -131,6 +133,9 @@ public static partial class CommandCodec
                 break;
             case CommandKind.Skip:
                 writer.UInt64(command.Bound.Value);
+                break;
+            case CommandKind.Evict:
+                writer.Bytes32(command.Value);
                 break;
             case CommandKind.Batch:
                 writer.Byte((byte)command.Mode);

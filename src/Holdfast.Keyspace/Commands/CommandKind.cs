@@ -74,6 +74,9 @@ public enum CommandKind : byte
 
     /// <summary>Removes all keys of a numbered database.</summary>
     FlushDatabase = 24,
+
+    /// <summary>Removes the keys that a leader chose to make room, unless they changed since or a transaction holds them. Never in a batch.</summary>
+    Evict = 25,
 }
 
 /// <summary>

@@ -119,7 +119,7 @@ internal sealed unsafe class HistoryLoader(ChangeHistory history)
         {
             ChangeKind.Put => hasKey != (head.Base != Revision.None) && head.ValueLength <= KeyspaceOptions.MaxValueBytesLimit,
             ChangeKind.Edit => hasKey && head.ValueLength is > 0 and <= KeyspaceOptions.MaxValueBytesLimit && head.Base == Revision.None,
-            ChangeKind.Delete or ChangeKind.Expire => hasKey && head is { ValueLength: 0, DeadlineMs: 0, Base.Value: 0 },
+            ChangeKind.Delete or ChangeKind.Expire or ChangeKind.Evict => hasKey && head is { ValueLength: 0, DeadlineMs: 0, Base.Value: 0 },
             ChangeKind.Flush => head is { KeyLength: 0, ValueLength: 0, DeadlineMs: 0, Base.Value: 0 },
             _ => false,
         };

@@ -20,6 +20,9 @@ public sealed unsafe class KeyspaceArena : IDisposable
     /// <summary>The bytes taken from the operating system.</summary>
     public long AllocatedBytes { get; private set; }
 
+    /// <summary>The clock by which its keyspaces note that keys are used.</summary>
+    public UseClock Uses { get; } = new();
+
     /// <summary>Gives all memory back. No keyspace may be using any.</summary>
     /// <exception cref="InvariantViolationException">A keyspace was not disposed.</exception>
     public void Dispose()

@@ -10,12 +10,15 @@ internal sealed unsafe class LargeBlocks(KeyspaceArena arena)
     /// <summary>The bytes held, heads included.</summary>
     public long Bytes { get; private set; }
 
-    public static int CapacityOf(byte* piece) => (int)HeadOf(piece)->Capacity;
+    public static int CapacityOf(byte* piece) => HeadOf(piece)->Capacity;
 
     /// <summary>What was last set for a piece; null in a new one. It stays with it when it moves.</summary>
     public static void* TagOf(byte* piece) => HeadOf(piece)->Tag;
 
     public static void SetTag(byte* piece, void* tag) => HeadOf(piece)->Tag = tag;
+
+    /// <summary>Where a large record has its <see cref="Record.Use"/>.</summary>
+    public static ref uint UseOf(byte* piece) => ref HeadOf(piece)->Use;
 
     public byte* Allocate(int capacity)
     {
@@ -117,7 +120,8 @@ internal sealed unsafe class LargeBlocks(KeyspaceArena arena)
     private struct Head
     {
         public Head* Previous, Next;
-        public long Capacity;
+        public int Capacity;
+        public uint Use;
         public void* Tag;
     }
 }

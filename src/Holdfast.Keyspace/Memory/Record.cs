@@ -17,6 +17,13 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
     private const int TypeShift = 59;
     private const ulong Marks = ulong.MaxValue << TypeShift;
 
+    // From the lowest bit of the sizes: the value's length, the use, the key's length, the slot. The value of a large record needs the bits of the use,
+    // which is in the head of its block.
+    private const int UseShift = 12;
+    private const int KeyShift = 35;
+    private const int SlotShift = 48;
+    private const uint UseMask = (1U << (KeyShift - UseShift)) - 1;
+
     public static Record None => default;
 
     public bool IsNone => address == null;
@@ -44,7 +51,7 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
     /// <summary>What the record of a large collection has.</summary>
     public ref CollectionHead Collection => ref Unsafe.AsRef<CollectionHead>(ValueAddress);
 
-    public byte* ValueAddress => address + HeadSize + Fields.KeyLength;
+    public byte* ValueAddress => address + HeadSize + KeyLength;
 
     public ulong DeadlineMs
     {
@@ -66,21 +73,21 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
 
     /// <summary>The deadline as big-endian bytes and the key, which compare as deadlines do, then as keys.</summary>
     public ReadOnlySpan<byte> DeadlineAndKey =>
-        new(address + HeadSize - sizeof(ulong), sizeof(ulong) + Fields.KeyLength);
+        new(address + HeadSize - sizeof(ulong), sizeof(ulong) + KeyLength);
 
-    public Slot Slot => new(Fields.Slot);
+    public Slot Slot => new((ushort)(Fields.Sizes >> SlotShift));
 
-    public ReadOnlySpan<byte> Key => new(address + HeadSize, Fields.KeyLength);
+    public ReadOnlySpan<byte> Key => new(address + HeadSize, KeyLength);
 
-    public ReadOnlySpan<byte> Value => new(address + HeadSize + Fields.KeyLength, Fields.ValueLength);
+    public ReadOnlySpan<byte> Value => new(address + HeadSize + KeyLength, ValueLength);
 
-    public int ValueLength => Fields.ValueLength;
+    public int ValueLength => (int)Fields.Sizes & ValueLengthMask;
 
     /// <summary>The bytes of the key and the value, or of what the record has in its place.</summary>
-    public int PayloadBytes => Fields.KeyLength + Fields.ValueLength;
+    public int PayloadBytes => KeyLength + ValueLength;
 
     /// <summary>The bytes of the key and all that it holds.</summary>
-    public long LogicalBytes => IsTree ? Fields.KeyLength + Collection.Bytes : PayloadBytes;
+    public long LogicalBytes => IsTree ? KeyLength + Collection.Bytes : PayloadBytes;
 
     /// <summary>The bytes that the record takes at its present length.</summary>
     public int Size => HeadSize + PayloadBytes;
@@ -88,6 +95,28 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
     public ValueView View => Type == KeyType.String
         ? new(Revision, DeadlineMs, Value)
         : new(Revision, DeadlineMs, default) { Type = Type, Elements = IsTree ? Collection.Count : new Block(ValueAddress).Count, Collection = this };
+
+    /// <summary>When or how often the key was used on this node, in 23 bits: see <see cref="UseClock"/>.</summary>
+    public uint Use
+    {
+        get => IsLarge ? LargeBlocks.UseOf(address) : (uint)(Fields.Sizes >> UseShift) & UseMask;
+        set
+        {
+            if (IsLarge)
+            {
+                LargeBlocks.UseOf(address) = value;
+            }
+            else
+            {
+                Fields.Sizes = (Fields.Sizes & ~((ulong)UseMask << UseShift)) | ((ulong)value << UseShift);
+            }
+        }
+    }
+
+    private int KeyLength => (int)(Fields.Sizes >> KeyShift) & ((1 << (SlotShift - KeyShift)) - 1);
+
+    // All bits where the record is large, without a branch.
+    private int ValueLengthMask => ((1 << UseShift) - 1) | (int)((long)Fields.RevisionAndMarks >> 63);
 
     private ref Head Fields => ref Unsafe.AsRef<Head>(address);
 
@@ -98,9 +127,7 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
         record.Fields = new Head
         {
             RevisionAndMarks = large ? LargeBit : 0,
-            ValueLength = valueLength,
-            KeyLength = (ushort)key.Length,
-            Slot = slot.Value,
+            Sizes = (uint)valueLength | ((ulong)key.Length << KeyShift) | ((ulong)slot.Value << SlotShift),
         };
         key.CopyTo(new Span<byte>(address + HeadSize, key.Length));
         return record;
@@ -113,8 +140,8 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
     /// <summary>The value's bytes to write, at a length that the caller knows to fit.</summary>
     public Span<byte> Resize(int valueLength)
     {
-        Fields.ValueLength = valueLength;
-        return new(address + HeadSize + Fields.KeyLength, valueLength);
+        Fields.Sizes = (Fields.Sizes & ~(ulong)(uint)ValueLengthMask) | (uint)valueLength;
+        return new(address + HeadSize + KeyLength, valueLength);
     }
 
     public bool Equals(Record other) => address == other.Address;
@@ -127,9 +154,7 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
     private struct Head
     {
         public ulong RevisionAndMarks;
-        public int ValueLength;
-        public ushort KeyLength;
-        public ushort Slot;
+        public ulong Sizes;
         public ulong Sum;
 
         // Last, so that it is followed by the key.

@@ -13,7 +13,9 @@ internal sealed unsafe class RecordHeap(SlabHeap heap, ValueChains? chains = nul
     public Record Create(Slot slot, ReadOnlySpan<byte> key, int valueLength, int room = 0)
     {
         int size = Record.HeadSize + key.Length + Math.Max(valueLength, room);
-        return Record.Write(heap.Allocate(size), SlabHeap.IsLarge(size), slot, key, valueLength);
+        var record = Record.Write(heap.Allocate(size), SlabHeap.IsLarge(size), slot, key, valueLength);
+        record.Use = heap.Uses.OfNew;
+        return record;
     }
 
     /// <summary>A record equal to another, with that much room.</summary>
@@ -23,6 +25,7 @@ internal sealed unsafe class RecordHeap(SlabHeap heap, ValueChains? chains = nul
         copy.Revision = original.Revision;
         copy.DeadlineMs = original.DeadlineMs;
         copy.Sum = original.Sum;
+        copy.Use = original.Use;
         original.Value.CopyTo(copy.Resize(original.ValueLength));
         if (original.Type != KeyType.String)
         {

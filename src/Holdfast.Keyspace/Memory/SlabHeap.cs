@@ -50,6 +50,9 @@ internal sealed unsafe class SlabHeap(KeyspaceArena arena)
         return piece;
     }
 
+    /// <summary>The arena's clock, for new records.</summary>
+    public UseClock Uses { get; } = arena.Uses;
+
     /// <summary>The bytes usable in a piece.</summary>
     public static int CapacityOf(byte* piece, bool large) =>
         large ? LargeBlocks.CapacityOf(piece) : SizeClasses.SizeOf(Page.Of(piece)->Class);

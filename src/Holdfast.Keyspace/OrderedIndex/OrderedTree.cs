@@ -34,6 +34,18 @@ internal sealed unsafe partial class OrderedTree<TOrder>(SlabHeap heap)
         return new TreeCursor(leaf, found && exclusive ? index + 1 : index);
     }
 
+    /// <summary>A record at random, or none by chance. Those in nodes that are less full are drawn more often.</summary>
+    public Record Any(SeededRandom random)
+    {
+        TreeNode* node = _root;
+        while (node != null && node->Level > 0)
+        {
+            node = ((TreeInner*)node)->ChildAt(random.Next(node->Count));
+        }
+
+        return node == null || node->Count == 0 ? Record.None : (*(TreeLeaf*)node)[random.Next(node->Count)];
+    }
+
     /// <summary>The place of a record that is in the index, good until the next change.</summary>
     public TreeCursor LinkOf(Record record)
     {

@@ -62,12 +62,15 @@ internal sealed class RecordTable
     /// <summary>How many records hold something else than a string.</summary>
     public long Collections { get; private set; }
 
+    /// <summary>About what the blocks of evicted collections take that a snapshot or a cut still has, or that wait to be freed.</summary>
+    public long EvictedBytes { get; set; }
+
     /// <summary>The memory of the records and their indexes, without what waits to be freed.</summary>
     public long UsedBytes
     {
         get
         {
-            long bytes = Heap.UsedBytes;
+            long bytes = Math.Max(0, Heap.UsedBytes - EvictedBytes);
             foreach (RecordQueue queue in Abandoned)
             {
                 bytes -= queue.Bytes;
@@ -84,6 +87,8 @@ internal sealed class RecordTable
 
     /// <summary>Those with a deadline, the earliest first.</summary>
     public TreeCursor ByDeadline => _deadlines.Seek(default, exclusive: false);
+
+    public Record AnyWithDeadline(SeededRandom random) => _deadlines.Any(random);
 
     public KeyPlace PlaceOf(Slot slot, ReadOnlySpan<byte> key) => KeyPlace.Of(_hasher, slot, key);
 
@@ -137,6 +142,7 @@ internal sealed class RecordTable
     public void Replace(KeyPlace place, Record old, Record replacement)
     {
         Exclude(old);
+        replacement.Use = old.Use;
         Hashes.LinkOf(place, old).PointTo(replacement);
         _keys.LinkOf(old).PointTo(replacement);
         if (old.HasDeadline && old.DeadlineMs == replacement.DeadlineMs)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
@@ -8,7 +9,7 @@ namespace Holdfast.Resp.Server;
 
 /// <summary>
 /// The settings of Redis that clients and tools ask for, with what holds here. A node takes its own settings when it starts, so of these only what it
-/// watches can be changed, until it ends, and what means nothing here.
+/// watches and its memory can be changed, until it ends, and what means nothing here.
 /// </summary>
 internal static class ConfigValues
 {
@@ -23,9 +24,12 @@ internal static class ConfigValues
         ("databases", (_, _) => KeyDatabase.Count.ToString(CultureInfo.InvariantCulture)),
         ("io-threads", (_, _) => "1"),
         ("lazyfree-lazy-user-flush", (_, _) => "yes"),
+        ("lfu-decay-time", (_, _) => "1"),
+        ("lfu-log-factor", (_, _) => "10"),
         ("maxclients", (server, _) => Text(server.Identity.MaxClients)),
-        ("maxmemory", (server, _) => Text(server.Identity.MaxMemoryBytes)),
-        ("maxmemory-policy", (_, _) => "noeviction"),
+        ("maxmemory", (server, _) => Text(server.Identity.MemorySettings.MaxBytes)),
+        ("maxmemory-policy", (server, _) => server.Identity.MemorySettings.Policy.Name()),
+        ("maxmemory-samples", (server, _) => Text(server.Identity.MemorySettings.Samples)),
         ("notify-keyspace-events", (server, _) => KeyEventLetters.Write(server.KeyEvents.Classes)),
         ("port", (server, cluster) => Text(server.PortOf(cluster))),
         ("proto-max-bulk-len", (server, _) => Text(server.Gate.MaxValueBytes)),
@@ -63,16 +67,16 @@ internal static class ConfigValues
                 : ("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.", null);
         }
 
-        if (Array.Find(CanChange, setting => setting.Name == name) is not { } known)
+        if (name.StartsWith("maxmemory", StringComparison.Ordinal))
         {
-            return (null, null);
+            return server.Identity.Memory is { } memory ? PlanMemory(memory, name, text)
+                : Means(text, Array.Find(Own, setting => setting.Name == name).Value(server, false)) ? (null, null)
+                : ("a proxy holds no keys: set it on each node", null);
         }
 
-        return !(known.IsSize ? TryReadSize(text, out long value) : IntegerText.TryParse(text, out value))
-            ? (known.IsSize ? "argument must be a memory value" : "argument couldn't be parsed into an integer", null)
-            : value < known.Least || value > known.Most
-                ? (string.Create(CultureInfo.InvariantCulture, $"argument must be between {known.Least} and {known.Most} inclusive"), null)
-                : (null, () => known.Set(server, value));
+        return Array.Find(CanChange, setting => setting.Name == name) is { } known
+            ? PlanNumber(text, known.IsSize, known.Least, known.Most, value => known.Set(server, value))
+            : (null, null);
     }
 
     /// <summary>The settings whose names match any of the patterns, each once, by name.</summary>
@@ -99,6 +103,22 @@ internal static class ConfigValues
     /// <summary>Whether a text means the value that a setting has: words in any letter case, and sizes such as <c>100mb</c>.</summary>
     public static bool Means(ReadOnlySpan<byte> text, string value) =>
         Ascii.EqualsIgnoreCase(text, value) || (TryReadSize(text, out long size) && Text(size) == value);
+
+    private static (string? Refusal, Action? Change) PlanMemory(IMemoryControl memory, string name, ReadOnlySpan<byte> text) => name switch
+    {
+        "maxmemory" => PlanNumber(text, isSize: true, 0, long.MaxValue, bytes => memory.MemorySettings = memory.MemorySettings with { MaxBytes = bytes }),
+        "maxmemory-samples" => PlanNumber(text, isSize: false, 1, MemorySettings.MaxSamples, count => memory.MemorySettings = memory.MemorySettings with { Samples = (int)count }),
+        _ when EvictionPolicies.TryParse(Encoding.ASCII.GetString(text), out EvictionPolicy policy) =>
+            (null, () => memory.MemorySettings = memory.MemorySettings with { Policy = policy }),
+        _ => ("argument(s) must be one of the following: volatile-lru, volatile-lfu, volatile-random, volatile-ttl, allkeys-lru, allkeys-lfu, allkeys-random, noeviction", null),
+    };
+
+    private static (string? Refusal, Action? Change) PlanNumber(ReadOnlySpan<byte> text, bool isSize, long least, long most, Action<long> set) =>
+        !(isSize ? TryReadSize(text, out long value) : IntegerText.TryParse(text, out value))
+            ? (isSize ? "argument must be a memory value" : "argument couldn't be parsed into an integer", null)
+            : value < least || value > most
+                ? (string.Create(CultureInfo.InvariantCulture, $"argument must be between {least} and {most} inclusive"), null)
+                : (null, () => set(value));
 
     private static bool TryReadSize(ReadOnlySpan<byte> text, out long size)
     {

@@ -1,3 +1,5 @@
+using Holdfast.Api;
+
 namespace Holdfast.Resp;
 
 /// <summary>What INFO and CONFIG say of the process.</summary>
@@ -9,9 +11,12 @@ public sealed record RespIdentity
     /// <summary>The port that clients connect to.</summary>
     public required int Port { get; init; }
 
-    /// <summary>The memory limit in bytes; zero is none.</summary>
-    public long MaxMemoryBytes { get; init; }
+    /// <summary>The memory of its keys; null for a proxy, which has none.</summary>
+    public IMemoryControl? Memory { get; init; }
 
     /// <summary>The most connections; zero is unknown.</summary>
     public int MaxClients { get; init; } = 30_000;
+
+    /// <summary>The limit and policy of <see cref="Memory"/>.</summary>
+    public MemorySettings MemorySettings => Memory?.MemorySettings ?? new(MaxBytes: 0, EvictionPolicy.NoEviction, MemorySettings.DefaultSamples);
 }

@@ -92,17 +92,17 @@ internal static class ServerInfo
 
     private static void AppendMemory(StringBuilder text, RespServer server, bool cluster)
     {
-        ClusterView view = server.Cluster.Current;
-        long used = view.Nodes.FirstOrDefault(node => node.Id == view.Self)?.MemoryBytes ?? 0;
+        long used = server.Identity.Memory?.UsedMemoryBytes ?? 0;
+        MemorySettings settings = server.Identity.MemorySettings;
         Line(text, "used_memory", used);
         Line(text, "used_memory_human", Human(used));
         Line(text, "used_memory_rss", Environment.WorkingSet);
         Line(text, "used_memory_rss_human", Human(Environment.WorkingSet));
         Line(text, "total_system_memory", GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
         Line(text, "total_system_memory_human", Human(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes));
-        Line(text, "maxmemory", server.Identity.MaxMemoryBytes);
-        Line(text, "maxmemory_human", Human(server.Identity.MaxMemoryBytes));
-        Line(text, "maxmemory_policy", "noeviction");
+        Line(text, "maxmemory", settings.MaxBytes);
+        Line(text, "maxmemory_human", Human(settings.MaxBytes));
+        Line(text, "maxmemory_policy", settings.Policy.Name());
         Line(text, "number_of_cached_scripts", server.Scripts.Count);
     }
 
@@ -133,7 +133,7 @@ internal static class ServerInfo
         Line(text, "total_net_input_bytes", server.Statistics.InputBytes);
         Line(text, "total_net_output_bytes", server.Statistics.OutputBytes);
         Line(text, "rejected_connections", server.RefusedConnections());
-        Line(text, "evicted_keys", 0);
+        Line(text, "evicted_keys", CountEvicted(server, cluster));
         Line(text, "keyspace_hits", server.Statistics.Hits);
         Line(text, "keyspace_misses", server.Statistics.Misses);
         Line(text, "pubsub_channels", server.Messages.Channels);
@@ -143,6 +143,13 @@ internal static class ServerInfo
         Line(text, "client_output_buffer_limit_disconnections", server.Messages.CutOff);
         Line(text, "latest_fork_usec", 0);
         Line(text, "total_error_replies", server.Statistics.Errors);
+    }
+
+    /// <summary>Of the keys that a port serves: those that the node leads, or all.</summary>
+    private static long CountEvicted(RespServer server, bool cluster)
+    {
+        ClusterView view = server.Cluster.Current;
+        return (server.Identity.Memory?.EvictedKeys ?? 0) + (cluster ? 0 : view.Nodes.Where(node => node.Id != view.Self).Sum(node => node.EvictedKeys));
     }
 
     private static void AppendReplication(StringBuilder text, RespServer server, bool cluster)

@@ -57,8 +57,9 @@ public sealed partial class Engine
         {
             _table.CountPending();
             _load.Sample(_router.RequestCount - _forwarder.AsideCount, _peers.All.Count);
-            _router.ReleaseAll();
             FreeMemory();
+            EvictKeys();
+            _router.ReleaseAll();
         }
 
         if (IsDue(ExpireTicks))

@@ -176,6 +176,7 @@ public sealed partial class Engine
         _levels?.Hear(peer.Id.Value, report.Level, report.OtherLevels);
         _loads.Hear(peer.Id, report, _nowMicros);
         _memory.Heard(peer.Id, report.MemoryBytes, report.MaxMemoryBytes, report.Replicas);
+        _evictor.Heard(peer.Id, EvictionPolicies.OfNumber(report.EvictionPolicy));
         _guard.Hear(report.States);
         _watching.Heard(report.HasWatchedAgoMs ? report.WatchedAgoMs : 0, _nowMicros);
         if (report.UnixMs > 0)

@@ -38,6 +38,7 @@ public sealed partial class Engine
 
             _forwarder.Broken(gone.Id);
             _memory.Lost(gone.Id);
+            _evictor.Forget(gone.Id);
         }
 
         _systemMembers = ClusterNodes.SystemMembersOf(manifest);

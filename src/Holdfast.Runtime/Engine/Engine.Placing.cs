@@ -206,6 +206,7 @@ public sealed partial class Engine
         _sender.StopSending(replica);
         _receiver.Forget(replica.Group);
         _memory.Forget(replica.Group.Partition);
+        _evictor.ForgetReplica();
         _log.Forget(replica.StoredAs);
         _store.Remove(replica.StoredAs);
         _space.DeleteUnneeded();

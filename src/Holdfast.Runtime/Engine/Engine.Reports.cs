@@ -48,7 +48,10 @@ public sealed partial class Engine
         {
             Version = _options.Version,
             MemoryBytes = _memory.UsedBytes,
-            MaxMemoryBytes = _options.MaxMemoryBytes,
+            MaxMemoryBytes = _memory.MaxBytes,
+            EvictionPolicy = (uint)_evictor.Policy,
+            EvictedKeys = _evictor.EvictedKeys,
+            MakesRoom = _evictor.MakesRoom,
             DiskFreeBytes = _space.Health.FreeBytes,
             FsyncP99Us = _space.Health.FsyncP99Us,
             DiskState = (uint)DiskState,

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Runtime.Groups;
+using Holdfast.Runtime.Views;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime;
@@ -39,7 +40,10 @@ public sealed partial class Engine
         Leaders = _groups.Partitions.Count(replica => replica.IsLeader),
         Replicas = _groups.Partitions.Count,
         MemoryBytes = _memory.UsedBytes,
-        MaxMemoryBytes = _options.MaxMemoryBytes,
+        MaxMemoryBytes = _memory.MaxBytes,
+        MaxmemoryPolicy = ClusterDescriber.NameOf(_evictor.Policy),
+        EvictedKeys = _evictor.EvictedKeys,
+        MakesRoom = _evictor.MakesRoom,
         Disk = new DiskView(DiskState, _space.Health.FreeBytes, _space.Health.FsyncP99Us)
         {
             TotalBytes = _space.Health.TotalBytes,

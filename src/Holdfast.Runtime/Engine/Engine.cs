@@ -56,6 +56,7 @@ public sealed partial class Engine : IEngine
     private readonly Forwarder _forwarder;
     private readonly SpaceKeeper _space;
     private readonly MemoryRoom _memory;
+    private readonly Evictor _evictor;
     private readonly Admission _admission;
     private readonly WatchInterest _watching;
     private readonly Router _router;
@@ -120,8 +121,10 @@ public sealed partial class Engine : IEngine
         _wallClock = new ClusterClock { Bugs = options.Bugs };
         _table = new RoutingTable(_groups);
         _forwarder = new Forwarder(options, _peers, _table, _random);
-        _memory = new MemoryRoom(options.Self, options.MaxMemoryBytes, _groups.Partitions);
-        _admission = new Admission(options.Self, _memory);
+        _memory = new MemoryRoom(options.Self, _groups.Partitions);
+        _evictor = new Evictor(options.Self, _groups, _memory);
+        Adopt(new MemorySettings(options.MaxMemoryBytes, options.EvictionPolicy, options.EvictionSamples));
+        _admission = new Admission(options.Self, _memory, _evictor);
         _watching = new WatchInterest((long)options.HistoryMs);
         _router = new Router(options, _table, _forwarder, _admission, _wallClock);
         _router.Messages = _hub = new MessageHub(options.Self, random, _clock, _router.Counts.Messages, MessageHub.NodePatienceMicros, _peers.All, _proxies.All);

@@ -48,8 +48,14 @@ public sealed record EngineOptions
     /// <summary>The longest value, in bytes.</summary>
     public int MaxValueBytes { get; init; } = Limits.DefaultMaxValueBytes;
 
-    /// <summary>The most memory that keyspaces may take before writes are refused, in bytes; zero is no bound.</summary>
+    /// <summary>The most memory that keyspaces may take before keys are evicted or writes are refused, in bytes; zero is no bound.</summary>
     public long MaxMemoryBytes { get; init; }
+
+    /// <summary>Which keys make room, as far as the policies of all other nodes allow it.</summary>
+    public EvictionPolicy EvictionPolicy { get; init; }
+
+    /// <summary>How many keys are compared for each that is evicted.</summary>
+    public int EvictionSamples { get; init; } = MemorySettings.DefaultSamples;
 
     /// <summary>The most memory that a partition may take to show earlier moments, in bytes: all together an eighth of what keyspaces may take.</summary>
     public long MaxCutBytesOf(int partitions) => Math.Min(256L * 1024 * 1024, MaxMemoryBytes == 0 ? long.MaxValue : MaxMemoryBytes / 8 / partitions);

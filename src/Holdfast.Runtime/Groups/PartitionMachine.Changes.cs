@@ -49,7 +49,8 @@ internal sealed partial class PartitionMachine
             MaxScannedBytes = ScannedAtOnce,
         };
         bool isBrief = request.Value.StartsWith(ChangeItem.AskForEditsInBrief);
-        var page = new ChangeWriter(this, request.Value.StartsWith(ChangeItem.AskForTransactions), isBrief || request.Value.StartsWith(ChangeItem.AskForEdits), isBrief);
+        bool tellsEdits = isBrief || request.Value.StartsWith(ChangeItem.AskForEdits);
+        var page = new ChangeWriter(this, request.Value.StartsWith(ChangeItem.AskForTransactions), tellsEdits, isBrief, ChangeItem.AsksForEvictions(request.Value));
         ChangesResult result = State.ReadChanges(query, ref page);
         reply.Number = (long)result.Through.Value;
         reply.Flags = (result.More ? ReplyFlags.More : ReplyFlags.None) | (result.HasGap ? ReplyFlags.Gap : ReplyFlags.None);
@@ -60,7 +61,7 @@ internal sealed partial class PartitionMachine
     private TransactionId Complete(TransactionId transaction) =>
         transaction is { High: 0, IsNone: false } ? new TransactionId(partition.Value, transaction.Low) : transaction;
 
-    private readonly struct ChangeWriter(PartitionMachine machine, bool namesTransactions, bool tellsEdits, bool isBrief) : IChangeVisitor
+    private readonly struct ChangeWriter(PartitionMachine machine, bool namesTransactions, bool tellsEdits, bool isBrief, bool marksEvictions) : IChangeVisitor
     {
         public void Visit(ChangeView change)
         {
@@ -79,7 +80,8 @@ internal sealed partial class PartitionMachine
 
             new ChangeItem
             {
-                Kind = change.Kind,
+                Kind = change.Kind == ChangeKind.Evict ? ChangeKind.Delete : change.Kind,
+                IsEvicted = change.Kind == ChangeKind.Evict && marksEvictions,
                 Revision = change.Revision,
                 DeadlineMs = change.DeadlineMs,
                 TimeToLiveMs = machine.TimeToLive(change.DeadlineMs),

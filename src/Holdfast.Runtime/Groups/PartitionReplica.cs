@@ -6,6 +6,7 @@ using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Placing;
 using Holdfast.Runtime.Requests;
+using Holdfast.Runtime.Space;
 using Holdfast.Runtime.Time;
 using Holdfast.Runtime.Transactions;
 
@@ -56,6 +57,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
     /// <summary>Proposals that copy long values.</summary>
     public CopyingWrites Copying { get; } = new();
+
+    /// <summary>The keys that are about to be evicted.</summary>
+    public PendingEvictions Evictions { get; } = new();
 
     /// <summary>How fast it may be written to while new replicas copy it.</summary>
     public required CopyPace Pace { get; init; }
@@ -194,6 +198,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 Revision = new Revision(Raft.TermAt(StateIndex).Value),
             }
             : Machine.Read(request, slot);
+        Machine.NoteUses(request, reply);
         if (request.Operation == Operation.EndCut)
         {
             Cuts.End(request.Cut);

@@ -75,8 +75,8 @@ public sealed partial class ProxyEngine : IEngine
         _doors = [.. options.Peers.Select(_peers.Open)];
         _table = new RoutingTable(_groups);
         _forwarder = new Forwarder(options, _peers, _table, random);
-        var memory = new MemoryRoom(options.Self, maxBytes: 0, _groups.Partitions);
-        _router = new Router(options, _table, _forwarder, new Admission(options.Self, memory), _wallClock);
+        var memory = new MemoryRoom(options.Self, _groups.Partitions);
+        _router = new Router(options, _table, _forwarder, new Admission(options.Self, memory, new Evictor(options.Self, _groups, memory)), _wallClock);
         _router.SetTime(nowMicros);
         _forwarder.GoOn = _router.Release;
         _programs = _router.RunPrograms(random, () => new KeyspaceState(_arena, options.ScratchOptions(_known.Map, _table.MaxValueBytes)));

@@ -10,7 +10,7 @@ namespace Holdfast.Runtime.Routing;
 /// Whether writes are taken at all. They are refused before they are proposed, so a refused write is not applied; what removes is taken as
 /// long as consensus works, since it is the way out.
 /// </summary>
-internal sealed class Admission(NodeId self, MemoryRoom memory)
+internal sealed class Admission(NodeId self, MemoryRoom memory, Evictor evictor)
 {
     /// <summary>Whether the disk's free space is below the reserve that deletes, votes and snapshots need.</summary>
     public bool IsDiskFull { get; set; }
@@ -18,14 +18,20 @@ internal sealed class Admission(NodeId self, MemoryRoom memory)
     /// <summary>Whether so much waits for room in the log that nothing more may be added.</summary>
     public bool IsLogHeld { get; set; }
 
-    /// <summary>Why a write to a partition that is led here is refused; null when it is not.</summary>
-    public Fault? Refuse(PartitionReplica replica, in Request request)
+    /// <summary>Why a write to a partition that is led here is not taken; null when it is.</summary>
+    /// <param name="replica">The partition.</param>
+    /// <param name="request">The write.</param>
+    /// <param name="mayWait">Whether evictions are about to make room for it.</param>
+    public Fault? Refuse(PartitionReplica replica, in Request request, out bool mayWait)
     {
-        bool hasMemory = memory.TryTake(replica, request.Key.Length + request.Value.Length);
-        return hasMemory && !IsDiskFull && !IsLogHeld ? null : RefuseByNeed(replica, request, hasMemory);
+        mayWait = false;
+        bool hasMemory = memory.TryTake(replica, BytesOf(request));
+        return hasMemory && !IsDiskFull && !IsLogHeld ? null : RefuseByNeed(replica, request, hasMemory, ref mayWait);
     }
 
-    private Fault? RefuseByNeed(PartitionReplica replica, in Request request, bool hasMemory)
+    private static int BytesOf(in Request request) => request.Key.Length + request.Value.Length;
+
+    private Fault? RefuseByNeed(PartitionReplica replica, in Request request, bool hasMemory, ref bool mayWait)
     {
         if (IsLogHeld)
         {
@@ -38,12 +44,30 @@ internal sealed class Admission(NodeId self, MemoryRoom memory)
             return Full(FaultCode.DiskFull, "the disk is nearly full: delete keys, or give it space; writes are taken again by themselves");
         }
 
-        return hasMemory || need != WriteNeed.Value ? null : Full(FaultCode.MemoryFull, DescribeMemory(replica));
+        if (hasMemory || need != WriteNeed.Value)
+        {
+            return null;
+        }
+
+        if (!evictor.MakeRoom(replica))
+        {
+            return Full(FaultCode.MemoryFull, DescribeMemory(replica));
+        }
+
+        mayWait = !memory.TryTake(replica, BytesOf(request));
+        return mayWait ? new Fault(FaultCode.Overloaded, Outcome.NotApplied, "keys are being evicted to make room", default, 50) : null;
     }
 
-    private string DescribeMemory(PartitionReplica replica) => memory.FindFull(replica) is { } node && node != self
-        ? string.Create(CultureInfo.InvariantCulture, $"node {node.Value}, which has a copy, has all the memory that its --max-memory allows: delete keys, or raise it")
-        : "keys and values take all the memory that --max-memory allows: delete keys, or raise it";
+    private string DescribeMemory(PartitionReplica replica)
+    {
+        string full = memory.FindFullest(replica) is { } node && node.Id != self
+            ? string.Create(CultureInfo.InvariantCulture, $"node {node.Id.Value}, which has a copy, has all the memory that its --max-memory allows")
+            : "keys and values take all the memory that --max-memory allows";
+        string kept = evictor.Objector is { } objector ? string.Create(CultureInfo.InvariantCulture, $", and node {objector} has the policy noeviction")
+            : evictor.Policy != EvictionPolicy.NoEviction ? ", and no key can be evicted"
+            : "";
+        return $"{full}{kept}: delete keys, or raise it";
+    }
 
     private static Fault Full(FaultCode code, string detail) => new(code, Outcome.NotApplied, detail, default, 1000);
 }

@@ -70,8 +70,15 @@ internal sealed partial class Router
             return false;
         }
 
-        if ((LevelCheck.Refuse(request, replica.Machine.State.FeatureLevel) ?? admission.Refuse(replica, request)) is { } refusal)
+        bool mayWait = false;
+        if ((LevelCheck.Refuse(request, replica.Machine.State.FeatureLevel) ?? admission.Refuse(replica, request, out mayWait)) is { } refusal)
         {
+            if (mayWait && (!session.IsForwarder || request.IsInOrder))
+            {
+                HoldOrRefuse(session, encoded, request, replica.Group.Partition, deadlineMicros);
+                return false;
+            }
+
             session.Refuse(options.Self, request.Id, refusal.Code, Outcome.NotApplied, refusal.Detail, refusal.RetryAfterMs);
             return true;
         }

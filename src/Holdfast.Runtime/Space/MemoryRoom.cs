@@ -3,21 +3,41 @@ using Holdfast.Runtime.Groups;
 
 namespace Holdfast.Runtime.Space;
 
+/// <summary>How full a node is.</summary>
+/// <param name="Id">The node.</param>
+/// <param name="ExcessBytes">By how much it is above its limit; negative below it.</param>
+/// <param name="MaxBytes">Its limit.</param>
+internal readonly record struct FullestNode(NodeId Id, long ExcessBytes, long MaxBytes)
+{
+    public bool IsFull => ExcessBytes >= 0;
+
+    public long UsedBytes => MaxBytes + ExcessBytes;
+}
+
 /// <summary>
 /// Whether there is memory for more keys and values: on this node, and on others that hold the same. It is counted when a write comes, with
-/// what is on its way, so that a burst ends at the bound and what was freed counts at once.
+/// what is on its way and without what is about to be evicted, so that a burst ends at the bound and what was freed counts at once.
 /// </summary>
 /// <param name="self">This node.</param>
-/// <param name="maxBytes">The most bytes that keys and values may take here; zero is no bound.</param>
 /// <param name="replicas">The replicas of partitions on this node.</param>
-internal sealed class MemoryRoom(NodeId self, long maxBytes, IReadOnlyList<PartitionReplica> replicas)
+internal sealed class MemoryRoom(NodeId self, IReadOnlyList<PartitionReplica> replicas)
 {
-    // What this node may have before another one is full.
-    private readonly Dictionary<NodeId, long> _others = [];
-    private readonly long _own = maxBytes == 0 ? long.MaxValue : maxBytes;
-    private long _least = maxBytes == 0 ? long.MaxValue : maxBytes;
+    // What this node may have before another one is full, and that one's limit.
+    private readonly Dictionary<NodeId, (long Room, long Most)> _others = [];
+    private long _least = long.MaxValue;
     private Share[] _shares = [];
     private long _bytes;
+
+    /// <summary>The most bytes that keys and values may take here; zero is no bound.</summary>
+    public long MaxBytes
+    {
+        get;
+        set
+        {
+            field = value;
+            FindLeast();
+        }
+    }
 
     /// <summary>The bytes that keys and values take.</summary>
     public long UsedBytes => replicas.Sum(replica => replica.Machine.State.UsedBytes);
@@ -31,7 +51,7 @@ internal sealed class MemoryRoom(NodeId self, long maxBytes, IReadOnlyList<Parti
         }
 
         ref Share share = ref Count(replica);
-        if (_bytes >= _least && FindFull(replica) is not null)
+        if (_bytes >= _least && FindFullest(replica) is { IsFull: true })
         {
             return false;
         }
@@ -42,24 +62,21 @@ internal sealed class MemoryRoom(NodeId self, long maxBytes, IReadOnlyList<Parti
         return true;
     }
 
-    /// <summary>A node that holds the partition and has no memory for more; null when there is none.</summary>
-    public NodeId? FindFull(PartitionReplica replica)
+    /// <summary>The node that has the least room, of this one and those that hold a partition; null when none of them has a limit.</summary>
+    /// <param name="written">The partition; null for any that is led here.</param>
+    public FullestNode? FindFullest(PartitionReplica? written)
     {
         CountAll();
-        if (_bytes >= _own)
+        FullestNode? fullest = MaxBytes == 0 ? null : new FullestNode(self, _bytes - MaxBytes, MaxBytes);
+        foreach ((NodeId node, (long room, long most)) in _others)
         {
-            return self;
-        }
-
-        foreach ((NodeId node, long bytes) in _others)
-        {
-            if (_bytes >= bytes && Holds(node, replica))
+            if (!(fullest?.ExcessBytes >= _bytes - room) && (written is null ? HoldsAnyLed(node) : Holds(node, written)))
             {
-                return node;
+                fullest = new FullestNode(node, _bytes - room, most);
             }
         }
 
-        return null;
+        return fullest;
     }
 
     /// <summary>
@@ -74,10 +91,9 @@ internal sealed class MemoryRoom(NodeId self, long maxBytes, IReadOnlyList<Parti
             return;
         }
 
-        CountAll();
         bool holdsTheSame = partitions == replicas.Count && replicas.All(replica => Holds(node, replica));
-        _others[node] = holdsTheSame ? mostBytes : _bytes + mostBytes - usedBytes;
-        _least = Math.Min(_own, _others.Values.Min());
+        _others[node] = (holdsTheSame ? mostBytes : UsedBytes + mostBytes - usedBytes, mostBytes);
+        FindLeast();
     }
 
     /// <summary>Once a tick: what others lead grows here too, and a write counts its own partition alone.</summary>
@@ -94,7 +110,7 @@ internal sealed class MemoryRoom(NodeId self, long maxBytes, IReadOnlyList<Parti
     {
         if (_others.Remove(node))
         {
-            _least = _others.Count == 0 ? _own : Math.Min(_own, _others.Values.Min());
+            FindLeast();
         }
     }
 
@@ -108,7 +124,8 @@ internal sealed class MemoryRoom(NodeId self, long maxBytes, IReadOnlyList<Parti
         }
     }
 
-    private static bool Holds(NodeId node, PartitionReplica replica)
+    /// <summary>Whether a node is among the voters of a partition.</summary>
+    public static bool Holds(NodeId node, PartitionReplica replica)
     {
         foreach (ReplicaId voter in replica.Raft.Configuration.Voters)
         {
@@ -119,6 +136,25 @@ internal sealed class MemoryRoom(NodeId self, long maxBytes, IReadOnlyList<Parti
         }
 
         return false;
+    }
+
+    private bool HoldsAnyLed(NodeId node)
+    {
+        for (int i = 0; i < replicas.Count; i++)
+        {
+            if (replicas[i].IsLeader && Holds(node, replicas[i]))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private void FindLeast()
+    {
+        _least = _others.Values.Aggregate(MaxBytes == 0 ? long.MaxValue : MaxBytes, static (least, other) => Math.Min(least, other.Room));
+        Tick();
     }
 
     private void CountAll()
@@ -141,7 +177,8 @@ internal sealed class MemoryRoom(NodeId self, long maxBytes, IReadOnlyList<Parti
         ref Share share = ref _shares[partition];
         share.Proposed = share.Term == replica.Raft.Term && replica.IsLeader ? Math.Min(share.Proposed, replica.Raft.UncommittedBytes) : 0;
         share.Term = replica.Raft.Term;
-        long bytes = replica.Machine.State.UsedBytes + share.Proposed;
+        replica.Evictions.Settle(replica.Raft, replica.StateIndex);
+        long bytes = replica.Machine.State.UsedBytes + share.Proposed - replica.Evictions.Bytes;
         _bytes += bytes - share.Counted;
         share.Counted = bytes;
         return ref share;

@@ -151,11 +151,17 @@ internal sealed class ClusterDescriber(
             Replicas = (int)(report?.Replicas ?? 0),
             MemoryBytes = report?.MemoryBytes ?? 0,
             MaxMemoryBytes = report?.MaxMemoryBytes ?? 0,
+            MaxmemoryPolicy = NameOf(EvictionPolicies.OfNumber(report?.EvictionPolicy ?? 0)),
+            EvictedKeys = report?.EvictedKeys ?? 0,
+            MakesRoom = report?.MakesRoom ?? false,
             Disk = new DiskView(DiskStateOf(report), report?.DiskFreeBytes ?? 0, report?.FsyncP99Us ?? 0) { TotalBytes = report?.DiskTotalBytes ?? 0 },
             LastSeenMs = peer is { LastHeardMicros: >= 0 } ? (clock.Micros - peer.LastHeardMicros) / 1000 : null,
             RespClusterPort = report is { HasRespClusterPort: true, RespClusterPort: <= ushort.MaxValue } ? (int)report.RespClusterPort : null,
         };
     }
+
+    /// <summary>A policy as views have it.</summary>
+    public static string? NameOf(EvictionPolicy policy) => policy == EvictionPolicy.NoEviction ? null : policy.Name();
 
     /// <summary>A newer version may tell of states that this one has no word for.</summary>
     private static DiskState DiskStateOf(NodeReport? report) =>

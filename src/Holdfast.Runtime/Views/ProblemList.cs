@@ -40,7 +40,8 @@ internal sealed class ProblemList
             FindInNode(node);
         }
 
-        FindAhead(load);
+        FindOtherPolicies(nodes);
+        FindAhead(load, isCache: nodes.Any(static node => node.MakesRoom));
         foreach ((uint node, NodeProblem problem) in startProblems)
         {
             Add(problem.Code, problem.What, problem.Remedy, node);
@@ -93,7 +94,12 @@ internal sealed class ProblemList
             Add("disk-slow", $"the disk of node {node.Id} is slow; the others lead while theirs are not", "look at what else uses it, or replace it", node.Id);
         }
 
-        if (node.MaxMemoryBytes > 0 && node.MemoryBytes >= node.MaxMemoryBytes)
+        if (node.MaxMemoryBytes == 0 || node.MakesRoom)
+        {
+            return;
+        }
+
+        if (node.MemoryBytes >= node.MaxMemoryBytes)
         {
             Add(
                 "memory-full",
@@ -102,7 +108,7 @@ internal sealed class ProblemList
                 node.Id,
                 refusesWrites: true);
         }
-        else if (node.MaxMemoryBytes > 0 && node.MemoryBytes >= node.MaxMemoryBytes / 100 * NearlyFullPercent)
+        else if (node.MemoryBytes >= node.MaxMemoryBytes / 100 * NearlyFullPercent)
         {
             Add(
                 "memory-nearly-full",
@@ -112,9 +118,27 @@ internal sealed class ProblemList
         }
     }
 
-    private void FindAhead(IReadOnlyList<LoadSpan> load)
+    private void FindOtherPolicies(IReadOnlyList<NodeView> nodes)
     {
-        if (!_found.Exists(static problem => problem.Code is "memory-full" or "memory-nearly-full") && Forecast.OfMemory(load) is { } memory)
+        string[] policies =
+        [
+            .. from node in nodes
+               where node.Version is not null
+               group node.Id by node.MaxmemoryPolicy ?? EvictionPolicy.NoEviction.Name() into same
+               select $"{same.Key} on node {string.Join(", ", same)}",
+        ];
+        if (policies.Length > 1)
+        {
+            Add(
+                "policies-differ",
+                $"keys are evicted only as far as all nodes allow, and their policies differ: {string.Join("; ", policies)}",
+                "give all nodes the same --maxmemory-policy");
+        }
+    }
+
+    private void FindAhead(IReadOnlyList<LoadSpan> load, bool isCache)
+    {
+        if (!isCache && !_found.Exists(static problem => problem.Code is "memory-full" or "memory-nearly-full") && Forecast.OfMemory(load) is { } memory)
         {
             Add("memory-full-soon", $"{Describe(memory)} the keys and values take all the memory that --max-memory allows, if they go on growing as in the last hour", "delete keys, raise it, or add nodes");
         }

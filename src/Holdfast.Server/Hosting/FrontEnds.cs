@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Holdfast.Access;
+using Holdfast.Api;
 using Holdfast.Backup;
 using Holdfast.Backup.Stores;
 using Holdfast.Net.Kestrel;
@@ -60,7 +61,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     /// <param name="secret">What nodes prove first; null where the cluster has no secret.</param>
     /// <param name="tls">How TLS is spoken; null where it isn't.</param>
     /// <param name="clients">How many clients there may be.</param>
-    /// <param name="maxMemoryBytes">The most memory for keys and values, as INFO tells it; zero is no bound.</param>
+    /// <param name="memory">The memory of the keys, for INFO and CONFIG; null where there are none.</param>
     /// <param name="audit">Takes what operators may have to account for; null where nobody asked for it.</param>
     /// <param name="directory">The node's data; null where it has none.</param>
     /// <param name="say">Is told what an operator should know.</param>
@@ -74,7 +75,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         ClusterSecret? secret,
         TlsSettings? tls,
         ClientLimit clients,
-        long maxMemoryBytes,
+        IMemoryControl? memory,
         IAccessLog? audit,
         string? directory,
         Action<string> say,
@@ -96,7 +97,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         {
             RunId = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20)),
             Port = options.Port,
-            MaxMemoryBytes = maxMemoryBytes,
+            Memory = memory,
             MaxClients = clients.Most,
         };
         _resp = new RespServer(gate, engine.View, clock, identity) { Access = _access, Routes = engine.Routes, Slow = engine.Requests.Slow, Messages = engine.Requests.Messages, Libraries = () => engine.Libraries, Say = say, RefusedConnections = () => clients.Refused };

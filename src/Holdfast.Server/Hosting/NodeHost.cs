@@ -64,7 +64,7 @@ internal sealed class NodeHost : IHost
         _loop.SetTask(_task);
         _monitor = new DiskMonitor(disk, () => _disk.TotalBytes, _lanes, _loop, _engine, Fail);
         _audit = AuditLog.Open(options.AuditLog, log.Say);
-        _front = new FrontEnds(options, address, _loop, _engine, _task, secret, tls?.Settings, clients, options.MaxMemoryBytes ?? 0, _audit, options.Data, log.Say, Fail);
+        _front = new FrontEnds(options, address, _loop, _engine, _task, secret, tls?.Settings, clients, memory: _engine, _audit, options.Data, log.Say, Fail);
         ListenToClusterClients();
     }
 

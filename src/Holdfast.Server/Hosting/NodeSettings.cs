@@ -49,6 +49,8 @@ internal static class NodeSettings
             MaxValueBytes = options.MaxValueBytes,
             Given = options.Given,
             MaxMemoryBytes = options.MaxMemoryBytes ?? 0,
+            EvictionPolicy = options.EvictionPolicy,
+            EvictionSamples = options.EvictionSamples,
             MaxHistoryBytes = history.Bytes,
             MinHistoryBytes = WatchHistory.MinBytes,
             MaxHistoryBytesOfAll = options.WatchHistory is null ? WatchHistory.BytesOfAll(memoryBytes, diskBytes) : long.MaxValue,

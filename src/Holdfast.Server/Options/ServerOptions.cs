@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Primitives;
 
 namespace Holdfast.Server;
@@ -55,6 +56,12 @@ public sealed record ServerOptions : FrontOptions
 
     /// <summary>Whether <see cref="MaxMemoryBytes"/> is half of what the system lets the process have, where that has a limit.</summary>
     public bool TakesHalfOfMemory { get; init; }
+
+    /// <summary>Which keys make room when memory is full.</summary>
+    public EvictionPolicy EvictionPolicy { get; init; }
+
+    /// <summary>How many keys are compared for each that is evicted.</summary>
+    public int EvictionSamples { get; init; } = MemorySettings.DefaultSamples;
 
     /// <summary>How much of its changes each partition keeps for watches; null is what suits <see cref="MaxMemoryBytes"/> and the disk.</summary>
     public WatchHistory? WatchHistory { get; init; }

@@ -31,6 +31,7 @@ public class CommandCodecTests
         { "flush-under-token", "01 06 0005 0102030405060708 05 746F6B656E 0700000000000000" },
         { "level", "01 11 0000 07000000" },
         { "compare", "01 16 0000" },
+        { "evict", "01 19 0000 0F000000 0730 0807060504030201 0300 6B6579" },
         { "skip", "01 17 0000 0807060504030201" },
         { "touch", "01 0F 0003 0102030405060708 0900000000000000 0500000000000000 0300000000000000" },
     };
@@ -105,7 +106,9 @@ public class CommandCodecTests
     [Theory]
     [InlineData("02 06 0000", CommandError.UnknownVersion)]
     [InlineData("01 00 0000", CommandError.UnknownKind)]
-    [InlineData("01 19 0000", CommandError.UnknownKind)]
+    [InlineData("01 1A 0000", CommandError.UnknownKind)]
+    [InlineData("01 19 0000 0D000000 0040 0100000000000000 0100 6B", CommandError.OutOfRange)]
+    [InlineData("01 19 0000 0D000000 0730 0100000000000000 0200 6B", CommandError.OutOfRange)]
     [InlineData("01 10 0000", CommandError.Truncated)]
     [InlineData("01 10 0000 0100 00 00 0100 01000000 01 6B", CommandError.OutOfRange)]
     [InlineData("01 10 0000 0100 00 00 0100 01000000 01 6B 0040", CommandError.OutOfRange)]
@@ -206,6 +209,7 @@ public class CommandCodecTests
             "touch" => Stamped(Command.Touch(CommandOrigin.OfSession(9, 5, 3))),
             "level" => Command.Level(7),
             "compare" => Command.Compare(),
+            "evict" => Command.Evict(Convert.FromHexString("0730080706050403020103006B6579")),
             "skip" => Command.Skip(new Revision(0x0102030405060708)),
             "advance" => Command.Advance(0x0807060504030201, 1000),
             _ => throw new ArgumentException(name),

@@ -46,6 +46,20 @@ public sealed class StepTests : IDisposable
     }
 
     [Fact]
+    public void A_key_that_a_transaction_holds_is_not_evicted_though_it_was_chosen_before()
+    {
+        var victims = new ArrayBufferWriter<byte>();
+        Assert.True(_keyspace.TrySample(EvictionPolicy.AllKeysLru, new SeededRandom(1), out EvictionCandidate candidate));
+        Assert.True(_keyspace.TryAddVictim(candidate, victims));
+        Prepare(Increment("key"));
+
+        Assert.False(_keyspace.TrySample(EvictionPolicy.AllKeysLru, new SeededRandom(1), out _));
+        Apply(Command.Evict(victims.WrittenSpan));
+        Step(CommandKind.Finish, TransactionFlags.Commits);
+        Assert.Equal("2", Get("key"));
+    }
+
+    [Fact]
     public void What_is_aborted_leaves_nothing_and_can_not_be_prepared_late()
     {
         Prepare(Increment("key"));

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Runtime.Groups;
 using Holdfast.Runtime.Routing;
 using Holdfast.Runtime.Space;
 using Holdfast.Runtime.Tests.Fakes;
@@ -63,11 +64,12 @@ public class AdmissionTests
     [Fact]
     public void A_log_that_holds_too_much_for_want_of_room_refuses_deletes_too()
     {
-        var admission = new Admission(default, new MemoryRoom(default, maxBytes: 0, [])) { IsDiskFull = true };
+        var memory = new MemoryRoom(default, []);
+        var admission = new Admission(default, memory, new Evictor(default, new GroupSet(), memory)) { IsDiskFull = true };
         var delete = new Request { Operation = Operation.Delete };
-        Assert.Null(admission.Refuse(null!, delete));
+        Assert.Null(admission.Refuse(null!, delete, out _));
         admission.IsLogHeld = true;
-        Fault fault = admission.Refuse(null!, delete)!.Value;
+        Fault fault = admission.Refuse(null!, delete, out _)!.Value;
         Assert.Equal((FaultCode.DiskFull, Outcome.NotApplied), (fault.Code, fault.Outcome));
     }
 }
