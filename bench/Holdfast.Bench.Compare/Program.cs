@@ -2,13 +2,18 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Holdfast.Bench.Compare;
+using Holdfast.Bench.Compare.Cache;
 using Holdfast.Bench.Compare.Report;
 using Holdfast.Bench.Compare.Steady;
 
-// "compare" compares three Holdfast processes with other stores on this machine, "steady" shows how they run for long; bench/compare.sh and
-// bench/steady.sh build everything and start it.
-bool isSteady = args is ["steady", ..];
-string usage = isSteady ? SteadyOptions.Usage : CompareOptions.Usage;
+// "compare" compares three Holdfast processes with other stores on this machine, "steady" shows how they run for long, and "cache" how they evict;
+// the scripts of these names in bench build everything and start it.
+string usage = args switch
+{
+    ["steady", ..] => SteadyOptions.Usage,
+    ["cache", ..] => CacheOptions.Usage,
+    _ => CompareOptions.Usage,
+};
 if (args.Contains("--help"))
 {
     Console.WriteLine(usage);
@@ -22,7 +27,8 @@ try
     {
         ["compare", .. string[] options] => CompareOptions.Parse(options),
         ["steady", .. string[] options] => SteadyOptions.Parse(options),
-        _ => throw new FormatException("the first argument is 'compare' or 'steady'"),
+        ["cache", .. string[] options] => CacheOptions.Parse(options),
+        _ => throw new FormatException("the first argument is 'compare', 'steady' or 'cache'"),
     };
 }
 catch (FormatException failure)

@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Holdfast.Bench.Compare.Load;
 
-/// <summary>One connection that speaks RESP2, for what is loaded before and checked after. Not thread-safe.</summary>
+/// <summary>One connection that speaks RESP2. Not thread-safe.</summary>
 internal sealed class RespClient : IDisposable
 {
     private const int LoadBatch = 500;
@@ -41,7 +41,25 @@ internal sealed class RespClient : IDisposable
     public async Task<string> AskAsync(CancellationToken stop, params string[] command)
     {
         await SendAsync(Encode(new StringBuilder(), command), stop);
-        return await ReadAsync(stop);
+        string reply = await ReadAsync(stop);
+        return reply.StartsWith('-') ? throw new BenchmarkException($"the server answered '{reply}'") : reply;
+    }
+
+    /// <summary>The replies to a pipeline of commands, likewise; an error is its line, which begins with a minus.</summary>
+    public async Task<string[]> AskAllAsync(IReadOnlyList<string[]> commands, CancellationToken stop)
+    {
+        string[] replies = new string[commands.Count];
+        if (commands.Count > 0)
+        {
+            await SendAsync(commands.Aggregate(new StringBuilder(), Encode), stop);
+        }
+
+        for (int i = 0; i < replies.Length; i++)
+        {
+            replies[i] = await ReadAsync(stop);
+        }
+
+        return replies;
     }
 
     /// <summary>Sets every key once.</summary>
@@ -98,6 +116,7 @@ internal sealed class RespClient : IDisposable
         return line[0] switch
         {
             '+' or ':' => line[1..],
+            '-' => line,
             '$' => await BulkAsync(int.Parse(line[1..], CultureInfo.InvariantCulture), stop),
             _ => throw new BenchmarkException($"the server answered '{line}'"),
         };

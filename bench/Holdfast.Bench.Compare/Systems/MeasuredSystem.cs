@@ -4,7 +4,7 @@ using Holdfast.Bench.Compare.Tools;
 namespace Holdfast.Bench.Compare.Systems;
 
 /// <summary>A store that runs for the comparison: its processes, each with a port and a directory of its own. Disposing ends it.</summary>
-internal abstract class MeasuredSystem(string name, string directory, int members) : IAsyncDisposable
+internal abstract class MeasuredSystem(string name, string directory, int members, int? firstPort = null) : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
@@ -14,7 +14,7 @@ internal abstract class MeasuredSystem(string name, string directory, int member
     public string Name => name;
 
     /// <summary>Where each of its processes takes requests.</summary>
-    public IReadOnlyList<int> Ports { get; } = FreePorts.Take(members);
+    public IReadOnlyList<int> Ports { get; } = firstPort is { } first ? [.. Enumerable.Range(first, members)] : FreePorts.Take(members);
 
     public IReadOnlyList<int> ProcessIds => [.. _processes.Select(process => process.Id)];
 

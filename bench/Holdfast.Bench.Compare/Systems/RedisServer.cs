@@ -3,14 +3,14 @@ using Holdfast.Bench.Compare.Tools;
 
 namespace Holdfast.Bench.Compare.Systems;
 
-/// <summary>One redis-server that has every write on the disk before it acknowledges it.</summary>
-internal sealed class RedisServer(string directory) : MeasuredSystem("redis-server", directory, members: 1)
+/// <summary>One redis-server that has every write on the disk before it acknowledges it, unless other settings are given.</summary>
+internal sealed class RedisServer(string directory, int? port = null, params string[] settings) : MeasuredSystem("redis-server", directory, members: 1, port)
 {
     protected override Command CommandOf(int member) => new(
         "redis-server",
         [
             "--port", $"{Ports[member]}", "--bind", "127.0.0.1", "--dir", DirectoryOf(member),
-            "--appendonly", "yes", "--appendfsync", "always", "--save", string.Empty,
+            "--appendonly", "yes", "--appendfsync", "always", "--save", string.Empty, .. settings,
         ]);
 
     protected override async Task<bool> IsReadyAsync(CancellationToken stop)
