@@ -16,6 +16,10 @@ tests:
       - { series: 'holdfast_memory_limit_bytes{job="holdfast",instance="a"}', values: '1000x120' }
       - { series: 'holdfast_memory_bytes{job="holdfast",instance="b"}', values: '800x120' }
       - { series: 'holdfast_memory_limit_bytes{job="holdfast",instance="b"}', values: '0x120' }
+      # Node c is a full cache.
+      - { series: 'holdfast_memory_bytes{job="holdfast",instance="c"}', values: '985+1x120' }
+      - { series: 'holdfast_memory_limit_bytes{job="holdfast",instance="c"}', values: '1100x120' }
+      - { series: 'holdfast_memory_evicts{job="holdfast",instance="c"}', values: '1x120' }
       - { series: 'holdfast_disk_free_bytes{job="holdfast",instance="a"}', values: '1000000-5000x120' }
       - { series: 'holdfast_disk_size_bytes{job="holdfast",instance="a"}', values: '1000000x120' }
       - { series: 'holdfast_requests_total{job="holdfast",instance="a",operation="put",outcome="done"}', values: '0+6000x120' }

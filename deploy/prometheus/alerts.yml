@@ -76,7 +76,7 @@ groups:
           description: 'At the pace of the last hour.'
           runbook_url: docs/alerts.md#holdfastdiskfullsoon
       - alert: HoldfastMemoryNearlyFull
-        expr: 'holdfast_memory_bytes / (holdfast_memory_limit_bytes > 0) > 0.75'
+        expr: 'holdfast_memory_bytes / (holdfast_memory_limit_bytes > 0) > 0.75 unless holdfast_memory_evicts == 1'
         for: 15m
         labels: { severity: warn }
         annotations:
@@ -84,7 +84,7 @@ groups:
           description: 'Once it is full, writes are refused.'
           runbook_url: docs/alerts.md#holdfastmemorynearlyfull
       - alert: HoldfastMemoryAlmostFull
-        expr: 'holdfast_memory_bytes / (holdfast_memory_limit_bytes > 0) > 0.9'
+        expr: 'holdfast_memory_bytes / (holdfast_memory_limit_bytes > 0) > 0.9 unless holdfast_memory_evicts == 1'
         for: 5m
         labels: { severity: page }
         annotations:
@@ -92,7 +92,7 @@ groups:
           description: 'Writes are about to be refused.'
           runbook_url: docs/alerts.md#holdfastmemoryalmostfull
       - alert: HoldfastMemoryFullSoon
-        expr: 'predict_linear(holdfast_memory_bytes[1h], 4 * 3600) > (holdfast_memory_limit_bytes > 0)'
+        expr: 'predict_linear(holdfast_memory_bytes[1h], 4 * 3600) > (holdfast_memory_limit_bytes > 0) unless holdfast_memory_evicts == 1'
         for: 15m
         labels: { severity: page }
         annotations:

@@ -140,7 +140,11 @@ public sealed partial class KeyspaceState
         }
 
         var target = new Target(this, command.Slot, command.Key);
-        NoteUses(command, target.Stored);
+        if (command.Kind is not (CommandKind.Measure or CommandKind.Check or CommandKind.Call))
+        {
+            NoteUse(target.Stored);
+        }
+
         result.Found = !target.Record.IsNone;
         if (result.Found)
         {
@@ -182,7 +186,7 @@ public sealed partial class KeyspaceState
         CommandKind.Get or CommandKind.Measure => Measure(target, command, ref result),
         CommandKind.Check => ApplyStatus.Applied,
         CommandKind.Copy or CommandKind.Rename => Copy(target, command, ref result),
-        CommandKind.Call => Call(command, ref result),
+        CommandKind.Call => CallAsUse(command, ref result),
         _ => throw Invariant.Unreachable("a command is of a known kind"),
     };
 

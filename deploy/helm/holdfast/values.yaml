@@ -39,6 +39,8 @@ storage:
 resources:
   requests: { cpu: 500m, memory: 2Gi }
   limits: { memory: 2Gi }
+# Which keys are evicted once they have all of it, such as allkeys-lru for a cache. Unless one is set, writes are refused then.
+maxmemoryPolicy: ""
 
 clusterDomain: cluster.local
 terminationGracePeriodSeconds: 300

@@ -234,7 +234,7 @@ public sealed record NodeView
     public long EvictedKeys { get; init; }
 
     /// <summary>Whether keys are evicted when its memory is full, so that no write is refused.</summary>
-    [JsonIgnore]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MakesRoom { get; init; }
 
     /// <summary>Its disk.</summary>

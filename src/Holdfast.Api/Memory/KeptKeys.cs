@@ -1,17 +1,14 @@
 namespace Holdfast.Api;
 
-/// <summary>The keys in which Holdfast's own tools note how far they are. They are never evicted.</summary>
+/// <summary>The keys in which migrations note how far they are. These and the keys that begin with them are never evicted.</summary>
 public static class KeptKeys
 {
     /// <summary>Up to where the cluster has the changes of the server that it follows.</summary>
     public static ReadOnlySpan<byte> Migration => "holdfast:migration"u8;
 
-    /// <summary>How far the switch from that server is.</summary>
-    public static ReadOnlySpan<byte> MigrationSwitch => "holdfast:migration:switch"u8;
-
     /// <summary>Up to where a mirror has the changes of its cluster.</summary>
     public static ReadOnlySpan<byte> Mirror => "holdfast:mirror"u8;
 
     /// <summary>Whether a key is one of them.</summary>
-    public static bool Contain(ReadOnlySpan<byte> key) => key.SequenceEqual(Migration) || key.SequenceEqual(MigrationSwitch) || key.SequenceEqual(Mirror);
+    public static bool Contain(ReadOnlySpan<byte> key) => key.StartsWith(Migration) || key.StartsWith(Mirror);
 }

@@ -6,7 +6,7 @@ public enum Operation : byte
     /// <summary>The value of a key.</summary>
     Get = 1,
 
-    /// <summary>Whether a key exists, and the length of its value, without the value.</summary>
+    /// <summary>Whether a key exists, and the length of its value, without the value. See also <see cref="UseMeasure"/>.</summary>
     Measure = 2,
 
     /// <summary>Sets a key to a value.</summary>

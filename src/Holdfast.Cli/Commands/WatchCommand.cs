@@ -89,6 +89,7 @@ internal sealed class WatchCommand : ClientCommand
     {
         WatchEventKind.Put => $"put\t{PlainText.Of(told.Key.Span)}\t{PlainText.Of(told.Value.Span)}",
         WatchEventKind.Edit => $"edit\t{PlainText.Of(told.Key.Span)}\t{EditText.Of(told)}",
+        WatchEventKind.Delete when told.IsEvicted => $"delete\t{PlainText.Of(told.Key.Span)}\tevicted",
         WatchEventKind.Delete => $"delete\t{PlainText.Of(told.Key.Span)}",
         WatchEventKind.Expire => $"expire\t{PlainText.Of(told.Key.Span)}",
         WatchEventKind.Flush => string.Create(CultureInfo.InvariantCulture, $"flush\tpartition {told.Partition}"),

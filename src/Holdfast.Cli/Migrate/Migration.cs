@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Holdfast.Api;
 using Holdfast.Cli.Hosting;
 
 namespace Holdfast.Cli.Migrate;
@@ -47,13 +48,13 @@ internal sealed record Migration(string From, MigrationState State, string Place
     public string? Since { get; init; }
 
     /// <summary>The key that holds it, in the first database.</summary>
-    public static byte[] Key { get; } = [.. "holdfast:migration"u8];
+    public static byte[] Key { get; } = [.. KeptKeys.Migration];
 
     /// <summary>The key by which somebody asks the follower to let clients switch.</summary>
-    public static byte[] SwitchKey { get; } = [.. "holdfast:migration:switch"u8];
+    public static byte[] SwitchKey { get; } = [.. KeptKeys.Migration, .. ":switch"u8];
 
     /// <summary>The key of a server that a cluster mirrors to, which says how far that is.</summary>
-    public static byte[] MirrorKey { get; } = [.. "holdfast:mirror"u8];
+    public static byte[] MirrorKey { get; } = [.. KeptKeys.Mirror];
 
     /// <summary>Beside such a key stands one with the keys that the copy has newer.</summary>
     public static ReadOnlySpan<byte> AheadSuffix => ":ahead"u8;

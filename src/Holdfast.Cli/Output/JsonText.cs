@@ -94,6 +94,11 @@ internal static class JsonText
                 writer.WriteNumber("partition", told.Partition.Value);
             }
 
+            if (told.IsEvicted)
+            {
+                writer.WriteBoolean("evicted", true);
+            }
+
             if (told.Transaction is { } transaction)
             {
                 writer.WriteString("transaction", transaction);

@@ -52,6 +52,11 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
                 : "the first backup is being taken");
         }
 
+        if (Nodes.Select(static node => node.MaxmemoryPolicy).OfType<string>().Distinct().ToArray() is { Length: > 0 } policies)
+        {
+            console.WriteLine($"maxmemory-policy {string.Join(", ", policies)}; keys evicted since the nodes started: {Number(Nodes.Sum(static node => node.EvictedKeys))}");
+        }
+
         console.WriteLine();
         Write(console, output, NodeTable());
         Print(console, output, Partitions, Moves);

@@ -120,6 +120,12 @@ public sealed record NodeInfo
     /// <summary>The most that they may take, in bytes; zero is no bound.</summary>
     public long MaxMemoryBytes { get; init; }
 
+    /// <summary>Which keys it evicts at that limit, such as <c>allkeys-lru</c>; null when none.</summary>
+    public string? MaxmemoryPolicy { get; init; }
+
+    /// <summary>How many keys it has evicted as a leader since it started.</summary>
+    public long EvictedKeys { get; init; }
+
     /// <summary>Its disk, when known.</summary>
     public DiskInfo? Disk { get; init; }
 

@@ -11,9 +11,9 @@ internal sealed class PartitionTail(Caller caller, HoldfastClientOptions options
     /// <summary>What a failed call waits before the next, beside what the call's own attempts waited.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    private static readonly byte[] AskForTransactions = ChangeItem.AskForTransactions.ToArray();
-    private static readonly byte[] AskForEdits = ChangeItem.AskForEdits.ToArray();
-    private static readonly byte[] AskForEditsInBrief = ChangeItem.AskForEditsInBrief.ToArray();
+    private static readonly byte[] AskForTransactions = ChangeItem.AndEvictions(ChangeItem.AskForTransactions);
+    private static readonly byte[] AskForEdits = ChangeItem.AndEvictions(ChangeItem.AskForEdits);
+    private static readonly byte[] AskForEditsInBrief = ChangeItem.AndEvictions(ChangeItem.AskForEditsInBrief);
 
     /// <summary>The revision of the partition's last change.</summary>
     /// <exception cref="HoldfastException">No node told it.</exception>

@@ -148,6 +148,7 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
                 Type = isEdit ? new EditReader(present.Value).Type : default,
                 Edits = isEdit && !wanted.Whole ? WatchEdit.ListOf(present.Value) : [],
                 Log = isEdit && wanted.Whole ? present.Value.ToArray() : default,
+                IsEvicted = present.IsEvicted,
                 DeadlineMs = present.DeadlineMs,
                 TimeToLive = present.TimeToLiveMs == 0 ? null : TimeSpan.FromMilliseconds(present.TimeToLiveMs),
                 Transaction = present.Transaction.IsNone ? null : present.Transaction.ToString(),

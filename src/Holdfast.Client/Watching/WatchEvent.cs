@@ -9,7 +9,7 @@ public enum WatchEventKind
     /// <summary>A key has a new value, or another deadline.</summary>
     Put = 1,
 
-    /// <summary>A key was deleted.</summary>
+    /// <summary>A key was deleted, or evicted (<see cref="WatchEvent.IsEvicted"/>).</summary>
     Delete = 2,
 
     /// <summary>A key's deadline came.</summary>
@@ -84,6 +84,9 @@ public sealed record WatchEvent
     /// tells.
     /// </summary>
     public string? Transaction { get; init; }
+
+    /// <summary>Whether a delete is an eviction: the cluster removed the key to make room.</summary>
+    public bool IsEvicted { get; init; }
 
     /// <summary>What the key holds, of an edit.</summary>
     public KeyType Type { get; init; }

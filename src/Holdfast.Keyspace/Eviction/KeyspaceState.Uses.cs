@@ -12,12 +12,16 @@ public sealed partial class KeyspaceState
     /// <summary>A client has read the key that <see cref="TryGet"/> has just found. So a read needs no second look-up.</summary>
     public void NoteUseOfFound() => _arena.Uses.Note(_found);
 
-    /// <summary>A client calls a function. One that only asks about its keys doesn't use them.</summary>
+    /// <summary>The idle time or the frequency of the key that <see cref="TryGet"/> has just found; null when the other of the two is kept.</summary>
+    public long? UsesOfFound(UseMeasure asked) =>
+        !_arena.Uses.Keeps(asked) ? null : asked == UseMeasure.Frequency ? _arena.Uses.Frequency(_found.Use) : _arena.Uses.IdleSeconds(_found.Use);
+
+    /// <summary>A client calls a function. One that asks how its key is stored doesn't use it.</summary>
     /// <param name="body">A whole <see cref="CallBody"/>.</param>
     /// <param name="slots">The slots of its keys, each a u16.</param>
     public void NoteUses(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots)
     {
-        if (!CallBody.TryRead(body, out CallBody call) || call.Function.Row().Access == KeyAccess.None)
+        if (!CallBody.TryRead(body, out CallBody call) || call.Function is Function.ObjectEncoding or Function.MemoryUsage)
         {
             return;
         }
@@ -31,15 +35,32 @@ public sealed partial class KeyspaceState
         }
     }
 
-    private void NoteUses(in Command command, Record stored)
+    private ApplyStatus CallAsUse(in Command command, ref ApplyResult result)
     {
-        if (command.Kind == CommandKind.Call)
+        NoteUses(command.Value, command.Slots);
+        ApplyStatus status = Call(command, ref result);
+        if (status == ApplyStatus.Applied && CallBody.FunctionOf(command.Value) == Function.Restore && TryGet(command.Slot, command.Key, out _))
         {
-            NoteUses(command.Value, command.Slots);
+            RestoreUse(command.Value, _found);
         }
-        else if (command.Kind is not (CommandKind.Measure or CommandKind.Check))
+
+        return status;
+    }
+
+    private void RestoreUse(ReadOnlySpan<byte> body, Record restored)
+    {
+        const int Usual = 4;
+        _ = CallBody.TryRead(body, out CallBody call);
+        ArgumentReader arguments = call.Arguments;
+        ReadOnlySpan<byte> use = default;
+        while (call.ArgumentCount > Usual && arguments.Left > 0)
         {
-            NoteUse(stored);
+            use = arguments.Next();
+        }
+
+        if (use.Length == UseMeasures.RestoredBytes && _arena.Uses.Keeps((UseMeasure)use[0]))
+        {
+            restored.Use = _arena.Uses.Of(BinaryPrimitives.ReadUInt32LittleEndian(use[1..]));
         }
     }
 

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
@@ -57,6 +58,12 @@ public sealed class UseClock
 
     /// <summary>The counter, 0 to 255, less one for each minute without a use.</summary>
     internal int Frequency(uint use) => (int)Math.Max(0, (use < FrequencyMark ? FirstCount : (byte)use) - (IdleSeconds(use) / SecondsAMinute));
+
+    /// <summary>Whether that is what is kept of uses.</summary>
+    internal bool Keeps(UseMeasure kind) => kind == (CountsUses ? UseMeasure.Frequency : UseMeasure.IdleTime);
+
+    /// <summary>What a key has with that frequency, or that idle time: whichever is kept.</summary>
+    internal uint Of(uint value) => CountsUses ? OfFrequency((int)Math.Min(value, byte.MaxValue)) : (_second - Math.Min(value, SecondsMask / 2)) & SecondsMask;
 
     private uint OfFrequency(int count) => FrequencyMark | (_minute << CounterBits) | (uint)count;
 

@@ -19,6 +19,8 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock) : IReplySi
     private const int CheckTimeoutMs = 1_000;
     private const int CheckEveryMs = WaitMs - 100;
 
+    private static readonly byte[] Asked = ChangeItem.AndEvictions(ChangeItem.AskForEdits);
+
     private readonly ArrayBufferWriter<byte> _requests = new();
     private IChangeReader[] _readers = [];
     private IRequestSession? _session;
@@ -153,7 +155,7 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock) : IReplySi
             Partition = new PartitionId((uint)tail.Partition),
             Revision = tail.Position ?? Revision.None,
             Argument = WaitMs,
-            Value = ChangeItem.AskForEdits,
+            Value = Asked,
         }.Write(_requests);
     }
 

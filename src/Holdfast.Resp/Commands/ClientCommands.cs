@@ -114,7 +114,7 @@ internal static class ClientCommands
         }
     }
 
-    /// <summary>CLIENT NO-EVICT and NO-TOUCH ON|OFF: nothing is evicted here, and reads leave no trace.</summary>
+    /// <summary>CLIENT NO-EVICT and NO-TOUCH ON|OFF: accepted without effect. No client is evicted here, and all reads count as uses.</summary>
     public static void OnOrOff(RespSession session, in RespCommand command)
     {
         if (Ascii.EqualsIgnoreCase(command[2], "on"u8) || Ascii.EqualsIgnoreCase(command[2], "off"u8))

@@ -23,7 +23,11 @@ internal static class KeyCommands
         Scatter(session, command, new KeyCount { Operation = Operation.Delete, Number = session.NextNumber, IsWrite = true });
     }
 
-    /// <summary>EXISTS and TOUCH key [key ...].</summary>
+    /// <summary>TOUCH key [key ...].</summary>
+    public static void Touch(RespSession session, in RespCommand command) =>
+        Scatter(session, command, new KeyCount { Operation = Operation.Measure, Use = UseMeasure.Touch, Number = session.NextNumber });
+
+    /// <summary>EXISTS key [key ...].</summary>
     public static void Exists(RespSession session, in RespCommand command)
     {
         if (command.Count == 2)
@@ -44,8 +48,18 @@ internal static class KeyCommands
         session.Ask(ReplyShape.OneReference, new Request { Operation = Operation.Measure, Key = command[2] });
 
     /// <summary>OBJECT IDLETIME and FREQ key.</summary>
-    public static void NotTracked(RespSession session, in RespCommand command) =>
-        session.Ask(ReplyShape.NotTracked, new Request { Operation = Operation.Measure, Key = command[2] });
+    public static CommandHandler AboutUses(UseMeasure asked) => (RespSession session, in RespCommand command) =>
+    {
+        if (session.Transaction.IsTaking)
+        {
+            session.Ask(ReplyShape.NotTracked, new Request { Operation = Operation.Measure, Key = command[2] });
+            return;
+        }
+
+        var reply = new KeyUseReply(asked) { Number = session.NextNumber };
+        session.Gather(reply, exclusive: false);
+        reply.Start(session, command[2]);
+    };
 
     /// <summary>RANDOMKEY.</summary>
     public static void RandomKey(RespSession session, in RespCommand command)

@@ -64,7 +64,7 @@ internal static class KeyRows
                     Summary = "Inspect the internal encoding of a Redis object",
                     Tips = ["nondeterministic_output"],
                 },
-                new("freq", 3, CommandTraits.ReadOnly, KeyCommands.NotTracked)
+                new("freq", 3, CommandTraits.ReadOnly, KeyCommands.AboutUses(UseMeasure.Frequency))
                 {
                     Arguments = "key",
                     Keys = KeyPositions.Second("RO"),
@@ -72,7 +72,7 @@ internal static class KeyRows
                     Group = "generic",
                     Since = "4.0.0",
                     Summary = "Get the logarithmic access frequency counter of a Redis object",
-                    Limits = "is refused: reads are not counted",
+                    Limits = "is refused in transactions and scripts",
                     Tips = ["nondeterministic_output"],
                 },
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
@@ -82,7 +82,7 @@ internal static class KeyRows
                     Since = "6.2.0",
                     Summary = "Show helpful text about the different subcommands",
                 },
-                new("idletime", 3, CommandTraits.ReadOnly, KeyCommands.NotTracked)
+                new("idletime", 3, CommandTraits.ReadOnly, KeyCommands.AboutUses(UseMeasure.IdleTime))
                 {
                     Arguments = "key",
                     Keys = KeyPositions.Second("RO"),
@@ -90,7 +90,7 @@ internal static class KeyRows
                     Group = "generic",
                     Since = "2.2.3",
                     Summary = "Get the time since a Redis object was last accessed",
-                    Limits = "is refused: reads are not noted",
+                    Limits = "is refused in transactions and scripts",
                     Tips = ["nondeterministic_output"],
                 },
                 new("refcount", 3, CommandTraits.ReadOnly, KeyCommands.RefCount)
@@ -126,7 +126,7 @@ internal static class KeyRows
             Tips = ["nondeterministic_output", "request_policy:special"],
             OverPartitions = true,
         },
-        new("touch", -2, CommandTraits.ReadOnly | CommandTraits.Fast, KeyCommands.Exists)
+        new("touch", -2, CommandTraits.ReadOnly | CommandTraits.Fast, KeyCommands.Touch)
         {
             Arguments = "key...",
             Keys = KeyPositions.All("RO"),

@@ -93,6 +93,7 @@ internal static class ServerCommands
     public static void ConfigResetStat(RespSession session, in RespCommand command)
     {
         session.Server.ResetStatistics();
+        session.Server.Statistics.EvictedBefore = ServerInfo.Evicted(session.Server);
         session.Writer.Ok();
     }
 

@@ -20,7 +20,7 @@ internal static class StringCommands
 
     /// <summary>STRLEN key.</summary>
     public static void StrLen(RespSession session, in RespCommand command) =>
-        session.Ask(ReplyShape.Length, new Request { Operation = Operation.Measure, Key = command[1] });
+        session.Ask(ReplyShape.Length, new Request { Operation = Operation.Measure, Key = command[1], Argument = (long)UseMeasure.Touch });
 
     /// <summary>MGET key [key ...].</summary>
     public static void MGet(RespSession session, in RespCommand command) => KeyCommands.Scatter(

@@ -19,7 +19,7 @@ internal static class ValueCommands
     /// <summary>RESTORE key ttl serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency].</summary>
     public static void Restore(RespSession session, in RespCommand command)
     {
-        if (FindError(command, out byte flags) is { } error)
+        if (FindError(command, out byte flags, out byte[]? use) is { } error)
         {
             session.Writer.Error(error);
             return;
@@ -52,13 +52,13 @@ internal static class ValueCommands
 
         byte[] time = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(time, (ulong)milliseconds);
-        session.Ask(ReplyShape.Result, new CallArguments(Function.Restore, [command[1].ToArray()], [content, time, [flags]]).ToRequest());
+        session.Ask(ReplyShape.Result, new CallArguments(Function.Restore, [command[1].ToArray()], use is null ? [content, time, [flags]] : [content, time, [flags], use]).ToRequest());
     }
 
-    // Nobody counts how often and when keys are read, so that is only checked.
-    private static string? FindError(in RespCommand command, out byte flags)
+    private static string? FindError(in RespCommand command, out byte flags, out byte[]? use)
     {
         flags = CountsFromNow;
+        use = null;
         bool hasIdle = false, hasFrequency = false;
         for (int i = 4; i < command.Count; i++)
         {
@@ -87,6 +87,7 @@ internal static class ValueCommands
             else
             {
                 (hasIdle, hasFrequency) = (hasIdle || isIdle, hasFrequency || isFrequency);
+                use = UseMeasures.Restored(isIdle ? UseMeasure.IdleTime : UseMeasure.Frequency, number);
             }
         }
 

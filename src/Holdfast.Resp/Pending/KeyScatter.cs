@@ -26,6 +26,9 @@ internal abstract class KeyScatter : GatheredReply
     /// <summary>The operation on each key.</summary>
     public required Operation Operation { get; init; }
 
+    /// <summary>Whether measuring a key counts as using it.</summary>
+    public UseMeasure Use { get; init; }
+
     /// <summary>How its reply is made in a transaction.</summary>
     public abstract ReplyForm Form { get; }
 
@@ -71,7 +74,7 @@ internal abstract class KeyScatter : GatheredReply
     private void Send(RespSession session, ReadOnlySpan<byte> key)
     {
         Outstanding++;
-        session.Send(new Request { Operation = Operation, Key = key, Id = RequestId.Of(Number, _sent++) });
+        session.Send(new Request { Operation = Operation, Key = key, Argument = (long)Use, Id = RequestId.Of(Number, _sent++) });
     }
 
     private void KeepRest(in RespCommand command, int first)

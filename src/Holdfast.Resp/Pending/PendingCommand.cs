@@ -81,7 +81,7 @@ internal enum ReplyShape : byte
     /// <summary>1, since values are not shared; null when the key is absent.</summary>
     OneReference,
 
-    /// <summary>That nobody counts how often and when a key is read; null when it is absent.</summary>
+    /// <summary>That a transaction can't tell how often and when a key is read; null when it is absent.</summary>
     NotTracked,
 }
 

@@ -91,7 +91,7 @@ internal static class ReplyText
                 writer.Integer(1);
                 break;
             case ReplyShape.NotTracked:
-                writer.Error("ERR how often and when keys are read is not tracked"u8);
+                writer.Error("ERR how often and when keys are read is not tracked in transactions"u8);
                 break;
             case ReplyShape.NotAnInteger:
                 writer.Error(StringCommands.NotAnInteger);

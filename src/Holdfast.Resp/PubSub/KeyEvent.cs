@@ -14,6 +14,7 @@ internal readonly record struct KeyEvent(KeyEventClasses Class, string Name)
     /// <summary>The events of a change, in their order.</summary>
     public static IReadOnlyList<KeyEvent> Of(in ChangeItem change) => change.Kind switch
     {
+        ChangeKind.Delete when change.IsEvicted => [new(KeyEventClasses.Evicted, "evicted")],
         ChangeKind.Delete => [new(KeyEventClasses.Generic, "del")],
         ChangeKind.Expire => [new(KeyEventClasses.Expired, "expired")],
         ChangeKind.Put when change.DeadlineMs == 0 => [new(KeyEventClasses.String, "set")],

@@ -36,7 +36,7 @@ internal enum KeyEventClasses
     /// <summary><c>x</c>: a key's time has come.</summary>
     Expired = 1 << 8,
 
-    /// <summary><c>e</c>: nothing is evicted here.</summary>
+    /// <summary><c>e</c>.</summary>
     Evicted = 1 << 9,
 
     /// <summary><c>t</c>: there are no streams.</summary>

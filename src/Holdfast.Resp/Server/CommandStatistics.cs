@@ -99,6 +99,9 @@ internal sealed class CommandStatistics
         }
     }
 
+    /// <summary>How many keys this node had evicted, and how many the others, when an operator last reset the statistics.</summary>
+    public (long Own, long Others) EvictedBefore { get; set; }
+
     /// <summary>Begins anew.</summary>
     public void Reset()
     {

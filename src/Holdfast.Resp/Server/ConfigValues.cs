@@ -28,6 +28,7 @@ internal static class ConfigValues
         ("lfu-log-factor", (_, _) => "10"),
         ("maxclients", (server, _) => Text(server.Identity.MaxClients)),
         ("maxmemory", (server, _) => Text(server.Identity.MemorySettings.MaxBytes)),
+        ("maxmemory-clients", (_, _) => "0"),
         ("maxmemory-policy", (server, _) => server.Identity.MemorySettings.Policy.Name()),
         ("maxmemory-samples", (server, _) => Text(server.Identity.MemorySettings.Samples)),
         ("notify-keyspace-events", (server, _) => KeyEventLetters.Write(server.KeyEvents.Classes)),
@@ -67,7 +68,7 @@ internal static class ConfigValues
                 : ("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.", null);
         }
 
-        if (name.StartsWith("maxmemory", StringComparison.Ordinal))
+        if (name is "maxmemory" or "maxmemory-policy" or "maxmemory-samples")
         {
             return server.Identity.Memory is { } memory ? PlanMemory(memory, name, text)
                 : Means(text, Array.Find(Own, setting => setting.Name == name).Value(server, false)) ? (null, null)

@@ -54,6 +54,13 @@ internal static class ServerInfo
         return text.ToString();
     }
 
+    /// <summary>How many keys this node has evicted, and how many the others as of their last reports.</summary>
+    public static (long Own, long Others) Evicted(RespServer server)
+    {
+        ClusterView view = server.Cluster.Current;
+        return (server.Identity.Memory?.EvictedKeys ?? 0, view.Nodes.Where(node => node.Id != view.Self).Sum(node => node.EvictedKeys));
+    }
+
     private static void Line(StringBuilder text, string name, object value) =>
         text.Append(name).Append(':').Append(Convert.ToString(value, CultureInfo.InvariantCulture)).Append("\r\n");
 
@@ -145,11 +152,12 @@ internal static class ServerInfo
         Line(text, "total_error_replies", server.Statistics.Errors);
     }
 
-    /// <summary>Of the keys that a port serves: those that the node leads, or all.</summary>
+    // Of the keys that a port serves: those that the node leads, or all. A node that restarts counts from zero.
     private static long CountEvicted(RespServer server, bool cluster)
     {
-        ClusterView view = server.Cluster.Current;
-        return (server.Identity.Memory?.EvictedKeys ?? 0) + (cluster ? 0 : view.Nodes.Where(node => node.Id != view.Self).Sum(node => node.EvictedKeys));
+        (long own, long others) = Evicted(server);
+        (long ownBefore, long othersBefore) = server.Statistics.EvictedBefore;
+        return own - ownBefore + (cluster ? 0 : Math.Max(0, others - othersBefore));
     }
 
     private static void AppendReplication(StringBuilder text, RespServer server, bool cluster)

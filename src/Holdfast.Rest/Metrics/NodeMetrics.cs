@@ -79,6 +79,8 @@ public sealed class NodeMetrics
     {
         text.Gauge("holdfast_memory_bytes", "Memory that keys and values take.", self.MemoryBytes);
         text.Gauge("holdfast_memory_limit_bytes", "The most that they may take, as --max-memory says; 0 is no limit.", self.MaxMemoryBytes);
+        text.Gauge("holdfast_memory_evicts", "Whether keys are evicted at that limit, so that no write is refused.", self.MakesRoom ? 1 : 0);
+        text.Counter("holdfast_evicted_keys_total", "Keys that the node evicted as a leader.", self.EvictedKeys);
         text.Gauge("holdfast_disk_free_bytes", "Free space on the disk.", self.Disk.FreeBytes);
         text.Gauge("holdfast_disk_size_bytes", "Size of the disk.", self.Disk.TotalBytes);
         text.Begin("holdfast_log_sync_seconds", "summary", "Time to write to the log and sync it; the quantile is that of the latest 1,024.");

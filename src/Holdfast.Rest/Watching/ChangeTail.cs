@@ -16,6 +16,8 @@ internal sealed class ChangeTail : IReplySink, IDisposable
     /// <summary>Beyond the wait, for the way there and back.</summary>
     private const int TimeoutMs = WaitMs + 5000;
 
+    private static readonly byte[] Asked = ChangeItem.AndEvictions(ChangeItem.AskForEditsInBrief);
+
     private readonly IRequestSession _session;
     private readonly Action<ChangeTail, byte[], int> _receive;
     private readonly ArrayBufferWriter<byte> _request = new();
@@ -39,7 +41,7 @@ internal sealed class ChangeTail : IReplySink, IDisposable
             Partition = new PartitionId((uint)partition),
             Revision = after,
             Argument = WaitMs,
-            Value = ChangeItem.AskForEditsInBrief,
+            Value = Asked,
         }.Write(_request);
         _session.Submit(_request.WrittenSpan);
     }

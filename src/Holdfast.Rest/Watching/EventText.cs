@@ -66,6 +66,11 @@ internal static class EventText
                 PairJson.WriteTimeToLive(json, item.TimeToLiveMs);
             }
 
+            if (item.IsEvicted)
+            {
+                json.WriteBoolean("evicted"u8, true);
+            }
+
             if (!item.Transaction.IsNone)
             {
                 json.WriteString("transaction"u8, item.Transaction.ToString());

@@ -103,6 +103,6 @@ internal sealed class HistoryReader(GateCallPool calls, WatchHubOptions options)
         Partition = new PartitionId((uint)partition),
         Revision = after,
         Key = watched.Prefix,
-        Value = watched.TellsEdits ? ChangeItem.AskForEditsInBrief : ChangeItem.AskForTransactions,
+        Value = ChangeItem.AndEvictions(watched.TellsEdits ? ChangeItem.AskForEditsInBrief : ChangeItem.AskForTransactions),
     };
 }

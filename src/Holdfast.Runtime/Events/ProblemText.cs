@@ -12,7 +12,7 @@ internal static class ProblemText
     /// <summary>The code of a node that hears too few others.</summary>
     public const string NoMajority = "no-majority";
 
-    private static readonly string[] Mild = ["disk-slow", "disk-full-soon", "memory-full-soon", "memory-nearly-full", "replica-rebuilt", "setting-ignored"];
+    private static readonly string[] Mild = ["disk-slow", "disk-full-soon", "memory-full-soon", "memory-nearly-full", "policies-differ", "replica-rebuilt", "setting-ignored"];
 
     /// <summary>The code in a matter.</summary>
     public static string CodeOf(string matter) => matter.Split('/')[0];
@@ -57,6 +57,7 @@ internal static class ProblemText
             "memory-full" => $"The keys and values of node {node} take less than its --max-memory again",
             "memory-nearly-full" when view.Problems.Any(problem => problem.Code == "memory-full" && problem.Node == node) => "",
             "memory-nearly-full" => $"Node {node} has memory to spare again",
+            "policies-differ" => "All nodes have the same --maxmemory-policy again",
             var code => $"The problem '{code}'{(node is null ? "" : $" of node {node}")} is over",
         };
     }

@@ -2,19 +2,29 @@ using Holdfast.Api;
 
 namespace Holdfast.Runtime.Groups;
 
-/// <content>Which reads count as uses of their keys.</content>
+/// <content>Which reads count as uses of their keys, and those that ask about uses.</content>
 internal sealed partial class PartitionMachine
 {
     /// <summary>To be called right after <see cref="Read"/>. Asking whether a key exists, its type or its deadline is no use, and neither is a listing.</summary>
-    public void NoteUses(in Request read, in Reply reply)
+    public void NoteUses(scoped in Request read, ref Reply reply)
     {
-        if (read.Operation == Operation.Get && reply.Flags == ReplyFlags.Found)
+        if (read.Operation == Operation.Query)
+        {
+            State.NoteUses(read.Value, _slots.Of(read.Value, PartitionBy));
+        }
+        else if (reply.Flags != ReplyFlags.Found)
+        {
+            return;
+        }
+        else if (read.Operation == Operation.Get || read is { Operation: Operation.Measure, Argument: (long)UseMeasure.Touch })
         {
             State.NoteUseOfFound();
         }
-        else if (read.Operation == Operation.Query)
+        else if (read is { Operation: Operation.Measure, Argument: (long)UseMeasure.IdleTime or (long)UseMeasure.Frequency })
         {
-            State.NoteUses(read.Value, _slots.Of(read.Value, PartitionBy));
+            long? told = State.UsesOfFound((UseMeasure)read.Argument);
+            reply.Number = told ?? 0;
+            reply.Payload = told is null ? UseMeasures.NotKept : UseMeasures.Told;
         }
     }
 }

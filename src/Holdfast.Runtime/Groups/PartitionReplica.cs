@@ -198,7 +198,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 Revision = new Revision(Raft.TermAt(StateIndex).Value),
             }
             : Machine.Read(request, slot);
-        Machine.NoteUses(request, reply);
+        Machine.NoteUses(request, ref reply);
         if (request.Operation == Operation.EndCut)
         {
             Cuts.End(request.Cut);

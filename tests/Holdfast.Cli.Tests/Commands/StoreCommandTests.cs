@@ -368,6 +368,16 @@ public sealed class StoreCommandTests
     }
 
     [Fact]
+    public async Task Status_of_a_cache_says_its_policy_and_how_many_keys_were_evicted()
+    {
+        _cli.Client.MaxmemoryPolicy = "allkeys-lru";
+
+        Assert.Equal(0, await _cli.RunAsync("status"));
+
+        Assert.Contains("\nmaxmemory-policy allkeys-lru; keys evicted since the nodes started: 42\n", _cli.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Status_in_json_has_the_words_of_the_http_api()
     {
         await _cli.RunAsync("status", "--json");

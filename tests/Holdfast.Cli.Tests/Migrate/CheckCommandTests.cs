@@ -32,7 +32,7 @@ public sealed class CheckCommandTests : IDisposable
                 "missing the type stream 2 keys have it of 6 that were looked at, such as events:",
                 "missing database 17 it has 1 key, and the databases here go up to 15",
                 "differs SWAPDB renames all keys",
-                "differs maxmemory-policy allkeys-lru no key was dropped so far. Holdfast drops none",
+                "differs maxmemory-policy allkeys-lru no key was evicted so far. Holdfast evicts only if all nodes are started with --maxmemory-policy allkeys-lru and a --max-memory, such as 200MiB",
                 "differs 2 commands for operators ",
                 "differs events of keys they say what became of a key",
                 "fine 1 library of functions shop: 'migrate follow' takes them along",

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Holdfast.Api;
 using Holdfast.Cli.Tests.Support;
 using Holdfast.Client;
 using Holdfast.Primitives;
@@ -296,6 +297,15 @@ public sealed class SettingTests : IDisposable
         Assert.Equal((null, false), (_cli.Server.MaxMemoryBytes, _cli.Server.TakesHalfOfMemory));
         await _cli.RunAsync("server", "--max-memory", "auto");
         Assert.Equal((null, true), (_cli.Server.MaxMemoryBytes, _cli.Server.TakesHalfOfMemory));
+    }
+
+    [Fact]
+    public async Task Keys_are_evicted_only_by_a_policy_that_is_given()
+    {
+        await _cli.RunAsync("server");
+        Assert.Equal(("noeviction", 5), (_cli.Server!.EvictionPolicy.Name(), _cli.Server.EvictionSamples));
+        await _cli.RunAsync("server", "--maxmemory-policy", "volatile-ttl", "--maxmemory-samples", "10");
+        Assert.Equal((EvictionPolicy.VolatileTtl, 10), (_cli.Server.EvictionPolicy, _cli.Server.EvictionSamples));
     }
 
     [Fact]

@@ -218,13 +218,15 @@ internal sealed class MemoryClient : IHoldfastClient
         });
     }
 
+    public string? MaxmemoryPolicy { get; set; }
+
     public Task<IReadOnlyList<NodeInfo>> GetNodesAsync(CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<NodeInfo>>(
     [
         new()
         {
             Id = 0, Address = "localhost:8000", State = "up", Zone = "hall 2", Weight = 3, Leaders = 1,
-            MemoryBytes = 1536, Disk = new DiskInfo("ok", 1 << 30, 420), LastSeenMs = 3,
+            MemoryBytes = 1536, Disk = new DiskInfo("ok", 1 << 30, 420), LastSeenMs = 3, MaxmemoryPolicy = MaxmemoryPolicy, EvictedKeys = MaxmemoryPolicy is null ? 0 : 42,
         },
         new() { Id = 1, Address = "[::1]:8001", State = "down" },
     ]);

@@ -103,12 +103,13 @@ internal sealed class ChangeLog(int partitions)
             {
                 new ChangeItem
                 {
-                    Kind = kind,
+                    Kind = kind == ChangeKind.Evict ? ChangeKind.Delete : kind,
+                    IsEvicted = kind == ChangeKind.Evict && ChangeItem.AsksForEvictions(request.Value),
                     Revision = new Revision(revision),
                     Key = Encoding.UTF8.GetBytes(key),
                     Value = Encoding.UTF8.GetBytes(value),
                     TimeToLiveMs = 5,
-                    Transaction = request.Value.AsSpan().SequenceEqual(ChangeItem.AskForTransactions) ? Transaction : default,
+                    Transaction = request.Value.AsSpan().StartsWith(ChangeItem.AskForTransactions) ? Transaction : default,
                 }.Write(items);
             }
         }

@@ -74,7 +74,11 @@ public sealed class WatchTests
         log.Transaction = new TransactionId(1, 0x2A);
         log.Add(1, ChangeKind.Delete, "k");
         Assert.True(await watch.MoveNextAsync());
-        Assert.Equal("1-2a", watch.Current.Transaction);
+        Assert.Equal(("1-2a", false), (watch.Current.Transaction, watch.Current.IsEvicted));
+
+        log.Add(1, ChangeKind.Evict, "k");
+        Assert.True(await watch.MoveNextAsync());
+        Assert.Equal((WatchEventKind.Delete, true), (watch.Current.Kind, watch.Current.IsEvicted));
     }
 
     [Fact]

@@ -55,10 +55,12 @@ public sealed class IntrospectionTests : IDisposable
     [Theory]
     [InlineData("FREQ")]
     [InlineData("IDLETIME")]
-    public void Nobody_counts_reads(string subcommand)
+    public void Uses_of_keys_are_not_told_in_a_transaction(string subcommand)
     {
         _client.Call("SET", "k", "v");
-        Assert.Equal("-ERR how often and when keys are read is not tracked\r\n", _client.Call("OBJECT", subcommand, "k"));
+        _client.Call("MULTI");
+        _client.Call("OBJECT", subcommand, "k");
+        Assert.StartsWith("*1\r\n-ERR how often and when keys are read is not tracked", _client.Call("EXEC"));
     }
 
     [Fact]

@@ -18,7 +18,7 @@ public sealed class ServerCommandTests : IDisposable
         foreach (string line in new[]
         {
             "# Server", "redis_version:7.0.15", "redis_mode:standalone", "holdfast_feature_level:7", "holdfast_feature_level_held_back_by:0,7", "tcp_port:8000", "# Clients", "connected_clients:1", "# Memory",
-            "used_memory:3145728", "used_memory_human:3.00M", "loading:0", "# Replication", "role:master", "# Cluster", "cluster_enabled:0",
+            "used_memory:0", "loading:0", "# Replication", "role:master", "# Cluster", "cluster_enabled:0",
             "# Keyspace", "db0:keys=10,expires=0,avg_ttl=0",
         })
         {

@@ -48,10 +48,11 @@ public sealed class FakeCluster : IClusterViewSource
 /// <summary>What the sessions of a test share.</summary>
 public sealed class FakeNode
 {
-    public FakeNode(int partitions = 4, IClusterViewSource? cluster = null, IRouteMap? routes = null, AccessControl? access = null, Action<string>? say = null)
+    public FakeNode(
+        int partitions = 4, IClusterViewSource? cluster = null, IRouteMap? routes = null, AccessControl? access = null, Action<string>? say = null, IMemoryControl? memory = null)
     {
         Gate = new FakeGate(partitions) { NowMs = () => Clock.UnixTimeMicroseconds / 1_000 };
-        var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000 };
+        var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000, Memory = memory };
         Server = new RespServer(Gate, cluster ?? new FakeCluster(), Clock, identity) { Access = access ?? AccessControl.Open, Routes = routes, Libraries = () => Gate.Libraries, Say = say ?? (static _ => { }) };
     }
 

@@ -135,6 +135,15 @@ public sealed class ClusterTests : HostedTest
         Assert.Contains("\"memory_bytes\":4096,\"max_memory_bytes\":8192,", (await Host.SendAsync("GET", "/v1/cluster/nodes")).Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_node_that_evicts_tells_its_policy_and_how_many_keys_it_has_evicted()
+    {
+        Host.Cluster.Current = Host.Cluster.Current with { Nodes = [Node(0) with { MaxmemoryPolicy = "allkeys-lru", EvictedKeys = 7, MakesRoom = true }] };
+
+        Assert.Contains(
+            "\"maxmemory_policy\":\"allkeys-lru\",\"evicted_keys\":7,\"makes_room\":true,", (await Host.SendAsync("GET", "/v1/cluster/nodes")).Text, StringComparison.Ordinal);
+    }
+
     private async Task<(int Status, string Text)> StatusAsync(string target)
     {
         Answer answer = await Host.SendAsync("GET", target);

@@ -43,6 +43,8 @@ public sealed class FakeChanges(Action<Action> post)
 
     public void Expire(int partition, string key) => Add(partition, ChangeKind.Expire, Bytes(key), [], 0);
 
+    public void Evict(int partition, string key) => Add(partition, ChangeKind.Evict, Bytes(key), [], 0);
+
     /// <summary>Does something to a collection.</summary>
     public void Edit(int partition, string key, byte[] log) => Add(partition, ChangeKind.Edit, Bytes(key), log, 0);
 
@@ -164,7 +166,8 @@ public sealed class FakeChanges(Action<Action> post)
 
             new ChangeItem
             {
-                Kind = Kind,
+                Kind = Kind == ChangeKind.Evict ? ChangeKind.Delete : Kind,
+                IsEvicted = Kind == ChangeKind.Evict && ChangeItem.AsksForEvictions(request.Value),
                 Revision = new Revision(revision),
                 Key = Key,
                 Value = Value,

@@ -75,6 +75,8 @@ public sealed partial class MetricsTests : HostedTest
             "holdfast_connections_limit 900",
             "holdfast_memory_bytes 4096",
             "holdfast_memory_limit_bytes 0",
+            "holdfast_memory_evicts 0",
+            "holdfast_evicted_keys_total 0",
             "holdfast_disk_free_bytes 1000",
             "holdfast_disk_size_bytes 4000",
             "holdfast_log_sync_seconds{quantile=\"0.99\"} 0.00025",

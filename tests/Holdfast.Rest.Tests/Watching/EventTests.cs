@@ -29,6 +29,7 @@ public sealed class EventTests : WatchTest
         Changes.Delete(1, "käse");
         Changes.Expire(1, "b");
         Changes.Flush(1);
+        Changes.Evict(1, "c");
 
         Assert.Equal(
             [
@@ -37,8 +38,9 @@ public sealed class EventTests : WatchTest
                 new Told("delete", Token16(0, 3), """{"key":"käse","value":null,"encoding":null,"revision":3,"partition":1,"ttl":null}"""),
                 new Told("expire", Token16(0, 4), """{"key":"b","value":null,"encoding":null,"revision":4,"partition":1,"ttl":null}"""),
                 new Told("flush", Token16(0, 5), """{"revision":5,"partition":1}"""),
+                new Told("delete", Token16(0, 6), """{"key":"c","value":null,"encoding":null,"revision":6,"partition":1,"ttl":null,"evicted":true}"""),
             ],
-            await client.NextChangesAsync(5));
+            await client.NextChangesAsync(6));
     }
 
     [Theory]

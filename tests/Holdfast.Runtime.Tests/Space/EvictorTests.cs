@@ -190,6 +190,41 @@ public sealed class EvictorTests : IDisposable
         Assert.Equal((ChangeKind.Delete, true), Read(ChangeItem.AndEvictions(ChangeItem.AskForTransactions)));
     }
 
+    [Fact]
+    public void The_leader_tells_the_idle_time_or_the_frequency_that_a_key_was_restored_with_and_touching_it_is_a_use()
+    {
+        Begin(nodes: 1, _ => EvictionPolicy.NoEviction);
+        long? Measure(UseMeasure asked) =>
+            Ask(1, 0, _ => Fakes.Requests.Encode(new Request { Operation = Operation.Measure, Key = "k"u8, Argument = (long)asked })) is [{ Payload: "told" } told] ? told.Number : null;
+        void Restore(UseMeasure kind) => AssertDone(Ask(1, 0, _ => Fakes.Requests.Call(
+            1, Function.Restore, ["k", $"{(char)KeyType.String}v", new string('\0', 8), "\u0001", Encoding.ASCII.GetString(UseMeasures.Restored(kind, 100))])));
+
+        Restore(UseMeasure.IdleTime);
+        _cluster.Steps(2_000);
+        Measure(UseMeasure.None);
+        Assert.Equal((102, null), (Measure(UseMeasure.IdleTime), Measure(UseMeasure.Frequency)));
+        Measure(UseMeasure.Touch);
+        Assert.Equal(0, Measure(UseMeasure.IdleTime));
+
+        _cluster[0].Engine.MemorySettings = _cluster[0].Engine.MemorySettings with { Policy = EvictionPolicy.AllKeysLfu };
+        Restore(UseMeasure.Frequency);
+        Assert.Equal((null, 100), (Measure(UseMeasure.IdleTime), Measure(UseMeasure.Frequency)));
+    }
+
+    [Fact]
+    public void Asking_for_a_member_of_a_collection_is_a_use_and_asking_for_its_encoding_is_none()
+    {
+        Begin(nodes: 1, _ => EvictionPolicy.NoEviction);
+        long IdleAfter(Function function, params string[] arguments)
+        {
+            _cluster.Steps(1_000);
+            AssertDone(Ask(1, 0, _ => Fakes.Requests.Call(1, function, ["k", .. arguments])));
+            return Ask(1, 0, _ => Fakes.Requests.Encode(new Request { Operation = Operation.Measure, Key = "k"u8, Argument = (long)UseMeasure.IdleTime }))[0].Number;
+        }
+
+        Assert.Equal([0, 0, 1, 0], [IdleAfter(Function.SAdd, "a"), IdleAfter(Function.SIsMember, "a"), IdleAfter(Function.ObjectEncoding), IdleAfter(Function.SAdd, "a")]);
+    }
+
     private static void AssertDone(List<KeptReply> replies) => Assert.All(replies, reply => Assert.Equal(FaultCode.None, reply.Fault));
 
     private static IEnumerable<KeyspaceState> StatesOf(TestNode node) => node.Engine.Replicas.OfType<PartitionReplica>().Select(replica => replica.Machine.State);

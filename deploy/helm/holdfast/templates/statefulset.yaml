@@ -83,6 +83,9 @@ spec:
             {{- with .Values.backups }}
             - --backups={{ . }}
             {{- end }}
+            {{- with .Values.maxmemoryPolicy }}
+            - --maxmemory-policy={{ . }}
+            {{- end }}
             {{- range .Values.args }}
             - {{ . | quote }}
             {{- end }}

@@ -117,8 +117,8 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         {
             yield return Differs(
                 $"maxmemory-policy {policy}",
-                $"{(evicted == 0 ? "no key was dropped so far" : $"{Count(evicted, "key was", "keys were")} dropped so far: they don't fit in {Tables.Size(Info.Number("maxmemory"))}")}. "
-                + "Holdfast drops none, and refuses writes once its memory is full: give it more, or the keys deadlines");
+                $"{(evicted == 0 ? "no key was" : Count(evicted, "key was", "keys were"))} evicted so far. Holdfast evicts only if all nodes are started with "
+                + $"--maxmemory-policy {policy} and a --max-memory, such as {Math.Max(1, Info.Number("maxmemory") >> 20)}MiB");
         }
     }
 

@@ -1,0 +1,44 @@
+using System.Buffers.Binary;
+
+namespace Holdfast.Api;
+
+/// <summary>
+/// What an <see cref="Operation.Measure"/> has as its <see cref="Request.Argument"/> to note a use of the key, or to ask about its uses. Each node knows
+/// only those that it has seen, so this means nothing in a batch, whose results all replicas must agree on. Earlier versions ignore it.
+/// </summary>
+public enum UseMeasure : byte
+{
+    /// <summary>A plain measure, which is no use.</summary>
+    None = 0,
+
+    /// <summary>It counts as a use.</summary>
+    Touch = 1,
+
+    /// <summary>The reply's number is for how many seconds the key was not used.</summary>
+    IdleTime = 2,
+
+    /// <summary>The reply's number is the logarithmic count of its uses.</summary>
+    Frequency = 3,
+}
+
+/// <summary>How the uses of a key are told.</summary>
+public static class UseMeasures
+{
+    /// <summary>The length of what <see cref="Restored"/> makes.</summary>
+    public const int RestoredBytes = 1 + sizeof(uint);
+
+    /// <summary>The payload of a reply whose number is what was asked for.</summary>
+    public static ReadOnlySpan<byte> Told => "told"u8;
+
+    /// <summary>The payload of a reply from a node that counts uses when it was asked for the time of the last one, or the other way round.</summary>
+    public static ReadOnlySpan<byte> NotKept => "not kept"u8;
+
+    /// <summary>What a <see cref="Function.Restore"/> may have as its last argument: the idle time or the frequency that the key starts with.</summary>
+    public static byte[] Restored(UseMeasure kind, long value)
+    {
+        byte[] argument = new byte[RestoredBytes];
+        argument[0] = (byte)kind;
+        BinaryPrimitives.WriteUInt32LittleEndian(argument.AsSpan(1), (uint)Math.Min(value, uint.MaxValue));
+        return argument;
+    }
+}

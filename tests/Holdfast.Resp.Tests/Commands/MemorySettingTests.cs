@@ -1,0 +1,63 @@
+using Holdfast.Api;
+using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Tests.Fakes;
+
+namespace Holdfast.Resp.Tests.Commands;
+
+public sealed class MemorySettingTests
+{
+    private const string Failed = "-ERR CONFIG SET failed (possibly related to argument ";
+
+    private readonly FakeMemory _memory = new();
+
+    [Fact]
+    public void Config_set_changes_the_limit_and_the_policy_of_the_node()
+    {
+        FakeConnection client = new FakeNode(memory: _memory).Connect();
+
+        Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", "maxmemory", "2mb", "maxmemory-policy", "ALLKEYS-LFU", "maxmemory-samples", "10"));
+
+        Assert.Equal(new MemorySettings(2 << 20, EvictionPolicy.AllKeysLfu, 10), _memory.MemorySettings);
+        Assert.Equal("*2\r\n$16\r\nmaxmemory-policy\r\n$11\r\nallkeys-lfu\r\n", client.Call("CONFIG", "GET", "maxmemory-policy"));
+        Assert.Contains("maxmemory:2097152\r\nmaxmemory_human:2.00M\r\nmaxmemory_policy:allkeys-lfu\r\n", client.Call("INFO", "memory"));
+        Assert.Contains("used_memory:3145728\r\nused_memory_human:3.00M\r\n", client.Call("INFO", "memory"));
+    }
+
+    [Theory]
+    [InlineData("maxmemory-policy", "lru", "argument(s) must be one of the following: volatile-lru, ")]
+    [InlineData("maxmemory-samples", "0", "argument must be between 1 and 64 inclusive")]
+    public void A_value_that_is_refused_changes_none(string name, string value, string why)
+    {
+        Assert.StartsWith($"{Failed}'{name}') - {why}", new FakeNode(memory: _memory).Connect().Call("CONFIG", "SET", "maxmemory", "2mb", name, value));
+        Assert.Equal(0, _memory.MemorySettings.MaxBytes);
+    }
+
+    [Fact]
+    public void A_proxy_says_where_to_set_them() =>
+        Assert.Equal($"{Failed}'maxmemory') - a proxy holds no keys: set it on each node\r\n", new FakeNode().Connect().Call("CONFIG", "SET", "maxmemory", "2mb"));
+
+    [Fact]
+    public void Evicted_keys_are_counted_since_the_statistics_were_reset()
+    {
+        FakeConnection client = new FakeNode(memory: _memory).Connect();
+        _memory.EvictedKeys = 7;
+        Assert.Contains("\r\nevicted_keys:7\r\n", client.Call("INFO", "stats"));
+
+        client.Call("CONFIG", "RESETSTAT");
+        _memory.EvictedKeys = 9;
+        Assert.Contains("\r\nevicted_keys:2\r\n", client.Call("INFO", "stats"));
+    }
+
+    [Fact]
+    public void An_eviction_has_an_event_of_its_own() =>
+        Assert.Equal([new KeyEvent(KeyEventClasses.Evicted, "evicted")], KeyEvent.Of(new ChangeItem { Kind = ChangeKind.Delete, IsEvicted = true }));
+
+    private sealed class FakeMemory : IMemoryControl
+    {
+        public MemorySettings MemorySettings { get; set; }
+
+        public long UsedMemoryBytes => 3 << 20;
+
+        public long EvictedKeys { get; set; }
+    }
+}
