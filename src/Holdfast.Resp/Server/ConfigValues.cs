@@ -47,6 +47,7 @@ internal static class ConfigValues
         new("latency-monitor-threshold", static server => server.Latency.ThresholdMs, static (server, ms) => server.Latency.ThresholdMs = ms),
         new("slowlog-log-slower-than", static server => server.SlowLog.SlowerThanMicros, static (server, micros) => server.SlowLog.SlowerThanMicros = server.Slow.ThresholdMicros = micros, Least: -1),
         new("slowlog-max-len", static server => server.SlowLog.MaxLength, static (server, length) => server.SlowLog.MaxLength = length),
+        new("tracking-table-max-keys", static server => server.Tracker.MaxKeys, static (server, keys) => server.Tracker.MaxKeys = keys),
         .. FormLimits.All.SelectMany(static (limit, place) => from name in new[] { limit.Name, limit.OlderName }
             where name is not null
             select new Changeable(name, server => server.FormLimits[place], (server, value) => server.FormLimits[place] = value, limit.Least, limit.Most, limit.IsSize)),

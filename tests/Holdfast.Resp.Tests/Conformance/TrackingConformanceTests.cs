@@ -14,6 +14,7 @@ public sealed class TrackingConformanceTests
         On, Info, "a: CLIENT GETREDIR", $"{On} BCAST", "a: CLIENT CACHING YES", "a: CLIENT CACHING NO", "a: CLIENT CACHING x",
         $"{On} OPTIN NOLOOP", "a: CLIENT CACHING YES", Info, "a: PING", Info, $"{On} OPTOUT", On, $"{On} OPTOUT", "a: CLIENT CACHING NO", Info, Off,
         $"{On} BCAST PREFIX b PREFIX ab", $"{On} BCAST PREFIX a", $"{On} BCAST PREFIX b", $"{On} BCAST PREFIX c NOLOOP", Info, On, Off, $"{On} BCAST", Info, "a: RESET", Info,
+        "a: CONFIG GET tracking-table-max-keys", "a: CONFIG SET tracking-table-max-keys -1",
     ];
 
     private static readonly string[] Reads =

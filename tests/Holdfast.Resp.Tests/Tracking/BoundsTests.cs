@@ -6,6 +6,38 @@ namespace Holdfast.Resp.Tests.Tracking;
 public sealed class BoundsTests : TrackingRig
 {
     [Fact]
+    public void The_oldest_keys_are_invalidated_when_the_table_is_full()
+    {
+        Ask("CLIENT TRACKING ON;MGET a b c");
+        Assert.Equal(Invalidation("a"), Write("CONFIG SET tracking-table-max-keys 2"));
+        Assert.Equal(Absent + Invalidation("b"), Ask("GET d"));
+        Assert.Contains("tracking_total_keys:2\r\n", Ask("INFO stats"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Info_and_client_list_show_who_tracks_until_they_leave()
+    {
+        FakeConnection other = Connect();
+        FakeConnection third = Connect();
+        Ask("CLIENT TRACKING ON;MGET a b");
+        other.Send(Lines("CLIENT TRACKING ON;GET a"));
+        third.Send(Lines("CLIENT TRACKING ON BCAST PREFIX p REDIRECT 2"));
+        Assert.Matches("(?s)tracking_clients:3\r.*tracking_total_keys:2\r\ntracking_total_items:3\r\ntracking_total_prefixes:1\r", Ask("INFO"));
+        Assert.Matches("flags=t .*redir=0 .*\n.*flags=N .*redir=-1 .*\n.*\n.*flags=tB .*redir=2 ", Ask("CLIENT LIST"));
+
+        Ask("CLIENT TRACKING OFF");
+        third.Send(Lines("QUIT"));
+        Assert.Matches("(?s)tracking_clients:1\r.*tracking_total_keys:1\r\ntracking_total_items:1\r\ntracking_total_prefixes:0\r", Ask("INFO"));
+
+        other.Dispose();
+        Node.Gate.EndPolls();
+        Node.Gate.DeliverAll();
+        Node.Gate.Log.Clear();
+        Node.Gate.DeliverAll();
+        Assert.Empty(Node.Gate.Log);
+    }
+
+    [Fact]
     public void A_client_that_does_not_read_its_invalidations_is_cut_off_and_one_with_a_long_reply_is_not()
     {
         using FakeConnection slow = Node.Connect(new RespOptions { MaxWaitingMessageBytes = 100 });
