@@ -28,6 +28,9 @@ public sealed record LoadPoint
     /// <summary>The most that they may take; zero is no bound.</summary>
     public required long MaxMemoryBytes { get; init; }
 
+    /// <summary>Keys evicted a second.</summary>
+    public double Evictions { get; init; }
+
     /// <summary>The bytes used on the nodes' disks, by whomever.</summary>
     public required long DiskUsedBytes { get; init; }
 

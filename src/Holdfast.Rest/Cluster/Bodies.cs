@@ -44,6 +44,7 @@ internal sealed record LoadBody(
     [property: JsonPropertyName("p99_us")] IReadOnlyList<long?> P99Us,
     IReadOnlyList<long?> MemoryBytes,
     long MaxMemoryBytes,
+    IReadOnlyList<double?> Evictions,
     IReadOnlyList<long?> DiskUsedBytes,
     long DiskTotalBytes,
     IReadOnlyList<NodeLoadBody> Nodes);

@@ -45,6 +45,7 @@ internal sealed class LoadCalls(IClusterViewSource source)
             [.. span.Points.Select(static point => point?.P99Us)],
             [.. span.Points.Select(point => Scale(point?.MemoryBytes, point?.MaxMemoryBytes, maxMemoryBytes))],
             maxMemoryBytes,
+            [.. span.Points.Select(static point => RoundUp(point?.Evictions))],
             [.. span.Points.Select(point => Scale(point?.DiskUsedBytes, point?.DiskTotalBytes, diskTotalBytes))],
             diskTotalBytes,
             [.. span.Points.SelectMany(static point => point?.Nodes ?? []).Select(static rate => rate.Node).Distinct().Order().Select(node => RatesOf(node, span))]);
@@ -68,4 +69,7 @@ internal sealed class LoadCalls(IClusterViewSource source)
     }
 
     private static double? Round(double? rate) => rate is { } known ? Math.Round(known, 1) : null;
+
+    /// <summary>A single eviction in a step of hours must not read as none.</summary>
+    private static double? RoundUp(double? rate) => rate is { } known ? Math.Round(known, 4, MidpointRounding.ToPositiveInfinity) : null;
 }

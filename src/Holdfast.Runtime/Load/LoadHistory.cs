@@ -32,7 +32,7 @@ internal sealed class LoadHistory(long unixOffsetMs)
         {
             // What it did before it was heard first may have been long ago.
             ForgetSilent(nowMicros);
-            _last.Add(node.Value, new Last(load, nowMicros, null));
+            _last.Add(node.Value, new Last(load, report.EvictedKeys, nowMicros, null));
             return;
         }
 
@@ -44,10 +44,11 @@ internal sealed class LoadHistory(long unixOffsetMs)
         }
 
         _heard.Read(load, isSameStart ? before : null);
-        _last[node.Value] = new Last(load, nowMicros, _heard.Rate);
+        long evicted = report.EvictedKeys - (isSameStart ? last.EvictedKeys : 0);
+        _last[node.Value] = new Last(load, report.EvictedKeys, nowMicros, _heard.Rate);
         foreach (LoadSeries series in _series)
         {
-            series.Add(node, _heard, report, UnixMsOf(nowMicros));
+            series.Add(node, _heard, evicted, report, UnixMsOf(nowMicros));
         }
     }
 
@@ -78,5 +79,5 @@ internal sealed class LoadHistory(long unixOffsetMs)
     private long UnixMsOf(long nowMicros) => (nowMicros / 1_000) + unixOffsetMs;
 
     /// <summary>What a node last told, and how many reads and writes a second it had been asked for.</summary>
-    private readonly record struct Last(NodeLoad Load, long HeardMicros, double? Rate);
+    private readonly record struct Last(NodeLoad Load, long EvictedKeys, long HeardMicros, double? Rate);
 }

@@ -23,7 +23,7 @@ internal sealed class LoadSeries(string name, long stepMs)
     public long StepMicros => stepMs * 1_000;
 
     /// <summary>A node told what it did since its last report. When within a longer time than a step that was, nobody knows.</summary>
-    public void Add(NodeId node, HeardLoad load, NodeReport report, long unixMs)
+    public void Add(NodeId node, HeardLoad load, long evicted, NodeReport report, long unixMs)
     {
         GoTo(unixMs / stepMs);
         if (load.Micros > StepMicros)
@@ -32,7 +32,7 @@ internal sealed class LoadSeries(string name, long stepMs)
         }
 
         NodeStep before = _nodes.GetValueOrDefault(node.Value);
-        _nodes[node.Value] = new NodeStep(before.Reads + load.Reads, before.Writes + load.Writes, before.Micros + load.Micros, report);
+        _nodes[node.Value] = new NodeStep(before.Reads + load.Reads, before.Writes + load.Writes, before.Evicted + evicted, before.Micros + load.Micros, report);
         for (int i = 0; i < _latencies.Length; i++)
         {
             _latencies[i] += load.Latencies[i];
@@ -81,11 +81,12 @@ internal sealed class LoadSeries(string name, long stepMs)
         P99Us = LatencyCounts.Buckets.Quantile(_latencies, 0.99),
         MemoryBytes = _nodes.Values.Sum(node => node.Last.MemoryBytes),
         MaxMemoryBytes = _nodes.Values.All(node => node.Last.MaxMemoryBytes > 0) ? _nodes.Values.Sum(node => node.Last.MaxMemoryBytes) : 0,
+        Evictions = _nodes.Values.Sum(node => node.Evicted * 1e6 / node.Micros),
         DiskUsedBytes = _nodes.Values.Sum(node => Math.Max(0, node.Last.DiskTotalBytes - node.Last.DiskFreeBytes)),
         DiskTotalBytes = _nodes.Values.Sum(node => node.Last.DiskTotalBytes),
         Nodes = [.. _nodes.Select(node => new NodeRate(node.Key, (float)((node.Value.Reads + node.Value.Writes) * 1e6 / node.Value.Micros)))],
     };
 
     /// <summary>What a node did in the step, and its last report.</summary>
-    private readonly record struct NodeStep(long Reads, long Writes, long Micros, NodeReport Last);
+    private readonly record struct NodeStep(long Reads, long Writes, long Evicted, long Micros, NodeReport Last);
 }

@@ -42,6 +42,18 @@ public sealed class LoadHistoryTests
     }
 
     [Fact]
+    public void Evictions_add_up_over_nodes_and_over_a_restart()
+    {
+        Tell(1, second: 0, evicted: 1_000);
+        Tell(2, second: 0, evicted: 500);
+        Tell(1, second: 2, evicted: 1_020);
+        Tell(2, second: 2, evicted: 506);
+        Tell(2, second: 5, beganSecond: 3, evicted: 14);
+
+        Assert.Equal((20 / 2d) + ((6 + 14) / 4d), Span("15m", atSecond: 5).Points[^1]!.Evictions);
+    }
+
+    [Fact]
     public void A_lost_report_loses_nothing_and_a_long_silence_shows_only_where_steps_are_longer()
     {
         foreach (int second in (int[])[0, 1, 4, 40, 41])
@@ -161,13 +173,14 @@ public sealed class LoadHistoryTests
         }
     }
 
-    private void Tell(uint node, int second, int beganSecond = -100)
+    private void Tell(uint node, int second, int beganSecond = -100, long evicted = 0)
     {
         long now = Begin + (second * Second);
         var report = new NodeReport
         {
             MemoryBytes = 100,
             MaxMemoryBytes = Gib,
+            EvictedKeys = evicted,
             DiskFreeBytes = Gib,
             DiskTotalBytes = 4 * Gib,
             Load = HeardLoad.Tell(CountsOf(node), Begin + (beganSecond * Second), now),
