@@ -62,6 +62,48 @@ public sealed class KeysTests(SteadyCluster steady, Browser browser)
     }
 
     [FactNeeding(Browser.Program)]
+    public async Task A_stream_is_read_edited_and_watched_with_its_groups()
+    {
+        foreach (string command in new[]
+        {
+            """["XADD","events/orders","1-1","item","<b>tea</b>"]""", """["XADD","events/orders","2-1","item","rice"]""", """["XADD","events/orders","3-1","item","salt"]""",
+            """["XGROUP","CREATE","events/orders","<i>billing</i>","0"]""", """["XREADGROUP","GROUP","<i>billing</i>","ada","COUNT","2","STREAMS","events/orders",">"]""",
+        })
+        {
+            await Cluster.Clients[1].CommandAsync(command);
+        }
+
+        IPage changes = await browser.OpenAsync(Cluster, 1, "changes?prefix=events/");
+        IPage page = await browser.OpenAsync(Cluster, 0, "keys?key=events/orders");
+        ILocator dialog = page.GetByRole(AriaRole.Dialog);
+        await Expect(page.Locator("a.key .badge")).ToHaveTextAsync("stream");
+        await Expect(Rows(page, "Entries")).ToHaveTextAsync(["3-1itemsalt", "2-1itemrice", "1-1item<b>tea</b>"]);
+        await Expect(changes.GetByText("Live, the last")).ToBeVisibleAsync();
+
+        await Button(page, "Groups").ClickAsync();
+        await Expect(Rows(page, "Groups").Locator("td")).ToHaveTextAsync(["<i>billing</i>", "1", "2", "1", "2-1"]);
+        await Expect(Rows(page, "Consumers")).ToContainTextAsync(["ada2"]);
+        await Button(page, "Acknowledge 1-1…").ClickAsync();
+        await Button(dialog, "Acknowledge").ClickAsync();
+        await Expect(Rows(page, "Pending entries").Locator(".pick")).ToHaveTextAsync(["2-1"]);
+
+        await Button(page, "Entries").ClickAsync();
+        await Button(page, "Add an entry…").ClickAsync();
+        await dialog.GetByLabel("Field").FillAsync("item");
+        await dialog.GetByLabel("Value").FillAsync("milk");
+        await dialog.GetByLabel("ID").FillAsync("4-1");
+        await Button(dialog, "Add").ClickAsync();
+        await Button(page, "Delete entry 3-1…").ClickAsync();
+        await Button(dialog, "Delete").ClickAsync();
+        await Button(page, "Trim…").ClickAsync();
+        await dialog.GetByLabel("Entries to keep").FillAsync("2");
+        await Button(dialog, "Trim").ClickAsync();
+
+        await Expect(Rows(page, "Entries")).ToHaveTextAsync(["4-1itemmilk", "2-1itemrice"]);
+        await Expect(changes.Locator(".told")).ToHaveTextAsync(["trimmed up to 1-1", "deleted 3-1", "added 4-1 with item = milk", "1-1 no longer pending in <i>billing</i>"]);
+    }
+
+    [FactNeeding(Browser.Program)]
     public async Task A_save_never_overwrites_what_its_writer_has_not_seen()
     {
         await Cluster.PutAsync(0, "shared/note", "first");
@@ -137,6 +179,8 @@ public sealed class KeysTests(SteadyCluster steady, Browser browser)
     private static ILocator Button(IPage page, string name) => page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
 
     private static ILocator Button(ILocator place, string name) => place.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
+
+    private static ILocator Rows(IPage page, string table) => page.GetByRole(AriaRole.Table, new() { Name = table, Exact = true }).Locator("tbody tr");
 
     private static ILocator Value(IPage page) => page.GetByRole(AriaRole.Region, new() { Name = "Value" });
 }

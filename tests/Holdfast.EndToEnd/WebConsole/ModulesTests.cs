@@ -16,7 +16,7 @@ public sealed class ModulesTests(SteadyCluster steady, Browser browser)
     private static readonly string Scripts = Path.Combine(Repository.Root, "tests", "Holdfast.EndToEnd", "WebConsole", "Modules");
 
     [FactNeeding(Browser.Program)]
-    public Task Values_are_shown_as_they_were_written() => HoldAsync("json", "messagepack", "bytes");
+    public Task Values_are_shown_as_they_were_written() => HoldAsync("json", "messagepack", "bytes", "entries", "steps", "eviction");
 
     [FactNeeding(Browser.Program)]
     public Task What_is_not_edited_is_saved_byte_for_byte() => HoldAsync("editing");

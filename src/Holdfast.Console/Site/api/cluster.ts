@@ -51,6 +51,12 @@ export interface NodeBody {
   readonly replicas: number;
   readonly memory_bytes: number;
   readonly max_memory_bytes?: number;
+  /** Left out for `noeviction`. */
+  readonly maxmemory_policy?: string;
+  /** As a leader, since it started. */
+  readonly evicted_keys?: number;
+  /** Whether keys are evicted at its limit, so that no write is refused. */
+  readonly makes_room?: boolean;
   readonly disk: { readonly state: 'ok' | 'slow' | 'failed' | 'full'; readonly free_bytes: number; readonly total_bytes?: number; readonly fsync_p99_us: number };
   readonly last_seen_ms: number | null;
   /** Operations a second. */

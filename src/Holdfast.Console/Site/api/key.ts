@@ -15,7 +15,12 @@ export const NO_KEY = '' as Key;
 const isAscii = (text: string): boolean => !/[^\0-\x7f]/.test(text);
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-export const bytesOf = (key: Key): Uint8Array<ArrayBuffer> => Uint8Array.from(key, (letter) => letter.charCodeAt(0));
+export function bytesOf(key: Key): Uint8Array<ArrayBuffer> {
+  // Uint8Array.from takes seconds for the megabytes that an element may have.
+  const bytes = new Uint8Array(key.length);
+  for (let at = 0; at < key.length; at++) bytes[at] = key.charCodeAt(at);
+  return bytes;
+}
 
 export function keyOf(text: string): Key {
   if (isAscii(text)) return text as Key;

@@ -1,5 +1,5 @@
 // The calls on keys and their values (docs/http.md).
-import type { CollectionType } from './elements.js';
+import type { KeyType } from './elements.js';
 import { ask, askJson, type Question } from './http.js';
 import { keyParameters, readKey, type Key, type KeyBody } from './key.js';
 import { Problem } from './problem.js';
@@ -7,7 +7,7 @@ import { Problem } from './problem.js';
 /** One line of a listing: a key with the beginning of its value, or with its type where that is no string, or a folder of keys. */
 export type Listed =
   | { readonly folder: true; readonly key: Key }
-  | { readonly folder: false; readonly key: Key; readonly type: CollectionType; readonly expires: number | null }
+  | { readonly folder: false; readonly key: Key; readonly type: KeyType; readonly expires: number | null }
   | { readonly folder: false; readonly key: Key; readonly size: number; readonly beginning: Uint8Array<ArrayBuffer>; readonly expires: number | null };
 
 export interface ListingPage {
@@ -46,7 +46,7 @@ interface PairBody extends KeyBody {
 }
 
 interface CollectionBody extends KeyBody {
-  readonly type: CollectionType;
+  readonly type: KeyType;
   readonly ttl: number | null;
 }
 

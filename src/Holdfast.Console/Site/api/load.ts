@@ -12,6 +12,8 @@ export interface LoadBody {
   readonly p99_us: readonly (number | null)[];
   readonly memory_bytes: readonly (number | null)[];
   readonly max_memory_bytes: number;
+  /** Keys a second. Older versions leave it out. */
+  readonly evictions?: readonly (number | null)[];
   readonly disk_used_bytes: readonly (number | null)[];
   readonly disk_total_bytes: number;
   readonly nodes: readonly { readonly id: number; readonly operations: readonly (number | null)[] }[];

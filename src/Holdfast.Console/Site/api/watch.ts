@@ -1,11 +1,12 @@
 // Watches keys (docs/http.md, "Watching"): from node to node, and from the last id on, so that each change comes once.
+import type { KeyType } from './elements.js';
 import { ask } from './http.js';
 import { keyParameters, readKey, type Key, type KeyBody } from './key.js';
 import { Problem } from './problem.js';
 import { eventsOf, type ServerEvent } from './stream.js';
 
 export interface Change {
-  readonly kind: 'put' | 'delete' | 'expire';
+  readonly kind: 'put' | 'delete' | 'expire' | 'evict';
   readonly key: Key;
   /** The beginning of the new value. */
   readonly value: ValueBeginning | null;
@@ -18,6 +19,36 @@ export interface ValueBeginning {
   /** How many characters the whole value has, or bytes when it is no text. */
   readonly length: number;
   readonly isText: boolean;
+}
+
+/** What one command did to a key that holds no string. */
+export interface Edit {
+  readonly kind: 'edit';
+  readonly key: Key;
+  readonly type: KeyType;
+  readonly steps: readonly Step[];
+  /** Whether it did more than these steps. */
+  readonly hasMore: boolean;
+  readonly revision: number;
+  readonly partition: number;
+}
+
+export interface Step {
+  readonly op: 'insert' | 'set' | 'remove' | 'put' | 'take' | 'clear' | 'add' | 'trim';
+  /** Of all names and values in it. */
+  readonly encoding?: 'base64';
+  readonly index?: number;
+  readonly count?: number;
+  readonly field?: string;
+  readonly member?: string;
+  readonly value?: string;
+  readonly score?: number | string;
+  readonly part?: 'entry' | 'counters' | 'group' | 'consumer' | 'pending';
+  readonly id?: string;
+  readonly last_id?: string;
+  readonly group?: string;
+  readonly consumer?: string;
+  readonly fields?: readonly string[];
 }
 
 /** All keys of a partition were deleted at once. */
@@ -36,7 +67,7 @@ export interface Gap {
   readonly reason: 'history' | 'epoch';
 }
 
-export type Told = Change | Flush | Gap;
+export type Told = Change | Edit | Flush | Gap;
 
 export interface Portion {
   readonly told: readonly Told[];
@@ -88,7 +119,7 @@ export async function watch({ prefix, from, signal, take, lost }: Watching): Pro
 
 async function* connect(prefix: Key, from: string | null, signal: AbortSignal): ReturnType<typeof eventsOf> {
   const silence = new AbortController();
-  const answer = await ask('v1/watch', { query: { ...keyParameters({ prefix }), from }, signal: AbortSignal.any([signal, silence.signal]) });
+  const answer = await ask('v1/watch', { query: { ...keyParameters({ prefix }), from, edits: true }, signal: AbortSignal.any([signal, silence.signal]) });
   const listen = (): number => setTimeout(() => silence.abort(), SILENCE_MS);
   let timer = listen();
   try {
@@ -107,15 +138,18 @@ const rest = (ms: number, signal: AbortSignal): Promise<void> => new Promise((do
   signal.addEventListener('abort', () => { clearTimeout(timer); done(); }, { once: true });
 });
 
-type ChangeBody = KeyBody & { readonly value: string | null; readonly encoding: 'utf8' | 'base64' | null; readonly revision: number; readonly partition: number };
+type EventBody = KeyBody & { readonly revision: number; readonly partition: number };
+type ChangeBody = EventBody & { readonly value: string | null; readonly encoding: 'utf8' | 'base64' | null; readonly evicted?: true };
+type EditBody = EventBody & { readonly type: KeyType; readonly done: readonly Step[]; readonly more?: true };
 
 function read({ name, data }: ServerEvent): readonly Told[] {
   if (name === 'progress') return [];
   if (name === 'flush') return [{ ...JSON.parse(data) as Flush, kind: name }];
   if (name === 'gap') return [{ ...JSON.parse(data) as Gap, kind: name }];
-  const body = JSON.parse(data) as ChangeBody;
-  const { key, key_encoding: encoding, revision, partition } = body;
-  return [{ kind: name as Change['kind'], key: readKey(key, encoding), value: beginningOf(body), revision, partition }];
+  const body = JSON.parse(data) as ChangeBody | EditBody;
+  const place = { key: readKey(body.key, body.key_encoding), revision: body.revision, partition: body.partition };
+  if ('done' in body) return [{ ...place, kind: 'edit', type: body.type, steps: body.done, hasMore: body.more ?? false }];
+  return [{ ...place, kind: body.evicted ? 'evict' : name as Change['kind'], value: beginningOf(body) }];
 }
 
 function beginningOf({ value, encoding }: ChangeBody): ValueBeginning | null {

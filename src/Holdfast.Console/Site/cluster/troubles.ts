@@ -23,6 +23,9 @@ type Tell = (cluster: Cluster, problem: ProblemBody, node: number) => Told;
 export const troublesOf = (cluster: Cluster): readonly Trouble[] =>
   cluster.problems.map((problem) => describe(cluster, problem)).sort((a, b) => Number(b.level === 'bad') - Number(a.level === 'bad'));
 
+const moreMemory = (cluster: Cluster, node: number): string =>
+  `${cluster.node(node)?.maxmemory_policy ? 'Eviction makes no room: check each node’s `--maxmemory-policy`. ' : ''}Delete keys, start the node with a higher \`--max-memory\`, or add a node.`;
+
 function describe(cluster: Cluster, problem: ProblemBody): Trouble {
   const { code, node, what } = problem;
   const told = TELL[code]?.(cluster, problem, node ?? -1) ?? {};
@@ -93,16 +96,17 @@ const TELL: Readonly<Record<string, Tell>> = {
     level: 'bad',
     title: `The keys and values of node ${node} have taken all of its ${bytes(cluster.node(node)?.max_memory_bytes ?? 0)}`,
     effect: `Writes that add data to the ${plural(cluster.heldBy(node).length, 'partition')} that it holds fail with \`memory-full\`, and are not applied. Reads and deletes work.`,
-    fix: 'Delete keys, start the node with a higher `--max-memory`, or add a node.',
+    fix: moreMemory(cluster, node),
     itself: 'Writes are accepted again as soon as there is room.',
     acts: [[`Show node ${node}`, `#/nodes?node=${node}`], ['Add a node…', '#/nodes?plan=add']],
   }),
   'memory-nearly-full': (cluster, _, node) => ({
     title: `The keys and values of node ${node} have taken over 90 % of its ${bytes(cluster.node(node)?.max_memory_bytes ?? 0)}`,
     effect: 'All works. At the limit, writes that add data are refused.',
-    fix: 'Delete keys, start the node with a higher `--max-memory`, or add a node.',
+    fix: moreMemory(cluster, node),
     acts: [[`Show node ${node}`, `#/nodes?node=${node}`], ['Add a node…', '#/nodes?plan=add']],
   }),
+  'policies-differ': () => ({ title: 'The nodes have had different eviction policies', acts: [['Show the nodes', '#/nodes']] }),
   'writes-slowed': () => ({
     title: 'Writes to a partition have been slowed, so that its new replica can catch up,',
     itself: 'They get faster when the move ends. Reads and other partitions aren’t slowed.',

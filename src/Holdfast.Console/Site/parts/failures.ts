@@ -21,7 +21,7 @@ export const inset = (level: 'warn' | 'bad', text: Child): HTMLElement =>
 export const refusal = (title: string, text: string): HTMLElement => inset('bad', [h('b', `${title} `), rich(text)]);
 
 /** Whether a change that failed may have been made all the same. */
-const isUnsure = (failure: unknown): boolean => failure instanceof NoAnswer || (failure instanceof Problem && failure.outcome === 'unknown');
+export const isUnsure = (failure: unknown): boolean => failure instanceof NoAnswer || (failure instanceof Problem && failure.outcome === 'unknown');
 
 /** Carries out what was asked for, and says so if it failed. */
 export async function attempt(title: string, run: () => Promise<unknown>): Promise<boolean> {

@@ -1,7 +1,7 @@
 // How a node is shown, on each screen alike.
 import type { NodeBody } from '../api/cluster.js';
-import { h } from '../view/elements.js';
-import { bytes } from '../view/text.js';
+import { h, type Child } from '../view/elements.js';
+import { bytes, num } from '../view/text.js';
 import { gauge, state, unknown, type Level } from './panels.js';
 
 const STATES: Readonly<Record<NodeBody['state'], readonly [Level, string]>> = {
@@ -22,8 +22,12 @@ export function memoryGauge(node: NodeBody): HTMLElement {
   if (isSilent(node)) return unknown();
   const limit = node.max_memory_bytes ?? 0;
   const part = node.memory_bytes / limit;
-  return limit > 0 ? gauge(part, part >= FULL ? 'bad' : part > NEARLY_FULL ? 'warn' : '') : h('span.num', bytes(node.memory_bytes));
+  // A cache is meant to be full.
+  const level = node.makes_room ? '' : part >= FULL ? 'bad' : part > NEARLY_FULL ? 'warn' : '';
+  return limit > 0 ? gauge(part, level) : h('span.num', bytes(node.memory_bytes));
 }
+
+export const evictedKeys = (node: NodeBody): Child => (isSilent(node) ? unknown() : num(node.evicted_keys ?? 0));
 
 export function diskGauge(node: NodeBody): HTMLElement {
   if (isSilent(node)) return unknown();

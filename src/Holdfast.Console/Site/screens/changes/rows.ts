@@ -1,12 +1,13 @@
 // How changes and what lies between them are written.
 import type { Key } from '../../api/key.js';
-import type { Change, Gap, ValueBeginning } from '../../api/watch.js';
+import type { Change, Edit, Gap, ValueBeginning } from '../../api/watch.js';
 import { brief, keysLink, spell } from '../../parts/keynames.js';
 import { badge } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
 import { icon } from '../../view/icons.js';
 import { bytes, clock, num, plural } from '../../view/text.js';
 import type { Mark, Row } from './feed.js';
+import { wordsOf, type Word } from './steps.js';
 
 const COLUMNS = ['Seen', 'Change', 'Key', 'Value', 'Revision'];
 
@@ -18,6 +19,10 @@ export function row({ id, seen, what, isCalm }: Row, prefix: Key, showsValues: b
   switch (what.kind) {
     case 'put': case 'delete': case 'expire':
       return change(what.kind === 'put' ? '' : 'strong', name(what), h('span.told', showsValues && what.value && value(what.value)), h('span.num.dim', num(what.revision)));
+    case 'evict':
+      return change('strong', name(what), h('span.dim.clip', 'evicted to make room'), h('span.num.dim', num(what.revision)));
+    case 'edit':
+      return change('', name(what), h('span.told', showsValues && steps(what)), h('span.num.dim', num(what.revision)));
     case 'flush':
       return change('warn', h('span', `All keys of partition ${what.partition}`), h('span.dim', 'deleted at once'), h('span.num.dim', num(what.revision)));
     case 'rested': case 'widened':
@@ -29,11 +34,21 @@ export function row({ id, seen, what, isCalm }: Row, prefix: Key, showsValues: b
 
 const time = (seen: Date): HTMLElement => h('span.time.num', `${clock(seen)}.${Math.floor(seen.getMilliseconds() / 100)}`);
 
-const name = ({ key }: Change): HTMLElement => h('a.mono.clip', { href: keysLink({ key }), title: brief(key), 'data-row': true }, h('bdi', brief(key)));
+const name = ({ key }: Change | Edit): HTMLElement => h('a.mono.clip', { href: keysLink({ key }), title: brief(key), 'data-row': true }, h('bdi', brief(key)));
 
 function value({ text, length, isText }: ValueBeginning): Child {
   const isCut = isText ? length > text.length : length > text.length / 3 + 1;
   return [h('span.mono.clip.dim', text), (isCut || !isText) && h('small.num.dim', isText ? `${num(length)} characters` : bytes(length))];
+}
+
+/** Rows are drawn again several times a second. */
+const worded = new WeakMap<Edit, readonly Word[]>();
+
+function steps(edit: Edit): HTMLElement {
+  const words = worded.get(edit) ?? wordsOf(edit);
+  worded.set(edit, words);
+  return h('span.clip.dim', { title: words.map((word) => (typeof word === 'string' ? word : word.written)).join('') },
+    words.map((word) => (typeof word === 'string' ? word : h('bdi.mono', word.written))));
 }
 
 function describe(mark: Mark, seen: Date): Child {

@@ -2,6 +2,7 @@
 import type { Collection } from '../../api/elements.js';
 import { keyParameters, type Key } from '../../api/key.js';
 import type { Stored } from '../../api/keys.js';
+import { hasEviction } from '../../cluster/eviction.js';
 import { link, type Page } from '../../frame/page.js';
 import { button, go, square } from '../../parts/buttons.js';
 import { explain, unread } from '../../parts/failures.js';
@@ -18,6 +19,7 @@ import { focusField } from './editing/form.js';
 import { forgetOpened, rememberOpened } from './opened.js';
 import { textButton } from './parts.js';
 import { mayChange } from './rights.js';
+import { streamPanel } from './streams/panel.js';
 import type { View } from './value/content.js';
 import { elementsPanel, unnamed } from './value/elements.js';
 import { OpenKey } from './value/open.js';
@@ -118,6 +120,7 @@ export class Detail {
   private content(here: OpenKey): Child {
     if (this.editing) return this.editing.render();
     if (here.collection) return this.elements(here, here.collection);
+    if (here.stream) return streamPanel(this.page.session, here, here.stream, (key) => this.deleted(key));
     if (here.isUnnamed) return unnamed();
     if (here.content) return this.value(here);
     if (here.isAbsent) return this.absent(here.key);
@@ -126,7 +129,7 @@ export class Detail {
   }
 
   private elements(here: OpenKey, collection: Collection): Child {
-    return elementsPanel(this.page.session, here.key, collection, { loadMore: () => void here.readMore(), deleted: (key) => this.deleted(key) });
+    return elementsPanel(this.page.session, here, collection, { loadMore: () => void here.readMore(), deleted: (key) => this.deleted(key) });
   }
 
   private deleted(key: Key): void {
@@ -156,7 +159,7 @@ export class Detail {
   }
 
   private absent(key: Key): Child {
-    return [this.unsaved(key), blank('search', 'This key does not exist', `\`${brief(key)}\` was deleted, has expired or was never written.`,
+    return [this.unsaved(key), blank('search', 'This key does not exist', `\`${brief(key)}\` was deleted${hasEviction(this.page.cluster) ? ' or evicted' : ''}, has expired or was never written.`,
       mayChange(this.page.session, 'write', key) && button('Create it', { onclick: () => this.actions.create(key) }),
       go('Watch for it', link('changes', keyParameters({ prefix: key }))))];
   }

@@ -1,6 +1,6 @@
-import { NoAnswer, Problem } from '../../api/problem.js';
-import { explain, refusal } from '../../parts/failures.js';
+import { explain, inset, isUnsure, refusal } from '../../parts/failures.js';
 import { h, type Child } from '../../view/elements.js';
+import { clock, rich } from '../../view/text.js';
 
 /** One of the facts on top of the right side. */
 export const fact = (name: string, what: Child): HTMLElement => h('div', h('dt', name), h('dd.num', what));
@@ -8,10 +8,15 @@ export const fact = (name: string, what: Child): HTMLElement => h('div', h('dt',
 /** Changes what stands before it. */
 export const textButton = (text: string, onclick: () => void): HTMLElement => h('button.change', { type: 'button', onclick }, text);
 
-/** Why something was not written, or that this isn't known. All writes here hold for the revision that was seen, so they can be tried again. */
-export function unwritten(failure: unknown, what: 'saved' | 'created' | 'deleted' | 'changed'): HTMLElement {
-  const isInDoubt = failure instanceof NoAnswer || (failure instanceof Problem && failure.outcome === 'unknown');
-  return isInDoubt
+/** What is shown as if it were of now must be. `isOld`: a replica answered. */
+export function outdated({ failure, heard }: { readonly failure: unknown; readonly heard: Date }, isOld = false): Child {
+  if (failure !== null) return inset('warn', [h('b', `This is from ${clock(heard)}. `), 'Since then the key could not be read: ', rich(explain(failure))]);
+  return isOld && inset('warn', [h('b', 'This may be old. '), 'The partition of this key has no leader, so this is what a replica has.']);
+}
+
+/** Why something was not written, or that this isn't known. For writes that do no harm when they are tried again. */
+export function unwritten(failure: unknown, what: 'saved' | 'created' | 'deleted' | 'changed' | 'acknowledged'): HTMLElement {
+  return isUnsure(failure)
     ? refusal(`It isn’t known whether this was ${what}.`, `${explain(failure)} Try again: what was done isn’t done twice.`)
     : refusal(`Nothing was ${what}.`, explain(failure));
 }

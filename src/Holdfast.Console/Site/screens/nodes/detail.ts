@@ -1,5 +1,6 @@
 import type { NodeBody } from '../../api/cluster.js';
-import { nodeState } from '../../parts/nodes.js';
+import { policyOf } from '../../cluster/eviction.js';
+import { evictedKeys, nodeState } from '../../parts/nodes.js';
 import { panel } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
 import { bytes, num, span } from '../../view/text.js';
@@ -13,6 +14,8 @@ export function nodeDetail(node: NodeBody): HTMLElement {
     ['Address', h('span.mono', node.address)], ['Zone', node.zone ?? 'none'], ['Weight', node.weight], ['Version', node.version ?? 'unknown'],
     ['Leads', num(node.leaders)], ['Replicas', num(node.replicas)],
     ['Keys and values', told(`${bytes(node.memory_bytes)}${limit > 0 ? ` of ${bytes(limit)}` : ', without a limit'}`)],
+    ['Eviction policy', told(policyOf(node))],
+    ...(node.maxmemory_policy || node.evicted_keys ? [['Keys evicted since it started', evictedKeys(node)] as const] : []),
     ['Disk', told(`${bytes(disk.free_bytes)} free${disk.total_bytes ? ` of ${bytes(disk.total_bytes)}` : ''}`)],
     ['99 of 100 syncs take', told(`up to ${(disk.fsync_p99_us / 1000).toFixed(1)} ms`)],
     ['Last heard', node.last_seen_ms === null ? 'never' : node.last_seen_ms < 1500 ? 'now' : `${span(node.last_seen_ms)} ago`],

@@ -1,10 +1,11 @@
 import type { NodeBody } from '../../api/cluster.js';
 import type { Cluster } from '../../cluster/cluster.js';
+import { hasEviction, policyOf } from '../../cluster/eviction.js';
 import { link } from '../../frame/page.js';
 import { menu, type MenuItem } from '../../parts/buttons.js';
 import { legend, strip } from '../../parts/cells.js';
 import { openOperations } from '../../parts/moves.js';
-import { diskGauge, memoryGauge, nodeState } from '../../parts/nodes.js';
+import { diskGauge, evictedKeys, memoryGauge, nodeState } from '../../parts/nodes.js';
 import { ACTIONS, panel, table, type Column } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
 import { clock, span } from '../../view/text.js';
@@ -12,9 +13,10 @@ import type { PlanKind } from './plan.js';
 
 export function nodeTable(cluster: Cluster, chosen: number | null, mayChange: boolean): HTMLElement {
   const hasZones = cluster.zones.length > 0;
+  const evicts = hasEviction(cluster);
   const columns: readonly Column[] = [
     'Node', 'State', ...(hasZones ? [['Zone', 'desk'] as const] : []), ['Leads', 'r desk'], ['Replicas', 'r desk'], ['Partitions', 'roomy'],
-    ['Memory', 'desk'], ['Disk', 'desk'], ['Version', 'roomy'], ...(mayChange ? [ACTIONS] : []),
+    ['Memory', 'desk'], ...(evicts ? [['Evicted', 'r desk'] as const] : []), ['Disk', 'desk'], ['Version', 'roomy'], ...(mayChange ? [ACTIONS] : []),
   ];
   return panel('Members', { tools: h('span.roomy', legend(cluster)) }, table(columns, cluster.nodes.map((node) => h('tr', { key: `node-${node.id}`, 'aria-selected': node.id === chosen && 'true' },
     h('td', h('a', { href: link('nodes', { node: node.id }), 'data-row': true, 'aria-current': node.id === chosen && 'true' }, `Node ${node.id}`),
@@ -22,7 +24,8 @@ export function nodeTable(cluster: Cluster, chosen: number | null, mayChange: bo
     h('td', nodeState(node), noted(stateNote(cluster, node))),
     hasZones && h('td.desk', node.zone ? h('div.clip', { title: node.zone }, node.zone) : h('span.dim', 'none')),
     h('td.r.desk', node.leaders), h('td.r.desk', node.replicas), h('td.roomy', strip(cluster, node.id)),
-    h('td.desk', memoryGauge(node)), h('td.desk', diskGauge(node)), h('td.roomy', node.version ?? h('span.dim', 'unknown')),
+    h('td.desk', memoryGauge(node)), evicts && h('td.r.desk', evictedKeys(node), noted(node.version === null ? null : policyOf(node))),
+    h('td.desk', diskGauge(node)), h('td.roomy', node.version ?? h('span.dim', 'unknown')),
     mayChange && h('td.r', menu(['Actions', h('span.hush', ` for node ${node.id}`)], `node-menu-${node.id}`, actions(cluster, node)))))));
 }
 

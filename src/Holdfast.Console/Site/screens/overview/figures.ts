@@ -1,10 +1,11 @@
 import type { LoadBody, LoadSpan } from '../../api/load.js';
 import type { Cluster } from '../../cluster/cluster.js';
+import { describeEviction, hasEviction } from '../../cluster/eviction.js';
 import { choice } from '../../parts/buttons.js';
 import { chart, type ChartOptions, type Mark } from '../../parts/charts.js';
 import { bones, panel } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
-import { bytes, clock, list, num, percent } from '../../view/text.js';
+import { bytes, clock, list, num, percent, rich } from '../../view/text.js';
 
 const SPANS: readonly (readonly [LoadSpan, string])[] = [['15m', '15 min'], ['6h', '6 h'], ['7d', '7 d']];
 
@@ -16,15 +17,18 @@ const ms = (us: number): string => (us < 10_000 ? (us / 1000).toFixed(1) : num(M
 
 /** What the cluster does and how much room it has left, over time. `isOld`: nothing new is heard. */
 export const figures = (cluster: Cluster, load: LoadBody | null, isOld: boolean, span: LoadSpan, choose: (span: LoadSpan) => void): HTMLElement =>
-  panel('Load', { tools: choice('Time shown', SPANS, span, choose) }, load ? charts(cluster, load, isOld) : bones(3));
+  panel('Load', { tools: choice('Time shown', SPANS, span, choose) }, load ? charts(cluster, load, isOld) : bones(3),
+    hasEviction(cluster) && h('p.eviction', rich(describeEviction(cluster, load))));
 
 function charts(cluster: Cluster, load: LoadBody, isOld: boolean): Child {
   const time = { spanMs: load.step_ms * load.reads.length, end: isOld ? clock(new Date(load.until)) : null };
   const marks = falls(cluster, load, time.spanMs);
-  return h('div.strip',
+  const evictions = hasEviction(cluster) && load.evictions;
+  return h('div.strip', { class: evictions && 'five' },
     chart({ title: 'Operations', unit: '/s', format: rate, ...time, marks, series: [{ name: 'reads', values: load.reads }, { name: 'writes', values: load.writes }] }),
     chart({ title: 'Latency at the nodes', unit: ' ms', format: ms, ...time, marks, series: [{ name: 'p99', values: load.p99_us }, { name: 'p50', values: load.p50_us }] }),
     filling('Memory', load.memory_bytes, load.max_memory_bytes, time),
+    evictions && chart({ title: 'Evicted keys', unit: '/s', format: rate, ...time, series: [{ name: 'evicted', values: evictions }] }),
     filling('Disk', load.disk_used_bytes, load.disk_total_bytes, time));
 }
 

@@ -1,17 +1,18 @@
 import type { NodeBody } from '../../api/cluster.js';
 import type { LoadBody } from '../../api/load.js';
 import type { Cluster } from '../../cluster/cluster.js';
+import { hasEviction } from '../../cluster/eviction.js';
 import { link } from '../../frame/page.js';
 import { legend, strip } from '../../parts/cells.js';
 import { spark } from '../../parts/charts.js';
-import { diskGauge, memoryGauge, nodeState } from '../../parts/nodes.js';
+import { diskGauge, evictedKeys, memoryGauge, nodeState } from '../../parts/nodes.js';
 import { panel, table, type Column } from '../../parts/panels.js';
 import { h } from '../../view/elements.js';
 import { num } from '../../view/text.js';
 
 export function nodesPanel(cluster: Cluster, load: LoadBody | null): HTMLElement {
   const columns: readonly Column[] = ['Node', 'State', ['Leads', 'r'], [cluster.isLarge || cluster.partitions.length === 0 ? 'Partitions held' : `Partitions 0 to ${cluster.partitions.length - 1}`, 'desk'],
-    ['Operations/s', 'r desk'], ['Operations over time', 'roomy said'], ['Memory', 'desk'], 'Disk'];
+    ['Operations/s', 'r desk'], ['Operations over time', 'roomy said'], ['Memory', 'desk'], ...(hasEviction(cluster) ? [['Evicted', 'r desk'] as const] : []), 'Disk'];
   return panel('Nodes', { tools: h('span.desk', legend(cluster)) }, table(columns, cluster.nodes.map((node) => row(cluster, node, load))));
 }
 
@@ -27,5 +28,6 @@ function row(cluster: Cluster, node: NodeBody, load: LoadBody | null): HTMLEleme
     h('td.r.desk', isDown || last === null ? h('span.dim', isDown ? 'none' : 'unknown') : num(Math.round(last))),
     h('td.roomy', operations.length > 0 && spark(operations)),
     h('td.desk', memoryGauge(node)),
+    hasEviction(cluster) && h('td.r.desk', evictedKeys(node)),
     h('td', diskGauge(node)));
 }

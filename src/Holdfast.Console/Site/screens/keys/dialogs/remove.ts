@@ -1,3 +1,5 @@
+import { deleteKey } from '../../../api/elements.js';
+import type { Key } from '../../../api/key.js';
 import { deleteValue, isOutdated, readValue, writeValue, type Stored } from '../../../api/keys.js';
 import { button } from '../../../parts/buttons.js';
 import { acts, dialog } from '../../../parts/dialogs.js';
@@ -8,6 +10,7 @@ import { h } from '../../../view/elements.js';
 import { render } from '../../../view/render.js';
 import { num } from '../../../view/text.js';
 import { unwritten } from '../parts.js';
+import { confirm } from './confirm.js';
 
 /** Deletes a key that still has the revision that was seen. `changed` is called after that, and after it was undone. */
 export function removeKey(stored: Stored, { deleted, restored }: { deleted: () => void; restored: () => void }): void {
@@ -35,6 +38,15 @@ export function removeKey(stored: Stored, { deleted, restored }: { deleted: () =
     place,
     acts(button('Cancel', { onclick: close, autofocus: true }), button('Delete', { kind: 'final', onclick: () => void remove(close) })),
   ]);
+}
+
+/** Deletes a key that holds no string. `has` says how much goes with it. */
+export function removeCollection(key: Key, has: string, deleted: (key: Key) => void): void {
+  confirm('Delete this key?', h('p', h('code', brief(key)), ` has ${has}. This can’t be undone.`), 'Delete', 'deleted', async () => {
+    await deleteKey(key);
+    deleted(key);
+    return `Deleted ${brief(key)}`;
+  });
 }
 
 async function restore(stored: Stored, restored: () => void): Promise<void> {

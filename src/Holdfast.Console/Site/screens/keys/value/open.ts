@@ -1,7 +1,9 @@
-import { readCollection, type Collection } from '../../../api/elements.js';
+import { named } from '../../../api/commands.js';
+import { readCollection, readKind, type Collection } from '../../../api/elements.js';
 import type { Key } from '../../../api/key.js';
 import { readNewer, readValue, type Stored } from '../../../api/keys.js';
 import { Problem } from '../../../api/problem.js';
+import { OpenStream } from '../streams/open.js';
 import { contentOf, type Content } from './content.js';
 
 /** As much is read of a value at first. */
@@ -18,6 +20,9 @@ export class OpenKey {
   content: Content | null = null;
   /** What it holds where that is no string. */
   collection: Collection | null = null;
+  stream: OpenStream | null = null;
+  /** When either of these expires; null: never. */
+  expires: number | null = null;
   /** Whether it holds something that can't be read here. */
   isUnnamed = false;
   /** Whether there is no such key. */
@@ -26,6 +31,7 @@ export class OpenKey {
   failure: unknown = null;
   heard = new Date();
   isReading = false;
+  private isWantedAgain = false;
   private most = FIRST_BYTES;
   private mostElements = FIRST_ELEMENTS;
   private readonly end = new AbortController();
@@ -54,20 +60,27 @@ export class OpenKey {
       if (answer !== 'unchanged') await this.take(answer);
       this.said();
     } catch (failure) {
-      this.failure = failure;
       if (failure instanceof Problem && failure.code === 'wrong-type') await this.readElements();
+      else this.failure = failure;
     }
 
     this.isReading = false;
     if (this.end.signal.aborted) return;
     this.changed();
     if (this.wantsAll) await this.read(true);
+    else if (this.isWantedAgain) await this.readAgain();
+  }
+
+  /** Reads the key after something was chosen or written, which a read that is under way may miss. */
+  async readAgain(): Promise<void> {
+    this.isWantedAgain = this.isReading;
+    await this.read();
   }
 
   /** Reads four times as many elements. */
   async readMore(): Promise<void> {
     this.mostElements *= 4;
-    await this.read();
+    await this.readAgain();
   }
 
   /** Shows what the key holds now, unless something newer is shown already: answers may overtake each other. */
@@ -77,11 +90,16 @@ export class OpenKey {
       && (shown.stored.revision > now.revision || (shown.stored.revision === now.revision && shown.stored.bytes.length === now.bytes.length));
     this.content = isKnown ? { ...shown, stored: { ...shown.stored, isOld: now.isOld } } : now && await contentOf(now);
     this.isAbsent = now === null;
-    [this.collection, this.isUnnamed] = [null, false];
+    [this.collection, this.stream, this.isUnnamed] = [null, null, false];
   }
 
   close(): void {
     this.end.abort();
+  }
+
+  private chosen(): void {
+    void this.readAgain();
+    this.changed();
   }
 
   private said(): void {
@@ -91,8 +109,14 @@ export class OpenKey {
 
   private async readElements(): Promise<void> {
     try {
-      this.collection = await readCollection(this.key, this.mostElements, this.end.signal);
-      [this.content, this.isAbsent, this.isUnnamed] = [null, false, this.collection === null];
+      const { signal } = this.end;
+      const of = named(this.key);
+      const kind = of && await readKind(of, signal);
+      const stream = of && kind?.type === 'stream' ? this.stream ?? new OpenStream(of, () => this.chosen()) : null;
+      await stream?.read(signal);
+      this.collection = of && kind && kind.type !== 'stream' ? await readCollection(of, kind.type, this.mostElements, signal) : null;
+      [this.stream, this.expires] = [stream, kind?.expires ?? null];
+      [this.content, this.isAbsent, this.isUnnamed] = [null, of !== null && kind === null, of === null];
       this.said();
     } catch (failure) {
       this.failure = failure;

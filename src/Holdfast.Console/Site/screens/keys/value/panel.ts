@@ -1,19 +1,17 @@
 // What an open key is, its value, and what can be done with it.
 import type { Key } from '../../../api/key.js';
-import { valueQuery, type Stored } from '../../../api/keys.js';
+import { valueQuery } from '../../../api/keys.js';
 import { link } from '../../../frame/page.js';
 import type { Session } from '../../../api/session.js';
 import { locked } from '../../../frame/rights.js';
 import { button, choice } from '../../../parts/buttons.js';
-import { explain } from '../../../parts/failures.js';
 import { copy } from '../../../parts/toasts.js';
 import { h, type Child } from '../../../view/elements.js';
-import { icon } from '../../../view/icons.js';
-import { bytes as size, clock, num, rich } from '../../../view/text.js';
+import { bytes as size, num } from '../../../view/text.js';
 import { changeExpiry } from '../dialogs/lifetime.js';
 import { removeKey } from '../dialogs/remove.js';
 import { remaining } from '../list/rows.js';
-import { fact, textButton } from '../parts.js';
+import { fact, outdated, textButton } from '../parts.js';
 import { mayChange } from '../rights.js';
 import { describe, type Content, type View } from './content.js';
 import { download, fileName } from './download.js';
@@ -43,7 +41,7 @@ export function valuePanel(session: Session, here: OpenKey, content: Content, ch
   return [
     facts(session, content, actions),
     unsaved,
-    outdated(here, stored),
+    outdated(here, stored.isOld),
     h('div.row', choice('Show as', views.map((one) => [one, one] as const), view, actions.choose), acts(session, content, view, actions)),
     valueView(content, view, note(here, content, actions)),
     !mayChange(session, 'write', here.key) && locked(session),
@@ -68,14 +66,6 @@ function acts(session: Session, content: Content, view: View, { edit, deleted, c
     button('Download', { kind: isWhole ? 'quiet' : 'primary', mark: 'load', onclick: () => void download(valueQuery(key), fileName(key, content)) }),
     mayChange(session, 'delete', key) && button('Delete…', { kind: 'quiet', mark: 'trash', onclick: remove }),
     mayChange(session, 'write', key) && isEditable(content) && button('Edit', { mark: 'edit', onclick: edit }));
-}
-
-/** What is shown as if it were of now must be. */
-function outdated({ failure, heard }: OpenKey, { isOld }: Stored): Child {
-  if (failure === null && !isOld) return null;
-  return h('div.inset.warn', icon('warn'), h('span', failure === null
-    ? [h('b', 'This may be old. '), 'The partition of this key has no leader, so this is what a replica has.']
-    : [h('b', `This is from ${clock(heard)}. `), 'Since then the key could not be read: ', rich(explain(failure))]));
 }
 
 function note({ isReading }: OpenKey, { stored, packing, isWhole, bytes }: Content, { loadAll }: PanelActions): Child {
