@@ -42,6 +42,20 @@ public sealed class StackExchangeRedisTests(SteadyCluster steady) : IAsyncLifeti
     }
 
     [Fact]
+    public async Task Streams()
+    {
+        Assert.True(await Here.StreamCreateConsumerGroupAsync("se/stream", "billing"));
+        RedisValue id = await Here.StreamAddAsync("se/stream", "item", 17);
+        StreamEntry entry = Assert.Single(await There.StreamReadGroupAsync("se/stream", "billing", "ada"));
+        Assert.Equal((id, 17), (entry.Id, (int)entry["item"]));
+        Assert.Equal([id], (await Here.StreamAutoClaimIdsOnlyAsync("se/stream", "billing", "eve", 0, "0")).ClaimedIds);
+        Assert.Equal("eve", Assert.Single((await There.StreamPendingAsync("se/stream", "billing")).Consumers).Name);
+        Assert.Equal(1, await There.StreamAcknowledgeAsync("se/stream", "billing", id));
+        Assert.Equal(id, (await Here.StreamInfoAsync("se/stream")).LastGeneratedId);
+        Assert.True(await Here.KeyDeleteAsync("se/stream"));
+    }
+
+    [Fact]
     public async Task Lists()
     {
         Assert.Equal(3, await Here.ListRightPushAsync("se/list", ["a", "b", "c"]));
