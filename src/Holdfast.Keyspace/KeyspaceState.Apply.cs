@@ -140,8 +140,9 @@ public sealed partial class KeyspaceState
         }
 
         var target = new Target(this, command.Slot, command.Key);
-        if (command.Kind is not (CommandKind.Measure or CommandKind.Check or CommandKind.Call))
+        if (command.Kind is not (CommandKind.Measure or CommandKind.Call))
         {
+            // A check, too: it is all that the leader sees of a key that a script has read at another replica.
             NoteUse(target.Stored);
         }
 

@@ -141,6 +141,7 @@ internal static class ServerInfo
         Line(text, "total_net_output_bytes", server.Statistics.OutputBytes);
         Line(text, "rejected_connections", server.RefusedConnections());
         Line(text, "evicted_keys", CountEvicted(server, cluster));
+        Line(text, "evicted_clients", 0);
         Line(text, "keyspace_hits", server.Statistics.Hits);
         Line(text, "keyspace_misses", server.Statistics.Misses);
         Line(text, "pubsub_channels", server.Messages.Channels);

@@ -96,6 +96,18 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
+    public void The_check_by_which_a_script_confirms_what_it_read_is_a_use()
+    {
+        Put("key");
+        _arena.Uses.Seconds = 100;
+        var batch = new StoredBatch(BatchMode.Atomic);
+        batch.Add(Command.Check(Slot, "key"u8, Condition.RevisionIs(new Revision(1))));
+        Apply(batch.ToCommand());
+
+        Assert.Equal(100, Sample(EvictionPolicy.AllKeysLru).Rank);
+    }
+
+    [Fact]
     public void A_key_that_takes_the_place_of_an_expired_one_is_new()
     {
         Put("key", lifetime: Lifetime.At(2_000));
