@@ -21,7 +21,7 @@ internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, TimePr
     private (long Line, Exception Failure)? _first;
     private long _acknowledged;
 
-    /// <summary>The pairs that the cluster has acknowledged.</summary>
+    /// <summary>The pairs that the cluster has acknowledged; a collection in parts counts once.</summary>
     public long Acknowledged => Volatile.Read(ref _acknowledged);
 
     /// <summary>Once the import has ended: the line before which every pair is acknowledged.</summary>
@@ -104,7 +104,8 @@ internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, TimePr
                 await client.BatchAsync(Batch.Build(pair.Key, pair.Value, timeToLive), new WriteOptions { Timeout = retryFor }, cancellationToken);
             }
 
-            Interlocked.Increment(ref _acknowledged);
+            // An import that is resumed within a collection counts it, too.
+            Interlocked.Add(ref _acknowledged, pair.IsLaterPart && Acknowledged > 0 ? 0 : 1);
         }
         catch (Exception exception)
         {

@@ -14,4 +14,7 @@ internal readonly record struct Pair(byte[] Key, byte[] Value, TimeSpan? TimeToL
 
     /// <summary>When the key expires, in ms since the Unix epoch, if that is known in the place of its time to live; else zero.</summary>
     public long DeadlineMs { get; init; }
+
+    /// <summary>Whether it goes on with a long collection that an earlier pair began.</summary>
+    public bool IsLaterPart => Type != KeyType.String && new EditReader(Value).TryRead(out EditItem first) && first.Step == EditStep.Resume;
 }

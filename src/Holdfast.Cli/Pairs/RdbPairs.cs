@@ -40,8 +40,8 @@ internal sealed class RdbPairs(UnknownFields unknown, TimeProvider clock)
     {
         bool isFirstPart = true;
         bool isOver = false;
-        await foreach (RdbFileItem item in ItemsAsync(input, MayGoOn ? static (_, _) => { }
-        : null, cancellationToken))
+        Action<long, long> ignore = static (_, _) => { };
+        await foreach (RdbFileItem item in ItemsAsync(input, MayGoOn ? ignore : null, cancellationToken))
         {
             if (item.Kind == RdbItemKind.UnknownKey || (item.Kind == RdbItemKind.Library && !PassesLibraries) || item.Left.Length > 0)
             {

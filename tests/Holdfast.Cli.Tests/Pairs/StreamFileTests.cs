@@ -20,7 +20,7 @@ public sealed class StreamFileTests(ServedNode node) : IClassFixture<ServedNode>
         await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
         await old.GiveAsync([.. StreamSamples.Making, .. StreamSamples.Changing, .. StreamSamples.Long(fieldBytes: 100), "SAVE"]);
         string wanted = await old.ListAsync();
-        await ImportAsync(cluster, "dump.rdb");
+        Assert.StartsWith("6 imported", await ImportAsync(cluster, "dump.rdb"), StringComparison.Ordinal);
         Assert.Equal(wanted, await cluster.ListAsync());
         string[] all = ["XINFO", "STREAM", "jobs", "FULL"];
         string whole = await cluster.AskAsync(all);
@@ -51,16 +51,17 @@ public sealed class StreamFileTests(ServedNode node) : IClassFixture<ServedNode>
         Assert.Equal(wanted, await cluster.ListAsync());
     }
 
-    private async Task ImportAsync(ServerKeys cluster, string file)
+    private async Task<string> ImportAsync(ServerKeys cluster, string file)
     {
         await cluster.GiveAsync("FLUSHALL");
-        await RunAsync("import", file);
+        return await RunAsync("import", file);
     }
 
-    private async Task RunAsync(string command, string file)
+    private async Task<string> RunAsync(string command, string file)
     {
         var run = new CliRun { HasNodes = true };
         Assert.True(await run.RunAsync([command, _directory.PathOf(file), .. node.Flags]) == 0, run.Error);
         Assert.Empty(run.Error);
+        return run.Output;
     }
 }
