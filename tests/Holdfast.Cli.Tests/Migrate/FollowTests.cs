@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using Holdfast.Cli.Tests.Support;
 using Holdfast.Client;
 using Holdfast.Resp.Tests.Conformance;
@@ -42,7 +43,7 @@ public sealed class FollowTests : IDisposable
         Assert.Equal(0, await follow);
         Assert.Contains("the cluster has taken over", run.Output, StringComparison.Ordinal);
         Assert.Contains("left out 1 of SET", run.Output, StringComparison.Ordinal);
-        Assert.Equal(await old.ListAsync(), await cluster.ListAsync());
+        AssertSame(await old.ListAsync(), await cluster.ListAsync());
 
         await cluster.GiveAsync("SET text mine");
         Assert.Equal(1, await FollowAsync(node, out CliRun again));
@@ -118,7 +119,15 @@ public sealed class FollowTests : IDisposable
         Assert.Contains("--lost", other.Error, StringComparison.Ordinal);
         Assert.True(await other.RunAsync("migrate", "switch", "--lost", "--endpoint", node.Endpoint.ToString()) == 0, other.Error);
         Assert.Equal(0, await follow);
-        Assert.Equal(had, await cluster.ListAsync());
+        AssertSame(had, await cluster.ListAsync());
+    }
+
+    /// <summary>The switch sets deadlines by the time that is left, so they move by as long as its requests take. While following they are a day later.</summary>
+    private static void AssertSame(string wanted, string found)
+    {
+        static (string Key, long End)[] Read(string keys) =>
+            [.. keys.Split('\n').Select(line => line.Split(" until ")).Select(parts => (parts[0], parts is [_, var end] ? long.Parse(end, CultureInfo.InvariantCulture) : 0))];
+        Assert.Equal(Read(wanted), Read(found), (left, right) => left.Key == right.Key && Math.Abs(left.End - right.End) <= 60);
     }
 
     /// <summary>Waits until both have the same; deadlines are another matter as long as one follows.</summary>
