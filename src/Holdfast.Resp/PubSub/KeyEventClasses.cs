@@ -39,7 +39,7 @@ internal enum KeyEventClasses
     /// <summary><c>e</c>.</summary>
     Evicted = 1 << 9,
 
-    /// <summary><c>t</c>: there are no streams.</summary>
+    /// <summary><c>t</c>: a stream has changed.</summary>
     Stream = 1 << 10,
 
     /// <summary><c>d</c>: there are no modules.</summary>

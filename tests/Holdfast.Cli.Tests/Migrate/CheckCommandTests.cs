@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text.Json;
+using Holdfast.Cli.Migrate.Checking;
 using Holdfast.Cli.Tests.Support;
 using Holdfast.Resp.Tests.Conformance;
 
@@ -13,12 +14,24 @@ public sealed class CheckCommandTests : IDisposable
 
     public void Dispose() => _redis?.Dispose();
 
+    [Fact]
+    public void A_type_of_a_module_is_unknown_and_a_stream_is_not()
+    {
+        var sample = new KeySample();
+        foreach (string type in (string[])["stream", "ReJSON-RL", "ReJSON-RL"])
+        {
+            sample.Add(new SampledKey(0, [(byte)'k'], type, Length: 1, Bytes: 1, LeftMs: -1));
+        }
+
+        Assert.Equal([("ReJSON-RL", 2L)], sample.UnknownTypes.Select(unknown => (unknown.Type, unknown.Count)));
+    }
+
     [RedisFact]
     public async Task What_programs_use_and_Holdfast_lacks_is_named_and_what_will_differ()
     {
         Start("--maxmemory", "200mb", "--maxmemory-policy", "allkeys-lru", "--databases", "20", "--notify-keyspace-events", "KEA");
         Give(
-            "XADD events:1 * a 1", "XADD events:2 * a 1", "XLEN events:1", "SET user:17:name Ada EX 10000", "RPUSH queue a b c", "SWAPDB 3 4", "LASTSAVE", "ROLE",
+            "XADD events:1 * a 1", "XADD events:2 * a 1", "LOLWUT", "LOLWUT", "SET user:17:name Ada EX 10000", "RPUSH queue a b c", "SWAPDB 3 4", "LASTSAVE", "ROLE",
             "SELECT 17", "SET far 1", "SELECT 5", "HSET near f v", "FUNCTION LOAD \"#!lua name=shop\\nredis.register_function('buy', function() return 1 end)\"");
 
         using Socket shop = _redis!.Connect();
@@ -28,8 +41,7 @@ public sealed class CheckCommandTests : IDisposable
 
         foreach (string line in (string[])
             [
-                "missing 2 commands XADD (2×), XLEN (1×)",
-                "missing the type stream 2 keys have it of 6 that were looked at, such as events:",
+                "missing 1 command LOLWUT (2×)",
                 "missing database 17 it has 1 key, and the databases here go up to 15",
                 "differs SWAPDB renames all keys",
                 "differs maxmemory-policy allkeys-lru no key was evicted so far. Holdfast evicts only if all nodes are started with --maxmemory-policy allkeys-lru and a --max-memory, such as 200MiB",
@@ -38,7 +50,8 @@ public sealed class CheckCommandTests : IDisposable
                 "fine 1 library of functions shop: 'migrate follow' takes them along",
                 "fine 1 connection shop at ",
                 "user:*:name 17% string 3 B 3 B - all within 3 hours",
-                "Holdfast lacks 3 things that programs use there.",
+                "events:* 33% stream",
+                "Holdfast lacks 2 things that programs use there.",
             ])
         {
             Assert.Contains(line, Plain(run), StringComparison.Ordinal);
