@@ -89,4 +89,10 @@ public sealed record PlantedBugs
 
     /// <summary>A lock is released whatever its token is.</summary>
     public bool ReleasesLocksOfOthers { get; init; }
+
+    /// <summary>A lock is evicted like any other key.</summary>
+    public bool EvictsLocks { get; init; }
+
+    /// <summary>A key is evicted though a transaction has prepared something with it.</summary>
+    public bool EvictsKeysOfTransactions { get; init; }
 }

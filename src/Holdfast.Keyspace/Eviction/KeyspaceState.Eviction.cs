@@ -72,12 +72,12 @@ public sealed partial class KeyspaceState
         };
     }
 
-    private bool IsSpared(Record record) => IsLock(record) || KeptKeys.Contain(record.Key) || IsOfTransaction(record.Key);
+    private bool IsSpared(Record record) => (IsLock(record) && !Bugs.EvictsLocks) || KeptKeys.Contain(record.Key) || IsOfTransaction(record.Key);
 
     private static bool IsLock(Record record) =>
         record.HasDeadline && record.IsPlain(KeyType.String) && LockValue.TryRead(record.Value, out LockValue held) && LockHolder.IsOfAttempt(held.Holder);
 
-    private bool IsOfTransaction(ReadOnlySpan<byte> key) => !Locks.IsEmpty && Locks.OldestInTheWay(key, writes: true) is not null;
+    private bool IsOfTransaction(ReadOnlySpan<byte> key) => !Locks.IsEmpty && !Bugs.EvictsKeysOfTransactions && Locks.OldestInTheWay(key, writes: true) is not null;
 
     // Entries may lie between the leader's choice and this one: a key that they wrote, or that a transaction prepared, stays.
     private void Evict(in Command command, ref ApplyResult result)

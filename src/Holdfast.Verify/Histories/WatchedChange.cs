@@ -9,4 +9,5 @@ namespace Holdfast.Verify;
 /// <param name="Value">The value after a put.</param>
 /// <param name="HasDeadline">Whether the key is to expire.</param>
 /// <param name="Transaction">What it belongs to.</param>
-public sealed record WatchedChange(ulong Revision, ChangeKind Kind, string Key, string Value, bool HasDeadline, TransactionId Transaction);
+/// <param name="IsEvicted">Whether a delete was told as an eviction.</param>
+public sealed record WatchedChange(ulong Revision, ChangeKind Kind, string Key, string Value, bool HasDeadline, TransactionId Transaction, bool IsEvicted = false);

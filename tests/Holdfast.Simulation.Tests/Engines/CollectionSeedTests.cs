@@ -25,7 +25,7 @@ public class CollectionSeedTests(ITestOutputHelper output)
         }
 
         output.WriteLine(string.Join(", ", work.All.Select(kind => $"{kind.Kind} {kind.Count}")));
-        Assert.All(work.All.Where(kind => WorkCounts.IsOfCollections(kind.Kind)), kind => Assert.True(kind.Count > 0, $"{kind.Kind} never occurred"));
+        Assert.Empty(work.Missing(WorkKind.TreeRead, WorkKind.WaitInVain));
     }
 
     /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>

@@ -30,7 +30,7 @@ public class EngineSeedTests(ITestOutputHelper output)
         output.WriteLine(string.Join(", ", faults.All.Select(fault => $"{fault.Kind} {fault.Count}")));
         output.WriteLine(string.Join(", ", work.All.Select(kind => $"{kind.Kind} {kind.Count}")));
         Assert.All(FaultPlan.DefaultKinds, kind => Assert.True(faults[kind] > 0, $"{kind} never occurred"));
-        Assert.All(work.All.Where(kind => !WorkCounts.IsOfCollections(kind.Kind)), kind => Assert.True(kind.Count > 0, $"{kind.Kind} never occurred"));
+        Assert.Empty(work.Missing(WorkKind.SentAgain, WorkKind.WatchGap));
 
         void Judge(SeedResult result)
         {

@@ -16,8 +16,8 @@ public class LockSeedTests(ITestOutputHelper output)
         var results = new SeedResult[Seeds];
         Parallel.For(0, Seeds, i => results[i] = SeedRunner.Run((ulong)i + 1, Options, new EngineFactory()));
         Assert.All(results, result => Assert.True(result.Violation is null, result.Report));
-        output.WriteLine(string.Join(", ", results.Select(result => $"{result.LocksTaken} taken, {result.LateWrites} late")));
-        Assert.True(results.Sum(result => result.LocksTaken) > 20 && results.Sum(result => result.LateWrites) > 0);
+        output.WriteLine(string.Join(", ", results.Select(result => $"{result.Work[WorkKind.LockTaken]} taken, {result.Work[WorkKind.LateWrite]} late")));
+        Assert.True(results.Sum(result => result.Work[WorkKind.LockTaken]) > 20 && results.Sum(result => result.Work[WorkKind.LateWrite]) > 0);
     }
 
     /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
@@ -36,6 +37,14 @@ public sealed class EngineFactory : ISimNodeFactory
             CompareMicros = 500 * VirtualTime.Millisecond,
             MaxHistoryBytes = environment.HistoryBytes,
             HistoryMs = environment.HistoryMs,
+            MaxMemoryBytes = environment.Bug switch
+            {
+                PlantedBug.EvictsTooLittle => environment.Memory.MaxBytes * 5 / 4,
+                PlantedBug.EvictsTooMuch => environment.Memory.MaxBytes / 2,
+                _ => environment.Memory.MaxBytes,
+            },
+            EvictionPolicy = environment.Bug == PlantedBug.EvictsNothing ? EvictionPolicy.NoEviction : environment.Memory.Policy,
+            EvictionSamples = environment.Memory.Samples,
             Bugs = BugsOf(environment.Bug),
             Raft = new RaftOptions
             {
@@ -81,5 +90,7 @@ public sealed class EngineFactory : ISimNodeFactory
         LosesEditsOfSnapshots = bug == PlantedBug.LosesEditsOfSnapshots,
         KeepsTurns = bug == PlantedBug.KeepsTurns,
         ReleasesLocksOfOthers = bug == PlantedBug.ReleasesLocksOfOthers,
+        EvictsLocks = bug == PlantedBug.EvictsLocks,
+        EvictsKeysOfTransactions = bug == PlantedBug.EvictsKeysOfTransactions,
     };
 }

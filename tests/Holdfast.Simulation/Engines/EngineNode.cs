@@ -95,6 +95,9 @@ public sealed class EngineNode : ISimNode
     public ulong Cluster => HasStopped ? 0 : _engine!.ClusterTag;
 
     /// <inheritdoc/>
+    public long UsedBytes => HasStopped ? 0 : _engine!.UsedMemoryBytes;
+
+    /// <inheritdoc/>
     public bool HasWork => !HasStopped && _engine!.HasWork;
 
     /// <inheritdoc/>

@@ -1,9 +1,9 @@
-using Holdfast.Primitives;
+using Holdfast.Api;
 
 namespace Holdfast.Simulation;
 
 /// <summary>Clients that fight for one lock, and the rules that hold of it.</summary>
-internal sealed class LockFight
+internal sealed class LockFight : ISideWork
 {
     private const int Contenders = 5;
 
@@ -14,6 +14,7 @@ internal sealed class LockFight
     private readonly TokenLog _log = new();
     private readonly LockContender[] _contenders;
     private readonly LockContender _reader;
+    private string? _written;
 
     /// <summary>A fight that has not begun.</summary>
     public LockFight(World world)
@@ -23,34 +24,44 @@ internal sealed class LockFight
         _reader = new LockContender(world, Contenders, _log, world.Random.Fork());
     }
 
-    /// <summary>How often somebody had the lock.</summary>
-    public int Tenures => _contenders.Sum(contender => contender.Tenures.Count);
-
-    /// <summary>How many writes of former holders were refused.</summary>
-    public int Refused => _log.Refused;
-
-    /// <summary>Begins.</summary>
+    /// <inheritdoc/>
     public void Start() => Array.ForEach(_contenders, contender => contender.Start());
 
-    /// <summary>Ends it in calm; gives the rule that was broken, and how, or null.</summary>
-    public (string Rule, string Broken)? End()
+    /// <inheritdoc/>
+    public void End()
     {
         Array.ForEach(_contenders, contender => contender.Stop());
         bool isOver = _world.RunUntil(() => Array.TrueForAll(_contenders, contender => contender.IsIdle), _world.Now + FreeMicros);
         if (!isOver && _world.ClocksLostAt == long.MaxValue)
         {
-            return ("a lock goes on to the next in calm", $"{_contenders.Count(contender => !contender.IsIdle)} clients still wait for the lock");
+            _world.Fail("a lock goes on to the next in calm", $"{_contenders.Count(contender => !contender.IsIdle)} clients still wait for the lock");
         }
 
         // Where most clocks were wrong at once, the time of a partition may stand still for long, and keys don't expire meanwhile.
         Array.ForEach(_contenders, contender => contender.Leave());
+        _reader.ReadLog(read => _written = read);
+        _world.RunUntil(() => _written is not null, _world.Now + FreeMicros);
+    }
 
-        string? text = null;
-        _reader.ReadLog(read => text = read);
-        _world.RunUntil(() => text is not null, _world.Now + FreeMicros);
-        return _log.Check(text ?? "").FirstOrDefault() is { } broken ? (nameof(TokenLog), broken)
-            : FindTwoHolders() is { } two ? ("a lock has one holder", two)
-            : null;
+    /// <inheritdoc/>
+    public void Check(IReadOnlyList<WatchedPartition> watches)
+    {
+        _world.Expect(nameof(TokenLog), _log.Check(_world.Options.HasEviction ? WrittenAsTold(watches) : _written ?? "").FirstOrDefault());
+        _world.Expect("a lock has one holder", FindTwoHolders());
+    }
+
+    /// <inheritdoc/>
+    public void Count(WorkCounts work)
+    {
+        work.Add(WorkKind.LockTaken, _contenders.Sum(contender => contender.Tenures.Count));
+        work.Add(WorkKind.LateWrite, _log.Refused);
+    }
+
+    /// <summary>All that holders have written, with what was evicted of it.</summary>
+    private static string WrittenAsTold(IReadOnlyList<WatchedPartition> watches)
+    {
+        WatchedChange[] changes = [.. watches.SelectMany(watch => watch.Changes).Where(change => change.Key == LockContender.Log)];
+        return string.Concat(changes.Where((_, i) => i == changes.Length - 1 || changes[i + 1].Kind != ChangeKind.Put).Select(change => change.Value));
     }
 
     /// <summary>Two tenures at one time, or in another order than their tokens. Where most clocks were wrong at once, the time of the cluster leaps, and so do the ends of locks.</summary>

@@ -19,6 +19,9 @@ public interface ISimNode : IDisposable
     /// <summary>The cluster that the node's disk belongs to; zero while it is none's, and for nodes that know only one.</summary>
     ulong Cluster => 0;
 
+    /// <summary>The bytes of memory that its keys take, as far as it counts them.</summary>
+    long UsedBytes => 0;
+
     /// <summary>The node was removed from its cluster: once its process has stopped, it isn't started again.</summary>
     bool HasLeft => false;
 

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Primitives;
 
 namespace Holdfast.Simulation;
@@ -43,6 +44,9 @@ public sealed record NodeEnvironment
 
     /// <summary>How long it keeps them, in ms of its own time: for ever, since that may jump by days when most clocks do.</summary>
     public ulong HistoryMs => 1UL << 60;
+
+    /// <summary>How much memory it gives its keys, and which of them make room.</summary>
+    public required MemorySettings Memory { get; init; }
 
     /// <summary>The node's clocks.</summary>
     public required SimClock Clock { get; init; }

@@ -104,4 +104,22 @@ public enum PlantedBug
 
     /// <summary>Who releases a lock that it has lost releases that of its next holder.</summary>
     ReleasesLocksOfOthers,
+
+    /// <summary>A lock is evicted like any other key.</summary>
+    EvictsLocks,
+
+    /// <summary>A key is evicted though a transaction has prepared something with it.</summary>
+    EvictsKeysOfTransactions,
+
+    /// <summary>Watches are told of an eviction as if a client had deleted the key. The world plants it: they don't ask for the difference.</summary>
+    TellsEvictionsAsDeletes,
+
+    /// <summary>Full memory refuses writes, whatever the policy is.</summary>
+    EvictsNothing,
+
+    /// <summary>A node keeps more keys than its memory allows.</summary>
+    EvictsTooLittle,
+
+    /// <summary>A node leaves half of its memory unused.</summary>
+    EvictsTooMuch,
 }

@@ -26,12 +26,6 @@ public sealed record SeedResult
     /// <summary>How often an answer showed that a key had ended by its deadline.</summary>
     public required int Ended { get; init; }
 
-    /// <summary>How often a client had the lock that some fought for.</summary>
-    public int LocksTaken { get; init; }
-
-    /// <summary>How many writes were refused, since another client had the lock by then.</summary>
-    public int LateWrites { get; init; }
-
     /// <summary>How often each fault occurred.</summary>
     public required FaultCounts Faults { get; init; }
 
@@ -57,6 +51,6 @@ public sealed record SeedResult
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
         $"seed {Seed}: {Nodes} nodes, {Invoked} operations, {Acknowledged} acknowledged, {NotApplied} not applied, {Unknown} unknown, {Ended} keys ended, "
-        + $"{Work[WorkKind.SentAgain]} sent again, {Work[WorkKind.Resolved]} resolved, {Work[WorkKind.Batch]} batches, "
+        + $"{Work[WorkKind.SentAgain]} sent again, {Work[WorkKind.Resolved]} resolved, {Work[WorkKind.Batch]} batches, {Work[WorkKind.SideOperation]} operations of further clients, "
         + $"{VirtualMicros / 1e6:F1} s, hash {TraceHash:x16}{(Violation is null ? "" : $", BROKE {Violation.Rule}")}");
 }

@@ -16,7 +16,7 @@ public sealed class SeedRunner : IDisposable
     private readonly FaultPlan _plan;
     private readonly List<SimClient> _clients = [];
     private readonly List<PartitionWatch> _watches = [];
-    private LockFight? _locks;
+    private readonly List<ISideWork> _sides = [];
 
     private SeedRunner(ulong seed, SimulationOptions options, ISimNodeFactory factory)
     {
@@ -58,12 +58,7 @@ public sealed class SeedRunner : IDisposable
         _world.StartFounders();
         AddClients();
         AddWatches();
-        if (_options.World.HasLocks)
-        {
-            _locks = new LockFight(_world);
-            _locks.Start();
-        }
-
+        AddSideWork();
         _world.Run(_options.WarmUpMicros);
         _plan.Begin();
         _world.Run(_options.WarmUpMicros + _options.FaultMicros);
@@ -95,6 +90,21 @@ public sealed class SeedRunner : IDisposable
         }
     }
 
+    private void AddSideWork()
+    {
+        if (_options.World.HasEviction)
+        {
+            _sides.Add(new CacheTraffic(_world, Repetitions));
+        }
+
+        if (_options.World.HasLocks)
+        {
+            _sides.Add(new LockFight(_world));
+        }
+
+        _sides.ForEach(side => side.Start());
+    }
+
     // A token holds for ten minutes by the time of the partition, which most clocks at once can move by days: then it promises nothing.
     // A session that is forgotten refuses.
     private Repetition[] Repetitions => !_world.Factory.KnowsRepetition ? []
@@ -122,11 +132,7 @@ public sealed class SeedRunner : IDisposable
             !_world.Factory.Supports(FaultKind.ReplicaMove) || _world.RunUntil(() => Membership.Missing(_world) is null, _world.Now + _options.MendMicros, every: 100 * VirtualTime.Millisecond),
             () => $"{Membership.Missing(_world)}\n{ExplainNodes()}");
 
-        if (_locks?.End() is { } broken)
-        {
-            _world.Fail(broken.Rule, broken.Broken);
-        }
-
+        _sides.ForEach(side => side.End());
         CheckWaiting();
         string[] keys = _history.Operations.SelectMany(KeysToRead).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToArray();
         SimClient reader = new(_world, _history, _options.Clients, new ReadEach(_options.Clients, keys), _world.Random.Fork());
@@ -197,6 +203,11 @@ public sealed class SeedRunner : IDisposable
     private LinearizabilityResult CheckHistory()
     {
         WatchedPartition[] watches = [.. _watches.Select(watch => watch.Told)];
+        foreach (ISideWork side in _sides.TakeWhile(_ => _world.Violation is null))
+        {
+            side.Check(watches);
+        }
+
         if (HistoryCheck.FirstBroken(_history.Operations, watches, !_world.KeepsAllHistory, _options.Clients, PartitionOf) is { } broken)
         {
             _world.Fail(broken.Rule, broken.Broken);
@@ -245,9 +256,7 @@ public sealed class SeedRunner : IDisposable
         NotApplied = _history.Count(OperationOutcome.NotApplied),
         Unknown = _history.Count(OperationOutcome.Unknown),
         Faults = _world.Faults,
-        LocksTaken = _locks?.Tenures ?? 0,
-        LateWrites = _locks?.Refused ?? 0,
-        Work = WorkCounts.Of(_history.Operations, _watches),
+        Work = WorkCounts.Of(_history.Operations, _watches, _sides),
         Ended = order.Ended,
         Undecided = order.Undecided,
         VirtualMicros = _world.Now,

@@ -6,11 +6,15 @@ namespace Holdfast.Simulation;
 /// <summary>What the program takes: see <see cref="Usage"/>.</summary>
 public static class SimulationCommand
 {
-    private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]";
+    private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]"
+        + " [--eviction yes|no]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
     private const int FoundingAt = 3;
+
+    // One in so many has the clients of a cache instead of the others.
+    private const int EvictionEach = 7;
 
     /// <summary>Runs seeds and prints their counts. 0: all rules held; 1: one was broken, and the report says how to see it again; 2: bad usage.</summary>
     public static int Run(IReadOnlyList<string> args, ISimNodeFactory factory, TextWriter output)
@@ -26,6 +30,7 @@ public static class SimulationCommand
         // A soak goes through all types in turn with strings alone, has clients that fight for a lock in half of either, and steers to rare faults, unless it is told.
         bool alternates = args.Contains("--soak") && !args.Contains("--types");
         bool locksInTurn = args.Contains("--soak") && !args.Contains("--locks");
+        bool evictsInTurn = args.Contains("--soak") && !args.Contains("--eviction") && !args.Contains("--plant");
         bool steers = args.Contains("--soak") && !args.Contains("--faults") && !args.Contains("--plant");
         Totals totals = new();
         var rare = new RareFaults(totals.Faults);
@@ -35,6 +40,7 @@ public static class SimulationCommand
                 : seed % FoundingEach == FoundingAt ? SimulationOptions.Founding
                 : WithFaults(options, rare.Next(FaultPlan.DefaultKinds));
             one = locksInTurn && seed % 4 < 2 ? WithLocks(one) : one;
+            one = evictsInTurn && seed % EvictionEach == 0 && seed % FoundingEach != FoundingAt ? one.Evicting() : one;
             SeedResult result = SeedRunner.Run(seed, alternates && seed % 2 == 0 ? OfAllTypes(one) : one, factory);
             output.WriteLine(result);
             totals.Add(result);
@@ -84,6 +90,9 @@ public static class SimulationCommand
                 case "--locks" when value is "yes" or "no":
                     options = value == "yes" ? WithLocks(options) : options;
                     break;
+                case "--eviction" when value is "yes" or "no":
+                    options = value == "yes" ? options.Evicting() : options;
+                    break;
                 case "--proxies" when int.TryParse(value, CultureInfo.InvariantCulture, out int proxies):
                     options = options with { World = options.World with { Proxies = proxies } };
                     break;
@@ -102,7 +111,7 @@ public static class SimulationCommand
         faults.SequenceEqual(SimulationOptions.Founding.Faults) ? SimulationOptions.Founding with { World = SimulationOptions.Founding.World with { Bug = options.World.Bug } }
         : options with { Faults = faults, World = options.World with { Faults = faults == FaultPlan.DefaultKinds ? [] : faults } };
 
-    private static SimulationOptions OfAllTypes(SimulationOptions options) => options with { World = options.World with { HasCollections = true } };
+    private static SimulationOptions OfAllTypes(SimulationOptions options) => options with { World = options.World with { HasCollections = !options.World.HasEviction } };
 
     private static bool TryParseFaults(string text, out FaultKind[] faults)
     {

@@ -1,3 +1,5 @@
+using Holdfast.Api;
+
 namespace Holdfast.Simulation;
 
 /// <summary>How a seed is run: first undisturbed, then with faults, then in calm until all has converged.</summary>
@@ -31,30 +33,22 @@ public sealed record SimulationOptions
         SettleMicros = 13 * VirtualTime.Second,
     };
 
-    /// <summary>How a seed is run to find a bug: with the faults that bring it to light.</summary>
-    public SimulationOptions Planting(PlantedBug bug) => this with
+    /// <summary>The same with the clients of a cache and of a lock, in the place of those that count on their keys to stay.</summary>
+    public SimulationOptions Evicting(EvictionPolicy? policy = null) =>
+        this with { World = World with { HasEviction = true, Policy = policy ?? World.Policy, HasLocks = true }, Clients = 0, MinOperations = 0 };
+
+    /// <summary>How a seed is run to find a bug: with the clients and the faults that bring it to light.</summary>
+    public SimulationOptions Planting(PlantedBug bug) => (bug switch
     {
-        World = World with { Bug = bug, HasLocks = World.HasLocks || bug == PlantedBug.ReleasesLocksOfOthers, HasCollections = World.HasCollections || bug is PlantedBug.ChangesSharedBlocks or PlantedBug.LosesEditsOfSnapshots or PlantedBug.KeepsTurns, Nodes = bug == PlantedBug.ReplacesNeededDisks ? MislaidDisk.Nodes : World.Nodes },
-        FaultMicros = bug == PlantedBug.ReplacesNeededDisks ? MislaidDisk.LastsMicros + VirtualTime.Second : FaultMicros,
-        Faults = bug switch
-        {
-            PlantedBug.CommitsOldTermEntry => [FaultKind.FigureEight],
-            PlantedBug.ReadsByOwnClock or PlantedBug.StampsByOwnClock =>
-                [FaultKind.ClockJump, FaultKind.LeadershipTransfer, FaultKind.Crash],
-            PlantedBug.SkipsChangesOfSnapshots or PlantedBug.LosesEditsOfSnapshots => [FaultKind.ReplicaMove],
-            PlantedBug.ChangesSharedBlocks or PlantedBug.SkipsReadIndex => [FaultKind.LeadershipTransfer],
-            PlantedBug.ReadsWithoutRound => [FaultKind.IsolatedLeader, FaultKind.OneWayPartition, FaultKind.Pause],
-            PlantedBug.WipedReplicaVotes => [FaultKind.WipedVoter],
-            PlantedBug.FormsInOneRound => [FaultKind.LostFounder],
-            PlantedBug.BeginsLostReplicas => [FaultKind.WipedDisk],
-            PlantedBug.ReplacesNeededDisks => [FaultKind.MislaidDisk],
-            PlantedBug.OldCopyVotes => [FaultKind.RestoredCopy],
-            PlantedBug.ForgetsEndedTransactions => [FaultKind.CrashInTransaction],
-            PlantedBug.PreparedTooSoon => [FaultKind.Upgrade],
-            PlantedBug.LosesLocksInSnapshots or PlantedBug.TakesOpenForCommitted or PlantedBug.TakesOpenForAborted => [FaultKind.CrashInTransaction, FaultKind.ForcedSnapshot],
-            _ => Faults,
-        },
-    };
+        PlantedBug.ReleasesLocksOfOthers => this with { World = World with { HasLocks = true } },
+        PlantedBug.ChangesSharedBlocks or PlantedBug.LosesEditsOfSnapshots or PlantedBug.KeepsTurns => this with { World = World with { HasCollections = true } },
+
+        // Other policies seldom choose a key that was just used.
+        PlantedBug.EvictsLocks => Evicting(EvictionPolicy.VolatileTtl),
+        PlantedBug.EvictsKeysOfTransactions => Evicting(EvictionPolicy.AllKeysRandom),
+        >= PlantedBug.TellsEvictionsAsDeletes and <= PlantedBug.EvictsTooMuch => Evicting(),
+        _ => this,
+    }).WithFaultsFor(bug);
 
     /// <summary>How many clients there are.</summary>
     public int Clients { get; init; } = 8;
@@ -76,4 +70,34 @@ public sealed record SimulationOptions
 
     /// <summary>How long the replicas may take to converge once the clients are quiet, in µs.</summary>
     public long ConvergeMicros { get; init; } = 10 * VirtualTime.Second;
+
+    private SimulationOptions WithFaultsFor(PlantedBug bug) => this with
+    {
+        World = World with { Bug = bug, Nodes = bug == PlantedBug.ReplacesNeededDisks ? MislaidDisk.Nodes : World.Nodes },
+        FaultMicros = bug switch
+        {
+            PlantedBug.ReplacesNeededDisks => MislaidDisk.LastsMicros + VirtualTime.Second,
+            >= PlantedBug.TellsEvictionsAsDeletes and <= PlantedBug.EvictsTooMuch => 0,
+            _ => FaultMicros,
+        },
+        Faults = bug switch
+        {
+            PlantedBug.CommitsOldTermEntry => [FaultKind.FigureEight],
+            PlantedBug.ReadsByOwnClock or PlantedBug.StampsByOwnClock =>
+                [FaultKind.ClockJump, FaultKind.LeadershipTransfer, FaultKind.Crash],
+            PlantedBug.SkipsChangesOfSnapshots or PlantedBug.LosesEditsOfSnapshots => [FaultKind.ReplicaMove],
+            PlantedBug.ChangesSharedBlocks or PlantedBug.SkipsReadIndex => [FaultKind.LeadershipTransfer],
+            PlantedBug.ReadsWithoutRound => [FaultKind.IsolatedLeader, FaultKind.OneWayPartition, FaultKind.Pause],
+            PlantedBug.WipedReplicaVotes => [FaultKind.WipedVoter],
+            PlantedBug.FormsInOneRound => [FaultKind.LostFounder],
+            PlantedBug.BeginsLostReplicas => [FaultKind.WipedDisk],
+            PlantedBug.ReplacesNeededDisks => [FaultKind.MislaidDisk],
+            PlantedBug.OldCopyVotes => [FaultKind.RestoredCopy],
+            PlantedBug.ForgetsEndedTransactions or PlantedBug.EvictsKeysOfTransactions => [FaultKind.CrashInTransaction],
+            >= PlantedBug.EvictsLocks and <= PlantedBug.EvictsTooMuch => [],
+            PlantedBug.PreparedTooSoon => [FaultKind.Upgrade],
+            PlantedBug.LosesLocksInSnapshots or PlantedBug.TakesOpenForCommitted or PlantedBug.TakesOpenForAborted => [FaultKind.CrashInTransaction, FaultKind.ForcedSnapshot],
+            _ => Faults,
+        },
+    };
 }

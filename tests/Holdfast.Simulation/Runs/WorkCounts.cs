@@ -85,6 +85,18 @@ public enum WorkKind
 
     /// <summary>A client waited for an element, and there was none for it.</summary>
     WaitInVain,
+
+    /// <summary>A client had the lock that some fought for.</summary>
+    LockTaken,
+
+    /// <summary>A write was refused, since another client had the lock by then.</summary>
+    LateWrite,
+
+    /// <summary>A client asked something whose history is judged apart from that of the others.</summary>
+    SideOperation,
+
+    /// <summary>A key was evicted.</summary>
+    Evicted,
 }
 
 /// <summary>How often each kind of work occurred.</summary>
@@ -103,11 +115,11 @@ public sealed class WorkCounts
     /// <summary>Every kind with its count, in the order of kinds.</summary>
     public IEnumerable<(WorkKind Kind, long Count)> All => AllKinds.Select(kind => (kind, this[kind]));
 
-    /// <summary>Whether it is about collections, which not all runs have.</summary>
-    public static bool IsOfCollections(WorkKind kind) => kind >= WorkKind.TreeRead;
+    /// <summary>The kinds from one to another that never occurred. Those of the same clients follow one another.</summary>
+    public IEnumerable<WorkKind> Missing(WorkKind first, WorkKind last) => AllKinds.Where(kind => kind >= first && kind <= last && this[kind] == 0);
 
-    /// <summary>Counts the operations of a history, and what watches were told.</summary>
-    internal static WorkCounts Of(IEnumerable<ClientOperation> history, IEnumerable<PartitionWatch> watches)
+    /// <summary>Counts the operations of a history, what watches were told, and what further clients did.</summary>
+    internal static WorkCounts Of(IEnumerable<ClientOperation> history, IEnumerable<PartitionWatch> watches, IEnumerable<ISideWork> sides)
     {
         WorkCounts counts = new();
         foreach (ClientOperation operation in history)
@@ -130,6 +142,11 @@ public sealed class WorkCounts
             counts._counts[(int)WorkKind.WatchGap] += watch.Gaps;
         }
 
+        foreach (ISideWork side in sides)
+        {
+            side.Count(counts);
+        }
+
         return counts;
     }
 
@@ -141,6 +158,9 @@ public sealed class WorkCounts
             _counts[i] += other._counts[i];
         }
     }
+
+    /// <summary>Counts a kind so many times more.</summary>
+    internal void Add(WorkKind kind, long count) => _counts[(int)kind] += count;
 
     private void CountAttempts(ClientOperation operation)
     {
@@ -185,5 +205,5 @@ public sealed class WorkCounts
         }
     }
 
-    private void CountIf(bool occurred, WorkKind kind) => _counts[(int)kind] += occurred ? 1 : 0;
+    private void CountIf(bool occurred, WorkKind kind) => Add(kind, occurred ? 1 : 0);
 }

@@ -68,7 +68,7 @@ internal sealed class PartitionWatch(World world, PartitionId partition, SeededR
             Partition = partition,
             Revision = new Revision(Position),
             Argument = random.Next(3) * 200,
-            Value = ChangeItem.AskForEdits,
+            Value = world.Options.Bug == PlantedBug.TellsEvictionsAsDeletes ? ChangeItem.AskForEdits : ChangeItem.AndEvictions(ChangeItem.AskForEdits),
         };
         Send(request, (in Reply reply) =>
         {
@@ -132,7 +132,7 @@ internal sealed class PartitionWatch(World world, PartitionId partition, SeededR
         {
             _changes.Add(new WatchedChange(
                 item.Revision.Value, item.Kind, Encoding.Latin1.GetString(item.Key), Encoding.Latin1.GetString(item.Value), item.DeadlineMs != 0,
-                item.Transaction));
+                item.Transaction, item.IsEvicted));
         }
 
         if (!page.IsEmpty)

@@ -127,6 +127,7 @@ public sealed class SimHost
             Partitions = _world.Options.Partitions,
             Transport = new SimTransport(_world, this, _random.Fork()),
             HistoryBytes = _world.HistoryBytes,
+            Memory = _world.Memory,
             Disk = Disk,
             HasOlderCopy = Disk.HasOlderCopy || Disk.IsDamaged,
             Lanes = lanes,

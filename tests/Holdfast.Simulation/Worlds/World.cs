@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 
@@ -33,12 +34,17 @@ public sealed class World : IDisposable
             Network.Register(host);
         }
 
-        KeepsAllHistory = random.Chance(0.7);
+        // Watches alone know which keys were evicted.
+        KeepsAllHistory = random.Chance(0.7) || options.HasEviction;
         if (random.Chance(0.2))
         {
             // Wrong from the start, which no jump tells anyone.
             random.Pick(_hosts).Clock.JumpWall(NodeFaults.SomeJump(random));
         }
+
+        Memory = options.HasEviction
+            ? new MemorySettings(random.Next(64, 128) * 1024, options.Policy ?? (EvictionPolicy)random.Next(1, EvictionPolicies.Names.Count), random.Next(1, 10))
+            : new MemorySettings(0, EvictionPolicy.NoEviction, MemorySettings.DefaultSamples);
     }
 
     /// <summary>The number that all else follows from.</summary>
@@ -52,6 +58,9 @@ public sealed class World : IDisposable
 
     /// <summary>How many bytes of its changes each partition keeps.</summary>
     public long HistoryBytes => KeepsAllHistory ? 1L << 30 : 2_048;
+
+    /// <summary>How much memory each node gives its keys, and which of them make room.</summary>
+    public MemorySettings Memory { get; }
 
     /// <summary>Virtual time in µs.</summary>
     public long Now { get; private set; }
@@ -137,6 +146,15 @@ public sealed class World : IDisposable
         {
             Violation = new Violation(Seed, Now, rule, explanation, Options.Arguments);
             Record(TraceKind.Violation, -1, note: $"{rule}: {explanation}");
+        }
+    }
+
+    /// <summary>Ends the run if a checker has found something.</summary>
+    internal void Expect(string rule, string? broken)
+    {
+        if (broken is not null)
+        {
+            Fail(rule, broken);
         }
     }
 

@@ -1,3 +1,5 @@
+using Holdfast.Api;
+
 namespace Holdfast.Simulation;
 
 /// <summary>What a world is made of.</summary>
@@ -21,6 +23,12 @@ public sealed record WorldOptions
     /// <summary>Whether further clients fight for a lock.</summary>
     public bool HasLocks { get; init; }
 
+    /// <summary>Whether nodes have little memory and evict keys, and clients use them as a cache.</summary>
+    public bool HasEviction { get; init; }
+
+    /// <summary>Which keys they evict then; null: as the seed has it.</summary>
+    public EvictionPolicy? Policy { get; init; }
+
     /// <summary>How much faster or slower than the world a node's clock may run, as a share.</summary>
     public double MaxClockDrift { get; init; } = 0.001;
 
@@ -38,5 +46,6 @@ public sealed record WorldOptions
 
     /// <summary>The arguments of the simulator's command that ask for such a world, each after a space.</summary>
     internal string Arguments =>
-        $"{(Bug == PlantedBug.None ? "" : $" --plant {Bug}")}{(HasCollections ? " --types all" : "")}{(HasLocks ? " --locks yes" : "")}{(Proxies == 0 ? "" : $" --proxies {Proxies}")}{(Faults.Count == 0 ? "" : $" --faults {string.Join(',', Faults)}")}";
+        $"{(Bug == PlantedBug.None ? "" : $" --plant {Bug}")}{(HasCollections ? " --types all" : "")}{(HasLocks ? " --locks yes" : "")}{(HasEviction ? " --eviction yes" : "")}"
+        + $"{(Proxies == 0 ? "" : $" --proxies {Proxies}")}{(Faults.Count == 0 ? "" : $" --faults {string.Join(',', Faults)}")}";
 }

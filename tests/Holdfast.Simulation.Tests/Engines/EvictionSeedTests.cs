@@ -1,0 +1,39 @@
+using Holdfast.Api;
+using Xunit.Abstractions;
+
+namespace Holdfast.Simulation.Tests;
+
+/// <summary>As <see cref="EngineSeedTests"/>, with nodes that have little memory, and clients that use them as a cache.</summary>
+public class EvictionSeedTests(ITestOutputHelper output)
+{
+    private const int MostHunted = 20;
+
+    private static readonly SimulationOptions Options = new() { World = new WorldOptions { SpareNodes = 2, Proxies = 1 } };
+
+    [Theory]
+    [InlineData(EvictionPolicy.AllKeysLru, 7)]
+    [InlineData(EvictionPolicy.VolatileRandom, 2)]
+    public void A_cache_holds_every_rule_of_eviction(EvictionPolicy policy, ulong seed)
+    {
+        SeedResult result = SeedRunner.Run(seed, Options.Evicting(policy), new EngineFactory());
+
+        Assert.True(result.Violation is null, result.Report);
+        Assert.True(result.Work[WorkKind.Evicted] > 100 && result.Work[WorkKind.LockTaken] > 0, result.ToString());
+    }
+
+    /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
+    [Theory]
+    [InlineData(PlantedBug.EvictsLocks, "locks and lasting keys are not evicted")]
+    [InlineData(PlantedBug.EvictsKeysOfTransactions, "keys of open transactions are not evicted")]
+    [InlineData(PlantedBug.TellsEvictionsAsDeletes, "evictions are told as such")]
+    [InlineData(PlantedBug.EvictsNothing, "writers make progress in calm")]
+    [InlineData(PlantedBug.EvictsTooLittle, "memory comes back under its bound")]
+    [InlineData(PlantedBug.EvictsTooMuch, "no more is evicted than is needed")]
+    public void A_planted_bug_is_found(PlantedBug bug, string rule)
+    {
+        var options = new SimulationOptions { World = new WorldOptions { Nodes = 3 } };
+        SeedResult? found = BugHunt.Find(bug, options, new EngineFactory(), firstSeed: 1, MostHunted, rule);
+        Assert.True(found is not null, $"{bug} was not found in {MostHunted} seeds");
+        output.WriteLine(found.ToString());
+    }
+}
