@@ -95,4 +95,10 @@ public sealed record PlantedBugs
 
     /// <summary>A key is evicted though a transaction has prepared something with it.</summary>
     public bool EvictsKeysOfTransactions { get; init; }
+
+    /// <summary>A stream without entries takes its next ID from the clock alone.</summary>
+    public bool ForgetsLastStreamId { get; init; }
+
+    /// <summary>Of several entries that a consumer gets, the last one stays new to its group.</summary>
+    public bool DeliversAgain { get; init; }
 }

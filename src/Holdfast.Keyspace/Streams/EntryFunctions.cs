@@ -38,7 +38,7 @@ internal static class EntryFunctions
             return ApplyStatus.Applied;
         }
 
-        StreamItem counters = stream.View.Counters;
+        StreamItem counters = call.Bugs.ForgetsLastStreamId && stream.View.Length == 0 ? stream.View.Counters with { Id = StreamId.Zero } : stream.View.Counters;
         if (counters.Id.Next is not { } next)
         {
             return call.Refuse("The stream has exhausted the last possible ID, unable to add more items"u8);

@@ -202,7 +202,7 @@ internal static class ReadFunctions
                 }
             }
 
-            stream.Put(group);
+            stream.Put(call.Bugs.DeliversAgain && ids.Count > 1 ? group with { Id = ids[^2] } : group);
         }
 
         // The consumer's own pending entries; of one that was deleted meanwhile, the ID alone.

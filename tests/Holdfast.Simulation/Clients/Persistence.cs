@@ -41,7 +41,7 @@ internal sealed class Persistence
         if (_isOpening)
         {
             // Only strings can be got.
-            Operation read = CollectionKeys.Has(_operation.Key) ? Operation.Measure : Operation.Get;
+            Operation read = CollectionKeys.Has(_operation.Key) || StreamAsks.Has(_operation.Key) ? Operation.Measure : Operation.Get;
             identity = new WriteIdentity(_session!.First, null);
             return new ClientOperation
             {

@@ -3,6 +3,9 @@ namespace Holdfast.Simulation;
 /// <summary>The clients of some <see cref="ISideWork"/>, numbered as they come, with a history of their own.</summary>
 internal sealed class SideClients(World world)
 {
+    /// <summary>Above those of all other clients: idempotency tokens begin with it.</summary>
+    public const int FirstNumber = 100;
+
     /// <summary>Longer than a client goes on with one write.</summary>
     private const long StopMicros = 10 * VirtualTime.Second;
 
@@ -17,7 +20,8 @@ internal sealed class SideClients(World world)
     /// <summary>Starts one, with a workload for its number.</summary>
     public SimClient Add(Func<int, IWorkload> workload)
     {
-        var client = new SimClient(world, _history, _clients.Count, workload(_clients.Count), world.Random.Fork());
+        int number = FirstNumber + _clients.Count;
+        var client = new SimClient(world, _history, number, workload(number), world.Random.Fork());
         _clients.Add(client);
         client.Start();
         return client;

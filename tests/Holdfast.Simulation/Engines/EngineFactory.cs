@@ -92,5 +92,7 @@ public sealed class EngineFactory : ISimNodeFactory
         ReleasesLocksOfOthers = bug == PlantedBug.ReleasesLocksOfOthers,
         EvictsLocks = bug == PlantedBug.EvictsLocks,
         EvictsKeysOfTransactions = bug == PlantedBug.EvictsKeysOfTransactions,
+        ForgetsLastStreamId = bug == PlantedBug.ForgetsLastStreamId,
+        DeliversAgain = bug == PlantedBug.DeliversAgain,
     };
 }

@@ -122,4 +122,10 @@ public enum PlantedBug
 
     /// <summary>A node leaves half of its memory unused.</summary>
     EvictsTooMuch,
+
+    /// <summary>A stream that was trimmed to nothing takes its next ID from the clock alone.</summary>
+    ForgetsLastStreamId,
+
+    /// <summary>Of several entries that a consumer gets, the last one stays new to its group.</summary>
+    DeliversAgain,
 }

@@ -102,6 +102,11 @@ public sealed class SeedRunner : IDisposable
             _sides.Add(new LockFight(_world));
         }
 
+        if (_options.World.HasStreams)
+        {
+            _sides.Add(new StreamTraffic(_world, Repetitions));
+        }
+
         _sides.ForEach(side => side.Start());
     }
 

@@ -7,14 +7,15 @@ namespace Holdfast.Simulation;
 public static class SimulationCommand
 {
     private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]"
-        + " [--eviction yes|no]";
+        + " [--streams yes|no] [--eviction yes|no]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
     private const int FoundingAt = 3;
 
-    // One in so many has the clients of a cache instead of the others.
+    // One in so many has the clients of a cache instead of the others, and one in so many of the rest those of streams beside them.
     private const int EvictionEach = 7;
+    private const int StreamsEach = 3;
 
     /// <summary>Runs seeds and prints their counts. 0: all rules held; 1: one was broken, and the report says how to see it again; 2: bad usage.</summary>
     public static int Run(IReadOnlyList<string> args, ISimNodeFactory factory, TextWriter output)
@@ -27,21 +28,11 @@ public static class SimulationCommand
             return 2;
         }
 
-        // A soak goes through all types in turn with strings alone, has clients that fight for a lock in half of either, and steers to rare faults, unless it is told.
-        bool alternates = args.Contains("--soak") && !args.Contains("--types");
-        bool locksInTurn = args.Contains("--soak") && !args.Contains("--locks");
-        bool evictsInTurn = args.Contains("--soak") && !args.Contains("--eviction") && !args.Contains("--plant");
-        bool steers = args.Contains("--soak") && !args.Contains("--faults") && !args.Contains("--plant");
         Totals totals = new();
         var rare = new RareFaults(totals.Faults);
         foreach (ulong seed in seeds)
         {
-            SimulationOptions one = !steers ? options
-                : seed % FoundingEach == FoundingAt ? SimulationOptions.Founding
-                : WithFaults(options, rare.Next(FaultPlan.DefaultKinds));
-            one = locksInTurn && seed % 4 < 2 ? WithLocks(one) : one;
-            one = evictsInTurn && seed % EvictionEach == 0 && seed % FoundingEach != FoundingAt ? one.Evicting() : one;
-            SeedResult result = SeedRunner.Run(seed, alternates && seed % 2 == 0 ? OfAllTypes(one) : one, factory);
+            SeedResult result = SeedRunner.Run(seed, args.Contains("--soak") ? OfSoak(seed, options, args, rare) : options, factory);
             output.WriteLine(result);
             totals.Add(result);
             if (result.Violation is not null)
@@ -53,6 +44,31 @@ public static class SimulationCommand
 
         totals.Print(output);
         return 0;
+    }
+
+    /// <summary>What a seed of a soak has, as far as the arguments leave that open: other clients in turn, and faults that were rare so far.</summary>
+    private static SimulationOptions OfSoak(ulong seed, SimulationOptions options, IReadOnlyList<string> args, RareFaults rare)
+    {
+        if (IsOpen("--faults") && IsOpen("--plant"))
+        {
+            if (seed % FoundingEach == FoundingAt)
+            {
+                return SimulationOptions.Founding;
+            }
+
+            options = WithFaults(options, rare.Next(FaultPlan.DefaultKinds));
+        }
+
+        if (options.World.HasEviction || (IsOpen("--eviction") && IsOpen("--plant") && seed % EvictionEach == 0))
+        {
+            return options.Evicting();
+        }
+
+        options = IsOpen("--types") && seed % 2 == 0 ? OfAllTypes(options) : options;
+        options = IsOpen("--locks") && seed % 4 < 2 ? WithLocks(options) : options;
+        return IsOpen("--streams") && IsOpen("--plant") && seed % StreamsEach == 0 ? WithStreams(options) : options;
+
+        bool IsOpen(string option) => !args.Contains(option);
     }
 
     private static bool TryParse(IReadOnlyList<string> args, out IEnumerable<ulong> seeds, out SimulationOptions options)
@@ -90,6 +106,9 @@ public static class SimulationCommand
                 case "--locks" when value is "yes" or "no":
                     options = value == "yes" ? WithLocks(options) : options;
                     break;
+                case "--streams" when value is "yes" or "no":
+                    options = value == "yes" ? WithStreams(options) : options;
+                    break;
                 case "--eviction" when value is "yes" or "no":
                     options = value == "yes" ? options.Evicting() : options;
                     break;
@@ -102,6 +121,8 @@ public static class SimulationCommand
             }
         }
 
+        // Keys that may be evicted are of no use to other clients, in whatever order these were asked for.
+        options = options.World.HasEviction ? options.Evicting() : options;
         found = soak is null ? found : For(soak.Value, from);
         seeds = found ?? [];
         return found is not null;
@@ -111,7 +132,7 @@ public static class SimulationCommand
         faults.SequenceEqual(SimulationOptions.Founding.Faults) ? SimulationOptions.Founding with { World = SimulationOptions.Founding.World with { Bug = options.World.Bug } }
         : options with { Faults = faults, World = options.World with { Faults = faults == FaultPlan.DefaultKinds ? [] : faults } };
 
-    private static SimulationOptions OfAllTypes(SimulationOptions options) => options with { World = options.World with { HasCollections = !options.World.HasEviction } };
+    private static SimulationOptions OfAllTypes(SimulationOptions options) => options with { World = options.World with { HasCollections = true } };
 
     private static bool TryParseFaults(string text, out FaultKind[] faults)
     {
@@ -121,6 +142,8 @@ public static class SimulationCommand
     }
 
     private static SimulationOptions WithLocks(SimulationOptions options) => options with { World = options.World with { HasLocks = true } };
+
+    private static SimulationOptions WithStreams(SimulationOptions options) => options with { World = options.World with { HasStreams = true } };
 
     private static bool TryParseRange(string text, out ulong first, out ulong last)
     {

@@ -35,13 +35,14 @@ public sealed record SimulationOptions
 
     /// <summary>The same with the clients of a cache and of a lock, in the place of those that count on their keys to stay.</summary>
     public SimulationOptions Evicting(EvictionPolicy? policy = null) =>
-        this with { World = World with { HasEviction = true, Policy = policy ?? World.Policy, HasLocks = true }, Clients = 0, MinOperations = 0 };
+        this with { World = World with { HasEviction = true, Policy = policy ?? World.Policy, HasLocks = true, HasStreams = false, HasCollections = false }, Clients = 0, MinOperations = 0 };
 
     /// <summary>How a seed is run to find a bug: with the clients and the faults that bring it to light.</summary>
     public SimulationOptions Planting(PlantedBug bug) => (bug switch
     {
         PlantedBug.ReleasesLocksOfOthers => this with { World = World with { HasLocks = true } },
         PlantedBug.ChangesSharedBlocks or PlantedBug.LosesEditsOfSnapshots or PlantedBug.KeepsTurns => this with { World = World with { HasCollections = true } },
+        PlantedBug.ForgetsLastStreamId or PlantedBug.DeliversAgain => this with { World = World with { HasStreams = true } },
 
         // Other policies seldom choose a key that was just used.
         PlantedBug.EvictsLocks => Evicting(EvictionPolicy.VolatileTtl),

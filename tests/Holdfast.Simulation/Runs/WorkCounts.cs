@@ -97,6 +97,24 @@ public enum WorkKind
 
     /// <summary>A key was evicted.</summary>
     Evicted,
+
+    /// <summary>An entry was added to a stream.</summary>
+    EntryAdded,
+
+    /// <summary>A consumer got an entry that its group had not been delivered.</summary>
+    EntryDelivered,
+
+    /// <summary>It got it from a call that read streams of several partitions.</summary>
+    SpreadDelivery,
+
+    /// <summary>A consumer claimed an entry.</summary>
+    EntryClaimed,
+
+    /// <summary>Entries were trimmed.</summary>
+    StreamTrimmed,
+
+    /// <summary>A client that waited for entries was told that there are some.</summary>
+    ReaderWoken,
 }
 
 /// <summary>How often each kind of work occurred.</summary>

@@ -23,6 +23,9 @@ public sealed record WorldOptions
     /// <summary>Whether further clients fight for a lock.</summary>
     public bool HasLocks { get; init; }
 
+    /// <summary>Whether further clients work with streams.</summary>
+    public bool HasStreams { get; init; }
+
     /// <summary>Whether nodes have little memory and evict keys, and clients use them as a cache.</summary>
     public bool HasEviction { get; init; }
 
@@ -47,5 +50,5 @@ public sealed record WorldOptions
     /// <summary>The arguments of the simulator's command that ask for such a world, each after a space.</summary>
     internal string Arguments =>
         $"{(Bug == PlantedBug.None ? "" : $" --plant {Bug}")}{(HasCollections ? " --types all" : "")}{(HasLocks ? " --locks yes" : "")}{(HasEviction ? " --eviction yes" : "")}"
-        + $"{(Proxies == 0 ? "" : $" --proxies {Proxies}")}{(Faults.Count == 0 ? "" : $" --faults {string.Join(',', Faults)}")}";
+        + $"{(HasStreams ? " --streams yes" : "")}{(Proxies == 0 ? "" : $" --proxies {Proxies}")}{(Faults.Count == 0 ? "" : $" --faults {string.Join(',', Faults)}")}";
 }

@@ -1,0 +1,41 @@
+using Xunit.Abstractions;
+
+namespace Holdfast.Simulation.Tests;
+
+/// <summary>As <see cref="EngineSeedTests"/>, with clients that work with streams, and no others.</summary>
+public class StreamSeedTests(ITestOutputHelper output)
+{
+    private const int Seeds = 3;
+    private const int MostHunted = 30;
+
+    private static readonly SimulationOptions Options = new() { World = new WorldOptions { SpareNodes = 2, Proxies = 1, HasStreams = true }, Clients = 0, MinOperations = 0 };
+
+    [Fact]
+    public void Seeds_hold_every_rule_of_streams_and_do_enough()
+    {
+        WorkCounts work = new();
+        for (ulong seed = 1; seed <= Seeds; seed++)
+        {
+            SeedResult result = SeedRunner.Run(seed, Options, new EngineFactory());
+            Assert.True(result.Violation is null, result.Report);
+            work.Add(result.Work);
+        }
+
+        Assert.Empty(work.Missing(WorkKind.EntryAdded, WorkKind.ReaderWoken));
+    }
+
+    /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
+    [Theory]
+    [InlineData(PlantedBug.ForgetsSessions, "an entry is added once", 2)]
+    [InlineData(PlantedBug.ForgetsLastStreamId, "IDs only rise", 1)]
+    [InlineData(PlantedBug.SkipsReadIndex, "a read shows the entries that there are", 1)]
+    [InlineData(PlantedBug.DeliversAgain, "an entry goes to one consumer", 1)]
+    [InlineData(PlantedBug.KeepsTurns, "who waits for an entry is woken in calm", 1)]
+    [InlineData(PlantedBug.TellsLastChangeAlone, "watches are told each entry", 2)]
+    public void A_planted_bug_is_found(PlantedBug bug, string rule, ulong seed)
+    {
+        SeedResult? found = BugHunt.Find(bug, Options with { World = Options.World with { Nodes = 3 } }, new EngineFactory(), seed, MostHunted, rule);
+        Assert.True(found is not null, $"{bug} was not found in {MostHunted} seeds");
+        output.WriteLine(found.ToString());
+    }
+}
