@@ -24,6 +24,9 @@ internal sealed class MemoryRoom(NodeId self, IReadOnlyList<PartitionReplica> re
 {
     // What this node may have before another one is full, and that one's limit.
     private readonly Dictionary<NodeId, (long Room, long Most)> _others = [];
+
+    // Of those that hold the same partitions: what they last told, and by how much that was more than these took here.
+    private readonly Dictionary<NodeId, (long Told, long Surplus)> _twins = [];
     private long _least = long.MaxValue;
     private Share[] _shares = [];
     private long _bytes;
@@ -81,7 +84,7 @@ internal sealed class MemoryRoom(NodeId self, IReadOnlyList<PartitionReplica> re
 
     /// <summary>
     /// Another node told what its keys and values take, and may take at most; zero is no bound. Where it holds the same partitions as this one, what they
-    /// take is known better here; else both are taken to grow alike until its next word.
+    /// take is known better here, but for its surplus; else both are taken to grow alike until its next word.
     /// </summary>
     public void Heard(NodeId node, long usedBytes, long mostBytes, uint partitions)
     {
@@ -92,7 +95,7 @@ internal sealed class MemoryRoom(NodeId self, IReadOnlyList<PartitionReplica> re
         }
 
         bool holdsTheSame = partitions == replicas.Count && replicas.All(replica => Holds(node, replica));
-        _others[node] = (holdsTheSame ? mostBytes : UsedBytes + mostBytes - usedBytes, mostBytes);
+        _others[node] = (holdsTheSame ? mostBytes - NoteSurplus(node, usedBytes) : UsedBytes + mostBytes - usedBytes, mostBytes);
         FindLeast();
     }
 
@@ -108,6 +111,7 @@ internal sealed class MemoryRoom(NodeId self, IReadOnlyList<PartitionReplica> re
     /// <summary>Another node is not heard any more: nothing waits for it.</summary>
     public void Lost(NodeId node)
     {
+        _twins.Remove(node);
         if (_others.Remove(node))
         {
             FindLeast();
@@ -136,6 +140,18 @@ internal sealed class MemoryRoom(NodeId self, IReadOnlyList<PartitionReplica> re
         }
 
         return false;
+    }
+
+    /// <summary>
+    /// The same keys take more memory where they have grown than where a snapshot brought them. A node that is only behind seems to have more, too: so a surplus counts once
+    /// it was seen twice, and doesn't rise while that node stands still.
+    /// </summary>
+    private long NoteSurplus(NodeId node, long usedBytes)
+    {
+        (long told, long before) = _twins.GetValueOrDefault(node);
+        long surplus = Math.Clamp(usedBytes - UsedBytes, 0, usedBytes == told ? before : long.MaxValue);
+        _twins[node] = (usedBytes, surplus);
+        return Math.Min(before, surplus);
     }
 
     private bool HoldsAnyLed(NodeId node)

@@ -1,5 +1,8 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Groups;
+using Holdfast.Runtime.Space;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Space;
@@ -96,6 +99,31 @@ public sealed class MemoryRoomTests : IDisposable
 
         _cluster.Crash(2);
         _cluster.Until(() => Put("without node 2", 10) == FaultCode.None);
+    }
+
+    [Fact]
+    public void A_node_whose_copies_of_the_same_keys_take_more_memory_is_full_first_and_one_that_is_behind_is_not()
+    {
+        Begin(nodes: 3, _ => 0);
+        Assert.Equal(FaultCode.None, Put("big", ValueBytes));
+        PartitionReplica[] replicas = [.. _cluster[0].Engine.Replicas.OfType<PartitionReplica>()];
+        var room = new MemoryRoom(new NodeId(0), replicas);
+        _cluster.Until(() => room.UsedBytes > ValueBytes);
+        long most = room.UsedBytes + 1_000;
+
+        Assert.Equal(-1_000, ExcessAfterWord());
+        Assert.Equal(0, ExcessAfterWord());
+
+        // It goes on saying the same, as if it did not apply what frees memory here.
+        Assert.Equal(FaultCode.None, Send(Operation.Delete, "big"));
+        _cluster.Until(() => room.UsedBytes < ValueBytes);
+        Assert.All([ExcessAfterWord(), ExcessAfterWord()], excess => Assert.True(excess < -ValueBytes / 2));
+
+        long ExcessAfterWord()
+        {
+            room.Heard(new NodeId(1), usedBytes: most, most, (uint)replicas.Length);
+            return room.FindFullest(replicas[0])!.Value.ExcessBytes;
+        }
     }
 
     [Fact]
