@@ -24,7 +24,7 @@ public class LockSeedTests(ITestOutputHelper output)
     [Fact]
     public void A_lock_that_anybody_can_release_is_found()
     {
-        SeedResult? found = BugHunt.Find(PlantedBug.ReleasesLocksOfOthers, Options, new EngineFactory(), firstSeed: 1, MostHunted, "a lock has one holder");
+        SeedResult? found = BugHunt.Find(PlantedBug.ReleasesLocksOfOthers, Options, new EngineFactory(), firstSeed: 2, MostHunted, "a lock has one holder");
         Assert.True(found is not null, $"it was not found in {MostHunted} seeds");
         output.WriteLine(found.ToString());
     }

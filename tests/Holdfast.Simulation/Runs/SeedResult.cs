@@ -52,5 +52,5 @@ public sealed record SeedResult
         CultureInfo.InvariantCulture,
         $"seed {Seed}: {Nodes} nodes, {Invoked} operations, {Acknowledged} acknowledged, {NotApplied} not applied, {Unknown} unknown, {Ended} keys ended, "
         + $"{Work[WorkKind.SentAgain]} sent again, {Work[WorkKind.Resolved]} resolved, {Work[WorkKind.Batch]} batches, {Work[WorkKind.SideOperation]} operations of further clients, "
-        + $"{VirtualMicros / 1e6:F1} s, hash {TraceHash:x16}{(Violation is null ? "" : $", BROKE {Violation.Rule}")}");
+        + $"{VirtualMicros / 1e6:F1} s, hash {TraceHash:x16}{(Undecided.Count == 0 ? "" : $", {Undecided.Count} keys undecided")}{(Violation is null ? "" : $", BROKE {Violation.Rule}")}");
 }
