@@ -55,8 +55,9 @@ internal sealed class WatchCommand : ClientCommand
 
     private static async Task PrintAsync(Invocation call, WatchOptions options, ulong left, CancellationToken cancellationToken)
     {
-        await using IAsyncEnumerator<WatchEvent> events = call.Client.WatchAsync(options, cancellationToken).GetAsyncEnumerator(cancellationToken);
-        while (left > 0 && await NextAsync(events, call.Host.Out))
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await using IAsyncEnumerator<WatchEvent> events = call.Client.WatchAsync(options, over.Token).GetAsyncEnumerator(over.Token);
+        while (left > 0 && await NextAsync(events, call.Host.Out, over))
         {
             WatchEvent told = events.Current;
             bool isProgress = told.Kind == WatchEventKind.Progress;
@@ -74,12 +75,22 @@ internal sealed class WatchCommand : ClientCommand
     }
 
     /// <summary>Waits for an event; what was printed is seen meanwhile.</summary>
-    private static async ValueTask<bool> NextAsync(IAsyncEnumerator<WatchEvent> events, TextWriter output)
+    private static async ValueTask<bool> NextAsync(IAsyncEnumerator<WatchEvent> events, TextWriter output, CancellationTokenSource over)
     {
         ValueTask<bool> next = events.MoveNextAsync();
-        if (!next.IsCompleted)
+        try
         {
-            await output.FlushAsync(CancellationToken.None);
+            if (!next.IsCompleted)
+            {
+                await output.FlushAsync(CancellationToken.None);
+            }
+        }
+        catch (IOException)
+        {
+            // The reader has gone, as grep -m1 does. Events can't be disposed of while one is waited for.
+            await over.CancelAsync();
+            await ((Task)next.AsTask()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
         }
 
         return await next;

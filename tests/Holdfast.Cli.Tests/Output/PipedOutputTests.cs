@@ -1,4 +1,6 @@
 using Holdfast.Cli.Output;
+using Holdfast.Cli.Tests.Support;
+using Holdfast.Client;
 
 namespace Holdfast.Cli.Tests.Output;
 
@@ -11,6 +13,15 @@ public sealed class PipedOutputTests
 
         Assert.Throws<ReaderGoneException>(() => output.Write("a"u8));
         output.Write("b"u8);
+    }
+
+    [Fact]
+    public async Task A_watch_whose_reader_goes_while_it_waits_ends_quietly()
+    {
+        var cli = new CliRun { Pipe = new PipedOutput(new ClosedPipe()) };
+        cli.Client.Events = [new(WatchEventKind.Flush, default, default, new Lazy<string>("T0"))];
+
+        Assert.Equal((0, ""), (await cli.RunAsync("watch"), cli.Error));
     }
 
     private sealed class ClosedPipe : MemoryStream

@@ -15,6 +15,9 @@ internal sealed class CliRun : IServerPrograms
 
     public string Input { get; init; } = string.Empty;
 
+    /// <summary>Where text goes in the place of <see cref="Output"/>.</summary>
+    public Stream? Pipe { get; init; }
+
     public ITerminal? Terminal { get; init; }
 
     public bool RunsNodes { get; init; } = true;
@@ -49,7 +52,7 @@ internal sealed class CliRun : IServerPrograms
     {
         using var output = new MemoryStream();
         await using var error = new StringWriter { NewLine = "\n" };
-        await using var text = new StreamWriter(output, new UTF8Encoding(false), leaveOpen: true) { NewLine = "\n" };
+        await using var text = new StreamWriter(Pipe ?? output, new UTF8Encoding(false), leaveOpen: true) { NewLine = "\n" };
         var host = new CliHost
         {
             Input = new MemoryStream(Encoding.UTF8.GetBytes(Input)),
