@@ -39,6 +39,9 @@ internal static class FailureText
         { Code: FaultCode.MemoryFull } => "delete keys, or raise the nodes' --max-memory",
         { Code: FaultCode.LoginRequired } => "set HOLDFAST_SECRET to the secret of a user, or name a file that has it with --secret-file",
         { Code: FaultCode.Forbidden } => $"somebody who may manage users can allow it: see '{ProgramName.Typed} user set --help'",
+
+        // The native protocol has no code for a key of another type.
+        { Code: FaultCode.Unsupported } when failure.Fault.Detail.StartsWith("the key holds", StringComparison.Ordinal) => "use a Redis client for it",
         { Code: FaultCode.Unsupported } => "the node runs another version of the program: upgrade the older of the two",
         { Code: FaultCode.Overloaded or FaultCode.TooManyRequests or FaultCode.Starting or FaultCode.Stopping or FaultCode.Timeout } =>
             "nothing was changed: try again, or with a longer --timeout",
