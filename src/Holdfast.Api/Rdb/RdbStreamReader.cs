@@ -17,6 +17,8 @@ internal sealed class RdbStreamReader(RdbType type)
     private ulong _consumersLeft;
     private byte[] _group = [];
     private byte[] _consumer = [];
+    private StreamProgress _progress;
+    private StreamId _first;
     private StreamId _last;
     private long _length;
     private bool _hasReturned;
@@ -95,7 +97,7 @@ internal sealed class RdbStreamReader(RdbType type)
     private bool Add(RdbEntry entry, RdbContent content)
     {
         bool rises = entry.Id > _last;
-        (_last, _length) = (entry.Id, _length + 1);
+        (_first, _last, _length) = (_length == 0 ? entry.Id : _first, entry.Id, _length + 1);
         return rises && content.Add(new StreamItem { Part = StreamPart.Entry, Id = entry.Id, Fields = entry.Fields });
     }
 
@@ -110,6 +112,7 @@ internal sealed class RdbStreamReader(RdbType type)
             counters = counters with { MaxDeletedId = ReadId(ref reader), Count = Math.Max(_length, unchecked((long)reader.Length())) };
         }
 
+        _progress = new StreamProgress(counters, _first, _length);
         _groupsLeft = reader.Length();
         return reader.Failed || (length == (ulong)_length && counters.Id >= _last && content.Add(counters) && GoTo(Piece.Group));
     }
@@ -117,12 +120,13 @@ internal sealed class RdbStreamReader(RdbType type)
     private bool ReadGroup(ref RdbReader reader, RdbContent content)
     {
         _group = reader.String().ToArray();
+        StreamId delivered = ReadId(ref reader);
         var group = new StreamItem
         {
             Part = StreamPart.Group,
             Group = _group,
-            Id = ReadId(ref reader),
-            Count = type >= RdbType.Stream2 ? Math.Max(StreamItem.UnknownCount, unchecked((long)reader.Length())) : StreamItem.UnknownCount,
+            Id = delivered,
+            Count = type >= RdbType.Stream2 ? Math.Max(StreamItem.UnknownCount, unchecked((long)reader.Length())) : _progress.Estimate(delivered),
         };
         _left = reader.Length();
         if (reader.Failed)

@@ -145,7 +145,7 @@ internal static class InfoFunctions
     {
         result.Named("last-delivered-id"u8).Id(group.Id);
         result.Named("entries-read"u8).IntegerOrNull(group.Count == StreamItem.UnknownCount ? null : group.Count);
-        result.Named("lag"u8).IntegerOrNull(new StreamProgress(stream).LagOf(group));
+        result.Named("lag"u8).IntegerOrNull(stream.Progress.LagOf(group));
     }
 
     private static ApplyStatus Consumers(ref CallContext call)

@@ -190,7 +190,7 @@ internal static class ReadFunctions
 
         private readonly void Deliver(scoped in CallContext call, StreamEdit stream, List<StreamId> ids)
         {
-            var progress = new StreamProgress(stream.View);
+            StreamProgress progress = stream.View.Progress;
             StreamItem group = LastDelivered(stream.View, Group);
             stream.See(Group, Consumer, call.NowMs);
             foreach (StreamId id in ids)

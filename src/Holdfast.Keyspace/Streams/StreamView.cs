@@ -32,6 +32,8 @@ internal readonly struct StreamView(Block root, long count)
     /// <summary>The ID of the first entry; 0-0 without one.</summary>
     public StreamId FirstId => Exists && this[0] is { Part: StreamPart.Entry } first ? first.Id : StreamId.Zero;
 
+    public StreamProgress Progress => new(Counters, FirstId, Length);
+
     public ItemRange Groups => SiblingsOf(new StreamItem { Part = StreamPart.Group });
 
     public StreamItem this[long index] => StreamItem.Read(BlockTree.LeafOf(root, index, out int at)[at]);

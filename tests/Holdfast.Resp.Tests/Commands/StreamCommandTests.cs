@@ -1,3 +1,5 @@
+using System.Text;
+using Holdfast.Resp.Tests.Conformance;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;
@@ -113,6 +115,15 @@ public sealed class StreamCommandTests : IDisposable
         string With(int length) => command.Replace("NAME", new string('n', length), StringComparison.Ordinal) + "\r\n";
         Assert.Equal("-ERR the name of a group or consumer has at most 1024 bytes\r\n", _client.Send(With(1025)));
         Assert.NotEqual('-', _client.Send(With(1024))[0]);
+    }
+
+    [Fact]
+    public void A_group_of_redis_6_gets_the_count_of_entries_read_that_redis_7_estimates()
+    {
+        // No entries, the last ID 5-0, and a group that has read up to it.
+        byte[] dump = OldDumps.Dump(type: 15, [0, 0, 5, 0, 1, 1, (byte)'g', 5, 0, 0, 0], version: 9);
+        Assert.Equal("+OK\r\n", _client.Call("RESTORE", "s", "0", Encoding.Latin1.GetString(dump)));
+        Assert.Contains("entries-read\r\n:0\r\n", _client.Send("XINFO GROUPS s\r\n"), StringComparison.Ordinal);
     }
 
     private void Fill(int entries, int bytes)

@@ -1,9 +1,7 @@
-using Holdfast.Api;
-
-namespace Holdfast.Keyspace;
+namespace Holdfast.Api;
 
 /// <summary>How many entries a group has read, and still has to. Deletions in the middle of a stream may leave both unknown; the rules are those of Redis 7.0.</summary>
-internal readonly struct StreamProgress
+public readonly struct StreamProgress
 {
     private readonly StreamId _first;
     private readonly StreamId _last;
@@ -11,11 +9,9 @@ internal readonly struct StreamProgress
     private readonly long _length;
     private readonly long _added;
 
-    public StreamProgress(StreamView stream)
-    {
-        StreamItem counters = stream.Counters;
-        (_first, _last, _maxDeleted, _length, _added) = (stream.FirstId, counters.Id, counters.MaxDeletedId, stream.Length, counters.Count);
-    }
+    /// <summary>Of a stream with these <see cref="StreamPart.Counters"/>, this first entry and so many in all.</summary>
+    public StreamProgress(scoped in StreamItem counters, StreamId first, long length) =>
+        (_first, _last, _maxDeleted, _length, _added) = (first, counters.Id, counters.MaxDeletedId, length, counters.Count);
 
     /// <summary>How many entries a group has read with the next one, when it had read so many before.</summary>
     public long ReadWith(StreamId next, long read) =>
@@ -28,10 +24,8 @@ internal readonly struct StreamProgress
         return read == StreamItem.UnknownCount ? null : _added - read;
     }
 
-    private bool HasGapFrom(StreamId id) => _length > 0 && _maxDeleted != StreamId.Zero && _first <= _maxDeleted && id <= _maxDeleted;
-
-    // How many entries were ever added up to an ID.
-    private long Estimate(StreamId id)
+    /// <summary>How many entries were ever added up to an ID, or <see cref="StreamItem.UnknownCount"/>.</summary>
+    public long Estimate(StreamId id)
     {
         if (_added == 0 || id == _last || (_length == 0 && id < _last))
         {
@@ -41,4 +35,6 @@ internal readonly struct StreamProgress
         bool isWhole = _maxDeleted == StreamId.Zero || _maxDeleted < _first;
         return id > _last || id > _first || !isWhole ? StreamItem.UnknownCount : _added - _length + (id == _first ? 1 : 0);
     }
+
+    private bool HasGapFrom(StreamId id) => _length > 0 && _maxDeleted != StreamId.Zero && _first <= _maxDeleted && id <= _maxDeleted;
 }
