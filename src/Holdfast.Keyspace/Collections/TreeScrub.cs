@@ -26,10 +26,14 @@ internal sealed unsafe class TreeScrub
     {
         CollectionHead head = record.Collection;
         (_hasher, _type, _items, _members, _count, Expected) = (hasher, record.Type, new Block(head.Items), new Block(head.Members), head.Count, head.Sum);
+        Bytes = head.Bytes;
         BlockHeap.Share(_items);
         BlockHeap.Share(_members);
         _cursor = new ItemCursor(_items, _count, 0, 1);
     }
+
+    /// <summary>The bytes of the items.</summary>
+    public long Bytes { get; }
 
     /// <summary>What the record says.</summary>
     public ulong Expected { get; }

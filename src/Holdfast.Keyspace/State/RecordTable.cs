@@ -300,15 +300,17 @@ internal sealed class RecordTable
     {
         while (_scrubbedTrees.TryPeek(out (KeyPlace Place, Slot Slot, byte[] Key, TreeScrub Items) tree))
         {
-            if (!tree.Items.GoOn(ref budget))
+            // What was deleted or trimmed meanwhile would count as used for minutes. The next round looks at the rest.
+            Record record = Find(tree.Place, tree.Slot, tree.Key);
+            bool isWorthIt = !record.IsNone && record.IsTree && record.Collection.Bytes >= tree.Items.Bytes / 2;
+            if (isWorthIt && !tree.Items.GoOn(ref budget))
             {
                 return false;
             }
 
             _scrubbedTrees.Dequeue();
             tree.Items.End(Records.Blocks);
-            Record record = Find(tree.Place, tree.Slot, tree.Key);
-            if (tree.Items.Found != tree.Items.Expected && !record.IsNone && record.IsTree)
+            if (isWorthIt && tree.Items.Found != tree.Items.Expected)
             {
                 record.Collection.Sum += tree.Items.Found - tree.Items.Expected;
                 Adjust(record, logicalBytes: 0, SumOf(tree.Place, record) - record.Sum);

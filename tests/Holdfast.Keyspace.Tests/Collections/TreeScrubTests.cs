@@ -61,6 +61,23 @@ public sealed class TreeScrubTests : IDisposable
         _world.Check();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void What_was_removed_from_a_collection_is_not_held_until_it_was_looked_at(bool removesAll)
+    {
+        Add(Function.RPush, 0, 30 * Elements);
+        long full = _world.Keyspace.UsedBytes;
+        Assert.False(_world.Keyspace.Scrub(maxBytes: 4_000));
+
+        _world.Apply(removesAll ? Command.Delete(default, "large"u8) : CollectionWorld.Call(Function.LTrim, 1, ["large"u8.ToArray(), "0"u8.ToArray(), "999"u8.ToArray()]));
+        _world.Keyspace.Scrub(maxBytes: 4_000);
+        _world.Keyspace.Reclaim(1 << 30);
+        Assert.InRange(_world.Keyspace.UsedBytes, 0, full / 10);
+        ScrubAll();
+        _world.Check();
+    }
+
     private void Add(Function adds, int from, int count)
     {
         List<byte[]> arguments = ["large"u8.ToArray()];
