@@ -18,20 +18,33 @@ public sealed class OldBackupTests : IDisposable
     [InlineData("backup-7d38185.tar.gz")]
     public async Task A_backup_of_an_earlier_version_is_restored_whole(string fixture)
     {
+        // 200 keys k1 to k200, one of them deleted and another changed after the copy, and four more.
+        IReadOnlyList<string> all = await RestoreAsync(fixture);
+        Assert.Equal(["a=1", "b=2", "c=3"], all.Take(3));
+        Assert.Contains("k7=changed", all);
+        Assert.DoesNotContain("k5=v5", all);
+        Assert.Equal(199, all.Count(static pair => pair.StartsWith('k')));
+    }
+
+    [Fact]
+    public async Task A_backup_of_format_3_has_streams_and_what_was_done_to_them()
+    {
+        IReadOnlyList<string> all = await RestoreAsync("backup-a98cbf7.tar.gz");
+        Assert.Matches(
+            @"^l=list x y\ns=stream consumer:g:c:\d+ counters:3-0:3 entry:2-0:c:d entry:3-0:e:f group:g:2-0:2 pending:g:c:2-0:1:\d+$", string.Join('\n', all));
+    }
+
+    private async Task<IReadOnlyList<string>> RestoreAsync(string fixture)
+    {
         await using (FileStream file = File.OpenRead(Path.Combine(FixturesFolder(), fixture)))
         {
             await using var unpacked = new GZipStream(file, CompressionMode.Decompress);
             await TarFile.ExtractToDirectoryAsync(unpacked, _folder, overwriteFiles: false);
         }
 
-        // 200 keys k1 to k200, one of them deleted and another changed after the copy, and four more.
         using var cluster = new StoredCluster(3);
         await new Restorer(cluster, BackupStores.Open(_folder), TimeProvider.System, new Progress<BackupProgress>()).RunAsync(new RestoreOptions(), default);
-        IReadOnlyList<string> all = cluster.All();
-        Assert.Equal(["a=1", "b=2", "c=3"], all.Take(3));
-        Assert.Contains("k7=changed", all);
-        Assert.DoesNotContain("k5=v5", all);
-        Assert.Equal(199, all.Count(static pair => pair.StartsWith('k')));
+        return cluster.All();
     }
 
     private static string FixturesFolder([CallerFilePath] string here = "") => Path.Combine(Path.GetDirectoryName(here)!, "..", "Fixtures");

@@ -29,6 +29,7 @@ public sealed class OldDataTests(ITestOutputHelper output)
     [InlineData("data-9727af1.tar.gz", 7, "collections, and keys in several databases, which were changed after the snapshots")]
     [InlineData("data-1977770.tar.gz", 8, "locks in its log")]
     [InlineData("data-095f7ad.tar.gz", 9, "libraries of functions")]
+    [InlineData("data-8ad5d21.tar.gz", 10, "streams, which were changed after the snapshots, and evictions in its log")]
     public async Task A_directory_of_an_earlier_version_is_read_written_and_read_again(string fixture, int level, string has)
     {
         output.WriteLine($"a directory with {has}");
@@ -116,6 +117,15 @@ public sealed class OldDataTests(ITestOutputHelper output)
             Assert.Equal("""{"result":12}""", await node.CommandAsync("""["FCALL","buy","1","stock","0"]"""));
             Assert.Equal("""{"result":"12"}""", await node.CommandAsync("""["FCALL_RO","left","1","stock"]"""));
             Assert.Equal("""{"result":["running_script",null,"engines",["LUA",["libraries_count",1,"functions_count",2]]]}""", await node.CommandAsync("""["FUNCTION","STATS"]"""));
+        }
+
+        if (level >= 10)
+        {
+            Assert.Equal("""{"result":[5,"1-0","6-0",[["ada","3"],["eve","2"]]]}""", await node.CommandAsync("""["XPENDING","streams/long","billing"]"""));
+            Assert.Equal("""{"result":498}""", await node.CommandAsync("""["XLEN","streams/long"]"""));
+            Assert.Equal("""{"result":[["1-1",["a","b"]],["1-2",["c","d"]]]}""", await node.CommandAsync("""["XRANGE","streams/short","-","+"]"""));
+            Assert.Equal("""{"result":"stream"}""", await node.CommandAsync("""["TYPE","streams/empty"]"""));
+            Assert.Equal((null, 4_000), (await node.GetAsync("cache/0"), (await node.GetAsync("cache/299"))?.Length));
         }
 
         if (level >= 1)
