@@ -41,8 +41,8 @@ internal static class EditText
     private static string Of(WatchEdit edit, KeyType type) => edit.Step switch
     {
         EditStep.Untold => "…",
-        EditStep.Add or EditStep.Put when type == KeyType.Stream => $"{edit.Step.Word()} {NameOf(edit.StreamItem)} {ValueOf(edit.StreamItem)}".TrimEnd(),
-        EditStep.Take or EditStep.Trim when type == KeyType.Stream => $"{edit.Step.Word()} {NameOf(edit.StreamItem)}",
+        EditStep.Add or EditStep.Put when type == KeyType.Stream => $"{edit.Step.Word()} {NameOf(edit.ToStreamItem())} {ValueOf(edit.ToStreamItem())}".TrimEnd(),
+        EditStep.Take or EditStep.Trim when type == KeyType.Stream => $"{edit.Step.Word()} {NameOf(edit.ToStreamItem())}",
         EditStep.Insert or EditStep.Set => string.Create(CultureInfo.InvariantCulture, $"{edit.Step.Word()} {edit.Index} {PlainText.Of(edit.Value.Span)}"),
         EditStep.Remove => string.Create(CultureInfo.InvariantCulture, $"{edit.Step.Word()} {edit.Index} {edit.Count}"),
         EditStep.Put when type == KeyType.SortedSet => string.Create(

@@ -29,7 +29,7 @@ public sealed class WatchEdit
     /// Of a stream, the entry, group, consumer or pending entry that the step is about; of one that was removed, only what names it. Its <see cref="StreamItem.Part"/> is
     /// <see cref="StreamPart.None"/> for other types, and for steps that are about no item.
     /// </summary>
-    public StreamItem StreamItem =>
+    public StreamItem ToStreamItem() =>
         _type == KeyType.Stream && StreamItem.TryRead(new EditItem { Step = Step, Name = Name.Span, Value = Value.Span }, out StreamItem item) ? item : default;
 
     /// <summary>The steps of an <see cref="EditLog"/> that mean something to who watches.</summary>
