@@ -130,6 +130,29 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         sunionstore: writer admin
         unlock: writer admin
         unsubscribe: reader writer admin
+        xack: writer admin
+        xadd: writer admin
+        xautoclaim: writer admin
+        xclaim: writer admin
+        xdel: writer admin
+        xgroup create: writer admin
+        xgroup createconsumer: writer admin
+        xgroup delconsumer: writer admin
+        xgroup destroy: writer admin
+        xgroup setid: writer admin
+        xinfo consumers: reader writer admin
+        xinfo groups: reader writer admin
+        xinfo stream: reader writer admin
+        xlen: reader writer admin
+        xpending: reader writer admin
+        xrange: reader writer admin
+        xread peek: reader writer admin
+        xread: reader writer admin
+        xreadgroup: writer admin
+        xrevrange: reader writer admin
+        xsetid: writer admin
+        xtrim step: writer admin
+        xtrim: writer admin
         zadd: writer admin
         zcard: reader writer admin
         zcount: reader writer admin

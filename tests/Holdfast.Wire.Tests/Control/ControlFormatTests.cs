@@ -161,6 +161,8 @@ public class ControlFormatTests
         NodeReport.disk_free_bytes=3 Int64
         NodeReport.disk_state=5 UInt32
         NodeReport.disk_total_bytes=26 Int64
+        NodeReport.evicted_keys=33 Int64
+        NodeReport.eviction_policy=32 UInt32
         NodeReport.fsync_p99_us=4 Int64
         NodeReport.is_disk_behind=30 Bool
         NodeReport.known=14 Message DirectoryMark repeated
@@ -168,6 +170,7 @@ public class ControlFormatTests
         NodeReport.level=17 Message NodeLevel
         NodeReport.library_version=31 UInt64
         NodeReport.load=25 Message NodeLoad
+        NodeReport.makes_room=34 Bool
         NodeReport.map_version=19 UInt64
         NodeReport.mark=13 Message DirectoryMark
         NodeReport.max_memory_bytes=11 Int64
