@@ -7,7 +7,7 @@ namespace Holdfast.Consensus;
 /// busy one allocates rarely; a larger entry has a block of its own. Without a pool bytes are never overwritten: what was handed out
 /// stays whole as long as someone holds it. With one they are whole until their entries are released.
 /// </summary>
-internal sealed class EntryBlocks(EntryBlockPool? pool = null)
+public sealed class EntryBlocks(EntryBlockPool? pool = null)
 {
     private const int SmallestBlock = 4 * 1024;
     private const int LargestBlock = EntryBlockPool.BlockBytes;

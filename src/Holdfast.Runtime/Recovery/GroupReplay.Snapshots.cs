@@ -10,18 +10,18 @@ using Holdfast.Wire.Control;
 namespace Holdfast.Runtime.Recovery;
 
 /// <content>The snapshots that the groups begin with.</content>
-internal sealed partial class GroupReplay : ISnapshotVisitor
+internal sealed partial class GroupReplay
 {
     private GroupId _snapshotGroup;
     private KeyspaceLoader? _loader;
     private ArrayBufferWriter<byte>? _system;
 
-    /// <inheritdoc/>
-    public void Begin(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, long payloadBytes)
+    /// <inheritdoc cref="ISnapshotVisitor.Begin"/>
+    public void Begin(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta)
     {
         if (!TryBegin(group, id, meta))
         {
-            Damage ??= $"the snapshot of group {group} has no readable configuration";
+            Note((Stage.Snapshot, group, $"the snapshot of group {group} has no readable configuration"));
             return;
         }
 
@@ -39,7 +39,7 @@ internal sealed partial class GroupReplay : ISnapshotVisitor
         }
     }
 
-    /// <inheritdoc/>
+    /// <inheritdoc cref="ISnapshotVisitor.Chunk"/>
     public void Chunk(ReadOnlySpan<byte> payload)
     {
         _system?.Write(payload);
@@ -61,7 +61,7 @@ internal sealed partial class GroupReplay : ISnapshotVisitor
     /// </summary>
     private bool CanBeRebuilt => Groups[_snapshotGroup].Base.Configuration.Voters.Count > 1;
 
-    /// <inheritdoc/>
+    /// <inheritdoc cref="ISnapshotVisitor.End"/>
     public void End()
     {
         if (_system is not null)
@@ -78,7 +78,7 @@ internal sealed partial class GroupReplay : ISnapshotVisitor
         _loader = null;
     }
 
-    /// <inheritdoc/>
+    /// <inheritdoc cref="ISnapshotVisitor.Damaged"/>
     public void Damaged(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, string what)
     {
         string damage = string.Create(CultureInfo.InvariantCulture, $"snapshot {id} of group {group}: {what}");
@@ -86,11 +86,11 @@ internal sealed partial class GroupReplay : ISnapshotVisitor
         {
             // The log goes on from there, and what the replica promised is in it.
             Groups[group].IsSpoiled = true;
-            Spoiled.Add($"{damage}, which the other replicas still have");
+            Spoiled.Add(group, $"{damage}, which the other replicas still have");
         }
         else
         {
-            Damage ??= damage;
+            Note((Stage.Snapshot, group, damage));
         }
     }
 
@@ -109,6 +109,7 @@ internal sealed partial class GroupReplay : ISnapshotVisitor
             Applied = id.Index,
             Commit = id.Index,
             SnapshotIndex = id.Index,
+            Blocks = new EntryBlocks(_blocks),
         };
         return true;
     }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
@@ -13,22 +14,63 @@ namespace Holdfast.Runtime.Recovery;
 /// <summary>
 /// Rebuilds the groups of a node from its snapshots and log. Entries up to the commit index that the log itself recorded are applied
 /// as they are read; only a bounded tail of them, for followers that are a little behind, and what is not known to be committed stays in memory.
+/// For one thread at a time.
 /// </summary>
-internal sealed partial class GroupReplay(Manifest manifest, EngineOptions options, KeyspaceArena arena) : IRecordVisitor
+internal sealed partial class GroupReplay(Manifest manifest, EngineOptions options, KeyspaceArena arena)
 {
+    /// <summary>What a group may keep of its applied entries at least. It covers what was in flight to a follower when all nodes stopped.</summary>
+    private const long TailBytes = 2 << 20;
+
+    /// <summary>A follower that is further behind is sent a snapshot. So a large state has a longer tail, at little cost beside its own memory.</summary>
+    private const long StateBytesOfTailByte = 32;
+
+    private readonly KeyspaceArena _arena = arena;
     private readonly List<Entry> _decoded = [];
-    private readonly Dictionary<GroupId, long> _keptBytes = [];
+    private readonly EntryBlockPool _blocks = new(TailBytes);
+    private (Stage Stage, GroupId Group, string What)? _damage;
+
+    /// <summary>When damage shows.</summary>
+    private enum Stage
+    {
+        Snapshot,
+        Log,
+        End,
+    }
 
     /// <summary>The groups so far.</summary>
     public Dictionary<GroupId, RecoveredGroup> Groups { get; } = [];
 
     /// <summary>What can't be trusted, as a sentence; null when all can.</summary>
-    public string? Damage { get; private set; }
+    public string? Damage => _damage?.What;
 
     /// <summary>What is damaged of states alone, which other replicas have, too.</summary>
-    public List<string> Spoiled { get; } = [];
+    public SortedDictionary<GroupId, string> Spoiled { get; } = [];
 
-    /// <inheritdoc/>
+    /// <summary>A replay of other groups, for another thread, until <see cref="Join"/>.</summary>
+    public GroupReplay Branch() => new(manifest, options, _arena.Branch());
+
+    /// <summary>Takes over the groups of a branch, and what it found.</summary>
+    public void Join(GroupReplay branch)
+    {
+        branch._loader?.Dispose();
+        _arena.Join(branch._arena);
+        foreach ((GroupId group, RecoveredGroup recovered) in branch.Groups)
+        {
+            Groups.Add(group, recovered);
+        }
+
+        foreach ((GroupId group, string what) in branch.Spoiled)
+        {
+            Spoiled.Add(group, what);
+        }
+
+        if (branch._damage is { } damage)
+        {
+            Note(damage);
+        }
+    }
+
+    /// <inheritdoc cref="IRecordVisitor.State"/>
     public void State(GroupId group, ReadOnlySpan<byte> payload)
     {
         if (!LogRecords.TryDecodeState(payload, out HardState state, out EntryId restart))
@@ -44,8 +86,8 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         }
     }
 
-    /// <inheritdoc/>
-    public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlySpan<byte> payload)
+    /// <inheritdoc cref="IRecordVisitor.Entries"/>
+    public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload)
     {
         if (last < first)
         {
@@ -53,7 +95,7 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
             return;
         }
 
-        if (!LogRecords.TryDecodeEntriesHeader(payload, out LogIndex commit))
+        if (!LogRecords.TryDecodeEntriesHeader(payload.Span, out LogIndex commit))
         {
             throw new NodeStoppedException($"the log holds entries of group {group} that this version can't read: start the newer program that wrote them");
         }
@@ -74,7 +116,7 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
 
         recovered.HasGap = false;
         _decoded.Clear();
-        bool intact = EntryBlock.TryDecode(payload[LogRecords.EntriesHeaderBytes..].ToArray(), _decoded);
+        bool intact = EntryBlock.TryDecode(payload[LogRecords.EntriesHeaderBytes..], _decoded);
         if (!intact)
         {
             // Its checksum holds, so it is as it was written.
@@ -90,18 +132,16 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         ApplyCommitted(group, recovered);
     }
 
-    /// <inheritdoc/>
+    /// <inheritdoc cref="IRecordVisitor.Forgotten"/>
     public void Forgotten(GroupId group)
     {
         if (Groups.Remove(group, out RecoveredGroup? recovered))
         {
             recovered.Keyspace?.Dispose();
         }
-
-        _keptBytes.Remove(group);
     }
 
-    /// <inheritdoc/>
+    /// <inheritdoc cref="IRecordVisitor.AllForgotten"/>
     public void AllForgotten()
     {
         _loader?.Dispose();
@@ -120,7 +160,7 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
             // What was known to be committed when a record was written stood before it, or in it.
             if (recovered.HasGap || recovered.Commit > recovered.Last.Index)
             {
-                Damage ??= $"the log of group {group} lacks the entries after {recovered.Last.Index}";
+                Note((Stage.End, group, $"the log of group {group} lacks the entries after {recovered.Last.Index}"));
             }
         }
     }
@@ -136,9 +176,9 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
     }
 
     /// <summary>An empty state of a partition.</summary>
-    public KeyspaceState NewKeyspace() => new(arena, KeyspaceOptions());
+    public KeyspaceState NewKeyspace() => new(_arena, KeyspaceOptions());
 
-    private KeyspaceLoader NewLoader() => new(arena, KeyspaceOptions());
+    private KeyspaceLoader NewLoader() => new(_arena, KeyspaceOptions());
 
     private KeyspaceOptions KeyspaceOptions() => options.KeyspaceOptions(
         manifest.Map ?? throw Invariant.Unreachable("a partition has data only once the map is on record"),
@@ -149,7 +189,7 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
     {
         if (!Groups.TryGetValue(group, out RecoveredGroup? recovered))
         {
-            recovered = new RecoveredGroup { Base = InitialBase(group) };
+            recovered = new RecoveredGroup { Base = InitialBase(group), Blocks = new EntryBlocks(_blocks) };
             Groups.Add(group, recovered);
         }
 
@@ -165,24 +205,32 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         return recovered;
     }
 
+    /// <summary>Of several damages the same one is named, however the groups were dealt out.</summary>
+    private void Note((Stage Stage, GroupId Group, string What) damage)
+    {
+        if (_damage is not { } first || (damage.Stage, damage.Group).CompareTo((first.Stage, first.Group)) < 0)
+        {
+            _damage = damage;
+        }
+    }
+
     private SnapshotMeta InitialBase(GroupId group) => new(default, HostedReplicas.FirstConfiguration(manifest, group));
 
     private void Restart(GroupId group, RecoveredGroup recovered, EntryId restart)
     {
         if (recovered.SnapshotIndex < restart.Index)
         {
-            Damage ??= $"group {group} goes on from a snapshot at {restart} that is not there";
+            Note((Stage.Log, group, $"group {group} goes on from a snapshot at {restart} that is not there"));
             return;
         }
 
         // What stood in the log before is void, unless a newer snapshot made here has covered more since.
         recovered.HasGap = false;
         recovered.HasConflict = false;
-        recovered.Entries.Clear();
-        _keptBytes[group] = 0;
+        recovered.Truncate(keep: 0);
     }
 
-    private void Add(GroupId group, RecoveredGroup recovered, in Entry entry)
+    private static void Add(GroupId group, RecoveredGroup recovered, in Entry entry)
     {
         if (entry.Id.Index == recovered.SnapshotIndex && recovered.SnapshotIndex == recovered.Base.Id.Index)
         {
@@ -204,31 +252,25 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
             }
 
             Invariant.Require(entry.Id.Index > recovered.Applied, $"group {group}: no committed entry is overwritten (at {entry.Id})");
-            for (int i = keep; i < recovered.Entries.Count; i++)
-            {
-                _keptBytes[group] -= recovered.Entries[i].Size;
-            }
-
-            recovered.Entries.RemoveRange(keep, recovered.Entries.Count - keep);
+            recovered.Truncate(keep);
         }
 
         Invariant.Require(entry.Id.Index == recovered.Last.Index.Next, $"group {group}: the log has no gap before {entry.Id}");
-        recovered.Entries.Add(entry);
-        _keptBytes[group] = _keptBytes.GetValueOrDefault(group) + entry.Size;
+        recovered.Entries.Add(entry with { Data = recovered.Blocks.Copy(entry.Id.Index, entry.Data.Span) });
+        recovered.KeptBytes += entry.Size;
     }
 
     /// <summary>
     /// A snapshot may be ahead of the log on the disk. What stands at its place there, and after, may then be what was never committed, and was
     /// overwritten in memory alone.
     /// </summary>
-    private void LookForConflict(GroupId group, RecoveredGroup recovered, in Entry entry)
+    private static void LookForConflict(GroupId group, RecoveredGroup recovered, in Entry entry)
     {
         recovered.HasConflict = entry.Id != recovered.Base.Id;
         if (recovered.HasConflict)
         {
             Invariant.Require(recovered.Applied == recovered.SnapshotIndex, $"group {group}: no committed entry is overwritten (at {entry.Id})");
-            recovered.Entries.Clear();
-            _keptBytes[group] = 0;
+            recovered.Truncate(keep: 0);
         }
     }
 
@@ -237,18 +279,40 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         LogIndex through = LogIndex.Min(recovered.Commit, recovered.Last.Index);
         while (recovered.Applied < through)
         {
-            recovered.Applied = recovered.Applied.Next;
-            Entry entry = recovered.Entries[(int)(recovered.Applied - recovered.Base.Id.Index) - 1];
-            if (entry.Kind == EntryKind.Command)
+            ReadOnlySpan<Entry> next = CollectionsMarshal.AsSpan(recovered.Entries)
+                .Slice((int)(recovered.Applied - recovered.Base.Id.Index), (int)Math.Min(through - recovered.Applied, KeyPrefetch.Capacity));
+            Prefetch(recovered, next);
+            foreach (ref readonly Entry entry in next)
             {
-                Apply(group, recovered, entry);
+                recovered.Applied = entry.Id.Index;
+                if (entry.Kind == EntryKind.Command)
+                {
+                    Apply(group, recovered, entry);
+                }
             }
         }
 
-        Trim(group, recovered);
+        Trim(recovered);
     }
 
-    private void Apply(GroupId group, RecoveredGroup recovered, in Entry entry)
+    private static void Prefetch(RecoveredGroup recovered, ReadOnlySpan<Entry> entries)
+    {
+        if (entries.Length > 1 && recovered is { Keyspace: { } keyspace, IsSpoiled: false })
+        {
+            var keys = new KeyPrefetch(keyspace);
+            foreach (ref readonly Entry entry in entries)
+            {
+                if (entry.Kind == EntryKind.Command)
+                {
+                    keys.Add(entry.Data.Span);
+                }
+            }
+
+            keys.Run();
+        }
+    }
+
+    private static void Apply(GroupId group, RecoveredGroup recovered, in Entry entry)
     {
         try
         {
@@ -272,11 +336,12 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         }
     }
 
-    /// <summary>Forgets applied entries beyond half of what consensus keeps in memory, in bulk, so that the list is not moved each time.</summary>
-    private void Trim(GroupId group, RecoveredGroup recovered)
+    /// <summary>Forgets applied entries beyond the tail, in bulk, so that the list is not moved each time.</summary>
+    private void Trim(RecoveredGroup recovered)
     {
-        long kept = _keptBytes.GetValueOrDefault(group);
-        if (kept <= options.Raft.MaxLogBytes)
+        long kept = recovered.KeptBytes;
+        long most = Math.Min(Math.Max(TailBytes, (recovered.Keyspace?.LogicalBytes ?? 0) / StateBytesOfTailByte), options.Raft.MaxLogBytes);
+        if (kept <= most)
         {
             return;
         }
@@ -284,7 +349,7 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         int drop = 0;
         Configuration configuration = recovered.Base.Configuration;
         int applied = (int)(recovered.Applied - recovered.Base.Id.Index);
-        while (drop < applied && kept > options.Raft.MaxLogBytes / 2)
+        while (drop < applied && kept > most / 2)
         {
             Entry entry = recovered.Entries[drop++];
             kept -= entry.Size;
@@ -298,7 +363,8 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         {
             recovered.Base = new SnapshotMeta(recovered.Entries[drop - 1].Id, configuration);
             recovered.Entries.RemoveRange(0, drop);
-            _keptBytes[group] = kept;
+            recovered.Blocks.Release(recovered.Base.Id.Index);
+            recovered.KeptBytes = kept;
         }
     }
 }

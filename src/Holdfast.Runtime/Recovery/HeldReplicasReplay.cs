@@ -7,99 +7,88 @@ namespace Holdfast.Runtime.Recovery;
 
 /// <summary>
 /// Passes on what the log and the snapshots hold of the replicas that the node still has, under the numbers of their groups. What is left of others means
-/// nothing: some of it may be deleted already.
+/// nothing: some of it may be deleted already. The partitions are dealt out to shares, each with a replay and an arena of its own, so that workers
+/// rebuild them at once.
 /// </summary>
-internal sealed class HeldReplicasReplay(Manifest manifest, GroupReplay replay) : IRecordVisitor, ISnapshotVisitor
+internal sealed class HeldReplicasReplay : IRecordVisitor, ISnapshotVisitor
 {
+    /// <summary>Several shares a worker even out partitions of different sizes. Each share begins a chunk of memory of its own.</summary>
+    private const int SharesOfWorker = 4;
+
+    private readonly Manifest _manifest;
+    private readonly List<GroupReplay> _shares;
+
+    // By the number under which it is stored, the share of each partition that the node has. All else is of the first share.
+    private readonly Dictionary<GroupId, int> _held = [];
     private readonly HashSet<GroupId> _leftBehind = [];
-    private bool _readsHeld;
+
+    /// <summary>Deals out the partitions.</summary>
+    /// <param name="manifest">Says which replicas the node has.</param>
+    /// <param name="replay">Is the first share, and has all groups after <see cref="Join"/>.</param>
+    /// <param name="workers">How many shares can be visited at once.</param>
+    public HeldReplicasReplay(Manifest manifest, GroupReplay replay, int workers)
+    {
+        _manifest = manifest;
+        _shares = [replay];
+        int shares = workers > 1 ? workers * SharesOfWorker : 1;
+        for (uint partition = 0; partition < manifest.Map?.Partitions.Count; partition++)
+        {
+            GroupId group = new PartitionId(partition).Group;
+            if (HostedReplicas.Find(manifest, group) is { } replica)
+            {
+                _held.Add(StoredGroup.Of(group, replica), _held.Count % shares);
+            }
+        }
+
+        while (_shares.Count < Math.Min(shares, _held.Count))
+        {
+            _shares.Add(replay.Branch());
+        }
+    }
 
     /// <summary>The numbers under which there is something of replicas that the node gave up (<see cref="StoredGroup"/>).</summary>
     public IReadOnlyCollection<GroupId> LeftBehind => _leftBehind;
 
-    /// <inheritdoc/>
-    public void Begin(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, long payloadBytes)
-    {
-        _readsHeld = IsHeld(ref group);
-        if (_readsHeld)
-        {
-            replay.Begin(group, id, meta, payloadBytes);
-        }
-    }
+    /// <summary>Gives the first share all that the others have built, also after a failure.</summary>
+    public void Join() => _shares[1..].ForEach(_shares[0].Join);
 
     /// <inheritdoc/>
-    public void Chunk(ReadOnlySpan<byte> payload)
-    {
-        if (_readsHeld)
-        {
-            replay.Chunk(payload);
-        }
-    }
+    public int ShareOf(GroupId group) => _held.GetValueOrDefault(group);
 
     /// <inheritdoc/>
-    public void End()
-    {
-        if (_readsHeld)
-        {
-            replay.End();
-        }
-    }
+    public void Begin(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, long payloadBytes) => ReplayOf(group)?.Begin(StoredGroup.GroupOf(group), id, meta);
 
     /// <inheritdoc/>
-    public void Damaged(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, string what)
-    {
-        if (IsHeld(ref group))
-        {
-            replay.Damaged(group, id, meta, what);
-        }
-    }
+    public void Chunk(GroupId group, ReadOnlySpan<byte> payload) => ReplayOf(group)?.Chunk(payload);
 
     /// <inheritdoc/>
-    public void State(GroupId group, ReadOnlySpan<byte> payload)
-    {
-        if (IsHeld(ref group))
-        {
-            replay.State(group, payload);
-        }
-    }
+    public void End(GroupId group) => ReplayOf(group)?.End();
 
     /// <inheritdoc/>
-    public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlySpan<byte> payload)
-    {
-        if (IsHeld(ref group))
-        {
-            replay.Entries(group, first, last, payload);
-        }
-    }
+    public void Damaged(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, string what) => ReplayOf(group)?.Damaged(StoredGroup.GroupOf(group), id, meta, what);
 
     /// <inheritdoc/>
-    public void Forgotten(GroupId group)
-    {
-        if (IsHeld(ref group))
-        {
-            replay.Forgotten(group);
-        }
-    }
+    public void State(GroupId group, ReadOnlySpan<byte> payload) => ReplayOf(group)?.State(StoredGroup.GroupOf(group), payload);
 
     /// <inheritdoc/>
-    public void AllForgotten() => replay.AllForgotten();
+    public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload) =>
+        ReplayOf(group)?.Entries(StoredGroup.GroupOf(group), first, last, payload);
 
-    /// <summary>Whether a number is that of a replica that the node still has; then it becomes the group's.</summary>
-    private bool IsHeld(ref GroupId stored)
+    /// <inheritdoc/>
+    public void Forgotten(GroupId group) => ReplayOf(group)?.Forgotten(StoredGroup.GroupOf(group));
+
+    /// <inheritdoc/>
+    public void AllForgotten() => _shares.ForEach(share => share.AllForgotten());
+
+    /// <summary>The replay for what is stored under a number; null when that is of a replica that the node gave up.</summary>
+    private GroupReplay? ReplayOf(GroupId stored)
     {
-        GroupId group = StoredGroup.GroupOf(stored);
-        bool isHeld = group.IsSystem
-            || manifest.Map is null
-            || (HostedReplicas.Find(manifest, group) is { } replica && StoredGroup.Of(group, replica) == stored);
-        if (isHeld)
+        if (_held.TryGetValue(stored, out int share) || StoredGroup.GroupOf(stored).IsSystem || _manifest.Map is null)
         {
-            stored = group;
-        }
-        else
-        {
-            _leftBehind.Add(stored);
+            return _shares[share];
         }
 
-        return isHeld;
+        _leftBehind.Add(stored);
+        return null;
     }
 }

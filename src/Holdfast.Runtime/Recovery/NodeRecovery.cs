@@ -33,24 +33,26 @@ public static class NodeRecovery
     /// <param name="segmentBytes">The size of new log segments.</param>
     /// <param name="synced">Whether the disk's sync makes bytes durable.</param>
     /// <param name="random">Draws the incarnation of a new directory.</param>
+    /// <param name="workers">Threads that read at once; null is the caller's alone.</param>
     /// <exception cref="NodeStoppedException">The directory is damaged, and the node has no others; or it is another node's, or a newer program's.</exception>
     /// <exception cref="DiskException">The disk failed.</exception>
     public static RecoveredNode Open(
-        IDisk disk, EngineOptions options, KeyspaceArena arena, long segmentBytes, bool synced, SeededRandom random)
+        IDisk disk, EngineOptions options, KeyspaceArena arena, long segmentBytes, bool synced, SeededRandom random, IWorkers? workers = null)
     {
         try
         {
-            return OpenWhole(disk, options, arena, segmentBytes, synced, random);
+            return OpenWhole(disk, options, arena, segmentBytes, synced, random, workers);
         }
         catch (NodeStoppedException damage) when (damage.Damage is not null && DamagedDirectory.TryReplace(disk, options, random))
         {
-            RecoveredNode next = OpenWhole(disk, options, arena, segmentBytes, synced, random);
+            RecoveredNode next = OpenWhole(disk, options, arena, segmentBytes, synced, random, workers);
             next.Damage = damage.Damage;
             return next;
         }
     }
 
-    private static RecoveredNode OpenWhole(IDisk disk, EngineOptions options, KeyspaceArena arena, long segmentBytes, bool synced, SeededRandom random)
+    private static RecoveredNode OpenWhole(
+        IDisk disk, EngineOptions options, KeyspaceArena arena, long segmentBytes, bool synced, SeededRandom random, IWorkers? workers)
     {
         Manifest manifest = OpenManifest(disk, options, random);
         DamagedDirectory.EndReplacing(disk, manifest);
@@ -59,7 +61,7 @@ public static class NodeRecovery
         try
         {
             RecoveredNode recovered = Replay(
-                disk, options, manifest, replay, new LogOptions { Incarnation = incarnation, SegmentBytes = segmentBytes, Synced = synced });
+                disk, options, manifest, replay, new LogOptions { Incarnation = incarnation, SegmentBytes = segmentBytes, Synced = synced }, workers);
             recovered.IsCounted = TryCountStart(disk, manifest, recovered.Log, random) && synced;
             recovered.HasDamagedFiles = DamagedFiles.Exist(disk);
             return recovered;
@@ -78,22 +80,16 @@ public static class NodeRecovery
         Manifest manifest = OpenManifest(disk, options, new SeededRandom(0));
         manifest.PendingRescue = null;
         var replay = new GroupReplay(manifest, options, arena);
-        RecoveredNode node = Replay(disk, options, manifest, replay, new LogOptions { Incarnation = new Incarnation(manifest.Self.Incarnation) });
+        RecoveredNode node = Replay(disk, options, manifest, replay, new LogOptions { Incarnation = new Incarnation(manifest.Self.Incarnation) }, workers: null);
         replay.ApplyAll();
         return node;
     }
 
     private static RecoveredNode Replay(
-        IDisk disk, EngineOptions options, Manifest manifest, GroupReplay replay, LogOptions logOptions)
+        IDisk disk, EngineOptions options, Manifest manifest, GroupReplay replay, LogOptions logOptions, IWorkers? workers)
     {
-        var held = new HeldReplicasReplay(manifest, replay);
-        RecoveredSnapshots snapshots = OpenSnapshots(disk, logOptions.Incarnation, held);
-        if (snapshots.Store is null)
-        {
-            throw new NodeStoppedException($"the snapshots can't be opened: {snapshots.Refused}");
-        }
-
-        RecoveredLog log = WriteAheadLog.Recover(disk, logOptions, held);
+        var held = new HeldReplicasReplay(manifest, replay, workers?.Count ?? 1);
+        (SnapshotStore snapshots, RecoveredLog log) = ReadFiles(disk, logOptions, held, workers);
         if (log.Log is null)
         {
             throw new NodeStoppedException($"the log can't be opened: {log.Explanation}");
@@ -122,14 +118,29 @@ public static class NodeRecovery
         }
 
         RescuedGroups.GoOn(disk, manifest, replay, log.Log);
-        return new RecoveredNode(manifest, log.Log, snapshots.Store, replay.Groups, string.Join("; ", replay.Spoiled.Prepend(log.Explanation))) { LeftBehind = held.LeftBehind };
+        return new RecoveredNode(manifest, log.Log, snapshots, replay.Groups, string.Join("; ", replay.Spoiled.Values.Prepend(log.Explanation))) { LeftBehind = held.LeftBehind };
     }
 
-    private static RecoveredSnapshots OpenSnapshots(IDisk disk, Incarnation incarnation, HeldReplicasReplay replay)
+    private static (SnapshotStore Snapshots, RecoveredLog Log) ReadFiles(IDisk disk, LogOptions logOptions, HeldReplicasReplay held, IWorkers? workers)
     {
         try
         {
-            return SnapshotStore.Recover(disk, incarnation, replay);
+            RecoveredSnapshots snapshots = OpenSnapshots(disk, logOptions.Incarnation, held, workers);
+            return snapshots.Store is { } store
+                ? (store, WriteAheadLog.Recover(disk, logOptions, held, workers))
+                : throw new NodeStoppedException($"the snapshots can't be opened: {snapshots.Refused}");
+        }
+        finally
+        {
+            held.Join();
+        }
+    }
+
+    private static RecoveredSnapshots OpenSnapshots(IDisk disk, Incarnation incarnation, HeldReplicasReplay replay, IWorkers? workers)
+    {
+        try
+        {
+            return SnapshotStore.Recover(disk, incarnation, replay, workers);
         }
         catch (SnapshotFormatException malformed)
         {

@@ -58,6 +58,12 @@ internal sealed class RecoveredGroup
     /// <summary>The entries after it.</summary>
     public List<Entry> Entries { get; } = [];
 
+    /// <summary>Holds the bytes of the entries that were read from the log.</summary>
+    public required EntryBlocks Blocks { get; init; }
+
+    /// <summary>What those entries count for.</summary>
+    public long KeptBytes { get; set; }
+
     /// <summary>The last entry of the log.</summary>
     public EntryId Last => Entries.Count > 0 ? Entries[^1].Id : Base.Id;
 
@@ -90,4 +96,16 @@ internal sealed class RecoveredGroup
 
     /// <summary>The state of group 0.</summary>
     public SystemSnapshot? System { get; set; }
+
+    /// <summary>Removes all entries but the first so many.</summary>
+    public void Truncate(int keep)
+    {
+        for (int i = keep; i < Entries.Count; i++)
+        {
+            KeptBytes -= Entries[i].Size;
+        }
+
+        Entries.RemoveRange(keep, Entries.Count - keep);
+        Blocks.Truncate(Last.Index.Next);
+    }
 }

@@ -50,7 +50,7 @@ internal sealed class NodeHost : IHost
         var arena = new KeyspaceArena();
         EngineOptions engineOptions = NodeSettings.EngineOptionsOf(self, options, address, _disk.TotalBytes);
         RecoveredNode recovered = NodeRecovery.Open(
-            disk, engineOptions, arena, NodeSettings.SegmentBytesFor(_disk.FreeBytes), options.Fsync, random);
+            disk, engineOptions, arena, NodeSettings.SegmentBytesFor(_disk.FreeBytes), options.Fsync, random, new PoolWorkers(Environment.ProcessorCount));
         RecoveryReport = recovered.Report;
         _loop = new EventLoop(NodeSettings.LoopOptionsOf(options, $"holdfast {self}", new NodeReporter(_log, Fail)));
         _task = new EngineTask(new Strangers(hasSecret: secret is not null));

@@ -36,8 +36,8 @@ public sealed class WriteAheadLog : IDisposable
     /// <paramref name="visitor"/> in log order; cuts a torn tail, durably; reports damage.
     /// </summary>
     /// <exception cref="DiskException">The disk failed or is full.</exception>
-    public static RecoveredLog Recover(IDisk disk, LogOptions options, IRecordVisitor visitor) =>
-        new LogRecovery(disk, options, visitor).Run();
+    public static RecoveredLog Recover(IDisk disk, LogOptions options, IRecordVisitor visitor, IWorkers? workers = null) =>
+        new LogRecovery(disk, options, visitor, workers).Run();
 
     /// <summary>Appends a group's hard state. Durable once <see cref="CompletedThrough"/> reaches <see cref="PendingBatch"/>, as of now.</summary>
     public void AppendState(GroupId group, ReadOnlySpan<byte> payload)

@@ -3,7 +3,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Storage;
 
 /// <summary>Opens a snapshot store: keeps the newest snapshot of each group, verified whole before its payload is given out.</summary>
-internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISnapshotVisitor visitor)
+internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISnapshotVisitor visitor, IWorkers? workers)
 {
     private readonly Dictionary<GroupId, StoredSnapshot> _newest = [];
     private readonly Dictionary<GroupId, List<string>> _damaged = [];
@@ -25,28 +25,36 @@ internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISna
             disk.Delete($"{SnapshotFileFormat.Folder}/{name}");
         }
 
-        foreach (IGrouping<GroupId, Opened> group in opened.GroupBy(item => item.File.Group).OrderBy(group => group.Key))
-        {
-            List<Opened> newestFirst = [.. group.OrderByDescending(item => item.File.Id.Index).ThenByDescending(item => item.File.Serial)];
-            Take(group.Key, newestFirst);
-        }
-
+        List<List<Opened>> groups = [.. opened.GroupBy(item => item.File.Group).OrderBy(group => group.Key)
+            .Select(group => group.OrderByDescending(item => item.File.Id.Index).ThenByDescending(item => item.File.Serial).ToList())];
+        var visits = new SharedSteps<Opened>(workers, Visit);
+        groups.ForEach(newestFirst => visits.Add(visitor.ShareOf(newestFirst[0].File.Group), newestFirst[0]));
+        visits.Run();
+        groups.ForEach(Take);
         disk.SyncFolder(SnapshotFileFormat.Folder);
         ulong lastSerial = found.Select(file => file.Serial).DefaultIfEmpty().Max();
         return new RecoveredSnapshots(new SnapshotStore(incarnation, _newest, _damaged, lastSerial), Refused: null);
     }
 
-    private void Take(GroupId group, List<Opened> newestFirst)
+    private void Visit(Opened newest)
     {
-        Opened newest = newestFirst[0];
         if (Deliver(newest) is string damage)
+        {
+            visitor.Damaged(newest.File.Group, newest.File.Id, HeaderOf(newest) is { } header ? header.Meta : default, damage);
+        }
+    }
+
+    private void Take(List<Opened> newestFirst)
+    {
+        GroupId group = newestFirst[0].File.Group;
+        if (newestFirst[0].Delivered is not { } newest)
         {
             // Its log may reach no further back than this snapshot, so an older one does not stand in for it.
             _damaged[group] = [.. newestFirst.Select(item => item.File.Path)];
-            visitor.Damaged(group, newest.File.Id, HeaderOf(newest) is { } header ? header.Meta : default, damage);
             return;
         }
 
+        _newest[group] = newest;
         foreach (Opened older in newestFirst.Skip(1))
         {
             disk.Delete(older.File.Path);
@@ -84,11 +92,11 @@ internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISna
                 throw new DiskException(DiskFault.Failed, $"block {block} of {path} changed while it was read");
             }
 
-            visitor.Chunk(bytes);
+            visitor.Chunk(header.Group, bytes);
         }
 
-        visitor.End();
-        _newest[header.Group] = new StoredSnapshot(path, header, input.PayloadBytes);
+        visitor.End(header.Group);
+        snapshot.Delivered = new StoredSnapshot(path, header, input.PayloadBytes);
         return null;
     }
 
@@ -118,5 +126,9 @@ internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISna
 
     private sealed record Found(string Path, GroupId Group, SnapshotId Id, ulong Serial);
 
-    private sealed record Opened(Found File, SnapshotHeaderState State, SnapshotFileHeader? Header);
+    private sealed record Opened(Found File, SnapshotHeaderState State, SnapshotFileHeader? Header)
+    {
+        /// <summary>Set once the visitor has all of it.</summary>
+        public StoredSnapshot? Delivered { get; set; }
+    }
 }

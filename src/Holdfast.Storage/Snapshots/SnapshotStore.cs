@@ -33,8 +33,8 @@ public sealed class SnapshotStore
 
     /// <summary>Opens the store while the node starts: removes what was left unfinished, and gives the newest snapshot of each group to the visitor.</summary>
     /// <exception cref="DiskException">The disk failed.</exception>
-    public static RecoveredSnapshots Recover(IDisk disk, Incarnation incarnation, ISnapshotVisitor visitor) =>
-        new SnapshotRecovery(disk, incarnation, visitor).Run();
+    public static RecoveredSnapshots Recover(IDisk disk, Incarnation incarnation, ISnapshotVisitor visitor, IWorkers? workers = null) =>
+        new SnapshotRecovery(disk, incarnation, visitor, workers).Run();
 
     /// <summary>The newest durable snapshot of a group, or null.</summary>
     public SnapshotInfo? Newest(GroupId group) => _newest.GetValueOrDefault(group)?.Info;

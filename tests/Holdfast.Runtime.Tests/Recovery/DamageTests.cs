@@ -238,7 +238,8 @@ public sealed class DamageTests : IDisposable
     {
         private readonly KeyspaceArena _arena = new();
 
-        public Opened(CrashableDisk disk, EngineOptions options) => Node = NodeRecovery.Open(disk, options, _arena, SegmentBytes, synced: true, new SeededRandom(1));
+        public Opened(CrashableDisk disk, EngineOptions options) =>
+            Node = NodeRecovery.Open(disk, options, _arena, SegmentBytes, synced: true, new SeededRandom(1), new SeededWorkers(count: 2, seed: 1));
 
         public RecoveredNode Node { get; }
 

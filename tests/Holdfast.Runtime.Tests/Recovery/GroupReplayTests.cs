@@ -124,7 +124,7 @@ public sealed class GroupReplayTests
     private static void Snapshot(GroupReplay replay, EntryId id)
     {
         var meta = new SnapshotMeta(id, new Configuration([new ReplicaId(1)]));
-        replay.Begin(GroupId.System, new SnapshotId(id.Index, id.Term), SnapshotTaker.Describe(meta), 0);
+        replay.Begin(GroupId.System, new SnapshotId(id.Index, id.Term), SnapshotTaker.Describe(meta));
         replay.End();
     }
 
@@ -133,7 +133,7 @@ public sealed class GroupReplayTests
         var record = new byte[LogRecords.StateBytes];
         LogRecords.EncodeState(new HardState(id.Term, null), id, record);
         replay.State(GroupId.System, record);
-        replay.Entries(GroupId.System, id.Index.Next, id.Index, []);
+        replay.Entries(GroupId.System, id.Index.Next, id.Index, default);
     }
 
     private static GroupReplay NewReplay() => new(

@@ -93,8 +93,8 @@ internal sealed class LogHarness(CrashableDisk disk)
         public void State(GroupId group, ReadOnlySpan<byte> payload) =>
             Records.Add(StateLine(group.Value, Encoding.UTF8.GetString(payload)));
 
-        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlySpan<byte> payload) =>
-            Records.Add(EntriesLine(group.Value, first.Value, last.Value, Encoding.UTF8.GetString(payload)));
+        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload) =>
+            Records.Add(EntriesLine(group.Value, first.Value, last.Value, Encoding.UTF8.GetString(payload.Span)));
 
         public void Forgotten(GroupId group) => Records.Add($"{group} forgotten");
 

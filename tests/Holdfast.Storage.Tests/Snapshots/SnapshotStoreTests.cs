@@ -381,13 +381,13 @@ public sealed class SnapshotStoreTests
             _payload.Clear();
         }
 
-        public void Chunk(ReadOnlySpan<byte> payload)
+        public void Chunk(GroupId group, ReadOnlySpan<byte> payload)
         {
             Calls.Add(payload.Length < 100 ? Encoding.UTF8.GetString(payload) : "chunk");
             _payload.AddRange(payload);
         }
 
-        public void End() => Calls.Add("end");
+        public void End(GroupId group) => Calls.Add("end");
 
         public void Damaged(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, string what) => Calls.Add($"damaged {group} {id}");
     }

@@ -6,12 +6,11 @@ namespace Holdfast.Storage;
 /// Opens a log: scans every segment, decides by <see cref="RecoveryCase"/> at each spot, replays, and repairs. Nothing is
 /// changed before everything has been read.
 /// </summary>
-internal sealed class LogRecovery(IDisk disk, LogOptions options, IRecordVisitor visitor)
+internal sealed class LogRecovery(IDisk disk, LogOptions options, IRecordVisitor visitor, IWorkers? workers)
 {
     private const int MostNamed = 3;
 
     private readonly GroupTable _groups = new();
-    private readonly SegmentContent _content = new(disk);
     private readonly List<FoundBatch> _unconfirmed = [];
     private LogPosition? _end;
     private ulong _lastNumber;
@@ -29,22 +28,13 @@ internal sealed class LogRecovery(IDisk disk, LogOptions options, IRecordVisitor
             return new RecoveredLog { Verdict = LogVerdict.Refused, Explanation = refusal };
         }
 
-        foreach (SegmentScan scan in scans)
-        {
-            scan.FindBatches(_content.Of(scan.Segment));
-        }
-
+        FindBatches(scans);
         var plan = new RecoveryPlan(scans);
-        var replay = new RecordReplay(visitor, _groups);
-        if (Walk(plan, replay))
-        {
-            LookBehindTheEnd(plan);
-        }
-
+        IReadOnlyList<LogDamage> damage = Replay(plan);
         IReadOnlyList<Segment> live = new LogRepair(disk, options, plan).Apply(_end, _unconfirmed);
         var chain = new SegmentChain(options, live, scans.Count > 0 ? scans[^1].Segment.Sequence : 0);
         var log = new WriteAheadLog(options, _groups, chain, _end ?? default, _lastNumber);
-        return Report(log, replay.Damage, plan);
+        return Report(log, damage, plan);
     }
 
     private string? Refusal(SegmentScan scan) => scan.State switch
@@ -56,6 +46,38 @@ internal sealed class LogRecovery(IDisk disk, LogOptions options, IRecordVisitor
             + $"not to lane {options.Lane} of {options.Incarnation}: files of another directory were put here",
         _ => null,
     };
+
+    /// <summary>Each worker verifies its share of the segments.</summary>
+    private void FindBatches(List<SegmentScan> scans)
+    {
+        SegmentContent[] contents = [.. Enumerable.Range(0, workers?.Count ?? 1).Select(_ => new SegmentContent(disk, options))];
+        var steps = new SharedSteps<int>(workers, number =>
+        {
+            using SegmentContent content = contents[number % contents.Length];
+            scans[number].FindBatches(content);
+        });
+        for (int number = 0; number < scans.Count; number++)
+        {
+            steps.Add(number % contents.Length, number);
+        }
+
+        steps.Run();
+    }
+
+    /// <summary>Gives the visitor all records up to the end of the log, and returns the damage.</summary>
+    private IReadOnlyList<LogDamage> Replay(RecoveryPlan plan)
+    {
+        using var content = new SegmentContent(disk, options);
+        var replay = new RecordReplay(visitor, _groups, content, workers);
+        bool isWhole = Walk(plan, replay);
+        replay.VisitAll();
+        if (isWhole)
+        {
+            LookBehindTheEnd(plan, content);
+        }
+
+        return replay.Damage;
+    }
 
     /// <summary>Goes from batch to batch; false when it ended at a cut.</summary>
     private bool Walk(RecoveryPlan plan, RecordReplay replay)
@@ -92,7 +114,7 @@ internal sealed class LogRecovery(IDisk disk, LogOptions options, IRecordVisitor
     private void Take(in FoundBatch batch, Side side, RecoveryCase row, Segment segment, RecordReplay replay)
     {
         BatchHeader header = batch.Header;
-        replay.Replay(header, _content.Of(segment)[(int)header.At.Offset..], segment);
+        replay.Replay(header, segment);
         if (row.Decision == Decision.DamageOfAll)
         {
             replay.DamageOfAll(header.At, row.Label);
@@ -108,13 +130,13 @@ internal sealed class LogRecovery(IDisk disk, LogOptions options, IRecordVisitor
     }
 
     /// <summary>Tells a log that simply ends from one whose last write was torn before its header came down.</summary>
-    private void LookBehindTheEnd(RecoveryPlan plan)
+    private void LookBehindTheEnd(RecoveryPlan plan, SegmentContent content)
     {
         LogPosition end = _end ?? plan.Start;
         foreach (SegmentScan scan in plan.Scans.Where(scan => scan.Segment.Sequence >= end.Segment))
         {
             LogPosition spot = scan.Segment.Sequence == end.Segment ? end : new LogPosition(scan.Segment.Sequence, LogFormat.SectorBytes);
-            RecoveryCase row = RecoveryCase.For(Side.Beyond, scan.SpotWithoutHeader(_content.Of(scan.Segment), spot.Offset), Body.Intact);
+            RecoveryCase row = RecoveryCase.For(Side.Beyond, scan.SpotWithoutHeader(content, spot.Offset), Body.Intact);
             if (row.Decision == Decision.CutTail)
             {
                 Cut(row, spot);

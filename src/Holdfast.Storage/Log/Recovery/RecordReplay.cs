@@ -2,9 +2,13 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Storage;
 
-/// <summary>Gives the records of a batch to the visitor, notes what each group needs of the log, and gathers the damage.</summary>
-internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups)
+/// <summary>
+/// Gives the records of batches to the visitor, notes what each group needs of the log, and gathers the damage. One thread does all that decides the
+/// verdict. The workers only visit, all records of a stretch of the log at a time.
+/// </summary>
+internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups, SegmentContent content, IWorkers? workers)
 {
+    private readonly SharedSteps<(RecordHeader Record, ReadOnlyMemory<byte> Payload)> _visits = new(workers, step => Visit(visitor, step.Record, step.Payload));
     private readonly List<LogDamage> _damage = [];
 
     public IReadOnlyList<LogDamage> Damage => _damage;
@@ -13,16 +17,22 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups)
         _damage.Add(new LogDamage(at, Group: null, Kind: null, LogIndex.Zero, LogIndex.Zero, what));
 
     /// <summary>Replays what verifies; a record whose payload does not is its group's damage.</summary>
-    public void Replay(in BatchHeader header, ReadOnlySpan<byte> batch, Segment segment)
+    public void Replay(in BatchHeader header, Segment segment)
     {
-        ReadOnlySpan<byte> rest = batch.Slice(BatchHeader.Size, Math.Min(header.BodyBytes, batch.Length - BatchHeader.Size));
-        for (int i = 0; i < header.Records && RecordHeader.TryRead(rest, segment.Seed, out RecordHeader record); i++)
+        long start = header.At.Offset + BatchHeader.Size;
+        if (!content.Holds(segment, start, header.BodyBytes))
+        {
+            VisitAll();
+        }
+
+        ReadOnlyMemory<byte> rest = content.Of(segment, start, header.BodyBytes);
+        for (int i = 0; i < header.Records && RecordHeader.TryRead(rest.Span, segment.Seed, out RecordHeader record); i++)
         {
             int size = RecordHeader.Size + record.PayloadBytes;
             Note(record, segment);
-            if (record.PayloadVerifies(rest, segment.Seed))
+            if (record.PayloadVerifies(rest.Span, segment.Seed))
             {
-                Visit(record, rest[RecordHeader.Size..size]);
+                Take(record, rest[RecordHeader.Size..size]);
             }
             else
             {
@@ -32,6 +42,9 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups)
             rest = rest[size..];
         }
     }
+
+    /// <summary>Gives the visitor the records that it has not seen yet.</summary>
+    public void VisitAll() => _visits.Run();
 
     private void Note(in RecordHeader record, Segment segment)
     {
@@ -52,24 +65,37 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups)
         }
     }
 
-    private void Visit(in RecordHeader record, ReadOnlySpan<byte> payload)
+    private void Take(in RecordHeader record, ReadOnlyMemory<byte> payload)
     {
         GroupId group = record.Group;
+        if (record.Kind == RecordKind.Reset)
+        {
+            _damage.Clear();
+            VisitAll();
+            visitor.AllForgotten();
+            return;
+        }
+
+        if (record.Kind == RecordKind.Forget)
+        {
+            _damage.RemoveAll(damage => damage.Group == group);
+        }
+
+        _visits.Add(visitor.ShareOf(group), (record, payload));
+    }
+
+    private static void Visit(IRecordVisitor visitor, in RecordHeader record, ReadOnlyMemory<byte> payload)
+    {
         switch (record.Kind)
         {
             case RecordKind.State:
-                visitor.State(group, payload);
+                visitor.State(record.Group, payload.Span);
                 break;
             case RecordKind.Entries:
-                visitor.Entries(group, record.First, record.Last, payload);
+                visitor.Entries(record.Group, record.First, record.Last, payload);
                 break;
             case RecordKind.Forget:
-                _damage.RemoveAll(damage => damage.Group == group);
-                visitor.Forgotten(group);
-                break;
-            case RecordKind.Reset:
-                _damage.Clear();
-                visitor.AllForgotten();
+                visitor.Forgotten(record.Group);
                 break;
             default:
                 throw Invariant.Unreachable($"a verified record of this version has a known kind, not {(byte)record.Kind}");

@@ -12,16 +12,16 @@ internal sealed class RecoveryPlan
 
     public RecoveryPlan(IReadOnlyList<SegmentScan> scans)
     {
-        List<FoundBatch> all = [.. scans.SelectMany(scan => scan.Batches)];
+        IEnumerable<FoundBatch> all = scans.SelectMany(scan => scan.Batches);
         foreach (FoundBatch batch in all)
         {
             Watermark = batch.Header.Watermark > Watermark ? batch.Header.Watermark : Watermark;
         }
 
         // A batch that was torn never freed a segment: only what came down whole counts.
-        int last = all.FindLastIndex(batch => batch.Header.End <= Watermark || batch.Body == Body.Intact);
-        Oldest = last >= 0 ? all[last].Header.OldestSegment : scans.Select(scan => scan.Segment.Sequence).FirstOrDefault();
-        Batches = [.. all.Where(batch => batch.Header.At.Segment >= Oldest)];
+        Oldest = all.Where(batch => batch.Header.End <= Watermark || batch.Body == Body.Intact)
+            .Select(batch => batch.Header.OldestSegment)
+            .LastOrDefault(scans.Select(scan => scan.Segment.Sequence).FirstOrDefault());
         Scans = [.. scans.Where(scan => scan.Segment.Sequence >= Oldest)];
         _segments = Scans.ToDictionary(scan => scan.Segment.Sequence, scan => scan.Segment);
         Obsolete = [.. scans.Where(scan => scan.Segment.Sequence < Oldest).Select(scan => scan.Segment)];
@@ -37,7 +37,7 @@ internal sealed class RecoveryPlan
     public IReadOnlyList<SegmentScan> Scans { get; }
 
     /// <summary>The batches in them, in order.</summary>
-    public IReadOnlyList<FoundBatch> Batches { get; }
+    public IEnumerable<FoundBatch> Batches => Scans.SelectMany(scan => scan.Batches);
 
     /// <summary>Segments that a durable header had let go of, and a crash kept from being deleted.</summary>
     public IReadOnlyList<Segment> Obsolete { get; }

@@ -32,14 +32,14 @@ internal sealed class SegmentScan
     /// Finds the batches. Where no intact header stands, it goes on sector by sector: a header further on tells that
     /// something is missing in between.
     /// </summary>
-    public void FindBatches(ReadOnlySpan<byte> content)
+    public void FindBatches(SegmentContent content)
     {
-        for (long at = LogFormat.SectorBytes; at + BatchHeader.Size <= content.Length;)
+        for (long at = LogFormat.SectorBytes; at + BatchHeader.Size <= Segment.Bytes;)
         {
             var position = new LogPosition(Segment.Sequence, at);
-            if (BatchHeader.TryRead(content[(int)at..], position, Segment.Seed, out BatchHeader header))
+            if (BatchHeader.TryRead(content.Of(Segment, at, BatchHeader.Size).Span, position, Segment.Seed, out BatchHeader header))
             {
-                _batches.Add(new FoundBatch(header, Verify(content[(int)at..], header)));
+                _batches.Add(new FoundBatch(header, Verify(content.Of(Segment, at, header.End.Offset - at).Span, header)));
                 at = header.End.Offset;
             }
             else
@@ -50,22 +50,35 @@ internal sealed class SegmentScan
     }
 
     /// <summary>What stands at an offset after which the segment has no intact header.</summary>
-    public Spot SpotWithoutHeader(ReadOnlySpan<byte> content, long offset)
+    public Spot SpotWithoutHeader(SegmentContent content, long offset)
     {
-        if (offset >= content.Length)
+        if (offset >= Segment.Bytes)
         {
             return Spot.EndOfFile;
         }
 
-        ReadOnlySpan<byte> rest = content[(int)offset..];
-        if (!rest.ContainsAnyExcept((byte)0))
+        if (IsBlank(content, offset))
         {
             return Spot.Blank;
         }
 
         // A recycled segment is full of its earlier life. A write that was torn before its first sector came down looks no different;
         // nothing of it counts either way.
+        ReadOnlySpan<byte> rest = content.Of(Segment, offset, BatchHeader.Size).Span;
         return Header.RecycledFrom != 0 && !BatchHeader.LooksLikeOneOf(rest, Segment.Sequence) ? Spot.Stale : Spot.Torn;
+    }
+
+    private bool IsBlank(SegmentContent content, long offset)
+    {
+        for (; offset < Segment.Bytes; offset += content.StretchBytes)
+        {
+            if (content.Of(Segment, offset, content.StretchBytes).Span.ContainsAnyExcept((byte)0))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private Body Verify(ReadOnlySpan<byte> batch, in BatchHeader header)

@@ -1,0 +1,193 @@
+using System.Runtime.InteropServices;
+using Holdfast.Primitives;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>The memory behind a <see cref="KeyspaceArena"/>: chunks that are cut into pages, and large pieces. For one thread at a time.</summary>
+internal sealed unsafe class ArenaMemory
+{
+    // The top 16 bits of an address are free for the indexes' own use.
+    private const ulong AddressLimit = 1UL << 48;
+
+    private Chunk* _withFreePages;
+    private Chunk* _spare;
+    private long _largeBytes;
+    private long _mostLargeBytes;
+
+    /// <summary>The bytes taken from the operating system.</summary>
+    public long AllocatedBytes { get; private set; }
+
+    /// <summary>Gives the chunk back that is kept though it is free.</summary>
+    public void FreeSpare()
+    {
+        if (_spare != null)
+        {
+            FreeChunk(_spare);
+            _spare = null;
+        }
+    }
+
+    /// <summary>Takes over all that another has given out, which is not used again.</summary>
+    public void TakeOver(ArenaMemory other)
+    {
+        other.FreeSpare();
+        for (Chunk* chunk; (chunk = other._withFreePages) != null;)
+        {
+            other.Unlink(chunk);
+            Link(chunk);
+        }
+
+        AllocatedBytes += other.AllocatedBytes;
+        _largeBytes += other._largeBytes;
+        _mostLargeBytes += other._mostLargeBytes;
+    }
+
+    /// <inheritdoc cref="KeyspaceArena.Trim"/>
+    public void Trim(long leastBytes)
+    {
+        if (_mostLargeBytes - _largeBytes >= Math.Max(leastBytes, _largeBytes / 8))
+        {
+            _mostLargeBytes = _largeBytes;
+            SystemHeap.Trim();
+        }
+    }
+
+    public Page* TakePage()
+    {
+        Chunk* chunk = _withFreePages;
+        if (chunk == null)
+        {
+            chunk = _spare != null ? _spare : NewChunk();
+            _spare = null;
+            Link(chunk);
+        }
+
+        Page* page = chunk->FreePages;
+        if (page != null)
+        {
+            chunk->FreePages = page->NextOfHeap;
+        }
+        else
+        {
+            page = (Page*)(chunk->Memory + ((long)chunk->FreshPages * Page.Size));
+            page->Chunk = chunk;
+            chunk->FreshPages++;
+        }
+
+        chunk->LivePages++;
+        if (chunk->LivePages == Chunk.Pages)
+        {
+            Unlink(chunk);
+        }
+
+        return page;
+    }
+
+    public void ReturnPage(Page* page)
+    {
+        Chunk* chunk = page->Chunk;
+        page->NextOfHeap = chunk->FreePages;
+        chunk->FreePages = page;
+        chunk->LivePages--;
+        if (chunk->LivePages == Chunk.Pages - 1)
+        {
+            Link(chunk);
+        }
+
+        if (chunk->LivePages == 0)
+        {
+            Unlink(chunk);
+            KeepOrFree(chunk);
+        }
+    }
+
+    public byte* TakeLarge(nuint size)
+    {
+        byte* memory = (byte*)NativeMemory.Alloc(size);
+        CountLarge((long)size);
+        return Checked(memory);
+    }
+
+    public byte* ResizeLarge(byte* memory, nuint from, nuint to)
+    {
+        memory = (byte*)NativeMemory.Realloc(memory, to);
+        CountLarge((long)to - (long)from);
+        return Checked(memory);
+    }
+
+    public void ReturnLarge(byte* memory, nuint size)
+    {
+        CountLarge(-(long)size);
+        NativeMemory.Free(memory);
+    }
+
+    private void CountLarge(long bytes)
+    {
+        AllocatedBytes += bytes;
+        _largeBytes += bytes;
+        _mostLargeBytes = Math.Max(_mostLargeBytes, _largeBytes);
+    }
+
+    private static byte* Checked(byte* memory)
+    {
+        Invariant.Require((ulong)memory < AddressLimit, "addresses have 48 bits");
+        return memory;
+    }
+
+    private Chunk* NewChunk()
+    {
+        var chunk = (Chunk*)NativeMemory.AllocZeroed((nuint)sizeof(Chunk));
+        chunk->Memory = Checked(HugeMemory.Take());
+        AllocatedBytes += Chunk.Size;
+        return chunk;
+    }
+
+    // One free chunk is kept, so that a page coming and going does not become a system call each time.
+    private void KeepOrFree(Chunk* chunk)
+    {
+        if (_spare == null)
+        {
+            _spare = chunk;
+        }
+        else
+        {
+            FreeChunk(chunk);
+        }
+    }
+
+    private void FreeChunk(Chunk* chunk)
+    {
+        AllocatedBytes -= Chunk.Size;
+        HugeMemory.Return(chunk->Memory);
+        NativeMemory.Free(chunk);
+    }
+
+    private void Link(Chunk* chunk)
+    {
+        chunk->Previous = null;
+        chunk->Next = _withFreePages;
+        if (_withFreePages != null)
+        {
+            _withFreePages->Previous = chunk;
+        }
+
+        _withFreePages = chunk;
+    }
+
+    private void Unlink(Chunk* chunk)
+    {
+        if (chunk->Previous != null)
+        {
+            chunk->Previous->Next = chunk->Next;
+        }
+        else
+        {
+            _withFreePages = chunk->Next;
+        }
+
+        if (chunk->Next != null)
+        {
+            chunk->Next->Previous = chunk->Previous;
+        }
+    }
+}
