@@ -1,6 +1,7 @@
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Backup;
+using Holdfast.Primitives;
 using Holdfast.Rest.Backups;
 using Holdfast.Rest.Batches;
 using Holdfast.Rest.Browser;
@@ -99,6 +100,14 @@ internal sealed class RestFrontEnd : IDisposable
         RequestTarget target = RequestTarget.Parse(http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
         Resource? resource = Routes.Find(Paths.Resolve(http.Request.Method, target.Path));
         Verb? verb = resource?.Find(http.Request.Method);
+        ICallLoop? loop = http.Features.Get<ICallLoop>();
+        bool isBrief = BriefCalls.Includes(verb, http.Request);
+        bool isOnLoop = loop is not null && loop.TryStay(isBrief);
+        if (!isOnLoop && loop is { IsCurrent: true })
+        {
+            await Task.Yield();
+        }
+
         if (resource is not null)
         {
             Answers.SetCommonHeaders(http.Response);
@@ -124,7 +133,7 @@ internal sealed class RestFrontEnd : IDisposable
         }
         else if (problem is null)
         {
-            problem = verb is null ? Problem.MethodNotAllowed(resource!.Allow) : await AnswerAsync(http, target, verb);
+            problem = verb is null ? Problem.MethodNotAllowed(resource!.Allow) : await AnswerAsync(http, target, verb, isOnLoop ? loop : null);
         }
 
         if (problem is not null)
@@ -140,6 +149,11 @@ internal sealed class RestFrontEnd : IDisposable
             // The connection is about to close, which must not happen while the client sends its next request.
             http.Response.Headers.Connection = "close";
         }
+
+        if (isBrief)
+        {
+            loop?.ExpectBriefCall();
+        }
     }
 
     /// <inheritdoc/>
@@ -150,13 +164,13 @@ internal sealed class RestFrontEnd : IDisposable
         _calls.Dispose();
     }
 
-    private async ValueTask<Problem?> AnswerAsync(HttpContext http, RequestTarget target, Verb verb)
+    private async ValueTask<Problem?> AnswerAsync(HttpContext http, RequestTarget target, Verb verb, ICallLoop? loop)
     {
         try
         {
             return _admission.Check(http, verb.Needs, out Login login)
                 ?? QueryParameters.Parse(target.Query, out QueryParameters query)
-                ?? await verb.Handler(new RestCall(http, target, query, login));
+                ?? await verb.Handler(new RestCall(http, target, query, login, loop));
         }
         catch (BadHttpRequestException malformed) when (!http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
         {

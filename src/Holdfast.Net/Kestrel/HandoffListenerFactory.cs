@@ -4,28 +4,19 @@ using Holdfast.Net.Tls;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Holdfast.Net.Kestrel;
 
 /// <summary>
 /// Brings accepted connections to Kestrel, whose bytes were only peeked at. Kestrel alone can't serve HTTP/1 and clear-text
-/// HTTP/2 on one port, hence two endpoints. Thread-safe.
+/// HTTP/2 on one port, hence two endpoints. They refuse connections until Kestrel has bound them. Thread-safe.
 /// </summary>
 public sealed class HandoffListenerFactory : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
     private readonly HandoffQueue _http1 = new();
     private readonly HandoffQueue _http2 = new();
-    private readonly ILogger _logger;
     private int _connections;
-
-    /// <summary>A factory whose endpoints refuse connections until Kestrel has bound them.</summary>
-    /// <param name="loggers">Where Kestrel's transport logs; nowhere when null.</param>
-    public HandoffListenerFactory(ILoggerFactory? loggers = null) =>
-        _logger = (loggers ?? NullLoggerFactory.Instance).CreateLogger(typeof(HandoffListenerFactory).FullName!);
 
     /// <summary>How many connections Kestrel has, or is about to take.</summary>
     public int Connections => Volatile.Read(ref _connections);
@@ -50,32 +41,24 @@ public sealed class HandoffListenerFactory : IConnectionListenerFactory, IConnec
         var handoff = (HandoffEndPoint)endpoint;
         HandoffQueue queue = QueueOf(handoff);
         queue.Open();
-        var contexts = new SocketConnectionContextFactory(new SocketConnectionFactoryOptions(), _logger);
-        return ValueTask.FromResult<IConnectionListener>(new HandoffListener(handoff, queue, contexts));
+        return ValueTask.FromResult<IConnectionListener>(new HandoffListener(handoff, queue));
     }
 
-    /// <summary>Gives a connection away. False when nobody serves the endpoint; then the caller still owns it.</summary>
-    internal bool TryHandOff(HandoffEndPoint endPoint, HandedOff connection)
+    /// <summary>
+    /// Gives a descriptor away, on the thread of the loop that will watch it. False when nobody serves the endpoint; then the caller still owns it.
+    /// </summary>
+    internal bool TryHandOff(HandoffEndPoint endPoint, EventLoop loop, int fd, Action onGone)
     {
-        Interlocked.Increment(ref _connections);
-        Action onGone = connection.OnGone;
-        bool isTaken = QueueOf(endPoint).TryAdd(connection with
+        if (!QueueOf(endPoint).IsOpen)
         {
-            OnGone = () =>
-            {
-                Interlocked.Decrement(ref _connections);
-                onGone();
-            },
-        });
-        if (!isTaken)
-        {
-            Interlocked.Decrement(ref _connections);
+            return false;
         }
 
-        return isTaken;
+        HandOff(endPoint, new PolledStream(loop, fd), onGone, channel: null, seen: null);
+        return true;
     }
 
-    /// <summary>The same for one that speaks TLS, of which <paramref name="seen"/> was read. It leaves the loop.</summary>
+    /// <summary>The same for a connection that speaks TLS, of which <paramref name="seen"/> was read.</summary>
     internal bool TryHandOff(HandoffEndPoint endPoint, LoopConnection connection, ReadOnlySpan<byte> seen, Action onGone)
     {
         if (!QueueOf(endPoint).IsOpen)
@@ -84,14 +67,25 @@ public sealed class HandoffListenerFactory : IConnectionListenerFactory, IConnec
         }
 
         int fd = connection.Detach(out IByteChannel? channel);
-        var left = new HandedOff(fd, onGone, (TlsChannel?)channel, seen.ToArray());
-        if (!TryHandOff(endPoint, left))
+        HandOff(endPoint, new PolledStream(connection.Loop, fd), onGone, (TlsChannel?)channel, seen.ToArray());
+        return true;
+    }
+
+    private void HandOff(HandoffEndPoint endPoint, PolledStream socket, Action onGone, TlsChannel? channel, byte[]? seen)
+    {
+        void Gone()
         {
-            // The endpoint has just closed.
-            left.Close();
+            Interlocked.Decrement(ref _connections);
+            onGone();
         }
 
-        return true;
+        Interlocked.Increment(ref _connections);
+        var connection = new HandedOff(socket, Gone, channel, seen);
+        if (!QueueOf(endPoint).TryAdd(connection))
+        {
+            // The endpoint has just closed.
+            connection.Close();
+        }
     }
 
     private HandoffQueue QueueOf(HandoffEndPoint endPoint) => endPoint == HandoffEndPoint.Http1 ? _http1 : _http2;

@@ -1,20 +1,19 @@
 using System.Threading.Channels;
-using Holdfast.Net.Linux;
 using Holdfast.Net.Tls;
 
 namespace Holdfast.Net.Kestrel;
 
-/// <summary>A connected descriptor on its way to Kestrel.</summary>
-/// <param name="Fd">The descriptor.</param>
+/// <summary>A connection on its way to Kestrel.</summary>
+/// <param name="Socket">Its socket.</param>
 /// <param name="OnGone">What to tell once its connection has closed. Any thread may call.</param>
 /// <param name="Channel">Its channel, where it speaks TLS.</param>
 /// <param name="Seen">What was read of it already, which TLS can't put back.</param>
-internal readonly record struct HandedOff(int Fd, Action OnGone, TlsChannel? Channel = null, byte[]? Seen = null)
+internal readonly record struct HandedOff(PolledStream Socket, Action OnGone, TlsChannel? Channel, byte[]? Seen)
 {
     internal void Close()
     {
         Channel?.Dispose();
-        TcpSocket.Close(Fd);
+        Socket.Dispose();
         OnGone();
     }
 }
@@ -34,9 +33,13 @@ internal sealed class HandoffQueue
 
     internal bool IsOpen => _isOpen;
 
-    internal bool TryAdd(HandedOff connection) => _isOpen && _queue.Writer.TryWrite(connection);
+    internal bool TryAdd(HandedOff connection) => _queue.Writer.TryWrite(connection);
 
-    internal void Close() => _queue.Writer.TryComplete();
+    internal void Close()
+    {
+        _isOpen = false;
+        _queue.Writer.TryComplete();
+    }
 
     internal void CloseWaiting()
     {

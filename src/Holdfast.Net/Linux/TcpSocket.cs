@@ -17,6 +17,7 @@ internal static unsafe class TcpSocket
     private const int SoReuseAddress = 2;
     private const int SoError = 4;
     private const int SoKeepAlive = 9;
+    private const int SoLinger = 13;
     private const int SoAttachFilter = 26;
     private const int IpProtoTcp = 6;
     private const int TcpNoDelay = 1;
@@ -27,6 +28,7 @@ internal static unsafe class TcpSocket
     private const int IpProtoIpv6 = 41;
     private const int Ipv6Only = 26;
     private const int Peek = 2;
+    private const int Truncate = 0x20;
     private const int NoSignal = 0x4000;
     private const int ShutWrite = 1;
     private const int MaxAddressBytes = 28;
@@ -192,6 +194,16 @@ internal static unsafe class TcpSocket
     }
 
     internal static void EndOutput(int fd) => _ = Libc.Shutdown(fd, ShutWrite);
+
+    /// <summary>Drops up to so many bytes that came, without copying them (MSG_TRUNC, tcp(7)).</summary>
+    internal static void DropInput(int fd, int bytes) => _ = Libc.Receive(fd, null, bytes, Truncate);
+
+    /// <summary>Makes closing reset the connection and drop what is unsent (SO_LINGER with no time, socket(7)).</summary>
+    internal static void ResetOnClose(int fd)
+    {
+        int* linger = stackalloc int[] { 1, 0 };
+        _ = Libc.SetOption(fd, SolSocket, SoLinger, linger, 2 * sizeof(int));
+    }
 
     internal static void Close(int fd) => _ = Libc.Close(fd);
 

@@ -113,7 +113,7 @@ public sealed class PortListener : IDisposable
         }
         else if (protocol is Protocol.Http1 or Protocol.Http2)
         {
-            if (_options.Http?.TryHandOff(HandoffEndPoint.Of(protocol), new HandedOff(connection.Fd, _clientGone)) is not true)
+            if (_options.Http?.TryHandOff(HandoffEndPoint.Of(protocol), _loop, connection.Fd, _clientGone) is not true)
             {
                 Refuse(connection, protocol, RefusalReason.ProtocolNotServed);
             }

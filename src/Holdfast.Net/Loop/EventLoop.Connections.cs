@@ -12,6 +12,7 @@ public sealed partial class EventLoop
 
     private readonly byte[] _sharedInput;
     private readonly List<LoopConnection> _closed = [];
+    private readonly Queue<ILoopWork> _afterOutput = new();
     private List<LoopConnection> _dirty = [];
     private List<LoopConnection> _flushing = [];
     private List<LoopConnection> _resumed = [];
@@ -24,7 +25,7 @@ public sealed partial class EventLoop
 
     internal Memory<byte> SharedInput => _sharedInput;
 
-    private bool HasWork => _dirty.Count > 0 || _resumed.Count > 0 || _closed.Count > 0;
+    private bool HasWork => _dirty.Count > 0 || _resumed.Count > 0 || _closed.Count > 0 || _afterOutput.Count > 0;
 
     /// <summary>Takes over a connected socket, which must not have been used asynchronously; the object is of no use afterwards.</summary>
     public LoopConnection Attach(Socket socket, IConnectionHandler handler)
@@ -67,6 +68,21 @@ public sealed partial class EventLoop
         return connection;
     }
 
+    /// <summary>
+    /// As <see cref="Post"/>, but work from the loop's own thread runs within this iteration, right after its output was written. Any thread may call.
+    /// </summary>
+    internal void PostAfterOutput(ILoopWork work)
+    {
+        if (IsLoopThread)
+        {
+            _afterOutput.Enqueue(work);
+        }
+        else
+        {
+            Post(work);
+        }
+    }
+
     internal void QueueDirty(LoopConnection connection) => _dirty.Add(connection);
 
     internal void QueueResumed(LoopConnection connection) => _resumed.Add(connection);
@@ -94,6 +110,10 @@ public sealed partial class EventLoop
         }
 
         _flushing.Clear();
+        for (int left = _afterOutput.Count; left > 0; left--)
+        {
+            _afterOutput.Dequeue().Execute();
+        }
     }
 
     private void TellClosed()

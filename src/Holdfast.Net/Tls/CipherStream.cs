@@ -15,8 +15,7 @@ internal sealed class CipherStream : Stream, IValueTaskSource<int>
     private Memory<byte> _wanted;
     private byte[]? _held;
     private int _sent;
-    private Stream? _input;
-    private Stream? _output;
+    private Stream? _transport;
 
     /// <summary>How many bytes wait to be sent.</summary>
     internal int Held { get; private set; }
@@ -76,28 +75,20 @@ internal sealed class CipherStream : Stream, IValueTaskSource<int>
     }
 
     /// <summary>From now on another transport is read and written. What the loop left unfinished is finished there.</summary>
-    internal void MoveTo(Stream input, Stream output)
+    internal void MoveTo(Stream transport)
     {
-        if (Held > 0)
-        {
-            output.Write(_held.AsSpan(_sent, Held));
-            Held = 0;
-            ReleaseWhenEmpty();
-        }
-
-        _input = input;
-        _output = output;
+        _transport = transport;
         if (IsReading)
         {
-            _ = GoOnReadingAsync(input);
+            _ = GoOnReadingAsync(transport);
         }
     }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        if (_input is { } input)
+        if (_transport is { } transport)
         {
-            return input.ReadAsync(buffer, cancellationToken);
+            return transport.ReadAsync(buffer, cancellationToken);
         }
 
         if (buffer.IsEmpty && !WaitsOnEmptyReads)
@@ -113,9 +104,9 @@ internal sealed class CipherStream : Stream, IValueTaskSource<int>
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        if (_output is { } output)
+        if (_transport is { } transport)
         {
-            return output.WriteAsync(buffer, cancellationToken);
+            return Held > 0 ? WriteAfterHeldAsync(transport, buffer, cancellationToken) : transport.WriteAsync(buffer, cancellationToken);
         }
 
         Write(buffer.Span);
@@ -124,12 +115,6 @@ internal sealed class CipherStream : Stream, IValueTaskSource<int>
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
-        if (_output is { } output)
-        {
-            output.Write(buffer);
-            return;
-        }
-
         int end = _sent + Held;
         if (_held is null || _held.Length - end < buffer.Length)
         {
@@ -143,7 +128,7 @@ internal sealed class CipherStream : Stream, IValueTaskSource<int>
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
-    public override Task FlushAsync(CancellationToken cancellationToken) => _output?.FlushAsync(cancellationToken) ?? Task.CompletedTask;
+    public override Task FlushAsync(CancellationToken cancellationToken) => _transport?.FlushAsync(cancellationToken) ?? Task.CompletedTask;
 
     public override void Flush()
     {
@@ -183,6 +168,14 @@ internal sealed class CipherStream : Stream, IValueTaskSource<int>
         }
 
         Complete(received);
+    }
+
+    private async ValueTask WriteAfterHeldAsync(Stream transport, ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken)
+    {
+        byte[] all = [.. _held.AsSpan(_sent, Held), .. buffer.Span];
+        Held = 0;
+        ReleaseWhenEmpty();
+        await transport.WriteAsync(all, cancellationToken).ConfigureAwait(false);
     }
 
     private void Grow(int more)

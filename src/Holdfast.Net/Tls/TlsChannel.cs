@@ -1,4 +1,3 @@
-using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
@@ -211,9 +210,9 @@ internal sealed class TlsChannel : IByteChannel, IThreadPoolWorkItem
     /// <summary>Gives the connection to a transport that runs on other threads. The loop doesn't use this channel any more.</summary>
     /// <param name="transport">What receives and sends from now on.</param>
     /// <param name="seen">What the loop has read and nobody has consumed.</param>
-    internal SecuredStream MoveTo(IDuplexPipe transport, byte[] seen)
+    internal SecuredStream MoveTo(Stream transport, byte[] seen)
     {
-        _cipher.MoveTo(transport.Input.AsStream(), transport.Output.AsStream());
+        _cipher.MoveTo(transport);
         return new SecuredStream(_ssl, _ready, seen);
     }
 

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Rest.Calls;
 
 /// <summary>One HTTP call on its way through a handler.</summary>
-internal sealed class RestCall(HttpContext http, RequestTarget target, QueryParameters query, Login login)
+internal sealed class RestCall(HttpContext http, RequestTarget target, QueryParameters query, Login login, ICallLoop? loop)
 {
     /// <summary>The call as the server sees it.</summary>
     public HttpContext Http { get; } = http;
@@ -20,6 +20,9 @@ internal sealed class RestCall(HttpContext http, RequestTarget target, QueryPara
 
     /// <summary>For whom it asks.</summary>
     public Login Login { get; } = login;
+
+    /// <summary>The loop whose thread it runs on; null on the thread pool.</summary>
+    public ICallLoop? Loop { get; } = loop;
 
     /// <summary>Cancelled when the client goes away.</summary>
     public CancellationToken Aborted => Http.RequestAborted;

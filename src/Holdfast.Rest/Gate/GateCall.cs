@@ -4,12 +4,13 @@ using System.Threading.Tasks.Sources;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Rest.Calls;
 
 namespace Holdfast.Rest.Gate;
 
 /// <summary>
-/// One request at a time through the gate, awaited. The reply comes on the engine's thread, which copies it here and never
-/// runs what awaits it. Used by one caller at a time; disposing it gives it back to its pool, and with it the reply.
+/// One request at a time through the gate, awaited. The reply comes on the engine's thread, which copies it here. What awaits it goes on on the thread pool, or
+/// after a short reply on its <see cref="Loop"/>. Used by one caller at a time; disposing it gives it back to its pool, and with it the reply.
 /// </summary>
 internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
 {
@@ -18,6 +19,8 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
     private readonly IRouteMap _routes;
     private readonly GateCallPool _pool;
     private readonly IRequestSession _session;
+    private readonly Action _submit;
+    private readonly Action _goOnInline;
     private ArrayBufferWriter<byte> _request = new();
     private byte[] _reply = [];
     private int _replyLength;
@@ -25,13 +28,15 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
     private int _state = State.Idle;
     private Deed? _audited;
     private CancellationTokenRegistration _cancellation;
-    private ManualResetValueTaskSourceCore<bool> _completion = new() { RunContinuationsAsynchronously = true };
+    private ManualResetValueTaskSourceCore<bool> _completion;
 
     public GateCall(IRequestGate gate, IRouteMap routes, GateCallPool pool)
     {
         _routes = routes;
         _pool = pool;
         _session = gate.Open(this);
+        _submit = Submit;
+        _goOnInline = GoOnInline;
     }
 
     /// <summary>For whom it asks, by the users as they were when it last did; null where the front end asks for itself.</summary>
@@ -39,6 +44,9 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
 
     /// <summary>Whether it is a part of something that its caller tells operators of as a whole.</summary>
     public bool IsPart { get; set; }
+
+    /// <summary>The loop whose thread its caller runs on; null on the thread pool.</summary>
+    public ICallLoop? Loop { get; set; }
 
     /// <summary>The reply to the last request. Its payload is gone once the call is disposed or sends again.</summary>
     public Reply Reply
@@ -73,6 +81,7 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
         // Not waiting for a callback that runs just now: it is of the same HTTP call, so it may well abandon this request.
         _cancellation.Unregister();
         _completion.Reset();
+        _completion.RunContinuationsAsynchronously = true;
         Partition = request.Operation.HasKey() ? _routes.PartitionOf(_routes.SlotOf(request.Key)) : request.Partition;
         request.Id = ++_id;
         _request.ResetWrittenCount();
@@ -86,7 +95,16 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
         _audited = Login is null || IsPart ? null : RequestAudit.Describe(request);
         request.Write(_request);
         Count(_request.WrittenCount);
-        _session.Submit(_request.WrittenSpan);
+        if (Loop is { } loop)
+        {
+            // Not from here: the server would make a 500 of an exception that must stop the engine.
+            loop.RunBeforeEngine(_submit);
+        }
+        else
+        {
+            Submit();
+        }
+
         _cancellation = cancellation.UnsafeRegister(static call => ((GateCall)call!).Abandon(), this);
         return new ValueTask(this, _completion.Version);
     }
@@ -107,7 +125,14 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
         if (Interlocked.CompareExchange(ref _state, State.Replied, State.Waiting) == State.Waiting)
         {
             Note(Reply.Fault == FaultCode.None ? Outcome.Done.Name() : Reply.Fault.Name());
-            _completion.SetResult(true);
+            if (Loop is { } loop && replies.Length <= BriefCalls.MaxBytes)
+            {
+                loop.RunAfterOutput(_goOnInline);
+            }
+            else
+            {
+                _completion.SetResult(true);
+            }
         }
     }
 
@@ -123,6 +148,7 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
             return;
         }
 
+        Loop = null;
         DropLargeBuffers();
         _pool.Return(this);
     }
@@ -144,6 +170,14 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
     /// <inheritdoc/>
     void IValueTaskSource.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _completion.OnCompleted(continuation, state, token, flags);
+
+    private void Submit() => _session.Submit(_request.WrittenSpan);
+
+    private void GoOnInline()
+    {
+        _completion.RunContinuationsAsynchronously = false;
+        _completion.SetResult(true);
+    }
 
     /// <summary>Why the user may not ask this, by the users as they are now: a call of many requests may outlast a right.</summary>
     private Fault? Refuse(in Request request)

@@ -17,6 +17,9 @@ internal sealed record Verb(string Method, Right Needs, Handler Handler, CallDoc
 {
     /// <summary>Whether its problems say what is wrong as <c>error</c>, too.</summary>
     public bool TellsError { get; init; }
+
+    /// <summary>Whether its handler does little besides one request about one key, so that an event loop's thread may run it.</summary>
+    public bool IsBrief { get; init; }
 }
 
 /// <summary>What stands at a path, by method.</summary>

@@ -65,7 +65,7 @@ internal sealed partial class ResourceTable
         OpenApiCalls openApi)
     {
         _gate = gate;
-        _key = new Resource(
+        _key = Brief(
             new Verb(Get, Read, Serving(reads.GetAsync), KeyDocs.Get),
             new Verb(Head, Read, Serving(reads.GetAsync), KeyDocs.Get),
             new Verb(Put, Right.To(Operation.Put), Serving(writes.PutAsync), KeyDocs.Put, IsWrite: true),
@@ -131,9 +131,9 @@ internal sealed partial class ResourceTable
             new Verb(Put, Right.To(Operation.Put), Serving(writes.PutAsync), KeyDocs.Put, IsWrite: true),
             new Verb(Post, Right.To(Operation.Append, Operation.Increment), Serving(writes.PostAsync), KeyDocs.Post, IsWrite: true),
             new Verb(Delete, Right.To(Operation.Delete, Operation.Clear), Serving(remove), KeyDocs.DeleteMany, IsWrite: true));
-        _fixed["/get"] = new Resource(new Verb(Get, Read, Serving(reads.GetAsync), KeyDocs.Get), new Verb(Head, Read, Serving(reads.GetAsync), KeyDocs.Get));
-        _fixed["/put"] = new Resource(new Verb(Post, Right.To(Operation.Put), Serving(writes.PutShortAsync), KeyDocs.PutShort, IsWrite: true));
-        _fixed["/append"] = new Resource(new Verb(Post, Right.To(Operation.Append), Serving(writes.AppendShortAsync), KeyDocs.AppendShort, IsWrite: true));
+        _fixed["/get"] = Brief(new Verb(Get, Read, Serving(reads.GetAsync), KeyDocs.Get), new Verb(Head, Read, Serving(reads.GetAsync), KeyDocs.Get));
+        _fixed["/put"] = Brief(new Verb(Post, Right.To(Operation.Put), Serving(writes.PutShortAsync), KeyDocs.PutShort, IsWrite: true));
+        _fixed["/append"] = Brief(new Verb(Post, Right.To(Operation.Append), Serving(writes.AppendShortAsync), KeyDocs.AppendShort, IsWrite: true));
     }
 
     private void AddMany(BatchCalls batches, SetCalls sets, BulkReads reads)
@@ -227,6 +227,8 @@ internal sealed partial class ResourceTable
     }
 
     private void AddPattern(string path, params Verb[] verbs) => _patterns.Add((path, Named().Split(path), new Resource(verbs)));
+
+    private static Resource Brief(params Verb[] verbs) => new([.. verbs.Select(static verb => verb with { IsBrief = true })]);
 
     private static Resource Readable(Right needs, Handler handler, CallDoc doc) => new(new Verb(Get, needs, handler, doc), new Verb(Head, needs, handler, doc));
 

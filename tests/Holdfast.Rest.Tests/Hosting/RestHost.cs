@@ -43,6 +43,9 @@ public sealed class RestHost : IAsyncDisposable
     /// <summary>What the server takes new connections to be from, and to have shown.</summary>
     public (IPAddress Address, X509Certificate2? Certificate) Remote { get; set; } = (IPAddress.Loopback, null);
 
+    /// <summary>The loop that calls begin on; null for the thread pool.</summary>
+    public FakeLoop? Loop { get; set; }
+
     public int Port { get; }
 
     /// <summary>How many clients left before they had their answer, as far as the server has noticed.</summary>
@@ -85,7 +88,7 @@ public sealed class RestHost : IAsyncDisposable
         {
             (http.Connection.RemoteIpAddress, http.Connection.ClientCertificate) = host!.Remote;
             http.RequestAborted.Register(() => Interlocked.Increment(ref host._left));
-            return next(http);
+            return host.Loop is { } loop ? loop.RunAsync(http, next) : next(http);
         });
         RestEndpoints.Map(app);
         app.MapGet("/console", () => Results.Text("console"));
