@@ -12,7 +12,9 @@ internal sealed class MergedCursors : IDisposable
     /// <summary>How many items the pages of all partitions hold together at most, within the bounds of one page.</summary>
     private const int ItemsHeld = 16 * 1024;
     private const int MinPageItems = 16;
-    private const int MaxPageItems = 1000;
+
+    /// <summary>Other requests wait while an engine fills a page.</summary>
+    private const int MaxPageItems = 250;
 
     /// <summary>Of a folder one key is enough, but beside folders there may be many keys.</summary>
     private const int FolderPageItems = 100;
