@@ -4,7 +4,7 @@ using Holdfast.Bench.Compare.Tools;
 
 namespace Holdfast.Bench.Compare.Load;
 
-/// <summary>wrk with one thread: reads keys at random over HTTP/1.1 with keep-alive from one node.</summary>
+/// <summary>wrk with one thread: reads or writes keys at random over HTTP/1.1 with keep-alive from one node.</summary>
 internal sealed partial class Wrk(int port, string directory, int keys) : ILoadGenerator
 {
     public string Description => $"wrk, port {port}";
@@ -12,9 +12,10 @@ internal sealed partial class Wrk(int port, string directory, int keys) : ILoadG
     public async Task<LoadResult> RunAsync(LoadShape shape, Amount amount, CancellationToken stop)
     {
         string script = Path.Combine(directory, "keys.lua");
+        (string method, string body) = shape.Operation == Operation.Set ? ("PUT", $"'{new string('x', Scale.ValueBytes)}'") : ("GET", "nil");
         await File.WriteAllTextAsync(
             script,
-            $"request = function() return wrk.format('GET', string.format('/v1/kv/key:%012d', math.random(0, {keys - 1}))) end\n",
+            $"request = function() return wrk.format('{method}', string.format('/v1/kv/key:%012d', math.random(0, {keys - 1})), nil, {body}) end\n",
             stop);
         Ended ended = (await Tool.RunAsync(
             new Command(

@@ -14,7 +14,8 @@ internal static class HttpRows
     public static IEnumerable<RowTitle> EtcdTitles =>
         [new(Section.Etcd, new LoadShape(Operation.Set, Clients)), new(Section.Etcd, new LoadShape(Operation.Get, Clients))];
 
-    public static IEnumerable<RowTitle> WrkTitles => [new(Section.Http, new LoadShape(Operation.Get, Clients))];
+    public static IEnumerable<RowTitle> WrkTitles =>
+        [new(Section.Http, new LoadShape(Operation.Set, Clients)), new(Section.Http, new LoadShape(Operation.Get, Clients))];
 
     /// <summary>
     /// Ours three times: through the driver that etcd has too, and through redis-benchmark, against one node and, as the driver does with

@@ -26,7 +26,7 @@ public sealed class ComparisonTests : IDisposable
         Assert.Equal(
             [
                 .. Shapes.Concat(OtherTypes).Select(shape => $"plain {shape}"), .. Shapes.Select(shape => $"cluster {shape}"),
-                "etcd SET c64", "etcd GET c64", "http GET c64",
+                "etcd SET c64", "etcd GET c64", "http SET c64", "http GET c64",
             ],
             rows.Select(row => $"{Text(row, "section")} {Text(row, "row")}"));
         foreach (JsonElement row in rows)
