@@ -29,8 +29,9 @@ internal static class HttpHost
         builder.WebHost.UseKestrelCore();
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
 
-        // While this category is enabled at any level, each request gets an activity and a scope that nobody reads.
+        // Else each request gets an activity and scopes that nobody reads, and every await carries them along.
         builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
+        builder.Services.Configure<LoggerFilterOptions>(filter => filter.CaptureScopes = false);
         builder.Logging.AddSimpleConsole(console =>
         {
             console.SingleLine = true;
