@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the program and the harness where they have to be, and starts the harness; compare.sh, steady.sh and cache.sh are what to call.
+# Builds the program and the harness where they have to be, and starts the harness; compare.sh, steady.sh, cache.sh and large.sh are what to call.
 set -euo pipefail
 
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd)

@@ -3,15 +3,17 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Holdfast.Bench.Compare;
 using Holdfast.Bench.Compare.Cache;
+using Holdfast.Bench.Compare.Large;
 using Holdfast.Bench.Compare.Report;
 using Holdfast.Bench.Compare.Steady;
 
-// "compare" compares three Holdfast processes with other stores on this machine, "steady" shows how they run for long, and "cache" how they evict;
-// the scripts of these names in bench build everything and start it.
+// "compare" compares three Holdfast processes with other stores on this machine, "steady" shows how they run for long, "cache" how they evict, and
+// "large" how they move large values; the scripts of these names in bench build everything and start it.
 string usage = args switch
 {
     ["steady", ..] => SteadyOptions.Usage,
     ["cache", ..] => CacheOptions.Usage,
+    ["large", ..] => LargeOptions.Usage,
     _ => CompareOptions.Usage,
 };
 if (args.Contains("--help"))
@@ -28,7 +30,8 @@ try
         ["compare", .. string[] options] => CompareOptions.Parse(options),
         ["steady", .. string[] options] => SteadyOptions.Parse(options),
         ["cache", .. string[] options] => CacheOptions.Parse(options),
-        _ => throw new FormatException("the first argument is 'compare', 'steady' or 'cache'"),
+        ["large", .. string[] options] => LargeOptions.Parse(options),
+        _ => throw new FormatException("the first argument is 'compare', 'steady', 'cache' or 'large'"),
     };
 }
 catch (FormatException failure)

@@ -27,7 +27,7 @@ internal sealed class CacheRun(CacheOptions options, string directory, Action<st
     public async Task<string> RunAsync(Machine machine, CancellationToken stop)
     {
         string limit = options.MaxBytes.ToString(CultureInfo.InvariantCulture);
-        await using var holdfast = new HoldfastCluster(options.Program, directory, options.FirstPort, "--max-memory", limit, "--maxmemory-policy", options.Policy);
+        await using var holdfast = new HoldfastCluster(options.Program, directory, members: 3, options.FirstPort, "--max-memory", limit, "--maxmemory-policy", options.Policy);
         await using var redis = new RedisServer(directory, options.FirstPort + 3, "--appendonly", "no", "--maxmemory", limit, "--maxmemory-policy", options.Policy);
         progress("starting both");
         await Task.WhenAll(holdfast.StartAsync(stop), redis.StartAsync(stop));

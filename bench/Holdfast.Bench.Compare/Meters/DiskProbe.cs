@@ -35,6 +35,16 @@ internal sealed class DiskProbe(string directory, int rounds)
         return new DiskRun(number, all.Length, Percentile.Of(all, 0.5), Percentile.Of(all, 0.99));
     }
 
+    /// <exception cref="BenchmarkException">The sync failed.</exception>
+    public static void WriteAndSync(SafeFileHandle file, ReadOnlySpan<byte> bytes, long offset)
+    {
+        RandomAccess.Write(file, bytes, offset);
+        if (NativeMethods.FDataSync(file) != 0)
+        {
+            throw new BenchmarkException($"fdatasync failed: errno {Marshal.GetLastPInvokeError()}");
+        }
+    }
+
     private double[] Append(string path, CancellationToken stop)
     {
         using SafeFileHandle file = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
@@ -44,12 +54,7 @@ internal sealed class DiskProbe(string directory, int rounds)
         {
             stop.ThrowIfCancellationRequested();
             long start = Stopwatch.GetTimestamp();
-            RandomAccess.Write(file, record, (long)round * AppendBytes);
-            if (NativeMethods.FDataSync(file) != 0)
-            {
-                throw new BenchmarkException($"fdatasync of {path} failed: errno {Marshal.GetLastPInvokeError()}");
-            }
-
+            WriteAndSync(file, record, (long)round * AppendBytes);
             latencies[round] = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
         }
 

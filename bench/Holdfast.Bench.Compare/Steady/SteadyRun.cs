@@ -13,16 +13,20 @@ internal sealed class SteadyRun(SteadyOptions options, string directory, Action<
 
     public async Task<SteadyResult> RunAsync(CancellationToken stop)
     {
-        await using var holdfast = new HoldfastCluster(options.Program, directory);
+        await using var holdfast = new HoldfastCluster(options.Program, directory, firstPort: options.FirstPort);
         progress($"starting {holdfast.Name}");
         await holdfast.StartAsync(stop);
-        await holdfast.SpreadEvenlyAsync(stop);
-        progress($"writing {options.PastWrites} times");
-        await BenchAsync(holdfast, ["--pipeline", "16", "--requests", Text(options.PastWrites), "--warmup", "0s"], stop);
+        if (!options.IsFresh)
+        {
+            await holdfast.SpreadEvenlyAsync(stop);
+            progress($"writing {options.PastWrites} times");
+            await BenchAsync(holdfast, ["--pipeline", "16", "--requests", Text(options.PastWrites), "--warmup", "0s"], stop);
+        }
+
         progress($"measuring for {options.Seconds} s");
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task<List<StoreSample>> sampling = SampleAsync(holdfast, over.Token);
-        Task<Ended> loading = BenchAsync(holdfast, ["--duration", $"{Text(options.Seconds)}s"], over.Token);
+        Task<Ended> loading = BenchAsync(holdfast, ["--duration", $"{Text(options.Seconds)}s", "--warmup", options.IsFresh ? "0s" : "2s"], over.Token);
         await Task.WhenAny(loading, sampling); // A node that is gone ends the sampling.
         await over.CancelAsync();
         await Task.WhenAll(loading, sampling);

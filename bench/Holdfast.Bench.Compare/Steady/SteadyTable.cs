@@ -5,10 +5,11 @@ using Holdfast.Bench.Compare.Report;
 
 namespace Holdfast.Bench.Compare.Steady;
 
-/// <summary>A long run in up to ten rows: minutes, by default.</summary>
+/// <summary>A long run in up to ten rows: minutes, by default. A short one has a row a second.</summary>
 internal static class SteadyTable
 {
     private const int Rows = 10;
+    private const int ShortSeconds = 30;
     private const double MiB = 1 << 20;
 
     public static string Of(SteadyResult result, Machine machine)
@@ -20,7 +21,7 @@ internal static class SteadyTable
         Line($"");
         Line($"| until s | operations/s | memory of a node, MiB | all logs, MiB | all snapshots, MiB |");
         Line($"| --- | --- | --- | --- | --- |");
-        int length = Math.Max(1, (load.Seconds.Count + Rows - 1) / Rows);
+        int length = load.Seconds.Count <= ShortSeconds ? 1 : (load.Seconds.Count + Rows - 1) / Rows;
         int until = 0;
         foreach ((long[] rates, StoreSample[] samples) in load.Seconds.Chunk(length).Zip(result.Samples.Chunk(length)))
         {

@@ -6,9 +6,9 @@ using Holdfast.Bench.Compare.Tools;
 
 namespace Holdfast.Bench.Compare.Systems;
 
-/// <summary>Three <c>holdfast server</c> processes with default settings, unless others are given.</summary>
-internal sealed class HoldfastCluster(string program, string directory, int? firstPort = null, params string[] settings)
-    : MeasuredSystem("holdfast", directory, members: 3, firstPort)
+/// <summary><c>holdfast server</c> processes with default settings, unless others are given.</summary>
+internal sealed class HoldfastCluster(string program, string directory, int members = 3, int? firstPort = null, params string[] settings)
+    : MeasuredSystem("holdfast", directory, members, firstPort)
 {
     /// <summary>Waits until every partition has a leader, and no node leads two more than another.</summary>
     /// <exception cref="BenchmarkException">It never came to that.</exception>
@@ -51,9 +51,10 @@ internal sealed class HoldfastCluster(string program, string directory, int? fir
     protected override Command CommandOf(int member)
     {
         string peers = string.Join(',', Members.Where(other => other != member).Select(other => $"localhost:{Ports[other]}"));
+        string[] others = peers.Length > 0 ? ["--peers", peers] : [];
         return new Command(
             "dotnet",
-            [program, "server", "--id", $"{member}", "--port", $"{Ports[member]}", "--peers", peers, "--data", DirectoryOf(member), .. settings]);
+            [program, "server", "--id", $"{member}", "--port", $"{Ports[member]}", .. others, "--data", DirectoryOf(member), .. settings]);
     }
 
     protected override Task<bool> IsReadyAsync(CancellationToken stop) => AllSucceedAsync("/health/ready", stop);
