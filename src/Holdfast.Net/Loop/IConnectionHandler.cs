@@ -25,7 +25,7 @@ public interface IConnectionHandler
     /// </summary>
     void OnEndOfInput(LoopConnection connection) => connection.Close();
 
-    /// <summary>Output that had to wait for the other side to read has all gone to the kernel.</summary>
+    /// <summary>Output of more than 16 KiB, or that had to wait for the other side to read, has all gone to the kernel.</summary>
     void OnDrained(LoopConnection connection)
     {
     }

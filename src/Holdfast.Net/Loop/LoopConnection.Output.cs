@@ -7,7 +7,7 @@ public sealed partial class LoopConnection
 {
     private bool _isDirty;
     private bool _isWaitingToWrite;
-    private bool _hadToWait;
+    private bool _tellsDrained;
     private bool _hasSaidEnd;
 
     internal void OnOutputWritten()
@@ -32,6 +32,8 @@ public sealed partial class LoopConnection
             return;
         }
 
+        // A handler may have paused because of much output, however quickly the other side reads it.
+        _tellsDrained |= _output.Pending > OutputChunk.StandardBytes;
         if (!_isWaitingToWrite && HasOutput && !TrySend())
         {
             return;
@@ -85,7 +87,7 @@ public sealed partial class LoopConnection
         }
 
         _isWaitingToWrite = (isBlocked && _output.Pending > 0) || _channel is { HasOutput: true };
-        _hadToWait |= _isWaitingToWrite;
+        _tellsDrained |= _isWaitingToWrite;
         return true;
     }
 
@@ -108,9 +110,9 @@ public sealed partial class LoopConnection
         {
             Linger();
         }
-        else if (_hadToWait)
+        else if (_tellsDrained)
         {
-            _hadToWait = false;
+            _tellsDrained = false;
             try
             {
                 _handler.OnDrained(this);

@@ -11,6 +11,28 @@ public sealed class BackPressureTests
     private const int ReplyBytes = 64 * 1024;
 
     [Fact]
+    public void A_handler_that_paused_for_a_long_reply_is_told_that_it_left_though_the_kernel_took_it_at_once()
+    {
+        const int longBytes = OutputChunk.StandardBytes + 1;
+        using var test = new TestLoop();
+        var handler = new TestHandler
+        {
+            Data = (connection, data) =>
+            {
+                connection.Output.Write(new byte[longBytes]);
+                connection.Pause();
+                return data.Length;
+            },
+        };
+        using PortListener listener = test.Listen(handler);
+        using Socket client = TestClient.Connect(listener);
+        client.Send("*"u8);
+
+        Assert.Equal(longBytes, client.ReceiveExactly(longBytes).Length);
+        Eventually.True(() => handler.DrainedCalls > 0, "the handler learns that its output has drained");
+    }
+
+    [Fact]
     public void A_client_that_does_not_read_its_replies_is_not_read_from()
     {
         const int requests = 1000;
