@@ -23,12 +23,15 @@ public sealed class LogUpkeep : DiskWork
     /// <summary>The segment to make it out of, or, when none is prepared, to delete.</summary>
     internal Segment? Spent { get; }
 
+    /// <summary>Whether a new segment is filled with zeros.</summary>
+    internal bool Prewrites { get; init; }
+
     /// <inheritdoc/>
     public override void Execute(IDisk disk)
     {
         if (Prepared is not null)
         {
-            Prepared.Create(disk, Spent, prewrites: true);
+            Prepared.Create(disk, Spent, Prewrites);
             Prepared.File?.Sync();
         }
         else if (Spent is not null)

@@ -26,6 +26,9 @@ public sealed class CrashableDisk : IDisk
     /// <summary>How often a file was synced.</summary>
     public int Syncs { get; private set; }
 
+    /// <summary>How many files were filled with zeros.</summary>
+    public int Prewrites { get; internal set; }
+
     /// <summary>How often the machine or the process has stopped. Files that were open before are useless.</summary>
     public int Stops { get; private set; }
 

@@ -37,6 +37,8 @@ internal sealed class CrashableFile(CrashableDisk disk, string name, CrashableCo
 
     public void WriteAround(long offset, ReadOnlySpan<byte> data) => Write(offset, AlignedWrite.Pad(offset, data, Length));
 
+    public void Prewrite() => disk.Prewrites++;
+
     public int Read(long offset, Span<byte> buffer)
     {
         RequireOpen();

@@ -24,6 +24,24 @@ public sealed class ReclaimTests
         Assert.Equal(LogHarness.EntriesLine(1, 200, 200, Text(200)), _h.Records[^1]);
     }
 
+    [Theory]
+    [InlineData(30_000, 1)]
+    [InlineData(300_000, 0)]
+    public void The_next_segment_is_filled_with_zeros_only_while_batches_are_small(int batchBytes, int filled)
+    {
+        LogHarness h = new LogHarness { Options = _h.Options with { SegmentBytes = 1 << 20 } }.Recover();
+        for (ulong i = 1; i <= (ulong)(600_000 / batchBytes); i++)
+        {
+            h.Entries(1, i, i, new string('x', batchBytes));
+            h.Flush();
+        }
+
+        (int segments, int prewrites) = (h.Segments.Count, h.Disk.Prewrites);
+        h.Upkeep();
+
+        Assert.Equal((segments + 1, prewrites + filled), (h.Segments.Count, h.Disk.Prewrites));
+    }
+
     [Fact]
     public void A_recycled_segment_gives_out_nothing_of_its_earlier_life()
     {

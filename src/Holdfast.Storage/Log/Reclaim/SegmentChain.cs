@@ -8,11 +8,15 @@ namespace Holdfast.Storage;
 /// </summary>
 internal sealed class SegmentChain(LogOptions options, IReadOnlyList<Segment> live, ulong lastSequence)
 {
+    /// <summary>Zeros save each sync about 100 µs, in which a disk writes about so many bytes.</summary>
+    private const long PrewrittenBytesABatch = 64 * 1024;
+
     private readonly List<Segment> _live = [.. live];
     private readonly List<Segment> _spent = [];
     private Segment? _ahead;
     private Segment? _writing;
     private long _end;
+    private int _batches;
     private ulong _lastSequence = lastSequence;
     private LogUpkeep? _upkeep;
 
@@ -62,6 +66,7 @@ internal sealed class SegmentChain(LogOptions options, IReadOnlyList<Segment> li
         {
             long offset = _end;
             _end += bytes;
+            _batches++;
             return new Placement(_writing, offset, Creates: false, Closing: null);
         }
 
@@ -82,6 +87,7 @@ internal sealed class SegmentChain(LogOptions options, IReadOnlyList<Segment> li
         _ahead = null;
         _live.Add(_writing);
         _end = LogFormat.SectorBytes + bytes;
+        _batches = 1;
         return new Placement(_writing, LogFormat.SectorBytes, Creates: !ready, closing);
     }
 
@@ -128,7 +134,7 @@ internal sealed class SegmentChain(LogOptions options, IReadOnlyList<Segment> li
         }
         else if (wantsAhead && lack == RoomLack.None && Space.Grant(NextBytes, NextBytes, isAwaited: false) > 0)
         {
-            _upkeep = new LogUpkeep(options.Folder, New(NextBytes), spent: null);
+            _upkeep = new LogUpkeep(options.Folder, New(NextBytes), spent: null) { Prewrites = _end <= _batches * PrewrittenBytesABatch };
         }
         else if (_spent.Count > (recyclable >= 0 ? 1 : 0))
         {
