@@ -19,6 +19,9 @@ internal sealed class LargeRun(LargeOptions options, string directory, Action<st
 
     private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(0.5);
 
+    /// <summary>A node looks once a second whether a snapshot is due.</summary>
+    private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(1.1);
+
     public async Task<string> RunAsync(Machine machine, CancellationToken stop)
     {
         var text = new StringBuilder();
@@ -35,10 +38,14 @@ internal sealed class LargeRun(LargeOptions options, string directory, Action<st
             await using var holdfast = new HoldfastCluster(options.Program, Path.Combine(directory, $"{ofCluster.Key}"), ofCluster.Key, options.FirstPort);
             await holdfast.StartAsync(stop);
             await holdfast.SpreadEvenlyAsync(stop);
-            foreach (Load load in ofCluster)
+            foreach (IGrouping<int, Load> ofSize in ofCluster.GroupBy(load => load.Mebibytes))
             {
-                progress(load.Name);
-                text.Append(await MeasureAsync(holdfast, load, stop));
+                text.Append(await FillAsync(holdfast, ofSize.First(), stop));
+                foreach (Load load in ofSize)
+                {
+                    progress(load.Name);
+                    text.Append(await MeasureAsync(holdfast, load, stop));
+                }
             }
         }
 
@@ -66,31 +73,53 @@ internal sealed class LargeRun(LargeOptions options, string directory, Action<st
 
     private static double PerSecond(List<double> milliseconds) => 1000 * milliseconds.Count / milliseconds.Sum();
 
+    /// <summary>The p99 of a client that reads small values and of one that writes them, as a cell.</summary>
+    private static async Task<string> TimeSmallAsync(int port, TimeSpan time, CancellationToken stop)
+    {
+        using var reader = new ValueClient(port, isHttp: false, Scale.ValueBytes);
+        using var writer = new ValueClient(port, isHttp: false, Scale.ValueBytes);
+        var pause = TimeSpan.FromMilliseconds(2);
+        List<double>[] both = await Task.WhenAll(
+            RepeatAsync(time, i => reader.Get($"small{i % Keys}"), stop, pause), RepeatAsync(time, i => writer.Set($"small{i % Keys}"), stop, pause));
+        return string.Join(", ", both.Select(taken => Percentile.Of([.. taken.Order()], 0.99).ToString("0.0", CultureInfo.InvariantCulture)));
+    }
+
+    /// <summary>Sets the keys, and times small requests until the snapshots that this causes are written; returns the row of the last, quiet round.</summary>
+    private static async Task<string> FillAsync(HoldfastCluster holdfast, Load load, CancellationToken stop)
+    {
+        using var small = new ValueClient(holdfast.Ports[0], isHttp: false, Scale.ValueBytes);
+        using var large = new ValueClient(holdfast.Ports[0], isHttp: false, load.Bytes);
+        for (int i = 0; i < Keys; i++)
+        {
+            small.Set($"small{i}");
+            large.Set(load.KeyOf(i));
+        }
+
+        while (true)
+        {
+            ProcessMeter before = ProcessMeter.Read(holdfast.ProcessIds);
+            string p99 = await TimeSmallAsync(holdfast.Ports[0], QuietTime, stop);
+            if (ProcessMeter.Read(holdfast.ProcessIds).Since(before).BytesWritten < 32 * MiB)
+            {
+                return $"| {load.Cluster}, small values alone | | | | | | {p99} |\n";
+            }
+        }
+    }
+
     private async Task<string> MeasureAsync(HoldfastCluster holdfast, Load load, CancellationToken stop)
     {
         int port = holdfast.Ports[0];
-        using var smallReader = new ValueClient(port, isHttp: false, Scale.ValueBytes);
-        using var smallWriter = new ValueClient(port, isHttp: false, Scale.ValueBytes);
-        using var filler = new ValueClient(port, isHttp: false, load.Bytes);
-        for (int i = 0; i < Keys; i++)
-        {
-            smallWriter.Set($"small{i}");
-            filler.Set(load.KeyOf(i));
-        }
-
         double alone = load.Mebibytes * await (load.Writes ? DiskAsync(load, stop) : LoopbackAsync(load, stop));
-        var pause = TimeSpan.FromMilliseconds(2);
         ProcessMeter before = ProcessMeter.Read(holdfast.ProcessIds);
-        Task<List<double>> gets = RepeatAsync(options.Time, i => smallReader.Get($"small{i % Keys}"), stop, pause);
-        Task<List<double>> sets = RepeatAsync(options.Time, i => smallWriter.Set($"small{i % Keys}"), stop, pause);
+        Task<string> small = TimeSmallAsync(port, options.Time, stop);
         List<double>[] large = await LoadAsync(port, load, options.Time, stop);
-        double[] p99 = [.. (await Task.WhenAll(gets, sets)).Select(taken => Percentile.Of([.. taken.Order()], 0.99))];
+        string p99 = await small;
         ProcessUse use = ProcessMeter.Read(holdfast.ProcessIds).Since(before);
         double rate = load.Mebibytes * large.Sum(PerSecond);
         double mebibytes = load.Mebibytes * large.Sum(taken => taken.Count);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"| {load.Name} | {rate:N0} | {alone:N0} | {rate / alone:0.00} | {use.CpuMicroseconds / mebibytes:N0} | {use.BytesWritten / mebibytes / MiB:0.0} | {p99[0]:0.0}, {p99[1]:0.0} |\n");
+            $"| {load.Name} | {rate:N0} | {alone:N0} | {rate / alone:0.00} | {use.CpuMicroseconds / mebibytes:N0} | {use.BytesWritten / mebibytes / MiB:0.0} | {p99} |\n");
     }
 
     private Task<List<double>[]> LoadAsync(int port, Load load, TimeSpan time, CancellationToken stop) =>
@@ -139,7 +168,7 @@ internal sealed class LargeRun(LargeOptions options, string directory, Action<st
         {
             foreach (SafeFileHandle file in files.Where(file => RandomAccess.GetLength(file) == 0))
             {
-                RandomAccess.Write(file, [.. Enumerable.Repeat<ReadOnlyMemory<byte>>(value, places)], 0);
+                await RandomAccess.WriteAsync(file, [.. Enumerable.Repeat<ReadOnlyMemory<byte>>(value, places)], 0, stop);
                 RandomAccess.FlushToDisk(file);
             }
 
@@ -155,7 +184,9 @@ internal sealed class LargeRun(LargeOptions options, string directory, Action<st
     {
         public int Bytes => Mebibytes * MiB;
 
-        public string Name => $"{(Nodes == 1 ? "1 node" : $"{Nodes} nodes")}, {Mebibytes} MiB, {(Writes ? "write" : "read")}, {(IsHttp ? "HTTP" : "RESP")}";
+        public string Cluster => Nodes == 1 ? "1 node" : $"{Nodes} nodes";
+
+        public string Name => $"{Cluster}, {Mebibytes} MiB, {(Writes ? "write" : "read")}, {(IsHttp ? "HTTP" : "RESP")}";
 
         public string KeyOf(int number) => $"large{Mebibytes}:{number}";
     }
