@@ -1,3 +1,4 @@
+using System.Numerics;
 using Holdfast.Primitives;
 
 namespace Holdfast.Consensus;
@@ -9,26 +10,83 @@ namespace Holdfast.Consensus;
 /// <param name="maxIdleBytes">How much is kept for later at most, in bytes; more is left to the collector.</param>
 public sealed class EntryBlockPool(long maxIdleBytes)
 {
-    /// <summary>The size of a block, in bytes. Others are not pooled.</summary>
+    /// <summary>The size of a standard block, in bytes. Smaller ones are not pooled.</summary>
     internal const int BlockBytes = 64 * 1024;
+
+    /// <summary>Larger blocks have so many sizes between two powers of two, so that entries of about the same length share them.</summary>
+    private const int SizesADoubling = 8;
 
     private readonly Stack<EntryBlocks.Block> _idle = new();
 
-    /// <summary>What waits to be used again, in bytes.</summary>
-    public long IdleBytes => (long)_idle.Count * BlockBytes;
+    // The oldest first. They make room for any other block, since their size may never be wanted again.
+    private readonly List<EntryBlocks.Block> _idleLarge = [];
 
-    internal EntryBlocks.Block Rent() =>
-        _idle.TryPop(out EntryBlocks.Block? block)
-            ? block
-            : new EntryBlocks.Block(GC.AllocateUninitializedArray<byte>(BlockBytes, pinned: true));
+    /// <summary>What waits to be used again, in bytes.</summary>
+    public long IdleBytes { get; private set; }
+
+    /// <summary>A block of at least so many bytes, which are no fewer than <see cref="BlockBytes"/>.</summary>
+    internal EntryBlocks.Block Rent(int bytes)
+    {
+        int step = (1 << BitOperations.Log2((uint)bytes)) / SizesADoubling;
+        int size = (bytes + step - 1) / step * step;
+        if (TakeIdle(size) is not { } block)
+        {
+            return new EntryBlocks.Block(GC.AllocateUninitializedArray<byte>(size, pinned: size == BlockBytes));
+        }
+
+        IdleBytes -= size;
+        return block;
+    }
 
     internal void Return(EntryBlocks.Block block)
     {
-        if (block.Bytes.Length == BlockBytes && IdleBytes + BlockBytes <= maxIdleBytes)
+        int size = block.Bytes.Length;
+        if (size < BlockBytes)
         {
-            block.Used = 0;
-            block.Last = LogIndex.Zero;
+            return;
+        }
+
+        while (IdleBytes + size > maxIdleBytes && _idleLarge.Count > 0)
+        {
+            IdleBytes -= _idleLarge[0].Bytes.Length;
+            _idleLarge.RemoveAt(0);
+        }
+
+        if (IdleBytes + size > maxIdleBytes)
+        {
+            return;
+        }
+
+        block.Used = 0;
+        block.Last = LogIndex.Zero;
+        IdleBytes += size;
+        if (size == BlockBytes)
+        {
             _idle.Push(block);
         }
+        else
+        {
+            _idleLarge.Add(block);
+        }
+    }
+
+    private EntryBlocks.Block? TakeIdle(int size)
+    {
+        if (size == BlockBytes)
+        {
+            return _idle.TryPop(out EntryBlocks.Block? block) ? block : null;
+        }
+
+        for (int i = _idleLarge.Count - 1; i >= 0; i--)
+        {
+            EntryBlocks.Block block = _idleLarge[i];
+            if (block.Bytes.Length == size)
+            {
+                _idleLarge.RemoveAt(i);
+                return block;
+            }
+        }
+
+        return null;
     }
 }

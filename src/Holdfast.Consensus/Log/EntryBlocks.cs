@@ -72,7 +72,7 @@ public sealed class EntryBlocks(EntryBlockPool? pool = null)
         }
 
         int size = Math.Max(needed, _nextSize);
-        _current = size == LargestBlock && pool is not null ? pool.Rent() : new Block(GC.AllocateUninitializedArray<byte>(size));
+        _current = size >= LargestBlock && pool is not null ? pool.Rent(size) : new Block(GC.AllocateUninitializedArray<byte>(size));
         _nextSize = Math.Min(_nextSize * 2, LargestBlock);
         return _current;
     }

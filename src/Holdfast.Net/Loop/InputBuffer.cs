@@ -10,7 +10,7 @@ internal struct InputBuffer
 {
     private const int MinBytes = 512;
     private const int MinReadBytes = 4096;
-    private const int GrowthFactor = 4;
+    private const int GrowthFactor = 8;
 
     private byte[]? _array;
     private int _start;

@@ -125,7 +125,10 @@ public sealed partial class LoopConnection
     private int ReceiveOwn()
     {
         Memory<byte> room = _input.Room(_awaited);
-        int wanted = Math.Min(Math.Min(room.Length, Loop.Options.ReadBytes), _handler.InputLimit - _input.Length);
+
+        // The rest of one large message is only copied, so more of it at once starves nobody.
+        int most = Math.Max(Loop.Options.ReadBytes, Math.Min(_awaited - _input.Length, Loop.Options.WriteBytes));
+        int wanted = Math.Min(Math.Min(room.Length, most), _handler.InputLimit - _input.Length);
         int received = Receive(room[..wanted]);
         if (received > 0)
         {

@@ -31,7 +31,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
     private readonly RespParser _parser;
     private readonly PendingQueue _pending = new();
     private readonly HeldReplies _held = new();
-    private readonly RequestBuffer _requests = new();
+    private readonly PooledBuffer _requests = new(leastBytes: 4096, keptBytes: 0);
     private readonly ErrorCount _errors;
     private readonly UnreadReplies _unread;
     private CommandSpec? _spec;

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
@@ -14,9 +13,9 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
 {
     private const int PieceBytes = 1 << 20;
 
-    private Queue<ArrayBufferWriter<byte>>? _whole;
-    private ArrayBufferWriter<byte> _replies = new(256);
-    private ArrayBufferWriter<byte>? _spare;
+    private Queue<PooledBuffer>? _whole;
+    private PooledBuffer _replies = NewPiece();
+    private PooledBuffer? _spare;
     private bool _hasReplies;
     private EntryId[] _lastProposed = [];
     private ForwarderOrder[] _orders = [];
@@ -167,10 +166,10 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
             _hasReplies = true;
             router.HasReplies(this);
         }
-        else if (_replies.WrittenCount > 0 && _replies.WrittenCount + size > PieceBytes)
+        else if (_replies.Written.Length > 0 && _replies.Written.Length + size > PieceBytes)
         {
             (_whole ??= new()).Enqueue(_replies);
-            _replies = new ArrayBufferWriter<byte>(size);
+            _replies = NewPiece();
         }
 
         reply.Write(_replies);
@@ -232,29 +231,32 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
                 return false;
             }
 
-            budget -= _whole.Peek().WrittenCount;
+            budget -= _whole.Peek().Written.Length;
             Deliver(_whole.Dequeue());
         }
 
         // The sink may submit requests that are answered at once: those replies gather in another buffer, for the next delivery.
-        ArrayBufferWriter<byte> delivered = _replies;
-        _replies = _spare ?? new ArrayBufferWriter<byte>(256);
+        PooledBuffer delivered = _replies;
+        _replies = _spare ?? NewPiece();
         _spare = null;
         _hasReplies = false;
-        budget -= delivered.WrittenCount;
+        budget -= delivered.Written.Length;
         Deliver(delivered);
         _slow?.Clear();
-        delivered.ResetWrittenCount();
-        _spare = delivered.Capacity <= PieceBytes || isForwarder ? delivered : null;
+        _spare = delivered;
         return true;
     }
 
-    private void Deliver(ArrayBufferWriter<byte> replies)
+    private static PooledBuffer NewPiece() => new(leastBytes: 256, keptBytes: 64 * 1024);
+
+    private void Deliver(PooledBuffer replies)
     {
-        if (replies.WrittenCount > 0 && !IsClosed)
+        if (replies.Written.Length > 0 && !IsClosed)
         {
-            sink.OnReplies(replies.WrittenSpan);
+            sink.OnReplies(replies.Written);
         }
+
+        replies.Clear();
     }
 }
 

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Storage;
@@ -10,11 +11,11 @@ public sealed class LogBatch : DiskWork
 {
     private const int InitialBytes = 64 << 10;
 
-    /// <summary>A buffer that an unusually large batch needed is not kept.</summary>
+    /// <summary>A buffer that an unusually large batch needed goes back to the pool.</summary>
     private const int KeptBytes = 8 << 20;
 
     private readonly List<RecordNote> _notes = [];
-    private byte[] _buffer = new byte[InitialBytes];
+    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(InitialBytes);
     private int _length = BatchHeader.Size;
     private Segment? _closing;
     private bool _creates;
@@ -115,7 +116,7 @@ public sealed class LogBatch : DiskWork
         _length = BatchHeader.Size;
         if (_buffer.Length > KeptBytes)
         {
-            _buffer = new byte[InitialBytes];
+            Exchange(InitialBytes);
         }
     }
 
@@ -140,10 +141,16 @@ public sealed class LogBatch : DiskWork
         Invariant.Require(needed <= Array.MaxLength, "a batch fits in one buffer");
         if (needed > _buffer.Length)
         {
-            byte[] larger = GC.AllocateUninitializedArray<byte>((int)Math.Min(Array.MaxLength, Math.Max(needed, _buffer.Length * 2L)));
-            _buffer.AsSpan(0, _length).CopyTo(larger);
-            _buffer = larger;
+            Exchange((int)Math.Min(Array.MaxLength, Math.Max(needed, _buffer.Length * 2L)));
         }
+    }
+
+    private void Exchange(int bytes)
+    {
+        byte[] other = ArrayPool<byte>.Shared.Rent(bytes);
+        _buffer.AsSpan(0, _length).CopyTo(other);
+        ArrayPool<byte>.Shared.Return(_buffer);
+        _buffer = other;
     }
 
     private static string Folder(string path) => path[..path.LastIndexOf('/')];

@@ -38,15 +38,34 @@ public class EntryBlockPoolTests
     }
 
     [Fact]
-    public void An_entry_larger_than_a_block_is_not_pooled()
+    public void Large_entries_of_about_the_same_length_take_each_others_blocks()
     {
         var pool = new EntryBlockPool(16 * Block);
         var log = new RaftLog(default, pool);
-        Append(log, new byte[Block + 1], 8);
+        byte[] later = [.. Enumerable.Range(0, (2 * Block) + 1000).Select(i => (byte)i)];
+        Append(log, new byte[(2 * Block) + 1], 4);
+        Forget(log, 4);
+        Assert.InRange(pool.IdleBytes, 8 * Block, 9 * Block);
 
-        Forget(log, 8);
+        Append(log, later, 4);
 
         Assert.Equal(0, pool.IdleBytes);
+        Assert.All(Enumerable.Range(5, 4), index => Assert.Equal(later, log[new LogIndex((ulong)index)].Data));
+    }
+
+    [Fact]
+    public void Large_blocks_that_nobody_wants_make_room_for_others()
+    {
+        var pool = new EntryBlockPool(4 * Block);
+        var log = new RaftLog(default, pool);
+        Append(log, new byte[4 * Block], 1);
+        Forget(log, 1);
+        Assert.Equal(4 * Block, pool.IdleBytes);
+
+        Append(log, new byte[Block], 3);
+        Forget(log, 4);
+
+        Assert.Equal(3 * Block, pool.IdleBytes);
     }
 
     private static void Append(RaftLog log, byte[] data, int count)

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Requests;
 using Holdfast.Runtime.Tests.Fakes;
+using Holdfast.Tests.Shared;
 
 namespace Holdfast.Runtime.Tests.Requests;
 
@@ -63,6 +64,23 @@ public class EngineSessionTests
     }
 
     [Fact]
+    public void Long_replies_take_no_new_memory_each()
+    {
+        var sink = new CountingSink();
+        var session = new EngineSession(_router, sink, isForwarder: false);
+        byte[] value = new byte[2 << 20];
+        ManagedBytes bytes = ManagedBytes.Begin();
+        for (int i = 0; i < 20; i++)
+        {
+            session.Reply(new Reply { Payload = value });
+            session.Deliver(ref _budget);
+        }
+
+        Assert.Equal(20L * (Reply.HeaderBytes + value.Length), sink.Bytes);
+        Assert.InRange(bytes.Allocated, 0, 5L * value.Length);
+    }
+
+    [Fact]
     public void The_last_proposal_counts_only_in_its_own_term_and_partition()
     {
         var session = new EngineSession(_router, _sink, isForwarder: false);
@@ -71,5 +89,12 @@ public class EngineSessionTests
         Assert.Equal(new LogIndex(9), session.LastProposed(new PartitionId(2), new Term(4)));
         Assert.Equal(LogIndex.Zero, session.LastProposed(new PartitionId(2), new Term(5)));
         Assert.Equal(LogIndex.Zero, session.LastProposed(new PartitionId(1), new Term(4)));
+    }
+
+    private sealed class CountingSink : IReplySink
+    {
+        public long Bytes { get; private set; }
+
+        public void OnReplies(ReadOnlySpan<byte> replies) => Bytes += replies.Length;
     }
 }

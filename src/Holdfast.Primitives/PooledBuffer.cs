@@ -1,17 +1,16 @@
 using System.Buffers;
-using Holdfast.Primitives;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Primitives;
 
-/// <summary>Gathers encoded requests for one hand-over. Between hand-overs it holds no memory.</summary>
-internal sealed class RequestBuffer : IBufferWriter<byte>
+/// <summary>Gathers bytes in an array of the shared pool: a new array for each large value would cost more in page faults than the copy itself.</summary>
+/// <param name="leastBytes">The size of its first array.</param>
+/// <param name="keptBytes">The size of the largest array that <see cref="Clear"/> keeps.</param>
+public sealed class PooledBuffer(int leastBytes, int keptBytes) : IBufferWriter<byte>
 {
-    private const int InitialBytes = 4096;
-
     private byte[] _bytes = [];
     private int _count;
 
-    /// <summary>The bytes gathered.</summary>
+    /// <summary>The bytes gathered, until more are written or it is cleared.</summary>
     public ReadOnlySpan<byte> Written => _bytes.AsSpan(0, _count);
 
     /// <inheritdoc/>
@@ -35,11 +34,11 @@ internal sealed class RequestBuffer : IBufferWriter<byte>
         return _bytes.AsMemory(_count);
     }
 
-    /// <summary>Forgets what was gathered and gives the memory back.</summary>
+    /// <summary>Forgets what was gathered, and gives back an array that is too large to keep.</summary>
     public void Clear()
     {
         _count = 0;
-        if (_bytes.Length > 0)
+        if (_bytes.Length > keptBytes)
         {
             ArrayPool<byte>.Shared.Return(_bytes);
             _bytes = [];
@@ -48,13 +47,16 @@ internal sealed class RequestBuffer : IBufferWriter<byte>
 
     private void Reserve(int size)
     {
-        if (_bytes.Length - _count >= size)
+        if (_bytes.Length - _count < size)
         {
-            return;
+            Grow(size);
         }
+    }
 
-        byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(InitialBytes, Math.Max(_bytes.Length * 2, _count + size)));
-        _bytes.AsSpan(0, _count).CopyTo(larger);
+    private void Grow(int size)
+    {
+        byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(leastBytes, Math.Max(_bytes.Length * 2, _count + size)));
+        Written.CopyTo(larger);
         if (_bytes.Length > 0)
         {
             ArrayPool<byte>.Shared.Return(_bytes);
