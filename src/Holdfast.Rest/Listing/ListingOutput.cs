@@ -48,6 +48,9 @@ internal abstract class ListingOutput(RestCall call, ShownValue shown) : IDispos
         {
             await Writer.FlushAsync(call.Aborted);
             call.Aborted.ThrowIfCancellationRequested();
+
+            // Where cores are short, an event loop would otherwise wait until this thread has used up its time slice.
+            Thread.Yield();
         }
     }
 
