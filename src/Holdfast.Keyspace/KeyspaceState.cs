@@ -143,6 +143,15 @@ public sealed partial class KeyspaceState : IDisposable
     /// <summary>The number of keys in a slot, counted as <see cref="Count"/> does: constant time.</summary>
     public long CountInSlot(Slot slot) => _state.CountInSlot(slot);
 
+    /// <summary>
+    /// Has an empty keyspace leave its keys unsorted until <see cref="BuildOrder"/>, or until something needs their order. That is quicker
+    /// for many keys, but then takes one long step: so it is for a node that starts.
+    /// </summary>
+    public void PostponeOrder() => _state.PostponeOrder();
+
+    /// <summary>Sorts the keys, if that was postponed.</summary>
+    public void BuildOrder() => _state.BuildOrder();
+
     /// <summary>Begins a snapshot of the state as it is now. One at a time: the last one must be done or disposed.</summary>
     public SnapshotWalk BeginSnapshot()
     {

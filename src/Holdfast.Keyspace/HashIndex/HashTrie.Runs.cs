@@ -6,6 +6,36 @@ internal sealed unsafe partial class HashTrie
     /// <summary>Reads the first bucket that has a record at or after <paramref name="from"/>; false when there is none.</summary>
     public bool TryRead(ulong from, HashRun run) => TryRead(_root, HashNode.FirstShift + HashNode.Bits, 0, from, run);
 
+    /// <summary>Writes the addresses of all records that have a place in an order, unsorted, and returns how many there are.</summary>
+    public int CopyTo<TOrder>(Span<ulong> records)
+        where TOrder : struct, IRecordOrder => CopyTo<TOrder>(_root, records);
+
+    private static int CopyTo<TOrder>(HashChild child, Span<ulong> records)
+        where TOrder : struct, IRecordOrder
+    {
+        int count = 0;
+        if (child.IsNode)
+        {
+            for (int i = 0; i < HashNode.Children; i++)
+            {
+                count += CopyTo<TOrder>(*child.Node->Child(i), records[count..]);
+            }
+
+            return count;
+        }
+
+        for (int i = 0; i < CountOf(child); i++)
+        {
+            Record record = HashBucket.RecordOf(child.Bucket->Entries[i]);
+            if (TOrder.Has(record))
+            {
+                records[count++] = (ulong)record.Address;
+            }
+        }
+
+        return count;
+    }
+
     // The child covers the orders that equal first in all bits but the lowest `bits`.
     private bool TryRead(HashChild child, int bits, ulong first, ulong from, HashRun run)
     {

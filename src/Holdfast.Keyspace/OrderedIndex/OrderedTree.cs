@@ -18,6 +18,11 @@ internal sealed unsafe partial class OrderedTree<TOrder>(SlabHeap heap)
     /// <summary>The first record with a key not below <paramref name="key"/>, or above it when exclusive.</summary>
     public TreeCursor Seek(ReadOnlySpan<byte> key, bool exclusive)
     {
+        if (_postponed is not null)
+        {
+            Build();
+        }
+
         if (_root == null)
         {
             return default;
@@ -37,6 +42,7 @@ internal sealed unsafe partial class OrderedTree<TOrder>(SlabHeap heap)
     /// <summary>A record at random, or none by chance. Those in nodes that are less full are drawn more often.</summary>
     public Record Any(SeededRandom random)
     {
+        Build();
         TreeNode* node = _root;
         while (node != null && node->Level > 0)
         {
@@ -49,6 +55,11 @@ internal sealed unsafe partial class OrderedTree<TOrder>(SlabHeap heap)
     /// <summary>The place of a record that is in the index, good until the next change.</summary>
     public TreeCursor LinkOf(Record record)
     {
+        if (_postponed is not null)
+        {
+            return default;
+        }
+
         TreeCursor at = Seek(TOrder.KeyOf(record), exclusive: false);
         Invariant.Require(at.Current.Equals(record), "a record that changes is in the ordered index");
         return at;
@@ -57,6 +68,12 @@ internal sealed unsafe partial class OrderedTree<TOrder>(SlabHeap heap)
     /// <summary>Adds a record whose key is not in the index.</summary>
     public void Insert(Record record)
     {
+        Count++;
+        if (_postponed is not null)
+        {
+            return;
+        }
+
         if (_root == null)
         {
             _root = (TreeNode*)TreeLeaf.Create(heap);
@@ -67,7 +84,6 @@ internal sealed unsafe partial class OrderedTree<TOrder>(SlabHeap heap)
         TreeLeaf* leaf = path.Leaf;
         int index = leaf->LowerBound<TOrder>(TOrder.KeyOf(record), out bool found);
         Invariant.Require(!found, "an inserted key is not in the ordered index");
-        Count++;
         if (leaf->Node.Count < TreeLeaf.Capacity)
         {
             leaf->Insert<TOrder>(index, record);
@@ -81,6 +97,12 @@ internal sealed unsafe partial class OrderedTree<TOrder>(SlabHeap heap)
     /// <summary>Removes a record that is in the index.</summary>
     public void Remove(Record record)
     {
+        Count--;
+        if (_postponed is not null)
+        {
+            return;
+        }
+
         Invariant.Require(_root != null, "a removed record is in the ordered index");
         var path = new TreePath(stackalloc TreePath.Step[TreePath.MaxDepth]);
         path.Descend(_root, TOrder.KeyOf(record));
@@ -88,7 +110,6 @@ internal sealed unsafe partial class OrderedTree<TOrder>(SlabHeap heap)
         int index = leaf->LowerBound<TOrder>(TOrder.KeyOf(record), out bool found);
         Invariant.Require(found && (*leaf)[index].Equals(record), "a removed record is in the ordered index");
         leaf->RemoveAt(index);
-        Count--;
         if (path.Depth == 0)
         {
             if (leaf->Node.Count == 0)

@@ -33,8 +33,14 @@ internal unsafe struct TreeCursor : IRecordCursor
         SkipFinishedLeaves();
     }
 
-    /// <summary>Points the index at a record that takes the place of the current one, with the same key.</summary>
-    public readonly void PointTo(Record replacement) => (*_leaf)[_index] = replacement;
+    /// <summary>Points the index at a record that takes the place of the current one, with the same key. A postponed tree points at none.</summary>
+    public readonly void PointTo(Record replacement)
+    {
+        if (_leaf != null)
+        {
+            (*_leaf)[_index] = replacement;
+        }
+    }
 
     private void SkipFinishedLeaves()
     {

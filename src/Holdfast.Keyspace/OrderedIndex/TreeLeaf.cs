@@ -79,6 +79,14 @@ internal unsafe struct TreeLeaf
         Node.Count++;
     }
 
+    /// <summary>Adds a record whose key is above all others here.</summary>
+    public void Append(Record record, ReadOnlySpan<byte> key)
+    {
+        Invariant.Require(Node.Count < Capacity, "a record is appended where there is room");
+        _heads[Node.Count] = KeyHead.Of(key, Node.Skip);
+        this[Node.Count++] = record;
+    }
+
     public void RemoveAt(int index)
     {
         int after = Node.Count - index - 1;

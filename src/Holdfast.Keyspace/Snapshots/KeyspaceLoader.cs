@@ -67,6 +67,9 @@ public sealed class KeyspaceLoader : IDisposable
     /// <summary>Whether the footer was read and all was found to match.</summary>
     public bool IsComplete => _stage == Stage.Done;
 
+    /// <summary>Before the first bytes: see <see cref="KeyspaceState.PostponeOrder"/>.</summary>
+    public void PostponeOrder() => _keys.PostponeOrder();
+
     /// <summary>Takes the next bytes.</summary>
     /// <exception cref="SnapshotFormatException">They don't go on as a snapshot does. The loader can only be disposed.</exception>
     public void Feed(ReadOnlySpan<byte> chunk)

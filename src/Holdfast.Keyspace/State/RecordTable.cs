@@ -100,6 +100,20 @@ internal sealed class RecordTable
 
     public TreeCursor Seek(ReadOnlySpan<byte> key, bool exclusive) => _keys.Seek(key, exclusive);
 
+    /// <inheritdoc cref="KeyspaceState.PostponeOrder"/>
+    public void PostponeOrder()
+    {
+        _keys.Postpone(Hashes);
+        _deadlines.Postpone(Hashes);
+    }
+
+    /// <inheritdoc cref="KeyspaceState.BuildOrder"/>
+    public void BuildOrder()
+    {
+        _keys.Build();
+        _deadlines.Build();
+    }
+
     /// <summary>Adds a finished record whose key is not there.</summary>
     public void Add(KeyPlace place, Record record)
     {
@@ -190,6 +204,8 @@ internal sealed class RecordTable
     {
         if (record.HasDeadline)
         {
+            // Built later, the order would have the record again.
+            _deadlines.Build();
             _deadlines.Remove(record);
         }
     }

@@ -36,6 +36,7 @@ internal sealed partial class GroupReplay
         else
         {
             _loader = NewLoader();
+            _loader.PostponeOrder();
         }
     }
 
@@ -93,6 +94,8 @@ internal sealed partial class GroupReplay
             Note((Stage.Snapshot, group, damage));
         }
     }
+
+    private KeyspaceLoader NewLoader() => new(_arena, KeyspaceOptions());
 
     /// <summary>Begins a group with what its snapshot says besides the state.</summary>
     private bool TryBegin(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta)

@@ -175,10 +175,14 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         }
     }
 
-    /// <summary>An empty state of a partition.</summary>
-    public KeyspaceState NewKeyspace() => new(_arena, KeyspaceOptions());
-
-    private KeyspaceLoader NewLoader() => new(_arena, KeyspaceOptions());
+    /// <summary>Sorts the keys of all partitions, which is put off while they are read.</summary>
+    public void BuildOrder()
+    {
+        foreach (RecoveredGroup recovered in Groups.Values)
+        {
+            recovered.Keyspace?.BuildOrder();
+        }
+    }
 
     private KeyspaceOptions KeyspaceOptions() => options.KeyspaceOptions(
         manifest.Map ?? throw Invariant.Unreachable("a partition has data only once the map is on record"),
@@ -197,9 +201,10 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         {
             recovered.System ??= new SystemSnapshot();
         }
-        else
+        else if (recovered.Keyspace is null)
         {
-            recovered.Keyspace ??= NewKeyspace();
+            recovered.Keyspace = new KeyspaceState(_arena, KeyspaceOptions());
+            recovered.Keyspace.PostponeOrder();
         }
 
         return recovered;
@@ -292,6 +297,8 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
             }
         }
 
+        // What a flush or a deleted collection left would otherwise add up over the whole log.
+        recovered.Keyspace?.Reclaim(long.MaxValue);
         Trim(recovered);
     }
 

@@ -49,6 +49,18 @@ internal sealed class HeldReplicasReplay : IRecordVisitor, ISnapshotVisitor
     /// <summary>The numbers under which there is something of replicas that the node gave up (<see cref="StoredGroup"/>).</summary>
     public IReadOnlyCollection<GroupId> LeftBehind => _leftBehind;
 
+    /// <summary>Has each share sort its keys, once all is read.</summary>
+    public void BuildOrder(IWorkers? workers)
+    {
+        var steps = new SharedSteps<GroupReplay>(workers, share => share.BuildOrder());
+        for (int share = 0; share < _shares.Count; share++)
+        {
+            steps.Add(share, _shares[share]);
+        }
+
+        steps.Run();
+    }
+
     /// <summary>Gives the first share all that the others have built, also after a failure.</summary>
     public void Join() => _shares[1..].ForEach(_shares[0].Join);
 

@@ -126,9 +126,10 @@ public static class NodeRecovery
         try
         {
             RecoveredSnapshots snapshots = OpenSnapshots(disk, logOptions.Incarnation, held, workers);
-            return snapshots.Store is { } store
-                ? (store, WriteAheadLog.Recover(disk, logOptions, held, workers))
-                : throw new NodeStoppedException($"the snapshots can't be opened: {snapshots.Refused}");
+            SnapshotStore store = snapshots.Store ?? throw new NodeStoppedException($"the snapshots can't be opened: {snapshots.Refused}");
+            RecoveredLog log = WriteAheadLog.Recover(disk, logOptions, held, workers);
+            held.BuildOrder(workers);
+            return (store, log);
         }
         finally
         {
