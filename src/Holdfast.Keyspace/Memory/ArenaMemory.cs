@@ -13,9 +13,13 @@ internal sealed unsafe class ArenaMemory
     private Chunk* _spare;
     private long _largeBytes;
     private long _mostLargeBytes;
+    private long _strandedBytes;
 
     /// <summary>The bytes taken from the operating system.</summary>
     public long AllocatedBytes { get; private set; }
+
+    /// <inheritdoc cref="KeyspaceArena.IsRestoring"/>
+    public bool IsRestoring { get; set; }
 
     /// <summary>Gives the chunk back that is kept though it is free.</summary>
     public void FreeSpare()
@@ -43,13 +47,17 @@ internal sealed unsafe class ArenaMemory
     }
 
     /// <inheritdoc cref="KeyspaceArena.Trim"/>
-    public void Trim(long leastBytes)
+    public bool Trim(long leastBytes)
     {
-        if (_mostLargeBytes - _largeBytes >= Math.Max(leastBytes, _largeBytes / 8))
+        if (Math.Max(_mostLargeBytes - _largeBytes, _strandedBytes) < Math.Max(leastBytes, _largeBytes / 8))
         {
-            _mostLargeBytes = _largeBytes;
-            SystemHeap.Trim();
+            return false;
         }
+
+        _mostLargeBytes = _largeBytes;
+        _strandedBytes = 0;
+        SystemHeap.Trim();
+        return true;
     }
 
     public Page* TakePage()
@@ -115,8 +123,9 @@ internal sealed unsafe class ArenaMemory
         return Checked(memory);
     }
 
-    public void ReturnLarge(byte* memory, nuint size)
+    public void ReturnLarge(byte* memory, nuint size, bool wasRestored)
     {
+        _strandedBytes += wasRestored && !IsRestoring ? (long)size : 0;
         CountLarge(-(long)size);
         NativeMemory.Free(memory);
     }

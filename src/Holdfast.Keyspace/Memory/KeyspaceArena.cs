@@ -24,11 +24,21 @@ public sealed unsafe class KeyspaceArena : IDisposable
     /// <summary>The clock by which its keyspaces note that keys are used.</summary>
     public UseClock Uses { get; }
 
+    /// <summary>
+    /// Whether keyspaces are being built by other threads than the one that will use them. The system's allocator keeps a heap for each thread, so it
+    /// won't reuse the large pieces of that time. <see cref="Trim"/> counts them when they are freed, though others take their place.
+    /// </summary>
+    public bool IsRestoring
+    {
+        get => _memory.IsRestoring;
+        set => _memory.IsRestoring = value;
+    }
+
     /// <summary>An arena in which another thread builds keyspaces for this one, until <see cref="Join"/>. The clock must stand still meanwhile.</summary>
     public KeyspaceArena Branch()
     {
         Invariant.Require(!Uses.CountsUses, "threads share a clock only while using it changes nothing in it");
-        return new KeyspaceArena(Uses);
+        return new KeyspaceArena(Uses) { IsRestoring = IsRestoring };
     }
 
     /// <summary>Makes the keyspaces of a branch this arena's, where they are. The branch is not disposed.</summary>
@@ -49,9 +59,9 @@ public sealed unsafe class KeyspaceArena : IDisposable
 
     /// <summary>
     /// Gives the system what large pieces took that were freed, if that is so many bytes, and an eighth of what they take: what comes and goes is
-    /// not worth it.
+    /// not worth it. Returns whether it did.
     /// </summary>
-    public void Trim(long leastBytes) => _memory.Trim(leastBytes);
+    public bool Trim(long leastBytes) => _memory.Trim(leastBytes);
 
     internal Page* TakePage() => _memory.TakePage();
 
@@ -61,5 +71,5 @@ public sealed unsafe class KeyspaceArena : IDisposable
 
     internal byte* ResizeLarge(byte* memory, nuint from, nuint to) => _memory.ResizeLarge(memory, from, to);
 
-    internal void ReturnLarge(byte* memory, nuint size) => _memory.ReturnLarge(memory, size);
+    internal void ReturnLarge(byte* memory, nuint size, bool wasRestored = false) => _memory.ReturnLarge(memory, size, wasRestored);
 }

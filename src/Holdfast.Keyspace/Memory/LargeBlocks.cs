@@ -5,6 +5,9 @@ namespace Holdfast.Keyspace;
 /// <summary>Pieces too large for a page, each straight from the arena, in a list so that all can be freed unseen.</summary>
 internal sealed unsafe class LargeBlocks(KeyspaceArena arena)
 {
+    // Above the bits of a use: the piece was taken while the arena was restored.
+    private const uint RestoredMark = 1U << 31;
+
     private Head* _first;
 
     /// <summary>The bytes held, heads included.</summary>
@@ -18,12 +21,15 @@ internal sealed unsafe class LargeBlocks(KeyspaceArena arena)
     public static void SetTag(byte* piece, void* tag) => HeadOf(piece)->Tag = tag;
 
     /// <summary>Where a large record has its <see cref="Record.Use"/>.</summary>
-    public static ref uint UseOf(byte* piece) => ref HeadOf(piece)->Use;
+    public static uint UseOf(byte* piece) => HeadOf(piece)->UseAndMark & ~RestoredMark;
+
+    public static void SetUse(byte* piece, uint use) => HeadOf(piece)->UseAndMark = (HeadOf(piece)->UseAndMark & RestoredMark) | use;
 
     public byte* Allocate(int capacity)
     {
         var head = (Head*)arena.TakeLarge(SizeWithHead(capacity));
         head->Capacity = capacity;
+        head->UseAndMark = arena.IsRestoring ? RestoredMark : 0;
         head->Tag = null;
         Add(head);
         return (byte*)(head + 1);
@@ -45,7 +51,7 @@ internal sealed unsafe class LargeBlocks(KeyspaceArena arena)
     {
         Head* head = HeadOf(piece);
         Remove(head);
-        arena.ReturnLarge((byte*)head, SizeWithHead(head->Capacity));
+        arena.ReturnLarge((byte*)head, SizeWithHead(head->Capacity), wasRestored: head->UseAndMark >= RestoredMark);
     }
 
     /// <summary>Gives a piece to others of the same arena; it stays where it is.</summary>
@@ -121,7 +127,7 @@ internal sealed unsafe class LargeBlocks(KeyspaceArena arena)
     {
         public Head* Previous, Next;
         public int Capacity;
-        public uint Use;
+        public uint UseAndMark;
         public void* Tag;
     }
 }

@@ -104,7 +104,7 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
         {
             if (IsLarge)
             {
-                LargeBlocks.UseOf(address) = value;
+                LargeBlocks.SetUse(address, value);
             }
             else
             {

@@ -39,6 +39,7 @@ public static class NodeRecovery
     public static RecoveredNode Open(
         IDisk disk, EngineOptions options, KeyspaceArena arena, long segmentBytes, bool synced, SeededRandom random, IWorkers? workers = null)
     {
+        arena.IsRestoring = true;
         try
         {
             return OpenWhole(disk, options, arena, segmentBytes, synced, random, workers);
@@ -48,6 +49,10 @@ public static class NodeRecovery
             RecoveredNode next = OpenWhole(disk, options, arena, segmentBytes, synced, random, workers);
             next.Damage = damage.Damage;
             return next;
+        }
+        finally
+        {
+            arena.IsRestoring = false;
         }
     }
 

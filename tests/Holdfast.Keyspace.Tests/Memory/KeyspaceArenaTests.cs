@@ -1,0 +1,51 @@
+using Holdfast.Keyspace.Tests.Support;
+using Holdfast.Primitives;
+
+namespace Holdfast.Keyspace.Tests.Memory;
+
+public sealed class KeyspaceArenaTests
+{
+    private const int Keys = 100;
+
+    [Fact]
+    public void A_keyspace_of_a_branch_goes_on_in_the_arena_that_it_joined_and_shares_its_free_pages()
+    {
+        using var arena = new KeyspaceArena();
+        KeyspaceArena branch = arena.Branch();
+        using var built = new KeyspaceState(branch, Collect.Options);
+        PutAll(built, valueBytes: 10);
+        Assert.Equal(0, arena.AllocatedBytes);
+
+        arena.Join(branch);
+        using var other = new KeyspaceState(arena, Collect.Options);
+        PutAll(other, valueBytes: 10);
+        PutAll(built, valueBytes: 1_000);
+        Assert.InRange(arena.AllocatedBytes, Chunk.Size, (2 * Chunk.Size) - 1);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Large_values_that_others_replace_are_given_back_to_the_system_if_they_were_restored(bool isRestored)
+    {
+        using var arena = new KeyspaceArena { IsRestoring = isRestored };
+        KeyspaceArena branch = arena.Branch();
+        using var keyspace = new KeyspaceState(branch, Collect.Options with { MaxHistoryBytes = 1 });
+        PutAll(keyspace, valueBytes: 10_000);
+        arena.Join(branch);
+        arena.IsRestoring = false;
+
+        PutAll(keyspace, valueBytes: 10_100);
+        Assert.Equal(isRestored, arena.Trim(leastBytes: 0));
+        PutAll(keyspace, valueBytes: 10_200);
+        Assert.False(arena.Trim(leastBytes: 0));
+    }
+
+    private static void PutAll(KeyspaceState keyspace, int valueBytes)
+    {
+        for (byte key = 0; key < Keys; key++)
+        {
+            Assert.Equal(ApplyStatus.Applied, keyspace.Put(new Slot(0), [key], new byte[valueBytes]));
+        }
+    }
+}
