@@ -21,7 +21,7 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
     private readonly IRequestSession _session;
     private readonly Action _submit;
     private readonly Action _goOnInline;
-    private ArrayBufferWriter<byte> _request = new();
+    private readonly PooledBuffer _request = new(leastBytes: 256, KeptBytes);
     private byte[] _reply = [];
     private int _replyLength;
     private ulong _id;
@@ -84,7 +84,7 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
         _completion.RunContinuationsAsynchronously = true;
         Partition = request.Operation.HasKey() ? _routes.PartitionOf(_routes.SlotOf(request.Key)) : request.Partition;
         request.Id = ++_id;
-        _request.ResetWrittenCount();
+        _request.Clear();
         _state = State.Waiting;
         if (Refuse(request) is { } refusal)
         {
@@ -94,7 +94,7 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
 
         _audited = Login is null || IsPart ? null : RequestAudit.Describe(request);
         request.Write(_request);
-        Count(_request.WrittenCount);
+        Count(_request.Written.Length);
         if (Loop is { } loop)
         {
             // Not from here: the server would make a 500 of an exception that must stop the engine.
@@ -171,7 +171,7 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
     void IValueTaskSource.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _completion.OnCompleted(continuation, state, token, flags);
 
-    private void Submit() => _session.Submit(_request.WrittenSpan);
+    private void Submit() => _session.Submit(_request.Written);
 
     private void GoOnInline()
     {
@@ -230,7 +230,7 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
             Partition = Partition,
             Payload = Encoding.UTF8.GetBytes(fault.Detail),
         }.Write(_request);
-        OnReplies(_request.WrittenSpan);
+        OnReplies(_request.Written);
     }
 
     private void Abandon()
@@ -249,10 +249,7 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
             _reply = [];
         }
 
-        if (_request.Capacity > KeptBytes)
-        {
-            _request = new ArrayBufferWriter<byte>();
-        }
+        _request.Clear();
     }
 
     private static class State
