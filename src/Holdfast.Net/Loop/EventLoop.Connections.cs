@@ -13,6 +13,7 @@ public sealed partial class EventLoop
     private readonly byte[] _sharedInput;
     private readonly List<LoopConnection> _closed = [];
     private readonly Queue<ILoopWork> _afterOutput = new();
+    private readonly List<LoopConnection> _leaving = [];
     private List<LoopConnection> _dirty = [];
     private List<LoopConnection> _flushing = [];
     private List<LoopConnection> _resumed = [];
@@ -25,7 +26,7 @@ public sealed partial class EventLoop
 
     internal Memory<byte> SharedInput => _sharedInput;
 
-    private bool HasWork => _dirty.Count > 0 || _resumed.Count > 0 || _closed.Count > 0 || _afterOutput.Count > 0;
+    private bool HasWork => _dirty.Count > 0 || _resumed.Count > 0 || _closed.Count > 0 || _afterOutput.Count > 0 || _leaving.Count > 0;
 
     /// <summary>Takes over a connected socket, which must not have been used asynchronously; the object is of no use afterwards.</summary>
     public LoopConnection Attach(Socket socket, IConnectionHandler handler)
@@ -88,6 +89,25 @@ public sealed partial class EventLoop
     internal void QueueResumed(LoopConnection connection) => _resumed.Add(connection);
 
     internal void QueueClosed(LoopConnection connection) => _closed.Add(connection);
+
+    internal void QueueLeaving(LoopConnection connection) => _leaving.Add(connection);
+
+    /// <summary>Nothing is done here for a connection any more.</summary>
+    internal void Unqueue(LoopConnection connection)
+    {
+        _dirty.Remove(connection);
+        _resumed.Remove(connection);
+    }
+
+    private void LetLeave()
+    {
+        for (int i = 0; i < _leaving.Count; i++)
+        {
+            _leaving[i].Leave();
+        }
+
+        _leaving.Clear();
+    }
 
     private void RedeliverResumed()
     {

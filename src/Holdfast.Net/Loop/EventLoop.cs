@@ -180,6 +180,7 @@ public sealed partial class EventLoop : IDisposable
         }
 
         FlushDirty();
+        LetLeave();
         _taskDueMicros = _task?.End() ?? long.MaxValue;
         TellClosed();
     }

@@ -30,6 +30,16 @@ public interface IConnectionHandler
     {
     }
 
+    /// <summary>The last call on the loop that the connection leaves, after <see cref="LoopConnection.MoveTo"/>.</summary>
+    void OnLeaving(LoopConnection connection)
+    {
+    }
+
+    /// <summary>The first call on the loop that it has moved to. What was left unconsumed follows.</summary>
+    void OnArrived(LoopConnection connection)
+    {
+    }
+
     /// <summary>The connection is gone, whoever closed it. Last call, once, never from inside another call.</summary>
     void OnClosed(LoopConnection connection, CloseReason reason);
 }

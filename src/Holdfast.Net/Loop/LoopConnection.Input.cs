@@ -44,7 +44,7 @@ public sealed partial class LoopConnection
         }
     }
 
-    private bool WantsDelivery => _state == State.Open && !_isPaused && !_isOutputBlocking;
+    private bool WantsDelivery => _state == State.Open && !_isPaused && !_isOutputBlocking && _destination is null;
 
     private void Receive()
     {

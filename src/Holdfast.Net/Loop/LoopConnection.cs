@@ -21,14 +21,14 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
 
     internal LoopConnection(EventLoop loop, long id, int fd, IPEndPoint? remote, IConnectionHandler handler, IByteChannel? channel, Action? onGone)
     {
-        Loop = loop;
+        _loop = loop;
         Id = id;
         RemoteEndPoint = remote;
         _fd = fd;
         _handler = handler;
         _channel = channel;
         OnGone = onGone;
-        _output = new OutputQueue(this, loop.Chunks);
+        _output = new OutputQueue(this);
     }
 
     private enum State
@@ -48,9 +48,9 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
     }
 
     /// <summary>The loop that it lives on.</summary>
-    public EventLoop Loop { get; }
+    public EventLoop Loop => _loop;
 
-    /// <summary>A number that no other connection of this loop has had.</summary>
+    /// <summary>A number that no other connection that began on its loop has had.</summary>
     public long Id { get; }
 
     /// <summary>The other side; null when the kernel no longer knew.</summary>

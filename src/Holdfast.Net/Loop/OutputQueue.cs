@@ -5,7 +5,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Net.Loop;
 
 /// <summary>A connection's output: a chain of chunks that is written at its end and sent from its front.</summary>
-internal sealed unsafe class OutputQueue(LoopConnection owner, OutputChunkPool pool) : IBufferWriter<byte>
+internal sealed unsafe class OutputQueue(LoopConnection owner) : IBufferWriter<byte>
 {
     private const int MaxVectors = 64;
 
@@ -76,7 +76,7 @@ internal sealed unsafe class OutputQueue(LoopConnection owner, OutputChunkPool p
         while (_first is { } chunk)
         {
             _first = chunk.Next;
-            pool.Return(chunk);
+            owner.Loop.Chunks.Return(chunk);
         }
 
         _last = null;
@@ -95,7 +95,7 @@ internal sealed unsafe class OutputQueue(LoopConnection owner, OutputChunkPool p
             return _last = new OutputChunk(Math.Max(sizeHint, OutputChunk.StandardBytes));
         }
 
-        OutputChunk chunk = pool.Rent(sizeHint);
+        OutputChunk chunk = owner.Loop.Chunks.Rent(sizeHint);
         if (_last is null)
         {
             _first = chunk;
@@ -140,7 +140,7 @@ internal sealed unsafe class OutputQueue(LoopConnection owner, OutputChunkPool p
         {
             sent -= chunk.Pending;
             _first = chunk.Next;
-            pool.Return(chunk);
+            owner.Loop.Chunks.Return(chunk);
         }
 
         if (_first is null)

@@ -37,7 +37,7 @@ internal sealed class LifeSigns(EventLoop engine, PeerTransportOptions options) 
             {
                 var connection = new PeerConnection(_dialer, peer, address, [TransportLane.Liveness]);
                 _peers.Add(peer, kept = new Peer(connection));
-                _dialer.Loop.Post(new Work(connection.Start));
+                _dialer.Loop.Post(new LoopWork(connection.Start));
             }
 
             kept.Signs[(int)sign].Take(frame);
@@ -51,7 +51,7 @@ internal sealed class LifeSigns(EventLoop engine, PeerTransportOptions options) 
         {
             if (_peers.Remove(peer, out Peer? forgotten))
             {
-                _dialer!.Loop.Post(new Work(forgotten.Connection.Close));
+                _dialer!.Loop.Post(new LoopWork(forgotten.Connection.Close));
             }
         }
     }
@@ -111,11 +111,6 @@ internal sealed class LifeSigns(EventLoop engine, PeerTransportOptions options) 
         _dialer = dialer;
         loop.Start();
         return dialer;
-    }
-
-    private sealed class Work(Action action) : ILoopWork
-    {
-        public void Execute() => action();
     }
 
     private sealed class Peer(PeerConnection connection)

@@ -15,7 +15,12 @@ namespace Holdfast.Net.Peers;
 public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret? secret, string? certificateName = null) : IConnectionHandler
 {
     private PeerGreeting _greeting = new(secret, certificate: null);
+    private IFrameReceiver _receiver = receiver;
     private PeerHandle? _peer;
+    private bool _isPlaced;
+
+    /// <summary>Says by a connection's first frame on which loop it belongs, and who takes its frames there; null leaves it where it is.</summary>
+    public Func<ReadOnlySpan<byte>, (EventLoop Loop, IFrameReceiver Receiver)>? Place { get; init; }
 
     /// <summary>How long the other side may take until frames may come, in microseconds. A node has given up by then.</summary>
     public long GreetingMicros { get; init; } = 10_000_000;
@@ -69,7 +74,7 @@ public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret
         // The other node connects again; what was lost on the way is the engine's to repeat.
         if (_peer is { } peer)
         {
-            receiver.OnEnd(peer, _greeting.Lane);
+            _receiver.OnEnd(peer, _greeting.Lane);
         }
     }
 
@@ -91,11 +96,30 @@ public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret
                 break;
             }
 
-            _peer = receiver.OnFrame(data.Slice(consumed + PeerFraming.LengthBytes, (int)length));
+            ReadOnlySpan<byte> frame = data.Slice(consumed + PeerFraming.LengthBytes, (int)length);
+            if (!_isPlaced && Moves(connection, frame))
+            {
+                break;
+            }
+
+            _peer = _receiver.OnFrame(frame);
             consumed += end;
         }
 
         return consumed;
+    }
+
+    private bool Moves(LoopConnection connection, ReadOnlySpan<byte> first)
+    {
+        _isPlaced = true;
+        if (Place?.Invoke(first) is not var (loop, there) || loop == connection.Loop)
+        {
+            return false;
+        }
+
+        _receiver = there;
+        connection.MoveTo(loop);
+        return true;
     }
 
     private static int Refuse(LoopConnection connection, ReadOnlySpan<byte> data, RefusalReason reason)
