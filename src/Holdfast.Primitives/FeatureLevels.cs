@@ -7,7 +7,7 @@ namespace Holdfast.Primitives;
 public static class FeatureLevels
 {
     /// <summary>The highest level that this program knows.</summary>
-    public const uint Newest = 10;
+    public const uint Newest = 11;
 
     /// <summary>The first level at which a batch may have keys in several partitions.</summary>
     public const uint Transactions = 4;
@@ -35,4 +35,7 @@ public static class FeatureLevels
 
     /// <summary>The first level at which a leader may evict keys.</summary>
     public const uint Eviction = 10;
+
+    /// <summary>The first level that a data directory with the logs of several engines is prepared for.</summary>
+    public const uint Engines = 11;
 }

@@ -237,6 +237,10 @@ public sealed record NodeView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MakesRoom { get; init; }
 
+    /// <summary>How many engines it runs, each on a thread of its own; null is one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Engines { get; init; }
+
     /// <summary>Its disk.</summary>
     public required DiskView Disk { get; init; }
 

@@ -19,6 +19,9 @@ public interface IRouteMap
     /// <summary>The partition that a slot, 0..16383, is in. Any thread may ask.</summary>
     PartitionId PartitionOf(int slot);
 
+    /// <summary>Which of this node's engines, from 0, carries out the requests for a partition.</summary>
+    int EngineOf(PartitionId partition) => 0;
+
     /// <summary>The node that leads a partition; null when none is known.</summary>
     NodeId? LeaderOf(PartitionId partition);
 

@@ -17,6 +17,9 @@ public interface IRequestGate
     /// sent. Disposing it drops its outstanding replies; requests already sent may still take effect.
     /// </summary>
     IRequestSession Open(IReplySink sink);
+
+    /// <summary>The gate of one of the node's engines, from 0, for callers on that one's thread. Any gate takes any request.</summary>
+    IRequestGate OfEngine(int number) => this;
 }
 
 /// <summary>One caller's way in. Used by one thread at a time.</summary>

@@ -51,4 +51,20 @@ public sealed class LatencyCounts
         _counts[Buckets.IndexOf(counted)]++;
         SumMicros += counted;
     }
+
+    /// <summary>All that several have counted.</summary>
+    public static LatencyCounts Sum(IEnumerable<LatencyCounts> parts)
+    {
+        var sum = new LatencyCounts();
+        foreach (LatencyCounts part in parts)
+        {
+            sum.SumMicros += part.SumMicros;
+            for (int i = 0; i < BucketCount; i++)
+            {
+                sum._counts[i] += part._counts[i];
+            }
+        }
+
+        return sum;
+    }
 }

@@ -12,21 +12,33 @@ public sealed class RequestCounts
     private static readonly RequestKind[] Kinds = [.. Enumerable.Range(0, byte.MaxValue + 1).Select(operation => KindOf((Operation)operation))];
 
     private readonly long[] _outcomes = new long[Kinds.Length * Outcomes];
+    private readonly LatencyCounts _reads = new();
+    private readonly LatencyCounts _writes = new();
+    private RequestCounts[] _parts = [];
 
     /// <summary>How long reads of keys took, from when they came until they were answered.</summary>
-    public LatencyCounts Reads { get; } = new();
+    public LatencyCounts Reads => _parts.Length == 0 ? _reads : LatencyCounts.Sum([_reads, .. _parts.Select(static part => part._reads)]);
 
     /// <summary>How long writes of keys took.</summary>
-    public LatencyCounts Writes { get; } = new();
+    public LatencyCounts Writes => _parts.Length == 0 ? _writes : LatencyCounts.Sum([_writes, .. _parts.Select(static part => part._writes)]);
 
     /// <summary>The last that took long.</summary>
-    public SlowRequests Slow { get; } = new();
+    public SlowRequests Slow { get; private init; } = new();
 
     /// <summary>What was said in channels.</summary>
     public MessageCounts Messages { get; } = new();
 
     /// <summary>How many requests for an operation ended so.</summary>
-    public long this[Operation operation, RequestOutcome outcome] => _outcomes[((int)operation * Outcomes) + (int)outcome];
+    public long this[Operation operation, RequestOutcome outcome] =>
+        _outcomes[((int)operation * Outcomes) + (int)outcome] + _parts.Sum(part => part[operation, outcome]);
+
+    /// <summary>Counts for another thread to write, which these include from now on. Before anybody reads.</summary>
+    public RequestCounts AddPart()
+    {
+        var part = new RequestCounts { Slow = Slow };
+        _parts = [.. _parts, part];
+        return part;
+    }
 
     /// <summary>Counts a request that is answered.</summary>
     public void Add(Operation operation, FaultCode fault, Outcome outcome, long micros)
@@ -35,10 +47,10 @@ public sealed class RequestCounts
         switch (Kinds[(int)operation])
         {
             case RequestKind.Read:
-                Reads.Add(micros);
+                _reads.Add(micros);
                 break;
             case RequestKind.Write:
-                Writes.Add(micros);
+                _writes.Add(micros);
                 break;
             default:
                 break;

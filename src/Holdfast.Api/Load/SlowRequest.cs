@@ -50,7 +50,7 @@ public readonly record struct SlowRequest
             .ToArray().Where(static stage => stage.Item2 > 0);
 }
 
-/// <summary>The last requests that took long. One thread writes and allocates nothing; any may read.</summary>
+/// <summary>The last requests that took long. Any thread may write, which allocates nothing, and read.</summary>
 public sealed class SlowRequests
 {
     /// <summary>How many are kept.</summary>
@@ -79,11 +79,16 @@ public sealed class SlowRequests
     /// <summary>Keeps one, under the next number.</summary>
     public void Add(in SlowRequest request)
     {
-        Volatile.Write(ref _version, _version + 1);
-        Interlocked.MemoryBarrier();
+        long even;
+        do
+        {
+            even = Volatile.Read(ref _version) & ~1L;
+        }
+        while (Interlocked.CompareExchange(ref _version, even + 1, even) != even);
+
         _ring[_next % Capacity] = request with { Id = _next };
         _next++;
-        Volatile.Write(ref _version, _version + 1);
+        Volatile.Write(ref _version, even + 2);
     }
 
     /// <summary>Those that are kept, the newest first.</summary>

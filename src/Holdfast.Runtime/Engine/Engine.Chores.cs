@@ -56,7 +56,7 @@ public sealed partial class Engine
         if (IsDue(RetryTicks))
         {
             _table.CountPending();
-            _load.Sample(_router.RequestCount - _forwarder.AsideCount, _peers.All.Count);
+            _load.Sample(_router.RequestCount - _forwarder.AsideCount, _peers.All.Count + _siblings.Length);
             FreeMemory();
             EvictKeys();
             _router.ReleaseAll();
@@ -70,7 +70,11 @@ public sealed partial class Engine
 
         if (IsDue(ViewTicks))
         {
-            AskForWord();
+            if (_seat.IsFirst)
+            {
+                AskForWord();
+            }
+
             NoteLeaders();
             RaiseLevels();
             TellProxies();
@@ -106,7 +110,11 @@ public sealed partial class Engine
             ForgetMemoryOfLost();
             _arena.Trim(ReclaimBytes / 2);
             _proxies.ForgetSilent(Forget);
-            SendReport([.. _peers.All, .. _proxies.All]);
+            if (_seat.IsFirst)
+            {
+                SendReport([.. _peers.All, .. _proxies.All]);
+            }
+
             RememberMarks();
             _space.LetLogGo();
             _transactions.FinishOthers();
@@ -124,7 +132,7 @@ public sealed partial class Engine
             _viewWantedUntilMicros = _nowMicros + ViewWantedMicros;
         }
 
-        if (_nowMicros < _viewWantedUntilMicros || isSecond)
+        if (_seat.IsFirst && (_nowMicros < _viewWantedUntilMicros || isSecond))
         {
             View.Refresh();
         }

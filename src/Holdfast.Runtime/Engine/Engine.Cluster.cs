@@ -14,6 +14,26 @@ public sealed partial class Engine
     private ClusterMap? _map;
     private Term _bootstrappedIn;
 
+    /// <summary>Goes on from what the directory held.</summary>
+    private void GoOnWithCluster()
+    {
+        if (_manifest.Current.Formation is not { } formation)
+        {
+            return;
+        }
+
+        _watching.Watched(_nowMicros);
+        if (_seat.IsFirst)
+        {
+            _startedMicros = _manifest.Current.Map is null ? null : _nowMicros;
+            BeginCluster(formation);
+        }
+        else
+        {
+            FollowManifest();
+        }
+    }
+
     private void ReceiveHello(ReadOnlySpan<byte> body)
     {
         try
@@ -136,11 +156,12 @@ public sealed partial class Engine
         for (uint i = 0; i < manifest.Map.Partitions.Count; i++)
         {
             var partition = new PartitionId(i);
-            if (HostedReplicas.Find(manifest, partition.Group) is not null)
+            bool isHosted = HostedReplicas.Find(manifest, partition.Group) is not null;
+            if (isHosted && IsOwn(partition.Group))
             {
                 StartPartition(partition);
             }
-            else if (manifest.Replicas.Any(hosted => hosted.Group == partition.Group.Value))
+            else if (!isHosted && manifest.Replicas.Any(hosted => hosted.Group == partition.Group.Value))
             {
                 _table.Left(partition, _nowMicros);
             }

@@ -4,7 +4,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Placing;
 using Holdfast.Runtime.Recovery;
-using Holdfast.Runtime.Views;
+using Holdfast.Runtime.Siblings;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime;
@@ -33,6 +33,9 @@ public sealed partial class Engine
     /// <summary>Whether its replicas may stand for election.</summary>
     private bool MayStand => _takesPart && _nowMicros >= _standsFromMicros;
 
+    /// <summary>How many batches the logs of all engines have durably, at least.</summary>
+    private ulong Written => _siblings.Aggregate(_log.CompletedThrough, static (sum, word) => sum + word.Written);
+
     private void HearDirectory(Peer peer, NodeReport report)
     {
         if (report.Asks)
@@ -41,11 +44,7 @@ public sealed partial class Engine
         }
 
         _marks.Hear(peer.Id.Value, report.Mark, report.Known);
-        if (!_options.Bugs.TrustsOldCopies)
-        {
-            CheckConfirmed(peer, report);
-        }
-
+        CheckConfirmed(peer, report);
         JudgeDirectory();
     }
 
@@ -117,12 +116,19 @@ public sealed partial class Engine
     /// <summary>A leader that loses its followers steps down, and forgets what they confirmed. Nobody else knows what they promised last.</summary>
     private void RememberConfirmed(Peer peer)
     {
-        GroupReport[] led = [.. _groups.All.Where(replica => replica.IsLeader).Select(GroupReports.Of)];
-        if (led.Length > 0)
+        GroupReport[] led = [.. DescribeLed()];
+        if (led.Length > 0 && _seat.IsFirst)
         {
-            peer.Confirmed = led;
+            RememberConfirmed(peer, _seat.Number, led);
+        }
+        else if (led.Length > 0)
+        {
+            _mail!.Send(0, new LastConfirmed(peer.Id, led));
         }
     }
+
+    private void RememberConfirmed(Peer peer, int engine, GroupReport[] led) =>
+        peer.Confirmed = [.. peer.Confirmed.Where(known => EngineOf(new GroupId(known.Group)) != engine), .. led];
 
     /// <summary>
     /// What a leader says that this replica confirmed in its term stays so: the replica was in that term, and had those entries. That is known
@@ -130,7 +136,7 @@ public sealed partial class Engine
     /// </summary>
     private void CheckConfirmed(Peer peer, NodeReport report)
     {
-        foreach (GroupReport led in _marks.Own is null ? [] : report.Led.Concat(report.Confirmed))
+        foreach (GroupReport led in _marks.Own is null || _options.Bugs.TrustsOldCopies ? [] : report.Led.Concat(report.Confirmed))
         {
             if (_groups.Find(new GroupId(led.Group)) is not { } replica)
             {
@@ -158,7 +164,7 @@ public sealed partial class Engine
             manifest =>
             {
                 manifest.Mark = raised;
-                manifest.Skipped = raised.Written - Math.Min(raised.Written, _log.CompletedThrough);
+                manifest.Skipped = raised.Written - Math.Min(raised.Written, Written);
             },
             () =>
             {
@@ -183,7 +189,7 @@ public sealed partial class Engine
     /// <summary>Writes down what is known of the others' directories, when it is worth it.</summary>
     private void RememberMarks(bool isLast = false)
     {
-        if (_isRemembering || _manifest.Current.Map is null || !_marks.IsWorthWriting(_nowMicros, node => !isLast && _peers.IsUp(new NodeId(node))))
+        if (!_seat.IsFirst || _isRemembering || _manifest.Current.Map is null || !_marks.IsWorthWriting(_nowMicros, node => !isLast && _peers.IsUp(new NodeId(node))))
         {
             return;
         }
@@ -211,7 +217,7 @@ public sealed partial class Engine
     {
         if (_marks.Own is { IsTrial: false } own)
         {
-            own.Written = Math.Max(own.Written, _manifest.Next.Skipped + _log.CompletedThrough);
+            own.Written = Math.Max(own.Written, _manifest.Next.Skipped + Written);
         }
 
         return _marks.Own;
@@ -227,6 +233,12 @@ public sealed partial class Engine
         }
 
         _isGivingUp = true;
+        if (!_seat.IsFirst)
+        {
+            _mail!.Send(0, new OlderCopy(how));
+            return;
+        }
+
         _manifest.TrySave(manifest => manifest.Damage = $"it is an older copy of itself: {how}", _ => throw new NodeStoppedException(
             $"the data directory of node {_options.Self} is an older copy of itself: {how}. Votes and writes that the node acknowledged since are missing: "
             + "put the newest directory of this node back, or start it as it is: the others rebuild it as long as they are a majority")

@@ -15,7 +15,17 @@ public sealed partial class Engine
     private bool _expiresSoon;
 
     /// <summary>Tells what the node's wall clock says, in ms since the Unix epoch. Called about as often as <see cref="SetTime"/>.</summary>
-    public void SetWallClock(long unixMs) => _wallClock.Advance(_nowMicros, unixMs);
+    public void SetWallClock(long unixMs)
+    {
+        if (_seat.IsFirst)
+        {
+            _wallClock.Advance(_nowMicros, unixMs);
+        }
+        else
+        {
+            _wallClock.Advance(_nowMicros);
+        }
+    }
 
     /// <summary>
     /// Where this node leads and the next deadline has passed, an entry says so: at most one at a time and one a tick. A group without

@@ -23,7 +23,7 @@ public sealed partial class Engine
     private bool _isPreparing;
 
     /// <summary>The cluster's level: what may be written to logs, peers, snapshots and this node's disk.</summary>
-    private uint FeatureLevel => Math.Max(_groups.System?.State.FeatureLevel ?? 0, _manifest.Current.FeatureLevel);
+    private uint FeatureLevel => Math.Max(_groups.System?.State.FeatureLevel ?? _node.FeatureLevel, _manifest.Current.FeatureLevel);
 
     private void BeginLevels()
     {
@@ -35,15 +35,18 @@ public sealed partial class Engine
 
     private void RaiseLevels()
     {
-        if (_levels is null || _manifest.Current.Map is null || _groups.System!.State.Map is null)
+        if (_manifest.Current.Map is null || _groups.System is { State.Map: null })
         {
             return;
         }
 
-        PrepareDirectory(Math.Max(_levels.Supported, FeatureLevel));
-        if (_levels.Ready > FeatureLevel)
+        if (_levels is not null)
         {
-            Raise(_groups.System, new SystemCommand { FeatureLevel = _levels.Ready }.ToByteArray());
+            PrepareDirectory(Math.Max(_levels.Supported, FeatureLevel));
+            if (_levels.Ready > FeatureLevel)
+            {
+                Raise(_groups.System!, new SystemCommand { FeatureLevel = _levels.Ready }.ToByteArray());
+            }
         }
 
         foreach (PartitionReplica replica in _groups.Partitions)
@@ -97,8 +100,8 @@ public sealed partial class Engine
     /// <summary>Whether the first clients of a new cluster would come before the level that all its nodes support. It takes a moment, unless a node is down.</summary>
     private bool IsNewAndRising() =>
         _peers.All.All(_peers.IsUp)
-        && _groups.Partitions.All(replica => replica.IsSound && replica.Machine.State.Revision == Revision.None)
-        && _groups.Partitions.Any(replica => replica.Machine.State.FeatureLevel < _levels!.Supported);
+        && ReplicasOfNode.All(static replica => replica is { IsSound: true, IsUsed: false })
+        && ReplicasOfNode.Any(replica => replica.FeatureLevel < _levels!.Supported);
 
     /// <summary>The versions that other nodes run, for one that can't go on with its own.</summary>
     private string OtherVersions() => string.Concat(_peers.All

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Runtime;
 
@@ -11,7 +12,9 @@ public sealed partial class Engine : IMemoryControl
         get => new(_memory.MaxBytes, _evictor.Policy, _evictor.Samples);
         set
         {
+            Invariant.Require(_seat.IsFirst, "the first engine tells the others what holds for the node");
             Adopt(value);
+            TellOfNode();
             SendReport(_peers.All);
         }
     }
@@ -20,7 +23,7 @@ public sealed partial class Engine : IMemoryControl
     public long UsedMemoryBytes => _memory.UsedBytes;
 
     /// <inheritdoc/>
-    public long EvictedKeys => _evictor.EvictedKeys;
+    public long EvictedKeys => _evictor.EvictedKeys + _siblings.Sum(static word => word.EvictedKeys);
 
     private void Adopt(MemorySettings settings)
     {

@@ -3,8 +3,10 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Groups;
+using Holdfast.Runtime.Liveness;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Requests;
+using Holdfast.Runtime.Siblings;
 using Holdfast.Runtime.Views;
 using Holdfast.Wire.Control;
 using Holdfast.Wire.Frames;
@@ -16,6 +18,58 @@ public sealed partial class Engine
 {
     /// <summary>The heartbeats of a frame that more than the plain answer follows from, by their place in it.</summary>
     private readonly Queue<int> _loud = new();
+
+    private PeerHandle? Receive(ReadOnlySpan<byte> frame, bool isPassedOn)
+    {
+        if (!PeerFrame.TryRead(frame, out PeerFrame header, out ReadOnlySpan<byte> body))
+        {
+            return null;
+        }
+
+        if (!_seat.IsFirst && IsForFirst(header))
+        {
+            // The first engine may know a node a moment earlier: the frame must not go to and fro meanwhile.
+            if (!isPassedOn)
+            {
+                PassOn(0, frame);
+            }
+
+            return null;
+        }
+
+        if (header.Kind == FrameKind.Hello)
+        {
+            ReceiveHello(body);
+            return null;
+        }
+
+        if (header.Kind == FrameKind.ProxyHello)
+        {
+            ReceiveProxyHello(header, body);
+            return null;
+        }
+
+        if (_clusterTag == 0 || header.ClusterTag != _clusterTag)
+        {
+            return null;
+        }
+
+        if (header.Kind == FrameKind.Welcome)
+        {
+            ReceiveNews(body);
+            return null;
+        }
+
+        if (_peers.Find(header.From) is not { } peer || peer.Incarnation != header.Incarnation)
+        {
+            return ReceiveFromStranger(header, body);
+        }
+
+        HearInput();
+        peer.LastHeardMicros = _nowMicros;
+        Dispatch(peer, header.Kind, body);
+        return peer.Handle;
+    }
 
     private void Dispatch(Peer peer, FrameKind kind, ReadOnlySpan<byte> body)
     {
@@ -67,7 +121,7 @@ public sealed partial class Engine
 
             if (_groups.Find(group) is not { } replica)
             {
-                BeginIfWanted(group, message.To);
+                HearOfAbsent(peer, group, message);
             }
             else if (message.To == replica.Raft.Id)
             {
@@ -132,8 +186,21 @@ public sealed partial class Engine
             else
             {
                 // Its leader sends entries again only once it has an answer.
-                BeginIfWanted(heartbeat.Group, heartbeat.To);
+                HearOfAbsent(peer, heartbeat.Group, Message.Heartbeat(heartbeat.From, heartbeat.To, heartbeat.Term, heartbeat.Round));
             }
+        }
+    }
+
+    /// <summary>A message came for a replica that this engine doesn't have.</summary>
+    private void HearOfAbsent(Peer peer, GroupId group, in Message message)
+    {
+        if (IsOwn(group))
+        {
+            BeginIfWanted(group, message.To);
+        }
+        else
+        {
+            PassOn(peer, group, message);
         }
     }
 
@@ -146,6 +213,13 @@ public sealed partial class Engine
     {
         if (!HeartbeatFrame.TryReadAnswer(body, out ulong epoch, out bool isKnown))
         {
+            return;
+        }
+
+        if (IsSibling(HeartbeatSender.EngineOf(epoch)))
+        {
+            BeginPassing(peer, FrameKind.HeartbeatAnswer).Write(body);
+            PassOn(HeartbeatSender.EngineOf(epoch), _passed.WrittenSpan);
             return;
         }
 
@@ -169,24 +243,34 @@ public sealed partial class Engine
             return;
         }
 
+        // Before the others hear that the node takes part: the report may show that one of their replicas has gone back.
+        _mail?.SendAll(new HeardReport(peer.Member, report));
         TellIfBehind(peer, report, peer.Report);
         peer.Report = report;
         peer.TakesMessages = report.TakesMessages;
         HearDirectory(peer, report);
         _levels?.Hear(peer.Id.Value, report.Level, report.OtherLevels);
         _loads.Hear(peer.Id, report, _nowMicros);
-        _memory.Heard(peer.Id, report.MemoryBytes, report.MaxMemoryBytes, report.Replicas);
-        _evictor.Heard(peer.Id, EvictionPolicies.OfNumber(report.EvictionPolicy));
-        _guard.Hear(report.States);
-        _watching.Heard(report.HasWatchedAgoMs ? report.WatchedAgoMs : 0, _nowMicros);
         if (report.UnixMs > 0)
         {
             _wallClock.Heard(peer.Id, report.UnixMs, report.ClusterMs);
         }
 
+        Hear(peer, report);
+        LookAtLibraryRequests();
+    }
+
+    /// <summary>What each engine takes from a report.</summary>
+    private void Hear(Peer peer, NodeReport report)
+    {
+        peer.Report = report;
+        peer.Heartbeats.RepeatsLists = Math.Max(1, report.Engines) < _seat.Count;
+        _memory.Heard(peer.Id, report.MemoryBytes, report.MaxMemoryBytes, report.Replicas);
+        _evictor.Heard(peer.Id, EvictionPolicies.OfNumber(report.EvictionPolicy));
+        _guard.Hear(report.States);
+        _watching.Heard(report.HasWatchedAgoMs ? report.WatchedAgoMs : 0, _nowMicros);
         _table.Hint(report.Led, peer.Id);
         GiveUpUnwanted(report.Led);
-        LookAtLibraryRequests();
     }
 
     private void ReportUnreachable(Peer peer)

@@ -26,7 +26,11 @@ public sealed partial class Engine
     private void AdoptNodes()
     {
         Manifest manifest = _manifest.Current;
-        CheckStanding(manifest);
+        if (_seat.IsFirst)
+        {
+            CheckStanding(manifest);
+        }
+
         Member[] members = ClusterNodes.MembersOf(manifest);
         Peer[] before = [.. _peers.All];
         foreach (Peer gone in _peers.Adopt(members, manifest.Self, _clusterTag, TakeAsProxy))
@@ -43,7 +47,7 @@ public sealed partial class Engine
 
         _systemMembers = ClusterNodes.SystemMembersOf(manifest);
         _wallClock.Others = _peers.All.Count;
-        _levels!.Members = [.. members.Select(member => member.Id)];
+        _levels?.Members = [.. members.Select(member => member.Id)];
         if (_peers.All.Except(before).ToArray() is { Length: > 0 } news)
         {
             SendReport(news, asks: !_takesPart, isFirst: true);
@@ -53,7 +57,7 @@ public sealed partial class Engine
     /// <summary>A node that has left gets the answers to the requests that it brought, so that none of its clients is left in doubt.</summary>
     private bool TakeAsProxy(Peer gone)
     {
-        bool hasLeft = ClusterNodes.Find(_manifest.Current, gone.Id) is { Standing: NodeStanding.Left };
+        bool hasLeft = _seat.IsFirst && ClusterNodes.Find(_manifest.Current, gone.Id) is { Standing: NodeStanding.Left };
         if (hasLeft)
         {
             _proxies.Add(gone);

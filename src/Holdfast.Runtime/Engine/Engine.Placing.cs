@@ -28,7 +28,7 @@ public sealed partial class Engine
 
         TellNewMembers();
         LookAtRequests(map);
-        if (_groups.System is not { IsCurrent: true } || FeatureLevel < ClusterMaps.MovesFrom)
+        if (!IsCurrent || FeatureLevel < ClusterMaps.MovesFrom)
         {
             return;
         }
@@ -200,6 +200,7 @@ public sealed partial class Engine
     {
         _comingOrGoing.Remove(replica.Group);
         _groups.Remove(replica);
+        _isWordDue = _mail is not null;
         _table.Left(replica.Group.Partition, _nowMicros);
         _router.Leave(replica);
         _snapshots.Cancel(replica);

@@ -24,16 +24,20 @@ public sealed partial class Engine
             return;
         }
 
+        if (!_seat.IsFirst)
+        {
+            _ownProblems.AddRange(FindProblemsOfGroups());
+            return;
+        }
+
         if (_peers.All.Count > 0 && StartCheck.OtherAddress(_options, _manifest.Current.Self, isReached: _peers.All.Any(_peers.IsUp)) is { } elsewhere)
         {
             _ownProblems.Add(elsewhere);
         }
 
         _ownProblems.AddRange(StartCheck.IgnoredSettings(_options, _manifest.Current.Self, formation, ClusterNodes.Of(_manifest.Current)));
-        _ownProblems.AddRange(FindContradictions());
-        _ownProblems.AddRange(_guard.FindProblems(_options.Self));
-        _ownProblems.AddRange(FindSlowedWriters());
-        _ownProblems.AddRange(_transactions.FindUndecided());
+        _ownProblems.AddRange(FindProblemsOfGroups());
+        _ownProblems.AddRange(_siblings.SelectMany(static word => word.Problems));
         if (_recovered.Damage is { } damage && _nowMicros - _beganMicros < DamageMicros)
         {
             _ownProblems.Add(new NodeProblem
@@ -74,6 +78,9 @@ public sealed partial class Engine
             });
         }
     }
+
+    private IEnumerable<NodeProblem> FindProblemsOfGroups() =>
+        [.. FindContradictions(), .. _guard.FindProblems(_options.Self), .. FindSlowedWriters(), .. _transactions.FindUndecided()];
 
     /// <summary>One a peer is enough: where a node went back, all its groups did.</summary>
     private IEnumerable<NodeProblem> FindContradictions() => _groups.All

@@ -181,6 +181,7 @@ public sealed partial class Engine
 
     private void RoleChanged(Replica replica)
     {
+        _isWordDue = _mail is not null;
         if (replica.IsLeader)
         {
             replica.LeaderSinceMicros = _nowMicros;

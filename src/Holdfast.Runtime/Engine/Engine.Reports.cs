@@ -34,13 +34,25 @@ public sealed partial class Engine
     private void Greet(Peer peer)
     {
         peer.Heartbeats.Reset();
-        SendReport([peer], asks: !_takesPart, isFirst: true);
+        if (_seat.IsFirst)
+        {
+            SendReport([peer], asks: !_takesPart, isFirst: true);
+        }
     }
+
+    private IEnumerable<GroupReport> DescribeLed() => _groups.All.Where(static replica => replica.IsLeader).Select(GroupReports.Of);
 
     private void SendReport(IReadOnlyList<Peer> peers, bool asks = false, bool isFirst = false)
     {
         if (_clusterTag == 0)
         {
+            return;
+        }
+
+        if (!_seat.IsFirst)
+        {
+            // The first engine reports for all, once it has this one's word.
+            _isWordDue = _hasNews = true;
             return;
         }
 
@@ -50,17 +62,17 @@ public sealed partial class Engine
             MemoryBytes = _memory.UsedBytes,
             MaxMemoryBytes = _memory.MaxBytes,
             EvictionPolicy = (uint)_evictor.Policy,
-            EvictedKeys = _evictor.EvictedKeys,
+            EvictedKeys = EvictedKeys,
             MakesRoom = _evictor.MakesRoom,
             DiskFreeBytes = _space.Health.FreeBytes,
-            FsyncP99Us = _space.Health.FsyncP99Us,
+            FsyncP99Us = Disk.FsyncP99Us,
             DiskState = (uint)DiskState,
-            Replicas = (uint)_groups.Partitions.Count,
+            Replicas = (uint)(_groups.Partitions.Count + _siblings.Sum(static word => word.Replicas.Length)),
             RespClusterPort = (uint)AdvertisedClusterPort,
             UnixMs = _wallClock.OwnMs,
             ClusterMs = ClusterMs,
             WatchedAgoMs = _watching.AgoMs(_nowMicros),
-            Led = { _groups.All.Where(replica => replica.IsLeader).Select(GroupReports.Of) },
+            Led = { DescribeLed(), RunningSiblings.SelectMany(static word => word.Led) },
             Mark = OwnMark(),
             Known = { _marks.Others },
             Asks = asks,
@@ -68,14 +80,15 @@ public sealed partial class Engine
             Level = _levels?.Own,
             MapVersion = _map?.Version ?? 0,
             OtherLevels = { _levels?.OthersAbove(FeatureLevel) ?? [] },
-            States = { _guard.Describe(all: isFirst) },
+            States = { _guard.Describe(all: isFirst), _siblings.SelectMany(word => isFirst ? word.AllStates : word.States) },
             Load = HeardLoad.Tell(Requests, _beganMicros, _nowMicros),
             DiskTotalBytes = _space.Health.TotalBytes,
             Backup = NodeReports.Tell(Backup),
             TakesMessages = true,
-            SyncUs = Math.Max(_log.Pace.UsualMicros, _log.Pace.UnderWayMicros),
-            IsDiskBehind = _diskRank.IsBehind,
+            SyncUs = Math.Max(SyncMicros.Usual, SyncMicros.UnderWay),
+            IsDiskBehind = IsDiskBehind,
             LibraryVersion = _libraries.Version,
+            Engines = (uint)_seat.Count,
         };
         if (_options.Zone is { } zone)
         {

@@ -25,7 +25,7 @@ public sealed partial class Engine
     {
         get
         {
-            bool isBusy = !_formation.IsOver || _log.WaitsForTick || _expiresSoon || _transactions.IsBusy || _programs.IsBusy || _router.HasImpatient;
+            bool isBusy = !_formation.IsOver || _log.WaitsForTick || _expiresSoon || _transactions.IsBusy || _programs.IsBusy || _router.HasImpatient || _isWordDue;
             long limit = isBusy ? _clock.Ticks + 1 : ((_clock.Ticks / RetryTicks) + 1) * RetryTicks;
             long tick = _lastTickMicros + ((_groups.NextDue(limit) - _clock.Ticks) * EngineOptions.TickMicros);
             return Math.Min(Math.Min(tick, _log.SubmitDueMicros), _router.Slowed.DueMicros);
@@ -113,5 +113,6 @@ public sealed partial class Engine
         }
 
         _due.Clear();
+        TellSiblings(isDue: _ticked / ViewTicks > before / ViewTicks);
     }
 }

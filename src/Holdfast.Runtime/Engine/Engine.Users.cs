@@ -59,7 +59,8 @@ public sealed partial class Engine
         return false;
     }
 
-    private void ServePartitions() => PartitionCount = _knowsUsers && _map is { } map ? map.Partitions.Count : 0;
+    /// <summary>Front ends of all engines go by the first one's count.</summary>
+    private void ServePartitions() => PartitionCount = _knowsUsers && _map is { } map && Array.TrueForAll(_siblings, static word => word.KnowsMap) ? map.Partitions.Count : 0;
 
     private void TakeUserRequest(PendingRequest request)
     {

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Holdfast.Api;
-using Holdfast.Runtime.Groups;
+using Holdfast.Primitives;
 using Holdfast.Runtime.Views;
 using Holdfast.Wire.Control;
 
@@ -17,6 +17,10 @@ public sealed partial class Engine
 
     private long _leadershipsBegun;
 
+    /// <summary>Those of all its engines.</summary>
+    private IEnumerable<ReplicaFacts> ReplicasOfNode =>
+        _groups.Partitions.Select(static replica => new ReplicaFacts(replica)).Concat(_siblings.SelectMany(static word => word.Replicas));
+
     internal ClusterView BuildView()
     {
         ClusterView view = _describer.Describe(WaitingFor(), DescribeLevel(), FindStartProblems());
@@ -26,7 +30,7 @@ public sealed partial class Engine
             Events = _events,
             Backup = Backup ?? view.Backup,
             ClockSkewMs = _wallClock.SkewMs,
-            LeadershipsBegun = _leadershipsBegun,
+            LeadershipsBegun = _leadershipsBegun + _siblings.Sum(static word => word.LeadershipsBegun),
         };
     }
 
@@ -37,18 +41,19 @@ public sealed partial class Engine
         State = NodeState.Up,
         Weight = 1,
         Version = _options.Version,
-        Leaders = _groups.Partitions.Count(replica => replica.IsLeader),
-        Replicas = _groups.Partitions.Count,
+        Leaders = ReplicasOfNode.Count(static replica => replica.IsLeader),
+        Replicas = ReplicasOfNode.Count(),
+        Engines = _seat.Count > 1 ? _seat.Count : null,
         MemoryBytes = _memory.UsedBytes,
         MaxMemoryBytes = _memory.MaxBytes,
         MaxmemoryPolicy = ClusterDescriber.NameOf(_evictor.Policy),
-        EvictedKeys = _evictor.EvictedKeys,
+        EvictedKeys = EvictedKeys,
         MakesRoom = _evictor.MakesRoom,
-        Disk = new DiskView(DiskState, _space.Health.FreeBytes, _space.Health.FsyncP99Us)
+        Disk = new DiskView(DiskState, _space.Health.FreeBytes, Disk.FsyncP99Us)
         {
             TotalBytes = _space.Health.TotalBytes,
-            Syncs = _space.Health.Syncs,
-            SyncMicros = _space.Health.SyncMicros,
+            Syncs = Disk.Syncs,
+            SyncMicros = Disk.SyncMicros,
         },
         LastSeenMs = 0,
         RespClusterPort = AdvertisedClusterPort,
@@ -72,19 +77,24 @@ public sealed partial class Engine
             return "the system group" + DescribeLost();
         }
 
-        if (HasLostLeader(_groups.System))
+        if (HasLostLeader(_groups.System.Raft.Leader?.Node, _groups.System.LastLedMicros))
         {
             return "the system group to have a leader again" + DescribeLost();
         }
 
+        if (RunningSiblings.Count(static word => word.KnowsMap) < _siblings.Length)
+        {
+            return "all its engines to run";
+        }
+
         // What would be asked of a replica that is being rebuilt goes to others.
-        int behind = _groups.Partitions.Count(replica => (replica.IsSound && !replica.IsCurrent) || HasLostLeader(replica));
+        int behind = ReplicasOfNode.Count(replica => (replica.IsSound && !replica.IsCurrent) || HasLostLeader(replica.Leader, replica.LastLedMicros));
         return behind == 0
             ? IsNewAndRising() ? "the feature level of the new cluster" : null
-            : string.Create(CultureInfo.InvariantCulture, $"{behind} of {_groups.Partitions.Count} partitions to hear from their leader{DescribeLost()}");
+            : string.Create(CultureInfo.InvariantCulture, $"{behind} of {ReplicasOfNode.Count()} partitions to hear from their leader{DescribeLost()}");
     }
 
-    private bool HasLostLeader(Replica replica) => replica.Raft.Leader is null && _nowMicros - replica.LastLedMicros > ElectionMicros;
+    private bool HasLostLeader(NodeId? leader, long lastLedMicros) => leader is null && _nowMicros - lastLedMicros > ElectionMicros;
 
     private string DescribeLost()
     {

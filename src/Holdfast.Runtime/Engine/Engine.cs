@@ -15,6 +15,7 @@ using Holdfast.Runtime.PubSub;
 using Holdfast.Runtime.Recovery;
 using Holdfast.Runtime.Requests;
 using Holdfast.Runtime.Routing;
+using Holdfast.Runtime.Siblings;
 using Holdfast.Runtime.Snapshots;
 using Holdfast.Runtime.Space;
 using Holdfast.Runtime.Time;
@@ -23,17 +24,17 @@ using Holdfast.Runtime.Users;
 using Holdfast.Runtime.Views;
 using Holdfast.Storage;
 using Holdfast.Wire.Control;
-using Holdfast.Wire.Frames;
 using Holdfast.Wire.Messages;
 
 namespace Holdfast.Runtime;
 
 /// <summary>
 /// A node: consensus, log and state of all its groups. It has no threads, clock, disk or network of its own. Inputs come by
-/// <see cref="Tick"/>, <see cref="Receive"/>, <see cref="Complete"/> and the sessions' requests; effects go to the ports that it was
+/// <see cref="Tick"/>, <see cref="Receive(ReadOnlySpan{byte})"/>, <see cref="Complete"/> and the sessions' requests; effects go to the ports that it was
 /// made with; after any number of inputs, <see cref="Flush"/> carries out what they led to. One thread uses it.
 /// </summary>
 /// <remarks>
+/// A node may have several, each with some of its partitions. The first one also has group 0 and the manifest, and speaks for the node.
 /// <see cref="InvariantViolationException"/> and <see cref="NodeStoppedException"/> from any call mean that the node must stop at once.
 /// </remarks>
 public sealed partial class Engine : IEngine
@@ -83,32 +84,36 @@ public sealed partial class Engine : IEngine
     /// <summary>A node that goes on from what its directory held.</summary>
     /// <param name="options">What the node was started with.</param>
     /// <param name="recovered">What <see cref="NodeRecovery.Open"/> gave; used up by this.</param>
-    /// <param name="arena">Where keyspaces live; the engine's until it is disposed.</param>
     /// <param name="transport">The way to other nodes.</param>
     /// <param name="lanes">Where disk work goes.</param>
     /// <param name="random">All randomness of this node.</param>
     /// <param name="nowMicros">The time, monotonic.</param>
+    /// <param name="siblings">Null where it is the node's only engine.</param>
     public Engine(
         EngineOptions options,
         RecoveredNode recovered,
-        KeyspaceArena arena,
         ITransport transport,
         IDiskLanes lanes,
         SeededRandom random,
-        long nowMicros)
+        long nowMicros,
+        SiblingPorts? siblings = null)
     {
+        _seat = recovered.Seat;
+        Invariant.Require(siblings is null == (_seat.Count == 1), "an engine has a way to the others of its node");
+        _mail = siblings is null ? null : new SiblingMail(_seat, siblings.Post);
+        _siblings = [.. recovered.WrittenByOthers.Select(written => new EngineWord { AtMicros = nowMicros, Written = written })];
         _options = options;
         _recovered = recovered;
-        _arena = arena;
+        KeyspaceArena arena = _arena = recovered.Arena;
         _random = random;
         _nowMicros = _lastTickMicros = _beganMicros = nowMicros;
         _loads = new LoadHistory(options.UnixOffsetMs);
         _clock.Advance(0, nowMicros);
         _bulk = new BulkWork(lanes);
-        _manifest = new ManifestKeeper(recovered.Manifest, _bulk);
+        _manifest = new ManifestKeeper(recovered.Manifest, _bulk, _seat.IsFirst ? null : _mail);
         _marks = new DirectoryMarks(options.Self.Value, recovered.Manifest.Others) { Own = recovered.IsCounted ? recovered.Manifest.Mark : null };
         _store = recovered.Snapshots;
-        _peers = new PeerTable(transport, options.Self, _clock);
+        _peers = new PeerTable(transport, options.Self, _clock) { Seat = _seat };
         _proxies = new ProxyTable(transport, _clock);
         _log = new LogPipeline(recovered.Log, lanes, _clock, options.MaxCommitDelayMicros, _groups.MarkDirty);
         var space = new DiskSpace(
@@ -120,18 +125,23 @@ public sealed partial class Engine : IEngine
         _space = new SpaceKeeper(_groups, space, _log, _store, _snapshots, _sender, _receiver, _bulk, options.SnapshotLogBytes);
         _wallClock = new ClusterClock { Bugs = options.Bugs };
         _table = new RoutingTable(_groups);
-        _forwarder = new Forwarder(options, _peers, _table, _random);
+        _forwarder = new Forwarder(options, _peers, _table, _random) { OfSibling = _mail is null ? null : PassOnReply };
         _memory = new MemoryRoom(options.Self, _groups.Partitions);
         _evictor = new Evictor(options.Self, _groups, _memory);
         Adopt(new MemorySettings(options.MaxMemoryBytes, options.EvictionPolicy, options.EvictionSamples));
         _admission = new Admission(options.Self, _memory, _evictor);
         _watching = new WatchInterest((long)options.HistoryMs);
-        _router = new Router(options, _table, _forwarder, _admission, _wallClock);
+        _router = new Router(options, _table, _forwarder, _admission, _wallClock) { Counts = siblings?.Counts ?? new RequestCounts() };
+        if (_mail is not null)
+        {
+            _router.WorkWith(_seat, _mail);
+        }
+
         _router.Messages = _hub = new MessageHub(options.Self, random, _clock, _router.Counts.Messages, MessageHub.NodePatienceMicros, _peers.All, _proxies.All);
         _transactions = _router.LeadTransactions(
             _random, () => new KeyspaceState(arena, options.ScratchOptions(_manifest!.Current.Map, _table.MaxValueBytes)));
         _programs = _router.RunPrograms(_random, () => new KeyspaceState(arena, options.ScratchOptions(_manifest!.Current.Map, _table.MaxValueBytes)));
-        _router.ComingLevel = () => _levels?.Supported ?? 0;
+        _router.ComingLevel = () => ComingLevel;
         _router.LogTimes = _log.Times;
         _router.SetTime(nowMicros);
         _forwarder.Self = new EngineSession(_router, _forwarder, isForwarder: true);
@@ -155,13 +165,9 @@ public sealed partial class Engine : IEngine
         _starter = new GroupStarter(options, recovered, _manifest, arena, _log, _table, _clock, _wallClock, random);
         _problemWatch = new ProblemWatch(options.Self.Value);
         View = new ClusterViewSource(BuildView);
-        Routes = new LiveRoutes(options.Self, _table, () => _nowMicros);
-        if (_manifest.Current.Formation is { } formation)
-        {
-            _watching.Watched(nowMicros);
-            _startedMicros = _manifest.Current.Map is null ? null : nowMicros;
-            BeginCluster(formation);
-        }
+        Routes = new LiveRoutes(options.Self, _table, () => _nowMicros, _seat);
+        _formation.IsOver = !_seat.IsFirst;
+        GoOnWithCluster();
     }
 
     /// <summary>The number of partitions; zero until the node knows its cluster. Any thread may ask.</summary>
@@ -191,7 +197,7 @@ public sealed partial class Engine : IEngine
     private int AdvertisedClusterPort => OffersClusterPort ? RespClusterPort : 0;
 
     /// <summary>Whether there is still something to do that waits for no input: call <see cref="Flush"/> again.</summary>
-    public bool HasWork => _groups.DirtyCount > 0 || _router.HasUndelivered || _hub.HasUndelivered;
+    public bool HasWork => _groups.DirtyCount > 0 || _router.HasUndelivered || _hub.HasUndelivered || _mail is { HasUnsent: true };
 
     /// <summary>
     /// The bytes that files were given so far whose writing has ended. Whoever measures the disk reads this first and reports it with what it found
@@ -204,46 +210,7 @@ public sealed partial class Engine : IEngine
 
     /// <summary>A frame came from another node. One that is malformed, of another cluster, or from an incarnation that is not on record is ignored.</summary>
     /// <returns>The node, where the frame was heard.</returns>
-    public PeerHandle? Receive(ReadOnlySpan<byte> frame)
-    {
-        if (!PeerFrame.TryRead(frame, out PeerFrame header, out ReadOnlySpan<byte> body))
-        {
-            return null;
-        }
-
-        if (header.Kind == FrameKind.Hello)
-        {
-            ReceiveHello(body);
-            return null;
-        }
-
-        if (header.Kind == FrameKind.ProxyHello)
-        {
-            ReceiveProxyHello(header, body);
-            return null;
-        }
-
-        if (_clusterTag == 0 || header.ClusterTag != _clusterTag)
-        {
-            return null;
-        }
-
-        if (header.Kind == FrameKind.Welcome)
-        {
-            ReceiveNews(body);
-            return null;
-        }
-
-        if (_peers.Find(header.From) is not { } peer || peer.Incarnation != header.Incarnation)
-        {
-            return ReceiveFromStranger(header, body);
-        }
-
-        HearInput();
-        peer.LastHeardMicros = _nowMicros;
-        Dispatch(peer, header.Kind, body);
-        return peer.Handle;
-    }
+    public PeerHandle? Receive(ReadOnlySpan<byte> frame) => Receive(frame, isPassedOn: false);
 
     /// <summary>Disk work that the engine handed out has run.</summary>
     public void Complete(DiskWork work)
@@ -315,6 +282,7 @@ public sealed partial class Engine : IEngine
         if (lane is TransportLane.Entries or TransportLane.Requests && _peers.Find(handle) is { } peer)
         {
             _forwarder.Broken(peer.Id);
+            _mail?.SendAll(new RepliesLost(peer.Id));
         }
     }
 
@@ -344,6 +312,7 @@ public sealed partial class Engine : IEngine
 
         _peers.Flush();
         _proxies.Flush();
+        FlushMail();
     }
 
     /// <summary>

@@ -33,6 +33,9 @@ public sealed record EngineOptions
     /// <summary>How long a node is silent before its replicas are rebuilt elsewhere, in ms; zero is never.</summary>
     public long DeadAfterMs { get; init; } = 600_000;
 
+    /// <summary>How many engines the node is to run. Recovery says how many its directory allows.</summary>
+    public int Engines { get; init; } = 1;
+
     /// <summary>The number of partitions of a new cluster.</summary>
     public int Partitions { get; init; } = 16;
 

@@ -21,6 +21,12 @@ internal sealed class HeartbeatSender(ITransport transport, PeerHandle peer, Pee
     private bool _isBeat;
     private bool _isKept;
 
+    /// <summary>Whether a list is sent each time: one engine there hears several of this node, whose lists may push this one's out.</summary>
+    public bool RepeatsLists { get; set; }
+
+    /// <summary>The engine that sent the list of an epoch. The other node may send its answer to any.</summary>
+    public static int EngineOf(ulong epoch) => (int)(epoch % Seat.MaxEngines);
+
     /// <summary>The groups led here have their heartbeats in the next frame, which is kept as a sign of life.</summary>
     public void Beat() => _isBeat = true;
 
@@ -38,9 +44,9 @@ internal sealed class HeartbeatSender(ITransport transport, PeerHandle peer, Pee
 
         // The order in which groups had their turn must not make another list of the same heartbeats.
         _pending.Sort(static (left, right) => left.Group.CompareTo(right.Group));
-        ulong epoch = Digest(_pending);
+        ulong epoch = (Digest(_pending) / Seat.MaxEngines * Seat.MaxEngines) + (ulong)header.Seat.Number;
         HeartbeatList list = _sent.Find(epoch) ?? _sent.Remember(epoch, CollectionsMarshal.AsSpan(_pending));
-        WriteFrame(epoch, list.IsKnown ? default : CollectionsMarshal.AsSpan(_pending));
+        WriteFrame(epoch, list.IsKnown && !RepeatsLists ? default : CollectionsMarshal.AsSpan(_pending));
         transport.Send(peer, TransportLane.Liveness, _frame.WrittenSpan);
         Keep(epoch);
         _pending.Clear();

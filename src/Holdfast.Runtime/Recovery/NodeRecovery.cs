@@ -3,7 +3,6 @@ using Google.Protobuf;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Placing;
-using Holdfast.Runtime.Rescue;
 using Holdfast.Storage;
 using Holdfast.Wire.Control;
 
@@ -29,7 +28,7 @@ public static class NodeRecovery
     /// </summary>
     /// <param name="disk">The directory.</param>
     /// <param name="options">What the node was started with.</param>
-    /// <param name="arena">Where keyspaces live.</param>
+    /// <param name="arena">Where the first engine's keyspaces live.</param>
     /// <param name="segmentBytes">The size of new log segments.</param>
     /// <param name="synced">Whether the disk's sync makes bytes durable.</param>
     /// <param name="random">Draws the incarnation of a new directory.</param>
@@ -61,109 +60,78 @@ public static class NodeRecovery
     {
         Manifest manifest = OpenManifest(disk, options, random);
         DamagedDirectory.EndReplacing(disk, manifest);
-        var incarnation = new Incarnation(manifest.Self.Incarnation);
-        var replay = new GroupReplay(manifest, options, arena);
+        var first = new LogOptions { Incarnation = new Incarnation(manifest.Self.Incarnation), SegmentBytes = segmentBytes, Synced = synced };
+        string? hindrance = EngineLogs.Deal(disk, manifest, options, first);
+        LogOptions[] logs = EngineLogs.Of(manifest, first);
+        EngineRecovery[] engines = RecoveriesOf(disk, options, manifest, logs, arena);
         try
         {
-            RecoveredNode recovered = Replay(
-                disk, options, manifest, replay, new LogOptions { Incarnation = incarnation, SegmentBytes = segmentBytes, Synced = synced }, workers);
-            recovered.IsCounted = TryCountStart(disk, manifest, recovered.Log, random) && synced;
+            ReadAll(engines, workers);
+            Array.ForEach(engines, static engine => engine.Rescue());
+            manifest.PendingRescue = null;
+            EngineLogs.ClearUp(disk, manifest, logs);
+            bool isCounted = TryCountStart(disk, manifest, engines.Aggregate(0UL, static (sum, engine) => sum + engine.Written), random) && synced;
+            RecoveredNode recovered = NodeOf(engines, isCounted, hindrance);
             recovered.HasDamagedFiles = DamagedFiles.Exist(disk);
             return recovered;
         }
         catch
         {
-            // The arena is the caller's, and goes on without what was built in it.
-            replay.AllForgotten();
+            Array.ForEach(engines, static engine => engine.Discard());
             throw;
         }
     }
 
-    /// <summary>Reads everything, for people to look at while the node is down. Nothing is made of it, and the start doesn't count.</summary>
-    internal static RecoveredNode Read(IDisk disk, EngineOptions options, KeyspaceArena arena)
+    /// <summary>Reads everything, and lets people look at it while the node is down. Nothing is made of it, and the start doesn't count.</summary>
+    internal static T Read<T>(IDisk disk, EngineOptions options, Func<RecoveredNode, T> look)
     {
+        using var arena = new KeyspaceArena();
         Manifest manifest = OpenManifest(disk, options, new SeededRandom(0));
-        manifest.PendingRescue = null;
-        var replay = new GroupReplay(manifest, options, arena);
-        RecoveredNode node = Replay(disk, options, manifest, replay, new LogOptions { Incarnation = new Incarnation(manifest.Self.Incarnation) }, workers: null);
-        replay.ApplyAll();
-        return node;
-    }
-
-    private static RecoveredNode Replay(
-        IDisk disk, EngineOptions options, Manifest manifest, GroupReplay replay, LogOptions logOptions, IWorkers? workers)
-    {
-        var held = new HeldReplicasReplay(manifest, replay, workers?.Count ?? 1);
-        (SnapshotStore snapshots, RecoveredLog log) = ReadFiles(disk, logOptions, held, workers);
-        if (log.Log is null)
-        {
-            throw new NodeStoppedException($"the log can't be opened: {log.Explanation}");
-        }
-
-        if (log.Verdict == LogVerdict.Empty && manifest.Map is not null)
-        {
-            throw new NodeStoppedException(string.Create(
-                CultureInfo.InvariantCulture,
-                $"the log of node {options.Self} is gone, and with it what it voted and acknowledged: {NodeStoppedException.WhatIsPossible}"))
-            {
-                Damage = "its log is gone",
-            };
-        }
-
-        replay.Finish();
-        if (log.Verdict == LogVerdict.Damaged || replay.Damage is not null)
-        {
-            log.Log.Dispose();
-            string damage = log.Verdict == LogVerdict.Damaged ? log.Explanation : replay.Damage!;
-            throw new NodeStoppedException(string.Create(
-                CultureInfo.InvariantCulture, $"the data directory of node {options.Self} is damaged: {damage}; {NodeStoppedException.WhatIsPossible}"))
-            {
-                Damage = damage,
-            };
-        }
-
-        RescuedGroups.GoOn(disk, manifest, replay, log.Log);
-        return new RecoveredNode(manifest, log.Log, snapshots, replay.Groups, string.Join("; ", replay.Spoiled.Values.Prepend(log.Explanation))) { LeftBehind = held.LeftBehind };
-    }
-
-    private static (SnapshotStore Snapshots, RecoveredLog Log) ReadFiles(IDisk disk, LogOptions logOptions, HeldReplicasReplay held, IWorkers? workers)
-    {
+        EngineRecovery[] engines = RecoveriesOf(disk, options, manifest, EngineLogs.Of(manifest, new LogOptions { Incarnation = new Incarnation(manifest.Self.Incarnation) }), arena);
         try
         {
-            RecoveredSnapshots snapshots = OpenSnapshots(disk, logOptions.Incarnation, held, workers);
-            SnapshotStore store = snapshots.Store ?? throw new NodeStoppedException($"the snapshots can't be opened: {snapshots.Refused}");
-            RecoveredLog log = WriteAheadLog.Recover(disk, logOptions, held, workers);
-            held.BuildOrder(workers);
-            return (store, log);
+            ReadAll(engines, workers: null);
+            Array.ForEach(engines, static engine => engine.ApplyAll());
+            return look(NodeOf(engines, isCounted: false, hindrance: null));
         }
         finally
         {
-            held.Join();
+            Array.ForEach(engines, static engine => engine.Discard());
         }
     }
 
-    private static RecoveredSnapshots OpenSnapshots(IDisk disk, Incarnation incarnation, HeldReplicasReplay replay, IWorkers? workers)
+    private static EngineRecovery[] RecoveriesOf(IDisk disk, EngineOptions options, Manifest manifest, LogOptions[] logs, KeyspaceArena arena) =>
+        [.. logs.Select((log, number) => new EngineRecovery(disk, options, manifest, new Seat(number, logs.Length), log, number == 0 ? arena : new KeyspaceArena()))];
+
+    private static void ReadAll(EngineRecovery[] engines, IWorkers? workers)
     {
-        try
+        var steps = new SharedSteps<EngineRecovery>(workers, engine => engine.Read(workers));
+        for (int number = 0; number < engines.Length; number++)
         {
-            return SnapshotStore.Recover(disk, incarnation, replay, workers);
+            steps.Add(number, engines[number]);
         }
-        catch (SnapshotFormatException malformed)
-        {
-            // The file's checksums hold, so it is as it was written.
-            throw new NodeStoppedException($"the snapshots can't be opened: {malformed.Message}; start the version that wrote them", malformed);
-        }
+
+        steps.Run();
+    }
+
+    private static RecoveredNode NodeOf(EngineRecovery[] engines, bool isCounted, string? hindrance)
+    {
+        string report = string.Join("; ", engines.SelectMany(static engine => engine.Findings).Append(hindrance).OfType<string>());
+        RecoveredNode[] all = [.. engines.Select(engine => engine.ToNode(report, engines))];
+        Array.ForEach(all, node => node.IsCounted = isCounted);
+        all[0].Others = all[1..];
+        return all[0];
     }
 
     /// <summary>
     /// Counts the start, durably, before the node can say anything. False where the disk is full: then the directory is not held to its
     /// count this time, since a node must start for keys to be deleted.
     /// </summary>
-    private static bool TryCountStart(IDisk disk, Manifest manifest, WriteAheadLog log, SeededRandom random)
+    private static bool TryCountStart(IDisk disk, Manifest manifest, ulong batches, SeededRandom random)
     {
         // A start that came to nothing, as those of an older copy do, brings the directory no further, however often it is tried.
         DirectoryMark? trial = manifest.Mark is { IsTrial: true } last ? last : null;
-        ulong written = trial?.Began ?? manifest.Skipped + log.CompletedThrough;
+        ulong written = trial?.Began ?? manifest.Skipped + batches;
         manifest.Mark = new DirectoryMark
         {
             Node = manifest.Self.Id,

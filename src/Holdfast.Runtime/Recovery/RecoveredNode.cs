@@ -6,12 +6,13 @@ using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Recovery;
 
-/// <summary>What a data directory held when the node started.</summary>
+/// <summary>What a data directory held for an engine when the node started. That of the first engine leads to the others'.</summary>
 public sealed class RecoveredNode
 {
-    internal RecoveredNode(Manifest manifest, WriteAheadLog log, SnapshotStore snapshots, Dictionary<GroupId, RecoveredGroup> groups, string report)
+    internal RecoveredNode(Manifest manifest, KeyspaceArena arena, WriteAheadLog log, SnapshotStore snapshots, Dictionary<GroupId, RecoveredGroup> groups, string report)
     {
         Manifest = manifest;
+        Arena = arena;
         Log = log;
         Snapshots = snapshots;
         Groups = groups;
@@ -28,7 +29,19 @@ public sealed class RecoveredNode
     /// <summary>The directory's incarnation.</summary>
     public Incarnation Incarnation => new(Manifest.Self.Incarnation);
 
+    /// <summary>The engine that it is for.</summary>
+    public Seat Seat { get; internal init; }
+
+    /// <summary>Of the first engine, what there is for the others.</summary>
+    public IReadOnlyList<RecoveredNode> Others { get; internal set; } = [];
+
+    /// <summary>How many batches the logs of the other engines have.</summary>
+    internal IReadOnlyList<ulong> WrittenByOthers { get; init; } = [];
+
     internal Manifest Manifest { get; }
+
+    /// <summary>Where the keyspaces live; the engine's until it is disposed.</summary>
+    internal KeyspaceArena Arena { get; }
 
     /// <summary>Whether the manifest's mark holds: this start is counted, and what the log has written is durable.</summary>
     internal bool IsCounted { get; set; }

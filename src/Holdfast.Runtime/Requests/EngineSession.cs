@@ -1,7 +1,9 @@
+using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Routing;
+using Holdfast.Runtime.Siblings;
 
 namespace Holdfast.Runtime.Requests;
 
@@ -27,6 +29,15 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
 
     /// <summary>Whether this node counts what is asked: it does for clients and proxies, while other nodes count what they forward.</summary>
     public bool IsCounted { get; init; } = !isForwarder;
+
+    /// <summary>Whether it asks for the steps of transactions that are led on this node.</summary>
+    public bool IsOfTransactions { get; init; }
+
+    /// <summary>Its stand-ins at other engines; null while it has none.</summary>
+    public StandIns.Away? Away { get; set; }
+
+    /// <summary>Whether it has replies that its caller was not given yet.</summary>
+    public bool HasUndelivered => _hasReplies;
 
     /// <summary>When the request that is answered next left this node's queues, as far as that is known.</summary>
     public Handover Handover { get; set; }
@@ -73,7 +84,12 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     }
 
     /// <inheritdoc/>
-    public void Dispose() => IsClosed = true;
+    public void Dispose()
+    {
+        IsClosed = true;
+        Away?.Close();
+        Away = null;
+    }
 
     /// <summary>
     /// The last entry that this session proposed to a partition in that term, if any: a later read of the session must see it.
@@ -160,21 +176,11 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
             (_slow ??= []).Add((reply.Id, kept));
         }
 
-        int size = Api.Reply.HeaderBytes + reply.Payload.Length;
-        if (!_hasReplies)
-        {
-            _hasReplies = true;
-            router.HasReplies(this);
-        }
-        else if (_replies.Written.Length > 0 && _replies.Written.Length + size > PieceBytes)
-        {
-            (_whole ??= new()).Enqueue(_replies);
-            _replies = NewPiece();
-        }
-
-        reply.Write(_replies);
-        router.Postponed.CountWork(size);
+        reply.Write(RoomFor(Api.Reply.HeaderBytes + reply.Payload.Length));
     }
+
+    /// <summary>Adds replies that a stand-in got.</summary>
+    public void Pass(ReadOnlySpan<byte> replies) => RoomFor(replies.Length).Write(replies);
 
     /// <summary>
     /// Adds the reply to a write that was carried out. Where that is done and names a time, the client gets it so much later; another node passes that on to
@@ -248,6 +254,23 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     }
 
     private static PooledBuffer NewPiece() => new(leastBytes: 256, keptBytes: 64 * 1024);
+
+    private PooledBuffer RoomFor(int size)
+    {
+        if (!_hasReplies)
+        {
+            _hasReplies = true;
+            router.HasReplies(this);
+        }
+        else if (_replies.Written.Length > 0 && _replies.Written.Length + size > PieceBytes)
+        {
+            (_whole ??= new()).Enqueue(_replies);
+            _replies = NewPiece();
+        }
+
+        router.Postponed.CountWork(size);
+        return _replies;
+    }
 
     private void Deliver(PooledBuffer replies)
     {

@@ -12,8 +12,9 @@ internal readonly struct PendingRequest
 {
     private const int SmallBytes = 4096;
 
-    // The shared pool keeps a few dozen arrays of a size, and a thousand pipelined requests may wait at once.
-    private static readonly ArrayPool<byte> Small = ArrayPool<byte>.Create(SmallBytes, maxArraysPerBucket: 4096);
+    // The shared pool keeps a few dozen arrays of a size, and a thousand pipelined requests may wait at once. Each engine's thread has its own, since a pool locks.
+    [ThreadStatic]
+    private static ArrayPool<byte>? _small;
 
     private readonly byte[] _bytes;
     private readonly int _length;
@@ -62,5 +63,5 @@ internal readonly struct PendingRequest
     /// <summary>Gives the array back. Once.</summary>
     public void Release() => PoolOf(_length).Return(_bytes);
 
-    private static ArrayPool<byte> PoolOf(int length) => length <= SmallBytes ? Small : ArrayPool<byte>.Shared;
+    private static ArrayPool<byte> PoolOf(int length) => length <= SmallBytes ? _small ??= ArrayPool<byte>.Create(SmallBytes, maxArraysPerBucket: 4096) : ArrayPool<byte>.Shared;
 }

@@ -14,10 +14,10 @@ namespace Holdfast.Runtime.Rescue;
 internal static class RescuedGroups
 {
     /// <summary>
-    /// Carries out what the manifest says, durably, while the node starts. All entries leave in one batch, and a group that has its own is left alone, so a crash
+    /// Carries out what the manifest says, durably, for the groups of one engine, while the node starts. All entries leave in one batch, and a group that has its own is left alone, so a crash
     /// at any point only has this done again.
     /// </summary>
-    public static void GoOn(IDisk disk, Manifest manifest, GroupReplay replay, WriteAheadLog log)
+    public static void GoOn(IDisk disk, Manifest manifest, GroupReplay replay, WriteAheadLog log, Predicate<GroupId> isOwn)
     {
         if (manifest.PendingRescue is not { } rescue)
         {
@@ -27,7 +27,7 @@ internal static class RescuedGroups
         foreach (uint number in rescue.Groups)
         {
             var group = new GroupId(number);
-            if (replay.Find(group) is var recovered && recovered.Last.Term.Value < rescue.Term)
+            if (isOwn(group) && replay.Find(group) is var recovered && recovered.Last.Term.Value < rescue.Term)
             {
                 GoOn(manifest, group, recovered, log);
             }
@@ -38,8 +38,6 @@ internal static class RescuedGroups
             batch.Execute(disk);
             log.Complete(batch);
         }
-
-        manifest.PendingRescue = null;
     }
 
     private static void GoOn(Manifest manifest, GroupId group, RecoveredGroup recovered, WriteAheadLog log)

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
 using Holdfast.Consensus;
-using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Forming;
 using Holdfast.Runtime.Placing;
@@ -22,20 +21,7 @@ public static class Survivors
     {
         var untouched = new UntouchedDisk(disk);
         var options = new EngineOptions { Self = NodeRecovery.OwnerOf(untouched) ?? default, Address = "" };
-        using var arena = new KeyspaceArena();
-        RecoveredNode node = NodeRecovery.Read(untouched, options, arena);
-        try
-        {
-            return Describe(node);
-        }
-        finally
-        {
-            node.Log.Dispose();
-            foreach (RecoveredGroup group in node.Groups.Values)
-            {
-                group.Keyspace?.Dispose();
-            }
-        }
+        return NodeRecovery.Read(untouched, options, Describe);
     }
 
     /// <summary>The file that is taken to other machines: a checksum, then the message, since a file that was cut short could still be read.</summary>
@@ -62,6 +48,7 @@ public static class Survivors
             throw new NodeStoppedException("it holds nothing of a cluster that has served");
         }
 
+        var groups = node.Others.Prepend(node).SelectMany(static engine => engine.Groups).ToDictionary();
         ClusterMap[] maps = [ClusterMaps.NewestOf(manifest)!, ClusterMaps.NewestOf(system.System!) ?? first];
         return new Survivor
         {
@@ -74,7 +61,7 @@ public static class Survivors
             {
                 Enumerable.Range(0, first.Partitions.Count).Select(partition => new PartitionId((uint)partition).Group).Prepend(GroupId.System)
                     .Where(group => HostedReplicas.Find(manifest, group) is not null)
-                    .Select(group => Describe(manifest, group, node.Groups.GetValueOrDefault(group))),
+                    .Select(group => Describe(manifest, group, groups.GetValueOrDefault(group))),
             },
         };
     }

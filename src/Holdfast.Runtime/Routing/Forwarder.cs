@@ -21,6 +21,9 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
 {
     private const int LargeBytes = 64 * 1024;
 
+    /// <summary>A number names the engine in its highest bits: other nodes may send their replies to any.</summary>
+    private const int EngineShift = 59;
+
     private readonly Dictionary<ulong, Forwarded> _inFlight = [];
     private readonly ArrayBufferWriter<byte> _own = new(256);
     private readonly List<Forwarded> _taken = [];
@@ -28,7 +31,7 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
     private readonly List<ForwardLane> _mayGoOn = [];
     private ForwardLane?[] _lanes = [];
     private int _returnedCount;
-    private ulong _lastNumber = random.NextUInt64() >> 1;
+    private ulong _lastNumber = ((ulong)peers.Seat.Number << EngineShift) | (random.NextUInt64() >> (65 - EngineShift));
     private long _nowMicros;
 
     /// <summary>How many wait for an answer, or to be sent again.</summary>
@@ -45,6 +48,9 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
 
     /// <summary>Called with a partition whose requests may go on: they were held back for others' answers.</summary>
     public Action<PartitionId>? GoOn { get; set; }
+
+    /// <summary>Takes a reply that names another engine of this node.</summary>
+    public Action<int, ReadOnlySpan<byte>>? OfSibling { get; init; }
 
     /// <summary>The engine's time.</summary>
     public void SetTime(long nowMicros) => _nowMicros = nowMicros;
@@ -69,13 +75,18 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
     {
         while (Reply.TryRead(replies, out Reply reply, out int consumed) == OperationStatus.Done)
         {
-            replies = replies[consumed..];
             if (_inFlight.Remove(reply.Id, out Forwarded forwarded))
             {
                 Left(forwarded);
                 Receive(forwarded, ref reply);
                 List(forwarded.Lane);
             }
+            else
+            {
+                OfSibling?.Invoke((int)(reply.Id >> EngineShift), replies[..consumed]);
+            }
+
+            replies = replies[consumed..];
         }
 
         LetGoOn();

@@ -8,7 +8,7 @@ namespace Holdfast.Runtime.Routing;
 internal sealed partial class Router
 {
     /// <summary>What was answered so far.</summary>
-    public RequestCounts Counts { get; } = new();
+    public RequestCounts Counts { get; init; } = new();
 
     /// <summary>When this node's log was written; null where there is none.</summary>
     public BatchTimes? LogTimes { get; set; }

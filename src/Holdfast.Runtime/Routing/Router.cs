@@ -44,9 +44,13 @@ internal sealed partial class Router(
     {
         while (Request.TryRead(requests, out Request request, out int consumed) == OperationStatus.Done)
         {
-            session.Asked(request, _nowMicros);
-            uint timeout = request.TimeoutMs == 0 ? Limits.DefaultTimeoutMs : request.TimeoutMs;
-            RouteOne(session, requests[..consumed], request, _nowMicros + (timeout * 1000L));
+            if (StandIns is null || !TryHandOver(session, requests[..consumed], request))
+            {
+                session.Asked(request, _nowMicros);
+                uint timeout = request.TimeoutMs == 0 ? Limits.DefaultTimeoutMs : request.TimeoutMs;
+                RouteOne(session, requests[..consumed], request, _nowMicros + (timeout * 1000L));
+            }
+
             requests = requests[consumed..];
         }
     }
@@ -231,7 +235,7 @@ internal sealed partial class Router(
         }
 
         // What a transaction asks for must not wait behind others: they may wait for the transaction.
-        bool isOfTransaction = request.Operation.Row().IsStep || session == _transactions?.Session;
+        bool isOfTransaction = request.Operation.Row().IsStep || session.IsOfTransactions;
         if (WaitsForKey(request) && replica is { Serves: true })
         {
             replica.Elements.Await(session, encoded, request, slot, _nowMicros, deadlineMicros);
@@ -311,7 +315,7 @@ internal sealed partial class Router(
             return false;
         }
 
-        if (request.Operation.Row().IsStep && !session.IsForwarder && session != _transactions?.Session)
+        if (request.Operation.Row().IsStep && !session.IsForwarder && !session.IsOfTransactions)
         {
             session.Refuse(options.Self, request.Id, FaultCode.BadRequest, Outcome.NotApplied, "only nodes ask for the steps of a transaction");
             return false;

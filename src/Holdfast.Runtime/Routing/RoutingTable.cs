@@ -1,6 +1,7 @@
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Groups;
+using Holdfast.Runtime.Views;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Routing;
@@ -56,14 +57,45 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>Until when this node had a replica of a partition; null when it never had one.</summary>
     public long? HeldUntil(PartitionId partition) => _directions[partition.Value].HeldUntilMicros;
 
-    /// <summary>This node's replica of a partition, or null.</summary>
+    /// <summary>This engine's replica of a partition, or null.</summary>
     public PartitionReplica? LocalReplica(PartitionId partition) => groups.Find(partition);
+
+    /// <summary>Whether any engine of this node has a replica of a partition.</summary>
+    public bool HasReplica(PartitionId partition) => LocalReplica(partition) is not null || _directions[partition.Value].AtSibling is not null;
+
+    /// <summary>How that replica is, or was a moment ago; null when there is none.</summary>
+    public ReplicaFacts? FactsOf(PartitionId partition) => LocalReplica(partition) is { } own ? new ReplicaFacts(own) : _directions[partition.Value].AtSibling;
+
+    /// <summary>What that replica says of its group; null unless it leads.</summary>
+    public GroupReport? ReportOfLed(PartitionId partition) =>
+        LocalReplica(partition) is { IsLeader: true } own ? GroupReports.Of(own) : _directions[partition.Value].LedBySibling;
+
+    /// <summary>Another engine of this node tells of its replicas, in the place of what it told before.</summary>
+    public void HearSibling(ReplicaFacts[] before, ReplicaFacts[] replicas, GroupReport[] led, long nowMicros)
+    {
+        foreach (ReplicaFacts replica in before)
+        {
+            Direction direction = _directions[replica.Partition.Value];
+            (direction.AtSibling, direction.LedBySibling, direction.HeldUntilMicros) = (null, null, nowMicros);
+        }
+
+        foreach (ReplicaFacts replica in replicas)
+        {
+            _directions[replica.Partition.Value].AtSibling = replica;
+        }
+
+        foreach (GroupReport report in led)
+        {
+            _directions[new GroupId(report.Group).Partition.Value].LedBySibling = report;
+        }
+    }
 
     /// <summary>The node that leads a partition, by its replica here, else as last heard.</summary>
     public NodeId? LeaderOf(PartitionId partition) => LocalReplica(partition) switch
     {
         { Raft.Leader: { } leader } => leader.Node,
-        null or { IsLeftOut: true } => _directions[partition.Value].Leader,
+        null => _directions[partition.Value].LeaderOfOthers,
+        { IsLeftOut: true } => _directions[partition.Value].Leader,
         _ => null,
     };
 
@@ -141,6 +173,15 @@ internal sealed class RoutingTable(GroupSet groups)
 
         /// <summary>Who is said to lead.</summary>
         public NodeId? Leader { get; set; }
+
+        /// <summary>The replica that another engine of this node has.</summary>
+        public ReplicaFacts? AtSibling { get; set; }
+
+        /// <summary>What that says of its group while it leads.</summary>
+        public GroupReport? LedBySibling { get; set; }
+
+        /// <summary>Who leads by that replica, else as last heard.</summary>
+        public NodeId? LeaderOfOthers => AtSibling is { } replica && (replica.Leader is not null || !replica.IsLeftOut) ? replica.Leader : Leader;
 
         /// <summary>Until when there was a replica here.</summary>
         public long? HeldUntilMicros { get; set; }

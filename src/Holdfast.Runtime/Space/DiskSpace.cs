@@ -40,6 +40,9 @@ internal sealed class DiskSpace : ISegmentSpace
     /// <summary>The bytes free, at least.</summary>
     public long Free => _free - _taken;
 
+    /// <summary>The bytes that are kept for snapshots at this moment.</summary>
+    public long Reserve => _snapshotBytes();
+
     /// <summary>Whether so little is free that writes are to be refused.</summary>
     public bool IsLow => Lacking > 0;
 

@@ -38,6 +38,7 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryRoom memory)
     private long _nowMicros;
     private long _hopeMicros;
     private bool _isBarren;
+    private bool _siblingsHaveEvictable;
 
     /// <summary>This node's policy.</summary>
     public EvictionPolicy Policy
@@ -63,6 +64,12 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryRoom memory)
         }
     }
 
+    /// <summary>When a key of this engine's replicas was last evicted, by whichever leader.</summary>
+    public long EvictedMicros { get; private set; }
+
+    /// <summary>Whether this engine has keys that may be evicted.</summary>
+    public bool HasEvictable => groups.Partitions.Any(replica => replica.Machine.State.CountEvictable(_allowed) > 0);
+
     /// <summary>Whether full memory is expected to refuse no write.</summary>
     public bool MakesRoom => IsPatient && HasCandidates();
 
@@ -79,6 +86,9 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryRoom memory)
         _others[node.Value] = policy;
         Agree();
     }
+
+    /// <summary>What the other engines of this node evict makes room here, too.</summary>
+    public void HeardSiblings(long evictedMicros, bool haveEvictable) => (_hopeMicros, _siblingsHaveEvictable) = (Math.Max(_hopeMicros, evictedMicros), haveEvictable);
 
     /// <summary>A node has left the cluster.</summary>
     public void Forget(NodeId node)
@@ -161,7 +171,7 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryRoom memory)
 
     private void Agree() => _allowed = _others.Values.Aggregate(Policy, EvictionPolicies.Within);
 
-    private bool HasCandidates() => groups.Partitions.Any(replica => replica.Machine.State.CountEvictable(_allowed) > 0);
+    private bool HasCandidates() => _siblingsHaveEvictable || HasEvictable;
 
     private void CountEvicted()
     {
@@ -170,7 +180,7 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryRoom memory)
             if (groups.Partitions[i].Machine.State.TakeEvicted() is > 0 and long evicted)
             {
                 _evicted += groups.Partitions[i].IsLeader ? evicted : 0;
-                _hopeMicros = _nowMicros;
+                _hopeMicros = EvictedMicros = _nowMicros;
             }
         }
     }

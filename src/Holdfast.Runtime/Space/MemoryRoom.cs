@@ -19,7 +19,7 @@ internal readonly record struct FullestNode(NodeId Id, long ExcessBytes, long Ma
 /// what is on its way and without what is about to be evicted, so that a burst ends at the bound and what was freed counts at once.
 /// </summary>
 /// <param name="self">This node.</param>
-/// <param name="replicas">The replicas of partitions on this node.</param>
+/// <param name="replicas">The replicas of partitions that this engine has.</param>
 internal sealed class MemoryRoom(NodeId self, IReadOnlyList<PartitionReplica> replicas)
 {
     // What this node may have before another one is full, and that one's limit.
@@ -30,6 +30,9 @@ internal sealed class MemoryRoom(NodeId self, IReadOnlyList<PartitionReplica> re
     private long _least = long.MaxValue;
     private Share[] _shares = [];
     private long _bytes;
+
+    // What the other engines of this node last told.
+    private (long Bytes, int Replicas) _siblings;
 
     /// <summary>The most bytes that keys and values may take here; zero is no bound.</summary>
     public long MaxBytes
@@ -42,8 +45,21 @@ internal sealed class MemoryRoom(NodeId self, IReadOnlyList<PartitionReplica> re
         }
     }
 
-    /// <summary>The bytes that keys and values take.</summary>
-    public long UsedBytes => replicas.Sum(replica => replica.Machine.State.UsedBytes);
+    /// <summary>The bytes that keys and values take on this node.</summary>
+    public long UsedBytes => OwnBytes + _siblings.Bytes;
+
+    /// <summary>Those of this engine.</summary>
+    public long OwnBytes => replicas.Sum(replica => replica.Machine.State.UsedBytes);
+
+    /// <summary>What this node may have before it or another one is full; null when none has a limit.</summary>
+    public long? Limit => _least == long.MaxValue ? null : _least;
+
+    /// <summary>The other engines of this node have so many bytes together, in so many replicas.</summary>
+    public void HeardSiblings(long bytes, int partitions)
+    {
+        _bytes += bytes - _siblings.Bytes;
+        _siblings = (bytes, partitions);
+    }
 
     /// <summary>Whether a write to a partition that is led here may bring more bytes. They count as taken from then on.</summary>
     public bool TryTake(PartitionReplica replica, long bytes)
@@ -94,7 +110,7 @@ internal sealed class MemoryRoom(NodeId self, IReadOnlyList<PartitionReplica> re
             return;
         }
 
-        bool holdsTheSame = partitions == replicas.Count && replicas.All(replica => Holds(node, replica));
+        bool holdsTheSame = partitions == replicas.Count + _siblings.Replicas && replicas.All(replica => Holds(node, replica));
         _others[node] = (holdsTheSame ? mostBytes - NoteSurplus(node, usedBytes) : UsedBytes + mostBytes - usedBytes, mostBytes);
         FindLeast();
     }

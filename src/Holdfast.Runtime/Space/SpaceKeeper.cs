@@ -51,11 +51,19 @@ internal sealed class SpaceKeeper(
     /// <summary>What others are told of the disk.</summary>
     public DiskState State => IsFull ? DiskState.Full : Health.IsSlow ? DiskState.Slow : DiskState.Ok;
 
-    /// <summary>The disk was looked at.</summary>
-    public void Measured(DiskHealth health)
+    /// <inheritdoc cref="DiskSpace.Reserve"/>
+    public long ReservedBytes => space.Reserve;
+
+    /// <summary>The disk was looked at. Of what is free each engine of the node gets what its snapshots need, and an equal part of the rest.</summary>
+    /// <param name="health">What was found.</param>
+    /// <param name="reservedByOthers">What the other engines' snapshots need, in bytes.</param>
+    /// <param name="engines">How many engines there are.</param>
+    public void Measured(DiskHealth health, long reservedByOthers, int engines)
     {
         Health = health;
-        space.Measured(health.FreeBytes, health.SettledBytes);
+        long own = engines == 1 ? 0 : space.Reserve;
+        long share = own + ((health.FreeBytes - own - reservedByOthers) / engines);
+        space.Measured(Math.Clamp(share, 0, Math.Max(0, health.FreeBytes)), health.SettledBytes);
         _snapshotLacksRoom = receiver.LacksRoom();
         if (IsFull)
         {

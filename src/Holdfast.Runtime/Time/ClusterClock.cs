@@ -2,6 +2,11 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Time;
 
+/// <summary>What a clock says, as another one of the same process can take it over.</summary>
+/// <param name="OffsetMs">Added to the monotonic time in ms, this gives the time of the cluster.</param>
+/// <param name="IsSettled">Whether that is known.</param>
+internal readonly record struct ClockReading(long OffsetMs, bool IsSettled);
+
 /// <summary>
 /// What time it is, as most nodes see it: the median of the nodes' wall clocks, carried forward by this node's monotonic clock. A single
 /// clock that is wrong, or jumps, moves nothing. When the median itself moves away from the monotonic time, this clock goes a tenth faster or
@@ -29,6 +34,7 @@ internal sealed class ClusterClock
     private long _stampedMs;
     private long? _heardMostMicros;
     private bool _hasNews;
+    private ClockReading _lastTaken;
 
     /// <summary>How many other nodes there are, to a proxy all; null until the cluster is known.</summary>
     public int? Others { get; set; }
@@ -44,6 +50,16 @@ internal sealed class ClusterClock
 
     /// <summary>The time in ms since the Unix epoch; zero until a clock was told.</summary>
     public ulong UnixMs => _ownOffsetMs is null && !IsSettled ? 0 : (ulong)Math.Max(0, At(_offsetMs));
+
+    /// <summary>A node has one time: its first engine finds it, and the others take it over.</summary>
+    public ClockReading Reading
+    {
+        get => new(_offsetMs, IsSettled);
+        set => (_offsetMs, IsSettled) = value;
+    }
+
+    /// <summary>The latest time that a group was stamped with, in ms since the Unix epoch.</summary>
+    public ulong StampedMs => (ulong)_stampedMs;
 
     /// <summary>What this node's own clock says, in ms since the Unix epoch; zero until it was told.</summary>
     public long OwnMs => _ownOffsetMs is { } offset ? At(offset) : 0;
@@ -79,6 +95,17 @@ internal sealed class ClusterClock
 
     /// <summary>A group has been stamped with a time, in ms since the Unix epoch: it was that late already for some leader.</summary>
     public void Stamped(ulong unixMs) => _stampedMs = Math.Max(_stampedMs, (long)Math.Min(unixMs, long.MaxValue));
+
+    /// <summary>Whether the reading has changed by more than a tick since this last said so.</summary>
+    public bool TakeHasMoved()
+    {
+        bool hasMoved = IsSettled != _lastTaken.IsSettled || Math.Abs(_offsetMs - _lastTaken.OffsetMs) > EngineOptions.TickMicros / 1_000;
+        _lastTaken = hasMoved ? Reading : _lastTaken;
+        return hasMoved;
+    }
+
+    /// <summary>Time has passed for a clock that takes its <see cref="Reading"/> from another.</summary>
+    public void Advance(long nowMicros) => _nowMicros = nowMicros;
 
     /// <summary>Time has passed.</summary>
     /// <param name="nowMicros">The monotonic time.</param>

@@ -60,7 +60,7 @@ internal sealed partial class Coordinator : IReplySink
         Action<PendingRequest> routeAgain)
     {
         (_options, _table, _clock, _random, _newScratch, _routeAgain) = (options, table, clock, random, newScratch, routeAgain);
-        Session = new EngineSession(router, this, isForwarder: false) { IsCounted = false };
+        Session = new EngineSession(router, this, isForwarder: false) { IsCounted = false, IsOfTransactions = true };
     }
 
     /// <summary>The session that asks for steps; no other one on this node may.</summary>

@@ -91,9 +91,7 @@ internal sealed class ClusterDescriber(
 
     /// <summary>What the leader of a partition last said of its group; null where none is known, or its node is down.</summary>
     public GroupReport? FindReport(PartitionId partition) =>
-        table.LocalReplica(partition) is { IsLeader: true } led ? GroupReports.Of(led)
-        : table.LeaderOf(partition) is { } leader && peers.IsUp(leader) ? ReportOf(leader, partition.Group)
-        : null;
+        table.ReportOfLed(partition) ?? (table.LeaderOf(partition) is { } leader && peers.IsUp(leader) ? ReportOf(leader, partition.Group) : null);
 
     private SystemView DescribeSystem()
     {
@@ -149,6 +147,7 @@ internal sealed class ClusterDescriber(
             Version = report?.Version,
             Leaders = peers.IsUp(peer) ? report?.Led.Count(led => led.Group != 0) ?? 0 : 0,
             Replicas = (int)(report?.Replicas ?? 0),
+            Engines = report?.Engines is > 1 and <= int.MaxValue ? (int)report.Engines : null,
             MemoryBytes = report?.MemoryBytes ?? 0,
             MaxMemoryBytes = report?.MaxMemoryBytes ?? 0,
             MaxmemoryPolicy = NameOf(EvictionPolicies.OfNumber(report?.EvictionPolicy ?? 0)),
@@ -170,11 +169,11 @@ internal sealed class ClusterDescriber(
     private PartitionView DescribePartition(PartitionId partition, PartitionPlacement placement, SlotRanges ranges)
     {
         SlotRange slots = ranges.RangeOf(partition);
-        PartitionReplica? local = table.LocalReplica(partition);
-        PartitionReplica? sound = local is { IsSound: true } ? local : null;
+        ReplicaFacts? local = table.FactsOf(partition);
+        ReplicaFacts? sound = local is { IsSound: true } ? local : null;
         NodeId? leader = table.LeaderOf(partition);
-        GroupReport? report = local is { IsLeader: true } ? GroupReports.Of(local) : ReportOf(leader, partition.Group);
-        ulong commit = Math.Max(report?.Commit ?? 0, local?.Raft.Commit.Value ?? 0);
+        GroupReport? report = table.ReportOfLed(partition) ?? ReportOf(leader, partition.Group);
+        ulong commit = Math.Max(report?.Commit ?? 0, local?.Commit.Value ?? 0);
         ReplicaView[] replicas =
         [
             .. MembersOf(placement, report)
@@ -187,11 +186,11 @@ internal sealed class ClusterDescriber(
             FirstSlot = slots.First.Value,
             LastSlot = slots.Last.Value,
             Leader = leader?.Value,
-            Term = Math.Max(report?.Term ?? 0, local?.Raft.Term.Value ?? 0),
+            Term = Math.Max(report?.Term ?? 0, local?.Term.Value ?? 0),
             Commit = commit,
-            Keys = sound?.Machine.State.Count ?? report?.Keys ?? 0,
-            KeysWithDeadline = sound?.Machine.State.CountWithDeadline ?? report?.KeysWithDeadline ?? 0,
-            Bytes = sound?.StateBytes ?? report?.Bytes ?? 0,
+            Keys = sound?.Keys ?? report?.Keys ?? 0,
+            KeysWithDeadline = sound?.KeysWithDeadline ?? report?.KeysWithDeadline ?? 0,
+            Bytes = sound?.Bytes ?? report?.Bytes ?? 0,
             Transactions = report?.Transactions ?? 0,
             Waiting = report?.Waiting ?? 0,
             State = leader is null || !peers.IsUp(leader.Value)
@@ -211,20 +210,20 @@ internal sealed class ClusterDescriber(
         : null;
 
     private ReplicaView DescribeReplica(
-        GroupId group, ReplicaId replica, NodeId? leader, GroupReport? report, PartitionReplica? local, ulong commit)
+        GroupId group, ReplicaId replica, NodeId? leader, GroupReport? report, ReplicaFacts? local, ulong commit)
     {
-        bool isHere = local is not null && replica == local.Raft.Id;
-        ulong match = report?.Replicas.FirstOrDefault(known => known.Replica == replica.Value)?.Match ?? (isHere ? local!.Raft.LastIndex.Value : 0);
-        ulong applied = isHere ? local!.Raft.Applied.Value : Math.Min(match, commit);
+        ReplicaFacts? here = local?.Id == replica ? local : null;
+        ulong match = report?.Replicas.FirstOrDefault(known => known.Replica == replica.Value)?.Match ?? here?.Last.Value ?? 0;
+        ulong applied = here?.Applied.Value ?? Math.Min(match, commit);
         ulong lag = commit > match ? commit - match : 0;
         bool isLearner = report?.Replicas.FirstOrDefault(known => known.Replica == replica.Value)?.IsLearner ?? false;
         ReplicaRole role = replica.Node == leader ? ReplicaRole.Leader
             : isLearner ? ReplicaRole.Learner
-            : isHere && local!.Raft.Role is RoleKind.Candidate or RoleKind.PreCandidate ? ReplicaRole.Candidate
+            : here?.Role is RoleKind.Candidate or RoleKind.PreCandidate ? ReplicaRole.Candidate
             : ReplicaRole.Follower;
         bool wasLost = _records.Any(node => node.Member.Id == replica.Node.Value && node.FirstGeneration > replica.Generation);
         ReplicaState state = wasLost || !peers.IsUp(replica.Node) ? ReplicaState.Down
-            : isHere && !local!.IsSound ? ReplicaState.Quarantined
+            : here is { IsSound: false } ? ReplicaState.Quarantined
             : peers.IsQuarantined(group, replica) ? ReplicaState.Quarantined
             : report is not null && lag > LagAtEase ? ReplicaState.CatchingUp
             : ReplicaState.Ok;

@@ -6,7 +6,7 @@ using Holdfast.Runtime.Routing;
 namespace Holdfast.Runtime;
 
 /// <summary>The engine's own routing table, for front ends on its thread.</summary>
-internal sealed class LiveRoutes(NodeId self, RoutingTable table, Func<long> nowMicros) : IRouteMap
+internal sealed class LiveRoutes(NodeId self, RoutingTable table, Func<long> nowMicros, Seat seat = default) : IRouteMap
 {
     private const long LatelyMicros = 3_600_000_000;
 
@@ -22,14 +22,17 @@ internal sealed class LiveRoutes(NodeId self, RoutingTable table, Func<long> now
     public PartitionId PartitionOf(int slot) => Ranges.PartitionOf(new Slot((ushort)slot));
 
     /// <inheritdoc/>
+    public int EngineOf(PartitionId partition) => seat.EngineOf(partition.Group, Ranges.Partitions);
+
+    /// <inheritdoc/>
     public NodeId? LeaderOf(PartitionId partition) => table.LeaderOf(partition);
 
     /// <inheritdoc/>
     public bool HasLedLately(PartitionId partition) =>
-        table.LocalReplica(partition) is { } replica
+        table.FactsOf(partition) is { } replica
             ? replica.IsLeader || replica.LedUntilMicros is not { } until || nowMicros() - until < LatelyMicros
             : table.HeldUntil(partition) is { } left && nowMicros() - left < LatelyMicros;
 
     /// <inheritdoc/>
-    public bool HasReplica(PartitionId partition) => table.LocalReplica(partition) is not null;
+    public bool HasReplica(PartitionId partition) => table.HasReplica(partition);
 }

@@ -58,7 +58,7 @@ internal sealed class NodeHost : IHost
         Engine? engine = null;
         var completed = new CompletedWork(_loop, work => engine!.Complete(work));
         _lanes = new DiskLanes(disk, completed.Add, Fail, NodeSettings.MaxPollMicrosOf(options));
-        _engine = engine = new Engine(engineOptions, recovered, arena, _transport, _lanes, random, _loop.NowMicros);
+        _engine = engine = new Engine(engineOptions, recovered, _transport, _lanes, random, _loop.NowMicros);
         RecoveryGarbage.Release();
         _engine.WhenRemoved = Fail;
         _task.Attach(_engine, _lanes);

@@ -11,7 +11,7 @@ public static class DamagedFiles
     /// <summary>The folder.</summary>
     public const string Folder = "damaged";
 
-    private static readonly string[] Folders = [new LogOptions { Incarnation = default }.Folder, SnapshotFileFormat.Folder];
+    private static readonly string[] Folders = [.. LogFolders.All, SnapshotFileFormat.Folder];
 
     /// <summary>Whether there are any.</summary>
     public static bool Exist(IDisk disk) => NamesOf(disk).Any();

@@ -249,6 +249,9 @@ public sealed class WriteAheadLog : IDisposable
     /// <summary>Closes the files. Not while work is on its way.</summary>
     public void Dispose() => _segments.Close();
 
+    /// <summary>Has a log without any batch ask for a seal.</summary>
+    internal void Begin() => _sealed &= _end != default;
+
     private RoomLack Lack =>
         _retry is not null || (IsHeld && SegmentBytesFor(_pending) > _options.SegmentBytes) ? RoomLack.Space
         : IsHeld ? RoomLack.Segment

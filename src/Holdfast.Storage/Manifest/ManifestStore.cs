@@ -71,11 +71,7 @@ public static class ManifestStore
         return new ManifestRead(ManifestState.Present, bytes[HeaderBytes..], "the manifest is intact");
     }
 
-    private static bool HoldsData(IDisk disk)
-    {
-        // A lane's folder can't be listed, but a directory with a log has one for lane 0.
-        return disk.List(new LogOptions { Incarnation = default }.Folder).Count > 0 || disk.List(SnapshotFileFormat.Folder).Count > 0;
-    }
+    private static bool HoldsData(IDisk disk) => LogFolders.All.Append(SnapshotFileFormat.Folder).Any(folder => disk.List(folder).Count > 0);
 
     private sealed class Replacement(byte[] bytes) : DiskWork
     {

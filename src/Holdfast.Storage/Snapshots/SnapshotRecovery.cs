@@ -3,7 +3,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Storage;
 
 /// <summary>Opens a snapshot store: keeps the newest snapshot of each group, verified whole before its payload is given out.</summary>
-internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISnapshotVisitor visitor, IWorkers? workers)
+internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISnapshotVisitor visitor, IWorkers? workers, Predicate<GroupId> isOwn)
 {
     private readonly Dictionary<GroupId, StoredSnapshot> _newest = [];
     private readonly Dictionary<GroupId, List<string>> _damaged = [];
@@ -11,7 +11,7 @@ internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISna
     public RecoveredSnapshots Run()
     {
         IReadOnlyList<string> names = disk.List(SnapshotFileFormat.Folder);
-        List<Found> found = [.. names.Select(Parse).OfType<Found>()];
+        List<Found> found = [.. names.Select(Parse).OfType<Found>().Where(file => isOwn(file.Group))];
         List<Opened> opened = [.. found.Select(Open)];
         if (opened.Select(Refusal).FirstOrDefault(refusal => refusal is not null) is string refusal)
         {
@@ -20,7 +20,9 @@ internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISna
 
         // A name may be in memory only: before older files go, the newer one's must be durable.
         disk.SyncFolder(SnapshotFileFormat.Folder);
-        foreach (string name in names.Where(name => name.EndsWith(SnapshotFileFormat.TemporaryExtension, StringComparison.Ordinal)))
+
+        // What is unfinished is nobody's, so one store deletes it all.
+        foreach (string name in names.Where(name => isOwn(GroupId.System) && name.EndsWith(SnapshotFileFormat.TemporaryExtension, StringComparison.Ordinal)))
         {
             disk.Delete($"{SnapshotFileFormat.Folder}/{name}");
         }

@@ -32,9 +32,14 @@ public sealed class SnapshotStore
     }
 
     /// <summary>Opens the store while the node starts: removes what was left unfinished, and gives the newest snapshot of each group to the visitor.</summary>
+    /// <param name="disk">The directory.</param>
+    /// <param name="incarnation">The directory's.</param>
+    /// <param name="visitor">Takes the snapshots.</param>
+    /// <param name="workers">Threads that read at once; null is the caller's alone.</param>
+    /// <param name="isOwn">Which groups are this store's, where several engines have one each; null is all.</param>
     /// <exception cref="DiskException">The disk failed.</exception>
-    public static RecoveredSnapshots Recover(IDisk disk, Incarnation incarnation, ISnapshotVisitor visitor, IWorkers? workers = null) =>
-        new SnapshotRecovery(disk, incarnation, visitor, workers).Run();
+    public static RecoveredSnapshots Recover(IDisk disk, Incarnation incarnation, ISnapshotVisitor visitor, IWorkers? workers = null, Predicate<GroupId>? isOwn = null) =>
+        new SnapshotRecovery(disk, incarnation, visitor, workers, isOwn ?? (static _ => true)).Run();
 
     /// <summary>The newest durable snapshot of a group, or null.</summary>
     public SnapshotInfo? Newest(GroupId group) => _newest.GetValueOrDefault(group)?.Info;

@@ -50,7 +50,7 @@ public enum FrameKind : byte
 /// <summary>
 /// The head of every frame between nodes (version 1, little-endian). The incarnation says which data directory speaks: a
 /// receiver ignores what does not come from the one on record, so a wiped node's votes and acknowledgements never count.
-/// <code> 0 u8 version   1 u8 kind   2 u16 zero   4 u32 from   8 u64 incarnation   16 u64 cluster tag   24 body</code>
+/// <code> 0 u8 version   1 u8 kind   2 u8 engine   3 u8 other engines   4 u32 from   8 u64 incarnation   16 u64 cluster tag   24 body</code>
 /// </summary>
 public readonly record struct PeerFrame(FrameKind Kind, NodeId From, Incarnation Incarnation, ulong ClusterTag)
 {
@@ -59,6 +59,9 @@ public readonly record struct PeerFrame(FrameKind Kind, NodeId From, Incarnation
 
     private const byte FormatVersion = 1;
 
+    /// <summary>The engine that sends it, so that the receiver can put the connection where its groups are. Older versions neither write nor read it.</summary>
+    public Seat Seat { get; init; }
+
     /// <summary>Encodes the head; the body follows it.</summary>
     public void Write(IBufferWriter<byte> output)
     {
@@ -66,6 +69,8 @@ public readonly record struct PeerFrame(FrameKind Kind, NodeId From, Incarnation
         span.Clear();
         span[0] = FormatVersion;
         span[1] = (byte)Kind;
+        span[2] = (byte)Seat.Number;
+        span[3] = (byte)(Seat.Count - 1);
         BinaryPrimitives.WriteUInt32LittleEndian(span[4..], From.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(span[8..], Incarnation.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(span[16..], ClusterTag);
@@ -86,7 +91,10 @@ public readonly record struct PeerFrame(FrameKind Kind, NodeId From, Incarnation
             (FrameKind)frame[1],
             new NodeId(BinaryPrimitives.ReadUInt32LittleEndian(frame[4..])),
             new Incarnation(BinaryPrimitives.ReadUInt64LittleEndian(frame[8..])),
-            BinaryPrimitives.ReadUInt64LittleEndian(frame[16..]));
+            BinaryPrimitives.ReadUInt64LittleEndian(frame[16..]))
+        {
+            Seat = frame[2] <= frame[3] && frame[3] < Seat.MaxEngines ? new Seat(frame[2], frame[3] + 1) : default,
+        };
         body = frame[HeaderBytes..];
         return true;
     }

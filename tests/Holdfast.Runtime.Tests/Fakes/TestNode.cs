@@ -24,7 +24,7 @@ internal sealed class TestNode : TestMachine, IDiskLanes
         _disk = disk;
         var random = new SeededRandom(seed);
         RecoveredNode recovered = NodeRecovery.Open(disk, options, _arena, segmentBytes, synced: true, random, new SeededWorkers(count: 2, seed));
-        Engine = new Engine(options, recovered, _arena, this, this, random, nowMicros);
+        Engine = new Engine(options, recovered, this, this, random, nowMicros);
         Engine.WhenRemoved = _ => IsRemoved = true;
         ReportDisk();
     }

@@ -31,6 +31,7 @@ public sealed class EngineFactory : ISimNodeFactory
             Peers = [.. environment.Founders.Where(founder => founder != environment.Address)],
             Joins = environment.Joins,
             Partitions = environment.Partitions,
+            Engines = environment.Engines,
             MaxFeatureLevel = environment.MaxFeatureLevel,
             SnapshotLogBytes = 32 * 1024,
             MaxLogBytes = 128 * 1024,

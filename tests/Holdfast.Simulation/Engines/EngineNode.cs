@@ -24,7 +24,7 @@ public sealed class EngineNode : ISimNode
     /// <summary>As long as a server answers what is under way when it stops.</summary>
     private const long StopMicros = 3_500 * VirtualTime.Millisecond;
 
-    private readonly Engine? _engine;
+    private readonly EngineTeam? _team;
     private readonly SimClock _clock;
     private readonly IDisk _disk;
     private readonly bool _hasOlderCopy;
@@ -32,7 +32,7 @@ public sealed class EngineNode : ISimNode
     private readonly SeededRandom _random;
     private long _nextLookMicros;
     private long _leavesByMicros;
-    private readonly List<Replica> _candidates = [];
+    private readonly List<(Engine Engine, Replica Replica)> _candidates = [];
     private readonly MapReader _maps = new();
     private readonly GroupReader _groups = new();
 
@@ -63,10 +63,8 @@ public sealed class EngineNode : ISimNode
                 }
             }
 
-            _engine = new Engine(options, recovered, arena, TransportOf(environment), environment.Lanes, environment.Random, environment.Clock.MonotonicMicros)
-            {
-                WhenRemoved = _ => Leave(),
-            };
+            _team = new EngineTeam(environment, options, recovered, TransportOf(environment), input => Run(_ => input()));
+            _team.First.WhenRemoved = _ => Leave();
         }
         catch (NodeStoppedException reason)
         {
@@ -85,41 +83,34 @@ public sealed class EngineNode : ISimNode
     public bool HasBegunAnew { get; }
 
     /// <inheritdoc/>
-    public MapFacts? Map => HasStopped ? null : _maps.Read(_engine!);
+    public MapFacts? Map => HasStopped ? null : _maps.Read(_team!.First);
 
     /// <inheritdoc/>
-    public string Explanation => HasStopped ? "" : MapReader.Explain(_engine!.BuildView());
+    public string Explanation => HasStopped ? "" : MapReader.Explain(_team!.First.BuildView());
 
     /// <inheritdoc/>
-    public long? UnixMs => HasStopped ? 0 : _engine!.ClusterMs;
+    public long? UnixMs => HasStopped ? 0 : _team!.First.ClusterMs;
 
     /// <inheritdoc/>
-    public ulong Cluster => HasStopped ? 0 : _engine!.ClusterTag;
+    public ulong Cluster => HasStopped ? 0 : _team!.First.ClusterTag;
 
     /// <inheritdoc/>
-    public long UsedBytes => HasStopped ? 0 : _engine!.UsedMemoryBytes;
+    public long UsedBytes => HasStopped ? 0 : _team!.First.UsedMemoryBytes;
 
     /// <inheritdoc/>
-    public bool HasWork => !HasStopped && _engine!.HasWork;
+    public bool HasWork => !HasStopped && Array.Exists(_team!.All, static engine => engine.HasWork);
 
     /// <inheritdoc/>
-    public void OnTick(long nowMicros) => Run(engine =>
+    public void OnTick(long nowMicros) => Run(team =>
     {
-        engine.SetTime(nowMicros);
-        engine.SetWallClock(_clock.WallMicros / VirtualTime.Millisecond);
-        if (nowMicros >= _nextLookMicros)
+        bool looks = nowMicros >= _nextLookMicros;
+        _nextLookMicros = looks ? nowMicros + LookMicros : _nextLookMicros;
+        foreach (Engine engine in team.All)
         {
-            _nextLookMicros = nowMicros + LookMicros;
-            engine.ReportDisk(new DiskHealth(_disk.FreeBytes, engine.SettledDiskBytes, 0, false));
+            Tick(engine, nowMicros, looks);
         }
 
-        engine.Tick(nowMicros);
-        HasStopped = HasLeft && (engine.IsQuiet || nowMicros >= _leavesByMicros);
-        foreach (Replica replica in engine.Replicas)
-        {
-            ApplyAlone(replica);
-            Invariant.Require(replica.Raft.Contradiction is null, $"group {replica.Group}: nodes keep what they promised; {replica.Raft.Contradiction}");
-        }
+        HasStopped = HasLeft && (Array.TrueForAll(team.All, static engine => engine.IsQuiet) || nowMicros >= _leavesByMicros);
     });
 
     /// <inheritdoc/>
@@ -132,7 +123,7 @@ public sealed class EngineNode : ISimNode
 
         try
         {
-            _engine!.Receive(frame);
+            _team!.Of(frame).Receive(frame);
         }
         catch (NodeStoppedException reason)
         {
@@ -141,8 +132,9 @@ public sealed class EngineNode : ISimNode
     }
 
     /// <inheritdoc/>
-    public void OnPeerConnection(PeerHandle peer, TransportLane lane, bool isUp) => Run(engine =>
+    public void OnPeerConnection(PeerHandle peer, TransportLane lane, bool isUp) => Run(team =>
     {
+        Engine engine = team.Of(peer);
         if (isUp)
         {
             engine.PeerConnected(peer, lane);
@@ -154,20 +146,23 @@ public sealed class EngineNode : ISimNode
     });
 
     /// <inheritdoc/>
-    public void OnPeerEnded(PeerHandle peer, TransportLane lane) => Run(engine => engine.PeerEnded(peer, lane));
+    public void OnPeerEnded(PeerHandle peer, TransportLane lane) => Run(team => team.Of(peer).PeerEnded(peer, lane));
 
     /// <inheritdoc/>
-    public void OnDiskWorkDone(DiskWork work) => Run(engine => engine.Complete(work));
+    public void OnDiskWorkDone(DiskWork work) => Run(team => team.Take(work).Complete(work));
 
     /// <inheritdoc/>
-    public IRequestSession Open(IReplySink sink) => _engine is { } engine ? engine.Open(sink) : new DeafSession();
+    public IRequestSession Open(IReplySink sink) => _team?.Draw().Open(sink) ?? new DeafSession();
 
     /// <inheritdoc/>
-    public void Flush() => Run(engine =>
+    public void Flush() => Run(team =>
     {
-        engine.SetTime(_clock.MonotonicMicros);
-        engine.Flush();
-        engine.SubmitLog();
+        foreach (Engine engine in team.All)
+        {
+            engine.SetTime(_clock.MonotonicMicros);
+            engine.Flush();
+            engine.SubmitLog();
+        }
     });
 
     /// <inheritdoc/>
@@ -181,35 +176,35 @@ public sealed class EngineNode : ISimNode
         switch (action)
         {
             case ControlAction.MoveReplica:
-                return _engine!.TryMoveSome(random);
+                return _team!.First.TryMoveSome(random);
             case ControlAction.DrainNode:
-                return _engine!.TryChangeSome(PlacementChangeKind.DrainNode, random);
+                return _team!.First.TryChangeSome(PlacementChangeKind.DrainNode, random);
             case ControlAction.KeepNode:
-                return _engine!.TryChangeSome(PlacementChangeKind.KeepNode, random);
+                return _team!.First.TryChangeSome(PlacementChangeKind.KeepNode, random);
             case ControlAction.RemoveNode:
-                return _engine!.TryChangeSome(PlacementChangeKind.RemoveNode, random);
+                return _team!.First.TryChangeSome(PlacementChangeKind.RemoveNode, random);
             default:
                 break;
         }
 
         _candidates.Clear();
-        _candidates.AddRange(_engine!.Replicas.Where(replica => action == ControlAction.ForceSnapshot || replica.IsLeader));
+        _candidates.AddRange(from each in _team!.All from replica in each.Replicas where action == ControlAction.ForceSnapshot || replica.IsLeader select (each, replica));
         if (_candidates.Count == 0)
         {
             return false;
         }
 
-        Replica chosen = _candidates[random.Next(_candidates.Count)];
+        (Engine engine, Replica chosen) = _candidates[random.Next(_candidates.Count)];
         switch (action)
         {
             case ControlAction.ForceSnapshot:
-                _engine.ForceSnapshot(chosen);
+                engine.ForceSnapshot(chosen);
                 return true;
             case ControlAction.TransferLeadership:
                 ReplicaId[] others = [.. chosen.Raft.Configuration.Voters.Where(voter => voter != chosen.Raft.Id)];
-                return others.Length > 0 && _engine.TryTransfer(chosen, others[random.Next(others.Length)]);
+                return others.Length > 0 && engine.TryTransfer(chosen, others[random.Next(others.Length)]);
             default:
-                return TryChangeMembers(chosen, random);
+                return TryChangeMembers(engine, chosen, random);
         }
     }
 
@@ -218,7 +213,7 @@ public sealed class EngineNode : ISimNode
     {
         byte[] bytes = Encoding.Latin1.GetBytes(key);
         if (HasStopped
-            || _engine!.FindReplica(group) is not PartitionReplica { IsSound: true, Machine.State: var state }
+            || FindReplica(group) is not PartitionReplica { IsSound: true, Machine.State: var state }
             || !state.TryGet(SlotHash.Of(bytes), bytes, out ValueView value))
         {
             return false;
@@ -233,7 +228,7 @@ public sealed class EngineNode : ISimNode
     {
         if (!HasStopped)
         {
-            _groups.Read(_engine!, groups);
+            _groups.Read(_team!.All, groups);
         }
     }
 
@@ -241,7 +236,7 @@ public sealed class EngineNode : ISimNode
     public bool TryReadEntry(GroupId group, LogIndex index, out EntryFacts entry)
     {
         entry = default;
-        if (HasStopped || _engine!.FindReplica(group)?.Raft is not { } raft || index < raft.FirstIndex || index > raft.LastIndex)
+        if (HasStopped || FindReplica(group)?.Raft is not { } raft || index < raft.FirstIndex || index > raft.LastIndex)
         {
             return false;
         }
@@ -255,18 +250,18 @@ public sealed class EngineNode : ISimNode
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _engine?.Dispose();
+    public void Dispose() => _team?.Dispose();
 
     /// <summary>
     /// A voter becomes a learner, a learner a voter again, or both at once, which takes a joint configuration: changes among the replicas that
     /// there are. The leader may be the one that loses its vote.
     /// </summary>
-    private bool TryChangeMembers(Replica replica, SeededRandom random)
+    private static bool TryChangeMembers(Engine engine, Replica replica, SeededRandom random)
     {
         Configuration configuration = replica.Raft.Configuration;
         bool promotes = configuration.Learners.Count > 0 && (configuration.Voters.Count < 3 || random.Chance(0.7));
         bool demotes = configuration.Voters.Count > 1 && (!promotes || random.Chance(0.5));
-        return _engine!.TryConfigure(replica, new ConfigurationChange
+        return engine.TryConfigure(replica, new ConfigurationChange
         {
             Expected = replica.Raft.ConfigurationIndex,
             AddVoters = promotes ? [random.Pick(configuration.Learners)] : [],
@@ -308,6 +303,34 @@ public sealed class EngineNode : ISimNode
         _ => 1,
     };
 
+    private Replica? FindReplica(GroupId group)
+    {
+        Replica? found = null;
+        for (int i = 0; found is null && i < _team!.All.Length; i++)
+        {
+            found = _team.All[i].FindReplica(group);
+        }
+
+        return found;
+    }
+
+    private void Tick(Engine engine, long nowMicros, bool looksAtDisk)
+    {
+        engine.SetTime(nowMicros);
+        engine.SetWallClock(_clock.WallMicros / VirtualTime.Millisecond);
+        if (looksAtDisk)
+        {
+            engine.ReportDisk(new DiskHealth(_disk.FreeBytes, engine.SettledDiskBytes, 0, false));
+        }
+
+        engine.Tick(nowMicros);
+        foreach (Replica replica in engine.Replicas)
+        {
+            ApplyAlone(replica);
+            Invariant.Require(replica.Raft.Contradiction is null, $"group {replica.Group}: nodes keep what they promised; {replica.Raft.Contradiction}");
+        }
+    }
+
     private void ApplyAlone(Replica replica)
     {
         if (_appliesAlone && replica is PartitionReplica { Machine.State: var state } && _random.Chance(0.001))
@@ -317,7 +340,7 @@ public sealed class EngineNode : ISimNode
         }
     }
 
-    private void Run(Action<Engine> input)
+    private void Run(Action<EngineTeam> input)
     {
         if (HasStopped)
         {
@@ -326,7 +349,7 @@ public sealed class EngineNode : ISimNode
 
         try
         {
-            input(_engine!);
+            input(_team!);
         }
         catch (NodeStoppedException reason)
         {
@@ -339,7 +362,7 @@ public sealed class EngineNode : ISimNode
     {
         HasLeft = true;
         _leavesByMicros = _clock.MonotonicMicros + StopMicros;
-        _engine!.PrepareStop();
+        Array.ForEach(_team!.All, static engine => engine.PrepareStop());
     }
 
     private void Stop(NodeStoppedException reason)

@@ -10,17 +10,27 @@ using Replica = Holdfast.Runtime.Groups.Replica;
 
 namespace Holdfast.Simulation;
 
-/// <summary>Puts the replicas of an engine into the words of the simulator, each anew only when something about it changed: rules ask after every step.</summary>
+/// <summary>Puts the replicas of a node into the words of the simulator, each anew only when something about it changed: rules ask after every step.</summary>
 internal sealed class GroupReader
 {
     private readonly List<(Sight Sight, GroupFacts Facts)> _read = [];
 
     /// <summary>Adds what each replica is at this moment.</summary>
-    public void Read(Engine engine, List<GroupFacts> groups)
+    public void Read(Engine[] engines, List<GroupFacts> groups)
     {
-        for (int i = 0; i < engine.Replicas.Count; i++)
+        int before = 0;
+        foreach (Engine engine in engines)
         {
-            Replica replica = engine.Replicas[i];
+            Read(engine.Replicas, before, groups);
+            before += engine.Replicas.Count;
+        }
+    }
+
+    private void Read(IReadOnlyList<Replica> replicas, int before, List<GroupFacts> groups)
+    {
+        for (int i = before; i < before + replicas.Count; i++)
+        {
+            Replica replica = replicas[i - before];
             Sight sight = Look(replica);
             if (i == _read.Count)
             {

@@ -39,6 +39,15 @@ public sealed record NodeEnvironment
     /// <summary>Where disk work is handed out once the node runs.</summary>
     public required IDiskLanes Lanes { get; init; }
 
+    /// <summary>Makes the same for a further engine.</summary>
+    public required Func<IDiskLanes> MoreLanes { get; init; }
+
+    /// <summary>How many engines it is to run.</summary>
+    public required int Engines { get; init; }
+
+    /// <summary>Gives the process an input after so many µs.</summary>
+    public required Action<long, Action> Later { get; init; }
+
     /// <summary>How many bytes of its changes each partition keeps.</summary>
     public required long HistoryBytes { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Holdfast.Primitives;
 
 namespace Holdfast.Simulation;
 
@@ -7,7 +8,7 @@ namespace Holdfast.Simulation;
 public static class SimulationCommand
 {
     private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]"
-        + " [--streams yes|no] [--eviction yes|no]";
+        + " [--streams yes|no] [--eviction yes|no] [--engines N]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
@@ -16,6 +17,10 @@ public static class SimulationCommand
     // One in so many has the clients of a cache instead of the others, and one in so many of the rest those of streams beside them.
     private const int EvictionEach = 7;
     private const int StreamsEach = 3;
+
+    // In one of so many, nodes run up to so many engines.
+    private const int EnginesEach = 5;
+    private const int MostEngines = 3;
 
     /// <summary>Runs seeds and prints their counts. 0: all rules held; 1: one was broken, and the report says how to see it again; 2: bad usage.</summary>
     public static int Run(IReadOnlyList<string> args, ISimNodeFactory factory, TextWriter output)
@@ -59,6 +64,7 @@ public static class SimulationCommand
             options = WithFaults(options, rare.Next(FaultPlan.DefaultKinds));
         }
 
+        options = IsOpen("--engines") && IsOpen("--plant") && seed % EnginesEach == 1 ? WithEngines(options, MostEngines) : options;
         if (options.World.HasEviction || (IsOpen("--eviction") && IsOpen("--plant") && seed % EvictionEach == 0))
         {
             return options.Evicting();
@@ -115,6 +121,9 @@ public static class SimulationCommand
                 case "--proxies" when int.TryParse(value, CultureInfo.InvariantCulture, out int proxies):
                     options = options with { World = options.World with { Proxies = proxies } };
                     break;
+                case "--engines" when int.TryParse(value, CultureInfo.InvariantCulture, out int engines) && engines is >= 1 and <= Seat.MaxEngines:
+                    options = WithEngines(options, engines);
+                    break;
                 default:
                     seeds = [];
                     return false;
@@ -140,6 +149,8 @@ public static class SimulationCommand
         faults = [.. names.Where(name => Enum.TryParse(name, ignoreCase: true, out FaultKind _)).Select(name => Enum.Parse<FaultKind>(name, ignoreCase: true))];
         return faults.Length == names.Length;
     }
+
+    private static SimulationOptions WithEngines(SimulationOptions options, int most) => options with { World = options.World with { MostEngines = most } };
 
     private static SimulationOptions WithLocks(SimulationOptions options) => options with { World = options.World with { HasLocks = true } };
 

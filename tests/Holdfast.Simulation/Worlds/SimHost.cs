@@ -110,7 +110,7 @@ public sealed class SimHost
             return;
         }
 
-        Boot++;
+        int boot = ++Boot;
         SimDiskLanes lanes = new(_world, this, _random.Fork());
 
         // Once the first nodes have left, an operator starts a node without data with those that there are.
@@ -131,6 +131,9 @@ public sealed class SimHost
             Disk = Disk,
             HasOlderCopy = Disk.HasOlderCopy || Disk.IsDamaged,
             Lanes = lanes,
+            MoreLanes = () => new SimDiskLanes(_world, this, _random.Fork()),
+            Engines = _world.Options.MostEngines == 1 ? 1 : 1 + _random.Next(_world.Options.MostEngines),
+            Later = (micros, input) => _world.After(micros, () => Input(boot, _ => input())),
             Clock = Clock,
             Random = _random.Fork(),
             Bug = _world.Options.Bug,
@@ -167,7 +170,6 @@ public sealed class SimHost
         }
 
         _world.Record(TraceKind.Start, Index, Boot);
-        int boot = Boot;
         _world.After(1, () => Tick(boot));
     }
 

@@ -113,6 +113,8 @@ public class ControlFormatTests
         LibraryUpdate.removed=4 String repeated
         LibraryUpdate.removes_all=3 Bool
         LibraryUpdate.version=1 UInt64
+        LogLanes.count=2 UInt32
+        LogLanes.first=1 UInt32
         Manifest.configured_peers=5 String repeated
         Manifest.damage=20 String
         Manifest.feature_level=9 UInt32
@@ -120,6 +122,7 @@ public class ControlFormatTests
         Manifest.formation=3 Message Formation
         Manifest.has_joined=13 Bool
         Manifest.is_removed=14 Bool
+        Manifest.lanes=21 Message LogLanes
         Manifest.map=4 Message ClusterMap
         Manifest.mark=6 Message DirectoryMark
         Manifest.newest_map=10 Message ClusterMap
@@ -161,6 +164,7 @@ public class ControlFormatTests
         NodeReport.disk_free_bytes=3 Int64
         NodeReport.disk_state=5 UInt32
         NodeReport.disk_total_bytes=26 Int64
+        NodeReport.engines=35 UInt32
         NodeReport.evicted_keys=33 Int64
         NodeReport.eviction_policy=32 UInt32
         NodeReport.fsync_p99_us=4 Int64

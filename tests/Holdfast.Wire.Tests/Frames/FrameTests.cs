@@ -24,6 +24,15 @@ public class FrameTests
         Convert.ToHexStringLower(Bytes.Of(Header.Write)));
 
     [Fact]
+    public void The_head_of_a_frame_of_one_of_several_engines_is_frozen()
+    {
+        byte[] frame = Bytes.Of((Header with { Seat = new Seat(2, 4) }).Write);
+        Assert.Equal(Bytes.Hex("01 05 0203 02000000 0807060504030201 1817161514131211"), Convert.ToHexStringLower(frame));
+        Assert.True(PeerFrame.TryRead(frame, out PeerFrame read, out _));
+        Assert.Equal(new Seat(2, 4), read.Seat);
+    }
+
+    [Fact]
     public void A_list_of_heartbeats_is_frozen() => Assert.Equal(
         Bytes.Hex(
             "2a00000000000000 02000000"

@@ -50,7 +50,7 @@ public sealed class MemoryStore : ITransport, IDiskLanes, IReplySink, IDisposabl
 
         // The election is over before the time that the test knows.
         _aheadMicros = -1_000_000;
-        _engine = new Engine(options, recovered, _arena, this, this, random, NowMicros);
+        _engine = new Engine(options, recovered, this, this, random, NowMicros);
         _engine.ReportDisk(new DiskHealth(_disk.FreeBytes, _engine.SettledDiskBytes, 0, false));
         _session = _engine.Open(this);
         while (_aheadMicros < -10_001)

@@ -1,0 +1,116 @@
+using System.Globalization;
+using Holdfast.Keyspace;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Rescue;
+using Holdfast.Storage;
+using Holdfast.Wire.Control;
+
+namespace Holdfast.Runtime.Recovery;
+
+/// <summary>Rebuilds the groups of one engine: their snapshots, then its log on top of them. Engines have nothing in common that this writes.</summary>
+internal sealed class EngineRecovery(IDisk disk, EngineOptions options, Manifest manifest, Seat seat, LogOptions logOptions, KeyspaceArena arena)
+{
+    private readonly GroupReplay _replay = new(manifest, options, arena);
+    private IReadOnlyCollection<GroupId> _leftBehind = [];
+    private SnapshotStore? _snapshots;
+    private RecoveredLog? _log;
+
+    /// <summary>How many batches the log has, once it was read.</summary>
+    public ulong Written => Log.CompletedThrough;
+
+    /// <summary>What was found, and what was cut off.</summary>
+    public IEnumerable<string> Findings => _replay.Spoiled.Values.Prepend(_log!.Explanation);
+
+    private WriteAheadLog Log => _log?.Log ?? throw Invariant.Unreachable("a log is used once it was read");
+
+    /// <summary>Reads everything.</summary>
+    /// <exception cref="NodeStoppedException">It can't be trusted, or is a newer program's.</exception>
+    public void Read(IWorkers? workers)
+    {
+        RecoveredLog log = _log = ReadFiles(workers);
+        if (log.Log is null)
+        {
+            throw new NodeStoppedException($"the log can't be opened: {log.Explanation}");
+        }
+
+        if (log.Verdict == LogVerdict.Empty && manifest.Map is not null)
+        {
+            throw new NodeStoppedException(string.Create(
+                CultureInfo.InvariantCulture,
+                $"the log of node {options.Self} is gone, and with it what it voted and acknowledged: {NodeStoppedException.WhatIsPossible}"))
+            {
+                Damage = "its log is gone",
+            };
+        }
+
+        _replay.Finish();
+        if (log.Verdict == LogVerdict.Damaged || _replay.Damage is not null)
+        {
+            string damage = log.Verdict == LogVerdict.Damaged ? log.Explanation : _replay.Damage!;
+            throw new NodeStoppedException(string.Create(
+                CultureInfo.InvariantCulture, $"the data directory of node {options.Self} is damaged: {damage}; {NodeStoppedException.WhatIsPossible}"))
+            {
+                Damage = damage,
+            };
+        }
+    }
+
+    /// <inheritdoc cref="RescuedGroups.GoOn(IDisk, Manifest, GroupReplay, WriteAheadLog, Predicate{GroupId})"/>
+    public void Rescue() => RescuedGroups.GoOn(disk, manifest, _replay, Log, IsOwn);
+
+    /// <inheritdoc cref="GroupReplay.ApplyAll"/>
+    public void ApplyAll() => _replay.ApplyAll();
+
+    /// <summary>What the engine goes on from. Only the first one changes the manifest, so the others have a copy.</summary>
+    public RecoveredNode ToNode(string report, IEnumerable<EngineRecovery> all) =>
+        new(seat.IsFirst ? manifest : manifest.Clone(), arena, Log, _snapshots!, _replay.Groups, report)
+        {
+            Seat = seat,
+            LeftBehind = _leftBehind,
+            WrittenByOthers = [.. all.Where(other => other != this).Select(static other => other.Written)],
+        };
+
+    /// <summary>Gives back all that was built. The first engine's arena is the caller's, and goes on without it.</summary>
+    public void Discard()
+    {
+        _replay.AllForgotten();
+        _log?.Log?.Dispose();
+        if (!seat.IsFirst)
+        {
+            arena.Dispose();
+        }
+    }
+
+    private bool IsOwn(GroupId stored) => EngineLogs.EngineOf(manifest, seat.Count, stored) == seat.Number;
+
+    private RecoveredLog ReadFiles(IWorkers? workers)
+    {
+        var held = new HeldReplicasReplay(manifest, _replay, workers?.Count ?? 1);
+        try
+        {
+            RecoveredSnapshots snapshots = OpenSnapshots(held, workers);
+            _snapshots = snapshots.Store ?? throw new NodeStoppedException($"the snapshots can't be opened: {snapshots.Refused}");
+            RecoveredLog log = WriteAheadLog.Recover(disk, logOptions, held, workers);
+            held.BuildOrder(workers);
+            return log;
+        }
+        finally
+        {
+            held.Join();
+            _leftBehind = held.LeftBehind;
+        }
+    }
+
+    private RecoveredSnapshots OpenSnapshots(HeldReplicasReplay replay, IWorkers? workers)
+    {
+        try
+        {
+            return SnapshotStore.Recover(disk, logOptions.Incarnation, replay, workers, IsOwn);
+        }
+        catch (SnapshotFormatException malformed)
+        {
+            // The file's checksums hold, so it is as it was written.
+            throw new NodeStoppedException($"the snapshots can't be opened: {malformed.Message}; start the version that wrote them", malformed);
+        }
+    }
+}
