@@ -91,8 +91,8 @@ internal static class ServerSettings
         isSwitch: true);
 
     private static readonly Setting<int?> Engines = new(
-        "engines", "The number of engines (by the number of cores)", null, Parsers.Optional(Parsers.Between(1, 64)),
-        "a number from 1 to 64");
+        "engines", "How many threads share the partitions, each with a log of its own (one for four cores, 8 at most)", null, Parsers.Optional(Parsers.Between(1, Seat.MaxEngines)),
+        "a number from 1 to 16");
 
     private static readonly Setting<ReadMode> Reads = new(
         "read-mode", "How a leader knows that it still leads: read-index or lease (read-index)", ReadMode.ReadIndex,

@@ -4,10 +4,12 @@ using Holdfast.Primitives;
 namespace Holdfast.Net.Kestrel;
 
 /// <summary>Lends the thread of a connection's loop to its brief calls. A call has one piece of work on its way at a time.</summary>
-internal sealed class CallLoop(PolledStream socket) : ICallLoop, ILoopWork
+internal sealed class CallLoop(PolledStream socket, int engine) : ICallLoop, ILoopWork
 {
     private readonly EventLoop _loop = socket.Loop;
     private Action? _work;
+
+    public int Engine => engine;
 
     public bool IsCurrent => _loop.IsLoopThread;
 

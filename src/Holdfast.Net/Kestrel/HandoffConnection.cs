@@ -47,7 +47,7 @@ internal sealed class HandoffConnection : ConnectionContext, IDuplexPipe, IConne
         Features.Set<IMemoryPoolFeature>(ResponseMemory.Instance);
         if (endPoint == HandoffEndPoint.Http1)
         {
-            Features.Set<ICallLoop>(new CallLoop(_socket));
+            Features.Set<ICallLoop>(new CallLoop(_socket, connection.Engine));
         }
     }
 

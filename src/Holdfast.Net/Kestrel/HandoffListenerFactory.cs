@@ -17,6 +17,10 @@ public sealed class HandoffListenerFactory : IConnectionListenerFactory, IConnec
     private readonly HandoffQueue _http1 = new();
     private readonly HandoffQueue _http2 = new();
     private int _connections;
+    private int _turn;
+
+    /// <summary>The loops of a node's engines, which take turns with watching connections. Without any, the one that accepted a connection does.</summary>
+    public IReadOnlyList<EventLoop> Loops { get; init; } = [];
 
     /// <summary>How many connections Kestrel has, or is about to take.</summary>
     public int Connections => Volatile.Read(ref _connections);
@@ -45,7 +49,7 @@ public sealed class HandoffListenerFactory : IConnectionListenerFactory, IConnec
     }
 
     /// <summary>
-    /// Gives a descriptor away, on the thread of the loop that will watch it. False when nobody serves the endpoint; then the caller still owns it.
+    /// Gives a descriptor away, on the thread of the loop that accepted it. False when nobody serves the endpoint; then the caller still owns it.
     /// </summary>
     internal bool TryHandOff(HandoffEndPoint endPoint, EventLoop loop, int fd, Action onGone)
     {
@@ -54,7 +58,7 @@ public sealed class HandoffListenerFactory : IConnectionListenerFactory, IConnec
             return false;
         }
 
-        HandOff(endPoint, new PolledStream(loop, fd), onGone, channel: null, seen: null);
+        HandOff(endPoint, loop, fd, onGone, channel: null, seen: null);
         return true;
     }
 
@@ -67,11 +71,11 @@ public sealed class HandoffListenerFactory : IConnectionListenerFactory, IConnec
         }
 
         int fd = connection.Detach(out IByteChannel? channel);
-        HandOff(endPoint, new PolledStream(connection.Loop, fd), onGone, (TlsChannel?)channel, seen.ToArray());
+        HandOff(endPoint, connection.Loop, fd, onGone, (TlsChannel?)channel, seen.ToArray());
         return true;
     }
 
-    private void HandOff(HandoffEndPoint endPoint, PolledStream socket, Action onGone, TlsChannel? channel, byte[]? seen)
+    private void HandOff(HandoffEndPoint endPoint, EventLoop accepting, int fd, Action onGone, TlsChannel? channel, byte[]? seen)
     {
         void Gone()
         {
@@ -79,12 +83,25 @@ public sealed class HandoffListenerFactory : IConnectionListenerFactory, IConnec
             onGone();
         }
 
-        Interlocked.Increment(ref _connections);
-        var connection = new HandedOff(socket, Gone, channel, seen);
-        if (!QueueOf(endPoint).TryAdd(connection))
+        void Watch(EventLoop loop, int engine)
         {
-            // The endpoint has just closed.
-            connection.Close();
+            var connection = new HandedOff(new PolledStream(loop, fd), engine, Gone, channel, seen);
+            if (!QueueOf(endPoint).TryAdd(connection))
+            {
+                // The endpoint has just closed.
+                connection.Close();
+            }
+        }
+
+        Interlocked.Increment(ref _connections);
+        int next = _turn = (_turn + 1) % Math.Max(1, Loops.Count);
+        if (next == 0)
+        {
+            Watch(accepting, next);
+        }
+        else
+        {
+            Loops[next].Post(new LoopWork(() => Watch(Loops[next], next)));
         }
     }
 

@@ -5,10 +5,11 @@ namespace Holdfast.Net.Kestrel;
 
 /// <summary>A connection on its way to Kestrel.</summary>
 /// <param name="Socket">Its socket.</param>
+/// <param name="Engine">The engine whose loop watches that.</param>
 /// <param name="OnGone">What to tell once its connection has closed. Any thread may call.</param>
 /// <param name="Channel">Its channel, where it speaks TLS.</param>
 /// <param name="Seen">What was read of it already, which TLS can't put back.</param>
-internal readonly record struct HandedOff(PolledStream Socket, Action OnGone, TlsChannel? Channel, byte[]? Seen)
+internal readonly record struct HandedOff(PolledStream Socket, int Engine, Action OnGone, TlsChannel? Channel, byte[]? Seen)
 {
     internal void Close()
     {

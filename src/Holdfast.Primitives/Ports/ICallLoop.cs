@@ -6,6 +6,9 @@ namespace Holdfast.Primitives;
 /// </summary>
 public interface ICallLoop
 {
+    /// <summary>Which of the node's engines runs on it, from 0.</summary>
+    int Engine => 0;
+
     /// <summary>Whether the caller is on the loop's thread.</summary>
     bool IsCurrent { get; }
 

@@ -70,7 +70,7 @@ internal static class ClientCommands
 
         long now = session.Server.Clock.MonotonicMs;
         StringBuilder text = new();
-        foreach (RespClient client in session.Server.Clients.Where(filter.Includes))
+        foreach (RespClient client in session.Server.Clients.All.Where(filter.Includes))
         {
             text.Append(client.Describe(now));
         }
@@ -86,7 +86,7 @@ internal static class ClientCommands
             return;
         }
 
-        List<RespClient> killed = [.. session.Server.Clients.Where(filter.Includes)];
+        List<RespClient> killed = [.. session.Server.Clients.All.Where(filter.Includes)];
         foreach (RespClient client in killed)
         {
             if (client == session.Client)
@@ -95,7 +95,7 @@ internal static class ClientCommands
             }
             else
             {
-                session.Server.Unregister(client);
+                session.Server.Clients.Remove(client);
                 client.Kill();
             }
         }
@@ -171,7 +171,7 @@ internal static class ClientCommands
         {
             session.Writer.Error(StringCommands.NotAnInteger);
         }
-        else if (session.Server.Clients.FirstOrDefault(client => client.Id == id) is { IsBlocked: true } blocked)
+        else if (session.Server.Clients.All.FirstOrDefault(client => client.Id == id) is { IsBlocked: true } blocked)
         {
             blocked.Unblock(withError: command.Count == 4 && Ascii.EqualsIgnoreCase(command[3], "error"u8));
             session.Writer.Integer(1);

@@ -61,6 +61,19 @@ internal enum CommandTraits : ushort
     NoMandatoryKeys = 1 << 14,
 }
 
+/// <summary>Where a command is carried out on a node with several engines.</summary>
+internal enum RunsAt : byte
+{
+    /// <summary>Wherever its connection is.</summary>
+    AnyEngine,
+
+    /// <summary>At the first, which has the channels, the feed of changes and the settings. The connection stays there.</summary>
+    FirstEngine,
+
+    /// <summary>Best at the one that has its first key.</summary>
+    EngineOfKey,
+}
+
 /// <summary>Which arguments are channels that a user must have the right to.</summary>
 /// <param name="Kind">What they are.</param>
 /// <param name="IsFirstAlone">Whether only the first argument is one, rather than all.</param>
@@ -99,6 +112,9 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
 
     /// <summary>Whether it begins once all earlier commands of its connection are answered: what it leads to comes unasked, and must not come before their replies, or it reads keys that it only finds out by then.</summary>
     public bool ComesAfterReplies { get; init; }
+
+    /// <summary>Where it is carried out.</summary>
+    public RunsAt RunsAt { get; init; }
 
     /// <summary>What it is about.</summary>
     public CommandCategories Topics { get; init; }

@@ -158,6 +158,7 @@ internal static class ConnectionRows
                 },
                 new("tracking", -3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, TrackingCommands.Tracking)
                 {
+                    RunsAt = RunsAt.FirstEngine,
                     Arguments = "status(ON|OFF) [REDIRECT client-id:integer] [PREFIX prefix]... [BCAST] [OPTIN] [OPTOUT] [NOLOOP]",
                     Topics = CommandCategories.Connection,
                     Group = "connection",

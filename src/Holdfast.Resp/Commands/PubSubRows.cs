@@ -120,6 +120,7 @@ internal static class PubSubRows
         AsksKeyByKey = true,
         ComesAfterReplies = true,
         IsForListeners = true,
+        RunsAt = RunsAt.FirstEngine,
         InTransaction = TransactionRule.Afterwards,
     };
 

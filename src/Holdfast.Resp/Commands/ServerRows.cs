@@ -106,6 +106,7 @@ internal static class ServerRows
                 },
                 new("set", -4, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ServerCommands.ConfigSet)
                 {
+                    RunsAt = RunsAt.FirstEngine,
                     Arguments = "parameter_value{parameter value}...",
                     InTransaction = TransactionRule.Afterwards,
                     Group = "server",
@@ -117,6 +118,7 @@ internal static class ServerRows
                 },
                 new("resetstat", 2, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ServerCommands.ConfigResetStat)
                 {
+                    RunsAt = RunsAt.FirstEngine,
                     InTransaction = TransactionRule.Afterwards,
                     Group = "server",
                     Since = "2.0.0",

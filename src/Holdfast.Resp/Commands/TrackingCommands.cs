@@ -152,7 +152,7 @@ internal static class TrackingCommands
                 string? error = redirect != 0 ? "A client can only redirect to a single other client"
                     : !IntegerText.TryParse(command[++i], out redirect) ? "value is not an integer or out of range"
                     : session.FindReceiver(redirect) is not null ? null
-                    : session.Server.FindClient(redirect) is { } other && other.UserName != session.Client.UserName ? "The client ID you want redirect to belongs to another user"
+                    : session.Server.Clients.Find(redirect) is { } other && other.UserName != session.Client.UserName ? "The client ID you want redirect to belongs to another user"
                     : "The client ID you want redirect to does not exist";
                 if (error is not null)
                 {

@@ -8,7 +8,7 @@ using Holdfast.Resp.Changes;
 namespace Holdfast.Resp.PubSub;
 
 /// <summary>
-/// Tells those who listen at this node what happens to keys. It reads the feed while somebody listens to channels for that. Used on the thread of the sessions.
+/// Tells those who listen at this node what happens to keys. It reads the feed while somebody listens to channels for that. Used on the first engine's thread.
 /// </summary>
 internal sealed class KeyEvents(ChangeFeed feed) : IChangeReader
 {

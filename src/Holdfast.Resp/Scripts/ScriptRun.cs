@@ -73,6 +73,6 @@ internal sealed class ScriptRun(RespSession session, StoredScript script, byte[]
     {
         _result.ResetWrittenCount();
         _messages.ResetWrittenCount();
-        session.Server.Scripts.Host.Run(this, copies, _result);
+        session.Server.ScriptHost.Run(this, copies, _result);
     }
 }

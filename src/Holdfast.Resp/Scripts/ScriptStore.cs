@@ -6,7 +6,7 @@ using Holdfast.Lua;
 namespace Holdfast.Resp.Scripts;
 
 /// <summary>The scripts that a node knows, by the SHA-1 of their text: those that were loaded, and the latest that came with EVAL. Thread-safe.</summary>
-internal sealed class ScriptStore(RespOptions options, RespServer server)
+internal sealed class ScriptStore
 {
     /// <summary>How many are kept that nobody loaded: an application that writes its arguments into the text makes one each time.</summary>
     private const int MostPassing = 500;
@@ -16,9 +16,6 @@ internal sealed class ScriptStore(RespOptions options, RespServer server)
 
     /// <summary>How many there are.</summary>
     public int Count => _scripts.Count;
-
-    /// <summary>What runs them, on the thread of the sessions.</summary>
-    public ScriptHost Host => field ??= new ScriptHost(options, server);
 
     /// <summary>A script by its hash; null when it isn't known.</summary>
     public StoredScript? Find(ReadOnlySpan<byte> hash) => hash.Length == 2 * SHA1.HashSizeInBytes ? _scripts.GetValueOrDefault(Encoding.Latin1.GetString(hash)) : null;

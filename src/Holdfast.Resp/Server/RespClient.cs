@@ -76,7 +76,7 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
     public void Kill() => output.RequestClose();
 
     /// <summary>Asks its host to end its wait. Thread-safe.</summary>
-    public void Unblock(bool withError) => output.RequestUnblock(withError);
+    public void Unblock(bool withError) => output.Post(() => Session!.Unblock(withError));
 
     /// <summary>The line of CLIENT LIST, in Redis' fields as far as they mean something here.</summary>
     public string Describe(long nowMs) => string.Create(

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Changes;
@@ -10,19 +9,14 @@ using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp;
 
-/// <summary>What the sessions of a node share. Thread-safe, though each session is used by one thread.</summary>
+/// <summary>What the sessions on one engine share. Most of it is the whole node's, and the same for the servers of its other engines.</summary>
 public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IRespClock clock, RespIdentity identity)
 {
-    private const long RelieveMs = 1_000;
     private const long ReportMs = 60_000;
 
-    private readonly ConcurrentDictionary<long, RespClient> _clients = new();
     private readonly long _startedMs = clock.MonotonicMs;
     private RedisNodes _nodes = new(cluster.Current);
-    private long _lastClientId;
-    private long _relievedMs;
     private long _nextReportMs;
-    private long _connectionsAtReset;
 
     /// <summary>The way to the store.</summary>
     public IRequestGate Gate { get; } = gate;
@@ -61,19 +55,31 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     public bool IsStopping { get; set; }
 
     /// <summary>How many sessions are open.</summary>
-    public int ConnectedClients => _clients.Count;
+    public int ConnectedClients => Clients.Count;
 
     /// <summary>How many commands were carried out since the start, or since CONFIG RESETSTAT.</summary>
     public long CommandsProcessed => Statistics.Calls;
 
     /// <summary>How many sessions were opened since the start, or since CONFIG RESETSTAT.</summary>
-    public long ConnectionsReceived => Interlocked.Read(ref _lastClientId) - Interlocked.Read(ref _connectionsAtReset);
+    public long ConnectionsReceived => Clients.Received;
+
+    /// <summary>The number of its engine.</summary>
+    public int Engine { get; private init; }
+
+    /// <summary>The servers of all engines of the node.</summary>
+    internal List<RespServer> Engines { get => field ??= [this]; private init; }
+
+    /// <summary>The open sessions.</summary>
+    internal ClientList Clients { get; private init; } = new();
 
     /// <summary>What INFO counts.</summary>
-    internal CommandStatistics Statistics { get; } = new();
+    internal CommandStatistics Statistics { get; private init; } = new();
 
     /// <summary>The scripts that are known here.</summary>
-    internal ScriptStore Scripts => field ??= new ScriptStore(new RespOptions(), this);
+    internal ScriptStore Scripts { get; private init; } = new();
+
+    /// <summary>What runs them, on this engine's thread.</summary>
+    internal ScriptHost ScriptHost => field ??= new ScriptHost(new RespOptions(), this);
 
     /// <summary>The libraries of functions, as the node knows them.</summary>
     public Func<FunctionLibraries> Libraries { get; init; } = static () => FunctionLibraries.None;
@@ -81,32 +87,29 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>The functions that they have.</summary>
     internal FunctionStore Functions => field ??= new FunctionStore(Libraries);
 
-    /// <summary>The changes of all partitions, while somebody here needs them.</summary>
-    internal ChangeFeed Changes { get; } = new(gate, clock);
+    /// <summary>The changes of all partitions, while somebody here needs them. Who does is served by the first engine.</summary>
+    internal ChangeFeed Changes { get; private init; } = new(gate, clock);
 
     /// <summary>What is told of changes of keys.</summary>
-    internal KeyEvents KeyEvents => field ??= new KeyEvents(Changes);
+    internal KeyEvents KeyEvents { get => field ??= new KeyEvents(Changes); private init; }
 
     /// <summary>Which clients cache which keys.</summary>
-    internal Tracker Tracker => field ??= new Tracker(Changes);
+    internal Tracker Tracker { get => field ??= new Tracker(Changes); private init; }
 
     /// <summary>The last commands that took long.</summary>
-    internal SlowLog SlowLog { get; } = new();
+    internal SlowLog SlowLog { get; private init; } = new();
 
     /// <summary>When commands took so long that somebody wants to know.</summary>
-    internal LatencyMonitor Latency { get; } = new();
+    internal LatencyMonitor Latency { get; private init; } = new();
 
     /// <summary>The settings that choose the forms of values in Redis.</summary>
-    internal FormLimits FormLimits { get; } = new();
-
-    /// <summary>What clients have left unread of their replies.</summary>
-    internal BacklogSum Unread { get; } = new();
+    internal FormLimits FormLimits { get; private init; } = new();
 
     /// <summary>What waits for clients that listen to channels and are behind.</summary>
-    internal BacklogSum Backlogs { get; } = new();
+    internal BacklogSum Backlogs { get; private init; } = new();
 
     /// <summary>The errors that were answered.</summary>
-    internal ErrorStatistics Errors { get; } = new();
+    internal ErrorStatistics Errors { get; private init; } = new();
 
     /// <summary>The nodes of the latest view.</summary>
     internal RedisNodes Nodes
@@ -132,33 +135,34 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>How long the server has run, in ms.</summary>
     internal long UptimeMs => Clock.MonotonicMs - _startedMs;
 
-    /// <summary>The open sessions by number.</summary>
-    internal IEnumerable<RespClient> Clients => _clients.Values.OrderBy(client => client.Id);
-
-    /// <summary>The open session of a number; null when there is none.</summary>
-    internal RespClient? FindClient(long id) => _clients.GetValueOrDefault(id);
-
-    /// <summary>Takes a new session in. One for a call is no connection that INFO counts.</summary>
-    internal RespClient Register(string remoteAddress, string localAddress, IRespOutput output, UnreadReplies unread, bool isCall)
+    /// <summary>The server of the node's next engine. Before any session is opened.</summary>
+    public RespServer AddEngine(IRequestGate engineGate, IRouteMap routes, IMemoryControl? memory)
     {
-        if (isCall)
+        var server = new RespServer(engineGate, Cluster, Clock, Identity with { Memory = memory })
         {
-            Interlocked.Increment(ref _connectionsAtReset);
-        }
-
-        RespClient client = new(Interlocked.Increment(ref _lastClientId), remoteAddress, localAddress, output, unread, Clock.MonotonicMs);
-        _clients[client.Id] = client;
-        return client;
-    }
-
-    /// <summary>Where far more is unread than clients are to leave, cuts off those that have stopped reading, those with most first.</summary>
-    internal void Relieve(RespOptions options, long nowMs)
-    {
-        if (Unread.Bytes > 2 * options.MaxUnsentBytesOfAll && nowMs - Volatile.Read(ref _relievedMs) >= RelieveMs)
-        {
-            Volatile.Write(ref _relievedMs, nowMs);
-            CutOffStuck(2 * options.MaxUnsentBytesOfAll, nowMs);
-        }
+            Engine = Engines.Count,
+            Engines = Engines,
+            Routes = routes,
+            Statistics = Statistics.AddPart(),
+            Slow = Slow,
+            Messages = Messages,
+            Access = Access,
+            RefusedConnections = RefusedConnections,
+            Say = Say,
+            Libraries = Libraries,
+            Clients = Clients,
+            Scripts = Scripts,
+            Changes = Changes,
+            KeyEvents = KeyEvents,
+            Tracker = Tracker,
+            SlowLog = SlowLog,
+            Latency = Latency,
+            FormLimits = FormLimits,
+            Backlogs = Backlogs,
+            Errors = Errors,
+        };
+        Engines.Add(server);
+        return server;
     }
 
     /// <summary>Hears from now on which scripts the other nodes load.</summary>
@@ -174,29 +178,11 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
         }
     }
 
-    /// <summary>Lets a session go.</summary>
-    internal void Unregister(RespClient client) => _clients.TryRemove(client.Id, out _);
-
     /// <summary>Sets the counters of INFO back.</summary>
     internal void ResetStatistics()
     {
         Statistics.Reset();
         Errors.Reset();
-        Interlocked.Exchange(ref _connectionsAtReset, Interlocked.Read(ref _lastClientId));
-    }
-
-    private void CutOffStuck(long most, long nowMs)
-    {
-        long left = Unread.Bytes;
-        foreach (RespClient stuck in _clients.Values.Where(client => client.Unread.IsStuck(nowMs)).OrderByDescending(client => client.Unread.Bytes))
-        {
-            if (left <= most)
-            {
-                return;
-            }
-
-            left -= stuck.Unread.Bytes;
-            stuck.Kill();
-        }
+        Clients.ResetReceived();
     }
 }

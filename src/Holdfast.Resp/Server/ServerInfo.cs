@@ -92,7 +92,7 @@ internal static class ServerInfo
         Line(text, "connected_clients", server.ConnectedClients);
         Line(text, "cluster_connections", 0);
         Line(text, "maxclients", server.Identity.MaxClients);
-        Line(text, "blocked_clients", server.Clients.Count(client => client.IsBlocked));
+        Line(text, "blocked_clients", server.Clients.All.Count(client => client.IsBlocked));
         Line(text, "tracking_clients", server.Tracker.Clients);
         Line(text, "clients_in_timeout_table", 0);
     }
@@ -151,7 +151,7 @@ internal static class ServerInfo
         Line(text, "client_output_buffer_limit_disconnections", server.Messages.CutOff);
         Line(text, "latest_fork_usec", 0);
         Line(text, "tracking_total_keys", server.Tracker.Keys.Count);
-        Line(text, "tracking_total_items", server.Tracker.Items);
+        Line(text, "tracking_total_items", server.Tracker.Keys.Items);
         Line(text, "tracking_total_prefixes", server.Tracker.Prefixes.Count);
         Line(text, "total_error_replies", server.Statistics.Errors);
     }

@@ -27,8 +27,8 @@ public interface IRespOutput
     /// <summary>Another connection asked that this one is closed (CLIENT KILL). Thread-safe.</summary>
     void RequestClose();
 
-    /// <summary>Another connection asked that this one waits no longer (CLIENT UNBLOCK): calls <see cref="RespSession.Unblock"/>. Thread-safe.</summary>
-    void RequestUnblock(bool withError)
+    /// <summary>Runs what another connection asked for on this session's thread, later. Thread-safe.</summary>
+    void Post(Action work)
     {
     }
 }

@@ -130,7 +130,13 @@ public sealed partial class RespSession : IMessageSink
     /// <summary>The client listens to nothing any more, and is told nothing of it.</summary>
     internal void StopListening()
     {
-        foreach (ChannelKind kind in _channels == None ? [] : Enum.GetValues<ChannelKind>())
+        _backlog?.Clear();
+        if (_channels == None)
+        {
+            return;
+        }
+
+        foreach (ChannelKind kind in Enum.GetValues<ChannelKind>())
         {
             foreach (byte[] name in _channels[kind])
             {
@@ -139,7 +145,6 @@ public sealed partial class RespSession : IMessageSink
         }
 
         _channels = None;
-        _backlog?.Clear();
         NoteChannels();
     }
 

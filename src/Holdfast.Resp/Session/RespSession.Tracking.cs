@@ -83,7 +83,7 @@ public sealed partial class RespSession
 
     /// <summary>The connection of an id, if it can take this one's invalidations: nobody writes into the connection of another user.</summary>
     internal RespSession? FindReceiver(long id) =>
-        Server.FindClient(id) is { Session: { _isCall: false, _closing: false, _disposed: false } session } client && client.UserName == Client.UserName ? session : null;
+        Server.Clients.Find(id) is { Session: { _isCall: false, _closing: false, _disposed: false } session } client && client.UserName == Client.UserName ? session : null;
 
     /// <summary>Whether the client's login still holds. If not it is cut off, which makes it drop its cache.</summary>
     internal bool MayStillTrack()
@@ -95,6 +95,24 @@ public sealed partial class RespSession
 
         CutOff();
         return false;
+    }
+
+    /// <summary>Has another session, which may be on another engine, send its client keys to drop.</summary>
+    internal void RedirectInvalidation(RespSession receiver, byte[][]? names)
+    {
+        if (receiver._servedBy == Server)
+        {
+            receiver.PushInvalidation(names, isRedirected: true);
+            return;
+        }
+
+        receiver._output.Post(() =>
+        {
+            if (!receiver._disposed)
+            {
+                receiver.PushInvalidation(names, isRedirected: true);
+            }
+        });
     }
 
     /// <summary>Sends the client keys to drop, or null for all, if its protocol has a way.</summary>

@@ -27,13 +27,13 @@ public sealed partial class RespSession : IReplySink, IDisposable
     private const int LongReplyBytes = 1024 * 1024;
 
     private readonly IRespOutput _output;
-    private readonly IRequestSession _gate;
     private readonly RespParser _parser;
     private readonly PendingQueue _pending = new();
     private readonly HeldReplies _held = new();
     private readonly PooledBuffer _requests = new(leastBytes: 4096, keptBytes: 0);
     private readonly ErrorCount _errors;
     private readonly UnreadReplies _unread;
+    private IRequestSession _gate;
     private CommandSpec? _spec;
     private long _nowMicros;
     private long _nowMs;
@@ -51,14 +51,14 @@ public sealed partial class RespSession : IReplySink, IDisposable
     public RespSession(RespOptions options, RespServer server, IRespOutput output, Caller caller, string localAddress, Login? login = null)
     {
         Options = options;
-        Server = server;
+        _servedBy = Server = server;
         _output = output;
         _parser = new RespParser { MaxBulkBytes = RespParser.MaxLineBytes, MaxCommandBytes = options.MaxCommandBytes };
         _errors = new ErrorCount(server.Errors);
         _gate = server.Gate.Open(this);
         _isCall = login is not null;
-        _unread = new UnreadReplies(options, server.Unread);
-        Client = server.Register(caller.Address, localAddress, output, _unread, _isCall);
+        _unread = new UnreadReplies(options, server.Clients.Unread);
+        Client = server.Clients.Add(caller.Address, localAddress, output, _unread, _isCall, server.Clock.MonotonicMs);
         Client.Session = this;
         _caller = caller;
         _connectedAs = UserMeter.Unlimited;
@@ -97,13 +97,13 @@ public sealed partial class RespSession : IReplySink, IDisposable
     internal RespOptions Options { get; }
 
     /// <summary>What the sessions share.</summary>
-    internal RespServer Server { get; }
+    internal RespServer Server { get; private set; }
 
     /// <summary>This connection as CLIENT sees it.</summary>
     internal RespClient Client { get; }
 
     private bool TakesCommands =>
-        !_closing && !_disposed && _exclusive is null && _unfinished is null && _pending.Count < PendingLimit &&
+        !_closing && !_disposed && _exclusive is null && _unfinished is null && NextEngine is null && _pending.Count < PendingLimit &&
         _pendingBytes < Options.MaxPendingBytes && _held.RentedBytes < MostUnsentBytes && _output.UnsentBytes < MostUnsentBytes;
 
     // The replies of a call are all kept until the last one is there.
@@ -207,7 +207,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
         HandOver();
 
         _gate.Dispose();
-        Server.Unregister(Client);
+        Server.Clients.Remove(Client);
         _connectedAs.Disconnect();
         while (_pending.Count > 0)
         {
@@ -254,6 +254,11 @@ public sealed partial class RespSession : IReplySink, IDisposable
     {
         CommandSpec? spec = CommandTable.Find(given);
         RespCommand command = Name(spec, given);
+        if (spec is { RunsAt: not RunsAt.AnyEngine } && MovesFirst(spec, command))
+        {
+            return false;
+        }
+
         _isOverPartitions = spec is not null && IsOverPartitions(spec, command);
         if ((_isOverPartitions || (spec is { MayBlock: true } or { ComesAfterReplies: true } && !Transaction.IsOpen)) && _pending.Count > 0)
         {
@@ -357,7 +362,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
         {
             long expected = _expectedReplyBytes == UnknownReplyBytes ? LongReplyBytes : _expectedReplyBytes;
             _unread.Count(_output.UnsentBytes + (_pending.Count * expected), _nowMs);
-            Server.Relieve(Options, _nowMs);
+            Server.Clients.Relieve(Options, _nowMs);
         }
     }
 

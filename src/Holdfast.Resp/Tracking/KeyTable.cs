@@ -11,6 +11,9 @@ internal sealed class KeyTable
     /// <summary>How many keys it has.</summary>
     public int Count => _byName.Count;
 
+    /// <summary>How many pairs of a key and a client there are.</summary>
+    public long Items { get; private set; }
+
     /// <summary>The key that has been here longest, of which there must be one.</summary>
     public TrackedKey Oldest => _byAge.First!.Value;
 
@@ -27,14 +30,14 @@ internal sealed class KeyTable
             key.Place = _byAge.AddLast(key);
         }
 
-        key.Add(client);
+        Items += key.Add(client) ? 1 : 0;
         return key;
     }
 
     /// <summary>Notes that a client no longer has a key.</summary>
     public void Remove(TrackedKey key, TrackingClient client)
     {
-        key.Remove(client);
+        Items -= key.Remove(client) ? 1 : 0;
         if (key.IsUnread)
         {
             _byName.Remove(key.Name);
@@ -43,7 +46,7 @@ internal sealed class KeyTable
     }
 
     /// <summary>Forgets all keys, and gives their memory back.</summary>
-    public void Clear() => (_byName, _byAge) = (new(BytesComparer.Instance), new());
+    public void Clear() => (_byName, _byAge, Items) = (new(BytesComparer.Instance), new(), 0);
 }
 
 /// <summary>A key that clients may have cached. Most have one reader, which needs no set.</summary>
@@ -64,29 +67,27 @@ internal sealed class TrackedKey(byte[] name)
     /// <summary>A copy of its readers.</summary>
     public TrackingClient[] Readers => _one is null ? [.. _others ?? []] : _others is null ? [_one] : [_one, .. _others];
 
-    /// <summary>Adds a reader, unless it is there.</summary>
-    public void Add(TrackingClient client)
+    /// <summary>Adds a reader; false when it is there.</summary>
+    public bool Add(TrackingClient client)
     {
         if (IsUnread)
         {
             _one = client;
+            return true;
         }
-        else if (_one != client)
-        {
-            (_others ??= []).Add(client);
-        }
+
+        return _one != client && (_others ??= []).Add(client);
     }
 
-    /// <summary>Removes a reader.</summary>
-    public void Remove(TrackingClient client)
+    /// <summary>Removes a reader; false when it was none.</summary>
+    public bool Remove(TrackingClient client)
     {
         if (_one == client)
         {
             _one = null;
+            return true;
         }
-        else
-        {
-            _others?.Remove(client);
-        }
+
+        return _others?.Remove(client) ?? false;
     }
 }

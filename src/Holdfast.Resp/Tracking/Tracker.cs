@@ -4,7 +4,7 @@ using Holdfast.Resp.Changes;
 
 namespace Holdfast.Resp.Tracking;
 
-/// <summary>Matches the cluster's changes to the clients of this node that cache keys (docs/adr/0045). Used on the thread of the sessions.</summary>
+/// <summary>Matches the cluster's changes to the clients of this node that cache keys (docs/adr/0045). Used on the first engine's thread; any may read its counts.</summary>
 internal sealed class Tracker(ChangeFeed feed) : IChangeReader
 {
     private readonly HashSet<TrackingClient> _clients = [];
@@ -20,9 +20,6 @@ internal sealed class Tracker(ChangeFeed feed) : IChangeReader
 
     /// <summary>How many clients track.</summary>
     public int Clients => _clients.Count;
-
-    /// <summary>How many pairs of a key and a client there are.</summary>
-    public long Items => _clients.Sum(client => (long)client.KeyCount);
 
     /// <summary>The most keys in the table; zero is no bound. The default is that of Redis.</summary>
     public long MaxKeys

@@ -184,9 +184,13 @@ internal sealed partial class TrackingClient
             return;
         }
 
-        if ((Redirect == 0 ? session : session.FindReceiver(Redirect)) is { } receiver)
+        if (Redirect == 0)
         {
-            receiver.PushInvalidation(names, isRedirected: Redirect != 0);
+            session.PushInvalidation(names, isRedirected: false);
+        }
+        else if (session.FindReceiver(Redirect) is { } receiver)
+        {
+            session.RedirectInvalidation(receiver, names);
         }
         else
         {

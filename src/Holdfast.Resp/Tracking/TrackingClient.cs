@@ -38,9 +38,6 @@ internal sealed partial class TrackingClient(RespSession session, Tracker tracke
     /// <summary>Its prefixes, in order.</summary>
     public IReadOnlyList<byte[]> Prefixes => _prefixes;
 
-    /// <summary>How many keys it may have cached, of those that it read.</summary>
-    public int KeyCount => _keys.Count;
-
     /// <summary>What its own writes change.</summary>
     public OwnWrites Writes { get; } = new();
 

@@ -30,14 +30,18 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
     private CancellationTokenRegistration _cancellation;
     private ManualResetValueTaskSourceCore<bool> _completion;
 
-    public GateCall(IRequestGate gate, IRouteMap routes, GateCallPool pool)
+    public GateCall(IRequestGate gate, int engine, IRouteMap routes, GateCallPool pool)
     {
+        Engine = engine;
         _routes = routes;
         _pool = pool;
-        _session = gate.Open(this);
+        _session = gate.OfEngine(engine).Open(this);
         _submit = Submit;
         _goOnInline = GoOnInline;
     }
+
+    /// <summary>The engine that it asks.</summary>
+    public int Engine { get; }
 
     /// <summary>For whom it asks, by the users as they were when it last did; null where the front end asks for itself.</summary>
     public Login? Login { get; set; }

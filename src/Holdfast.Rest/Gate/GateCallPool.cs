@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Rest.Gate;
 
@@ -10,11 +11,10 @@ namespace Holdfast.Rest.Gate;
 /// </summary>
 internal sealed class GateCallPool(IRequestGate gate, IRouteMap routes, AccessControl access) : IDisposable
 {
-    /// <summary>As many as a busy node has calls open at once; more are made when needed and closed after use.</summary>
+    /// <summary>As many as a busy engine has calls open at once; more are made when needed and closed after use.</summary>
     private const int MaxIdle = 256;
 
-    private readonly ConcurrentQueue<GateCall> _idle = new();
-    private int _idleCount;
+    private readonly Idle[] _idle = [.. Enumerable.Range(0, Seat.MaxEngines).Select(static _ => new Idle())];
     private volatile bool _disposed;
 
     /// <summary>Who may do what.</summary>
@@ -23,10 +23,13 @@ internal sealed class GateCallPool(IRequestGate gate, IRouteMap routes, AccessCo
     /// <summary>A call for one caller, which disposes it. What it asks is judged by the rights of the login's user.</summary>
     /// <param name="login">For whom it asks.</param>
     /// <param name="isPart">Whether the caller tells operators of the whole.</param>
-    public GateCall Rent(Login login, bool isPart = false) => Take(login, isPart);
+    public GateCall Rent(Login login, bool isPart = false) => Take(login, isPart, loop: null);
+
+    /// <summary>The same for a caller on a loop's thread, which asks that loop's engine; null is the thread pool.</summary>
+    public GateCall RentOn(ICallLoop? loop, Login login) => Take(login, isPart: false, loop);
 
     /// <summary>A call for what the front end itself needs to know.</summary>
-    public GateCall RentForFrontEnd() => Take(null, isPart: false);
+    public GateCall RentForFrontEnd() => Take(null, isPart: false, loop: null);
 
     /// <summary>Why a login may not ask something of the store; null when it may.</summary>
     public Fault? Refuse(Login login, in Request request)
@@ -43,36 +46,49 @@ internal sealed class GateCallPool(IRequestGate gate, IRouteMap routes, AccessCo
     /// <summary>Takes a call back that has no open request.</summary>
     public void Return(GateCall call)
     {
-        if (Interlocked.Increment(ref _idleCount) > MaxIdle || _disposed)
+        Idle idle = _idle[call.Engine];
+        if (Interlocked.Increment(ref idle.Count) > MaxIdle || _disposed)
         {
-            Interlocked.Decrement(ref _idleCount);
+            Interlocked.Decrement(ref idle.Count);
             call.Close();
             return;
         }
 
-        _idle.Enqueue(call);
+        idle.Calls.Enqueue(call);
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
         _disposed = true;
-        while (_idle.TryDequeue(out GateCall? call))
+        foreach (Idle idle in _idle)
         {
-            call.Close();
+            while (idle.Calls.TryDequeue(out GateCall? call))
+            {
+                call.Close();
+            }
         }
     }
 
-    private GateCall Take(Login? login, bool isPart)
+    private GateCall Take(Login? login, bool isPart, ICallLoop? loop)
     {
-        if (_idle.TryDequeue(out GateCall? call))
+        int engine = loop?.Engine ?? 0;
+        if (_idle[engine].Calls.TryDequeue(out GateCall? call))
         {
-            Interlocked.Decrement(ref _idleCount);
+            Interlocked.Decrement(ref _idle[engine].Count);
         }
 
-        call ??= new GateCall(gate, routes, this);
+        call ??= new GateCall(gate, engine, routes, this);
         call.Login = login;
         call.IsPart = isPart;
+        call.Loop = loop;
         return call;
+    }
+
+    private sealed class Idle
+    {
+        internal int Count;
+
+        public ConcurrentQueue<GateCall> Calls { get; } = new();
     }
 }

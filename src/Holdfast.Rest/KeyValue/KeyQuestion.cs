@@ -118,7 +118,6 @@ internal readonly record struct KeyQuestion(byte[] Key, uint TimeoutMs)
         };
         Consistency.Mark(ref request);
         Idempotency.Mark(ref request);
-        gateCall.Loop = call.Loop;
         return CompleteAsync(call, gateCall, gateCall.SendAsync(request, call.Aborted));
     }
 

@@ -22,7 +22,7 @@ internal interface IClientConnection
 }
 
 /// <summary>
-/// The clients on the node's loop, and how they are let go. To close while a request is on its way leaves its client in doubt, so a node that stops
+/// The clients on one of the node's loops, and how they are let go. To close while a request is on its way leaves its client in doubt, so a node that stops
 /// waits until each has asked again and was told that the node takes no more, or seems to have nothing to ask. Used on the loop's thread.
 /// </summary>
 internal sealed class ClientConnections

@@ -6,7 +6,7 @@ using Holdfast.Net.Loop;
 namespace Holdfast.Server.Connections;
 
 /// <summary>A client of the native protocol: hands whole requests on as they are, and replies back as they come.</summary>
-internal sealed class NativeConnection(IRequestGate gate, AccessControl access, ClientConnections clients) : IConnectionHandler, IReplySink, IClientConnection
+internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : IConnectionHandler, IReplySink, IClientConnection
 {
     private static readonly int PreambleBytes = NativeProtocol.Magic.Length + 1;
 
@@ -39,9 +39,22 @@ internal sealed class NativeConnection(IRequestGate gate, AccessControl access, 
     public void OnOpen(LoopConnection connection)
     {
         _connection = connection;
-        _session = gate.Open(this);
-        _user = new NativeUser(access, gate, connection, _session.Submit);
-        clients.Add(this);
+        if (connection.Loop == loop.Loop)
+        {
+            OnArrived(connection);
+        }
+        else
+        {
+            connection.MoveTo(loop.Loop);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void OnArrived(LoopConnection connection)
+    {
+        _session = loop.Gate.Open(this);
+        _user = new NativeUser(access, loop.Gate, connection, _session.Submit);
+        loop.Clients.Add(this);
     }
 
     /// <inheritdoc/>
@@ -65,7 +78,7 @@ internal sealed class NativeConnection(IRequestGate gate, AccessControl access, 
         OperationStatus status;
         while ((status = Request.TryRead(data[end..], out Request request, out int consumed)) == OperationStatus.Done)
         {
-            if (clients.IsStopping)
+            if (loop.Clients.IsStopping)
             {
                 Refuse(request.Id);
                 passed = end + consumed;
@@ -108,9 +121,13 @@ internal sealed class NativeConnection(IRequestGate gate, AccessControl access, 
     /// <inheritdoc/>
     public void OnClosed(LoopConnection connection, CloseReason reason)
     {
-        clients.Remove(this);
-        _session?.Dispose();
-        _user?.Leave();
+        // Without a session it has not reached its loop, and this is another's thread.
+        if (_session is not null)
+        {
+            loop.Clients.Remove(this);
+            _session.Dispose();
+            _user!.Leave();
+        }
     }
 
     /// <inheritdoc/>

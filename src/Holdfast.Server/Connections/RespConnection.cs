@@ -5,12 +5,17 @@ using Holdfast.Resp;
 
 namespace Holdfast.Server.Connections;
 
-/// <summary>A client of the Redis protocol: joins its session to its connection.</summary>
+/// <summary>A client of the Redis protocol: joins its session to its connection, and moves both to the engine that the session asks for.</summary>
+/// <param name="options">The bounds of its port.</param>
+/// <param name="loops">Those of all engines; it is accepted on the first.</param>
+/// <param name="engine">The engine that is to serve it at first.</param>
+/// <param name="localAddress">The address that it connected to.</param>
 #pragma warning disable CA1001 // the loop calls OnClosed once for every connection, which disposes the session
-internal sealed class RespConnection(RespOptions options, RespServer server, ClientConnections clients, string localAddress)
+internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLoop> loops, int engine, string localAddress)
     : IConnectionHandler, IRespOutput, IClientConnection
 #pragma warning restore CA1001
 {
+    private ClientLoop _here = loops[0];
     private LoopConnection? _connection;
     private RespSession? _session;
     private bool _paused;
@@ -48,8 +53,29 @@ internal sealed class RespConnection(RespOptions options, RespServer server, Cli
     {
         _connection = connection;
         connection.OutputHighWater = long.MaxValue;
-        _session = new RespSession(options, server, this, Caller.Of(connection.RemoteEndPoint, "resp", connection.ClientCertificate), localAddress);
-        clients.Add(this);
+        _session = new RespSession(options, _here.Resp, this, Caller.Of(connection.RemoteEndPoint, "resp", connection.ClientCertificate), localAddress);
+        _here.Clients.Add(this);
+        if (engine != 0)
+        {
+            _session.NextEngine = engine;
+            Settle();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void OnLeaving(LoopConnection connection)
+    {
+        _here.Clients.Remove(this);
+        Session.Leave();
+    }
+
+    /// <inheritdoc/>
+    public void OnArrived(LoopConnection connection)
+    {
+        _here = loops[Session.NextEngine!.Value];
+        _here.Clients.Add(this);
+        Session.Arrive();
+        Settle();
     }
 
     /// <inheritdoc/>
@@ -85,7 +111,7 @@ internal sealed class RespConnection(RespOptions options, RespServer server, Cli
     /// <inheritdoc/>
     public void OnClosed(LoopConnection connection, CloseReason reason)
     {
-        clients.Remove(this);
+        _here.Clients.Remove(this);
         _session?.Dispose();
     }
 
@@ -101,16 +127,22 @@ internal sealed class RespConnection(RespOptions options, RespServer server, Cli
     public void CutOff() => Connection.Abort();
 
     /// <inheritdoc/>
-    public void RequestClose() => Connection.Loop.Post(new Close(Connection));
+    public void RequestClose() => Post(Connection.Close);
 
     /// <inheritdoc/>
-    public void RequestUnblock(bool withError) => Connection.Loop.Post(new Unblock(Session, withError));
+    public void Post(Action work) => Connection.Post(new LoopWork(work));
 
     private void Settle()
     {
         if (Session.CloseAfterFlush || (_inputEnded && Session.IsIdle))
         {
             Connection.Close();
+            return;
+        }
+
+        if (Session.NextEngine is { } next)
+        {
+            Connection.MoveTo(loops[next].Loop);
             return;
         }
 
@@ -140,15 +172,5 @@ internal sealed class RespConnection(RespOptions options, RespServer server, Cli
         {
             Connection.Resume();
         }
-    }
-
-    private sealed class Unblock(RespSession session, bool withError) : ILoopWork
-    {
-        public void Execute() => session.Unblock(withError);
-    }
-
-    private sealed class Close(LoopConnection connection) : ILoopWork
-    {
-        public void Execute() => connection.Close();
     }
 }

@@ -48,7 +48,7 @@ internal sealed class Applicant : IDisposable
         _listener = PortListener.Open(_link.Loop, new ListenerOptions
         {
             Addresses = ListenerOptions.AddressesFor(options.Bind, options.PeerPort ?? options.Port),
-            Handlers = protocol => protocol == Protocol.Peer ? new PeerConnectionHandler(_link.Frames, secret, _tls?.Settings.PeerCertificate) : null,
+            Handlers = protocol => protocol == Protocol.Peer ? new PeerConnectionHandler(_link.Running.Frames, secret, _tls?.Settings.PeerCertificate) : null,
             Clients = new ClientLimit(MaxClients),
             Tls = _tls?.Settings,
         });
@@ -59,7 +59,7 @@ internal sealed class Applicant : IDisposable
     /// <exception cref="NodeStoppedException">It refuses the node.</exception>
     public async Task<NodeId> AskAsync(CancellationToken cancellationToken)
     {
-        var gate = new LoopGate(_link.Loop, _link.Engine);
+        var gate = new LoopGate([_link.Running]);
         var wish = new PlacementChange { Kind = PlacementChangeKind.AddNode, Address = _address.ToString(), Zone = _options.Zone, Weight = _options.Weight };
         byte[] change = JsonSerializer.SerializeToUtf8Bytes(wish, PlacementJson.Default.PlacementChange);
         while (!_link.Failed.IsCompleted)

@@ -16,7 +16,7 @@ internal static class DescriptorBudget
     /// <summary>What .NET has open, two for each of its libraries that were needed, and the program itself.</summary>
     private const int Runtime = 256;
 
-    /// <summary>What a node has open beside connections, at the most: segments of the log, snapshots that are written and sent, its ports, its poller.</summary>
+    /// <summary>What an engine has open beside connections, at the most: segments of the log, snapshots that are written and sent, its ports, its poller.</summary>
     private const int Files = 32;
 
     /// <summary>Three connections each way, and as many that are about to replace them.</summary>
@@ -33,8 +33,8 @@ internal static class DescriptorBudget
     public static ClientLimit ClientsOf(IReadOnlyCollection<FrontOptions> nodes)
     {
         int limit = Descriptors.Limit;
-        int least = Runtime + (Files * nodes.Count);
-        int others = nodes.Sum(node => (ConnectionsOfPeer * node.Peers.Count) + (PortsOf(node) * PortListener.MaxSurplus));
+        int least = Runtime + (Files * nodes.Sum(EnginesOf));
+        int others = nodes.Sum(node => (ConnectionsOfPeer * node.Peers.Count * EnginesOf(node)) + (PortsOf(node) * PortListener.MaxSurplus));
         int clients = Math.Max(limit - least - others, (limit - least) / LeastShare);
         return clients > 0
             ? new ClientLimit(Math.Min(clients, MostClients))
@@ -42,6 +42,8 @@ internal static class DescriptorBudget
                 CultureInfo.InvariantCulture,
                 $"this process may have {limit} open files, and needs more than {least}: raise the limit (ulimit -n {Usual})"));
     }
+
+    private static int EnginesOf(FrontOptions node) => node is ServerOptions server ? NodeSettings.EnginesOf(server) : 1;
 
     private static int PortsOf(FrontOptions node) =>
         1 + new[] { node.HttpPort, node.RespPort, node.PeerPort, node is ServerOptions server ? NodeSettings.ClusterPortOf(server) : null }.Count(port => port is not null);

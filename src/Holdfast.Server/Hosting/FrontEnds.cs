@@ -36,32 +36,28 @@ internal sealed class FrontEnds : IAsyncDisposable
     private static readonly TimeSpan StopPoll = TimeSpan.FromMilliseconds(20);
 
     private readonly FrontOptions _options;
-    private readonly EventLoop _loop;
-    private readonly IEngine _engine;
+    private readonly IReadOnlyList<RunningEngine> _engines;
+    private readonly ClientLoop[] _loops;
     private readonly ClientLimit _clientLimit;
     private readonly TlsSettings? _tls;
     private readonly RespOptions _respOptions;
-    private readonly HandoffListenerFactory _http = new();
+    private readonly HandoffListenerFactory _http;
     private readonly WebApplication _app;
     private readonly List<PortListener> _listeners = [];
-    private readonly ClientConnections _clients = new();
-    private readonly RespServer _resp;
     private readonly UserKeeper _users;
     private readonly AccessControl _access;
     private readonly BackupService _backups;
     private readonly Endpoint _address;
     private IDisposable? _push;
+    private int _turn;
 
     /// <summary>Binds the ports. Nothing is served before <see cref="StartAsync"/>.</summary>
     /// <param name="options">The ports.</param>
     /// <param name="address">The address that others are told.</param>
-    /// <param name="loop">The loop that the engine runs on.</param>
-    /// <param name="engine">What answers.</param>
-    /// <param name="frames">Takes what nodes send.</param>
+    /// <param name="engines">What answers. The first one's loop accepts connections, which are then dealt out.</param>
     /// <param name="secret">What nodes prove first; null where the cluster has no secret.</param>
     /// <param name="tls">How TLS is spoken; null where it isn't.</param>
     /// <param name="clients">How many clients there may be.</param>
-    /// <param name="memory">The memory of the keys, for INFO and CONFIG; null where there are none.</param>
     /// <param name="audit">Takes what operators may have to account for; null where nobody asked for it.</param>
     /// <param name="directory">The node's data; null where it has none.</param>
     /// <param name="say">Is told what an operator should know.</param>
@@ -69,13 +65,10 @@ internal sealed class FrontEnds : IAsyncDisposable
     public FrontEnds(
         FrontOptions options,
         Endpoint address,
-        EventLoop loop,
-        IEngine engine,
-        IFrameReceiver frames,
+        IReadOnlyList<RunningEngine> engines,
         ClusterSecret? secret,
         TlsSettings? tls,
         ClientLimit clients,
-        IMemoryControl? memory,
         IAccessLog? audit,
         string? directory,
         Action<string> say,
@@ -83,12 +76,13 @@ internal sealed class FrontEnds : IAsyncDisposable
     {
         _options = options;
         _address = address;
-        _loop = loop;
-        _engine = engine;
+        _engines = engines;
+        _http = new HandoffListenerFactory { Loops = [.. engines.Select(static running => running.Loop)] };
+        (EventLoop loop, IEngine engine, IFrameReceiver frames, IMemoryControl? memory) = engines[0];
         _clientLimit = clients;
         _tls = tls;
         _respOptions = new RespOptions { MaxKeysReply = options.MaxKeysReply };
-        var gate = new LoopGate(loop, engine);
+        var gate = new LoopGate(engines);
         var clock = new SystemClock();
         var story = new AccessStory(audit, clock);
         engine.EventSource = story;
@@ -100,7 +94,12 @@ internal sealed class FrontEnds : IAsyncDisposable
             Memory = memory,
             MaxClients = clients.Most,
         };
-        _resp = new RespServer(gate, engine.View, clock, identity) { Access = _access, Routes = engine.Routes, Slow = engine.Requests.Slow, Messages = engine.Requests.Messages, Libraries = () => engine.Libraries, Say = say, RefusedConnections = () => clients.Refused };
+        var resp = new RespServer(gate, engine.View, clock, identity) { Access = _access, Routes = engine.Routes, Slow = engine.Requests.Slow, Messages = engine.Requests.Messages, Libraries = () => engine.Libraries, Say = say, RefusedConnections = () => clients.Refused };
+        _loops =
+        [
+            .. engines.Select((running, number) =>
+                new ClientLoop(running.Loop, number == 0 ? resp : resp.AddEngine(gate.OfEngine(number), running.Engine.Routes, running.Memory))),
+        ];
         var restOptions = new RestOptions
         {
             AllowedHosts = [.. options.AllowedHosts, address.Host],
@@ -108,7 +107,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             Clients = () => (clients.Count, clients.Most),
             CertificateEnd = () => tls is null ? null : new DateTimeOffset(tls.Identity.Certificate.NotAfter),
             Watch = new WatchHubOptions { Fatal = fail },
-            Commands = new RespCalls(_respOptions.ForCalls(), _resp, address.ToString(), work => loop.Post(new Posted(work))).CarryOutAsync,
+            Commands = new RespCalls(_respOptions.ForCalls(), resp, address.ToString(), work => loop.Post(new LoopWork(work))).CarryOutAsync,
         };
         _backups = new BackupService(
             new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries), options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, say, shown => engine.Backup = shown);
@@ -116,9 +115,9 @@ internal sealed class FrontEnds : IAsyncDisposable
         _users = new UserKeeper(options, directory, gate, _access, secret, say);
         IConnectionHandler? Handle(Protocol protocol) => protocol switch
         {
-            Protocol.Resp => new RespConnection(_respOptions, _resp, _clients, address.ToString()),
-            Protocol.NativeClient => new NativeConnection(gate, _access, _clients),
-            Protocol.Peer => new PeerConnectionHandler(frames, secret, tls?.PeerCertificate),
+            Protocol.Resp => new RespConnection(_respOptions, _loops, NextEngine(), address.ToString()),
+            Protocol.NativeClient => new NativeConnection(_loops[NextEngine()], _access),
+            Protocol.Peer => new PeerConnectionHandler(frames, secret, tls?.PeerCertificate) { Place = PlaceOfPeer },
             _ => null,
         };
         Listen(options.Port, Handle, only: null);
@@ -143,7 +142,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     {
         RespOptions options = _respOptions with { Cluster = true };
         IConnectionHandler? Handle(Protocol protocol) =>
-            protocol == Protocol.Resp && isOffered() ? new RespConnection(options, _resp, _clients, address) : null;
+            protocol == Protocol.Resp && isOffered() ? new RespConnection(options, _loops, NextEngine(), address) : null;
         Listen(port, Handle, new HashSet<Protocol> { Protocol.Resp });
     }
 
@@ -151,7 +150,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     public Task StartAsync()
     {
         _users.Start();
-        _resp.Start();
+        _loops[0].Resp.Start();
         _push = MetricsPush.Start(_options.OtlpEndpoint, _address.ToString(), _app.Services.GetRequiredService<NodeMetrics>());
         _backups.Start();
         return _app.StartAsync();
@@ -169,12 +168,12 @@ internal sealed class FrontEnds : IAsyncDisposable
 
         // HTTP refuses from now on, and watches end: they would go on for as long as their clients stay.
         _app.Lifetime.StopApplication();
-        var stopping = new Stopping(_loop, _engine, _clients, _resp);
+        Stopping[] stopping = [.. _loops.Zip(_engines, static (loop, running) => new Stopping(loop, running.Engine))];
         long beganMs = Environment.TickCount64;
         bool IsHttpTold() => _http.Connections == 0 || Environment.TickCount64 - beganMs >= HttpTold.TotalMilliseconds;
-        await UntilAsync(stopping, () => hasFailed() || (stopping.HasLetGo && IsHttpTold()), patience.Token);
+        await UntilAsync(stopping, () => hasFailed() || (Array.TrueForAll(stopping, static one => one.HasLetGo) && IsHttpTold()), patience.Token);
         await _app.StopAsync(patience.Token);
-        await UntilAsync(stopping, () => hasFailed() || stopping.IsQuiet, patience.Token);
+        await UntilAsync(stopping, () => hasFailed() || Array.TrueForAll(stopping, static one => one.IsQuiet), patience.Token);
     }
 
     /// <inheritdoc/>
@@ -187,14 +186,23 @@ internal sealed class FrontEnds : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
-    private async Task UntilAsync(Stopping stopping, Func<bool> isReached, CancellationToken patience)
+    private static async Task UntilAsync(Stopping[] stopping, Func<bool> isReached, CancellationToken patience)
     {
-        _loop.Post(stopping);
+        Array.ForEach(stopping, static one => one.Post());
         while (!isReached() && !patience.IsCancellationRequested)
         {
             await Task.Delay(StopPoll, CancellationToken.None);
-            _loop.Post(stopping);
+            Array.ForEach(stopping, static one => one.Post());
         }
+    }
+
+    /// <summary>The engines take turns with new clients.</summary>
+    private int NextEngine() => _turn = (_turn + 1) % _loops.Length;
+
+    private (EventLoop Loop, IFrameReceiver Receiver) PlaceOfPeer(ReadOnlySpan<byte> frame)
+    {
+        RunningEngine there = _engines[Engine.ReceiverOf(frame, _engines.Count)];
+        return (there.Loop, there.Frames);
     }
 
     private void CloseListeners() => _listeners.ForEach(listener => listener.Dispose());
@@ -203,7 +211,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     {
         if (port is { } number)
         {
-            _listeners.Add(PortListener.Open(_loop, new ListenerOptions
+            _listeners.Add(PortListener.Open(_loops[0].Loop, new ListenerOptions
             {
                 Addresses = ListenerOptions.AddressesFor(_options.Bind, number),
                 Handlers = handlers,
@@ -215,12 +223,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         }
     }
 
-    private sealed class Posted(Action work) : ILoopWork
-    {
-        public void Execute() => work();
-    }
-
-    private sealed class Stopping(EventLoop loop, IEngine engine, ClientConnections clients, RespServer resp) : ILoopWork
+    private sealed class Stopping(ClientLoop served, IEngine engine) : ILoopWork
     {
         private bool _hasLetGo;
         private bool _isQuiet;
@@ -229,8 +232,12 @@ internal sealed class FrontEnds : IAsyncDisposable
 
         public bool IsQuiet => Volatile.Read(ref _isQuiet);
 
+        public void Post() => served.Loop.Post(this);
+
         public void Execute()
         {
+            (EventLoop loop, RespServer resp) = served;
+            ClientConnections clients = served.Clients;
             if (!clients.IsStopping)
             {
                 clients.Stop(loop.NowMicros);

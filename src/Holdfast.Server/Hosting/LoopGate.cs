@@ -9,16 +9,23 @@ namespace Holdfast.Server.Hosting;
 /// The gate of a node to its front ends. Sessions on the engine's own thread go straight in; requests from other threads are
 /// copied and posted to it.
 /// </summary>
-internal sealed class LoopGate(EventLoop loop, IEngine engine) : IRequestGate
+/// <param name="engines">The node's engines. The first knows when all can serve.</param>
+/// <param name="own">The one that it leads to.</param>
+internal sealed class LoopGate(IReadOnlyList<RunningEngine> engines, int own = 0) : IRequestGate
 {
-    /// <inheritdoc/>
-    public int PartitionCount => engine.PartitionCount;
+    private readonly IEngine _first = engines[0].Engine;
 
     /// <inheritdoc/>
-    public int MaxValueBytes => engine.MaxValueBytes;
+    public int PartitionCount => _first.PartitionCount;
 
     /// <inheritdoc/>
-    public IRequestSession Open(IReplySink sink) => new Session(loop, engine.Open(sink));
+    public int MaxValueBytes => _first.MaxValueBytes;
+
+    /// <inheritdoc/>
+    public IRequestSession Open(IReplySink sink) => new Session(engines[own].Loop, engines[own].Engine.Open(sink));
+
+    /// <inheritdoc/>
+    public IRequestGate OfEngine(int number) => number == own ? this : new LoopGate(engines, number);
 
     private sealed class Session(EventLoop loop, IRequestSession inner) : IRequestSession
     {

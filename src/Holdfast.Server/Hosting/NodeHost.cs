@@ -1,10 +1,10 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Holdfast.Api;
 using Holdfast.Disk;
 using Holdfast.Disk.Faults;
 using Holdfast.Keyspace;
 using Holdfast.Net.Listening;
-using Holdfast.Net.Loop;
 using Holdfast.Net.Peers;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
@@ -16,10 +16,10 @@ using Endpoint = Holdfast.Client.Endpoint;
 namespace Holdfast.Server.Hosting;
 
 /// <summary>
-/// One node, whole: its directory, its engine on a loop's thread, its ports. Opens, runs until stopped or failed, and closes in the
+/// One node, whole: its directory, its engines, each on a loop's thread, its ports. Opens, runs until stopped or failed, and closes in the
 /// reverse order.
 /// </summary>
-internal sealed class NodeHost : IHost
+internal sealed class NodeHost : IHost, ISiblingPost
 {
     private readonly ServerOptions _options;
     private readonly Endpoint _address;
@@ -27,12 +27,7 @@ internal sealed class NodeHost : IHost
     private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly RealDisk _disk;
     private readonly FaultyDisk? _faulty;
-    private readonly EventLoop _loop;
-    private readonly EngineTask _task;
-    private readonly PeerTransport _transport;
-    private readonly DiskLanes _lanes;
-    private readonly Engine _engine;
-    private readonly DiskMonitor _monitor;
+    private readonly EngineHost[] _engines;
     private readonly AuditLog? _audit;
     private readonly FrontEnds _front;
     private readonly TlsKeeper? _tls;
@@ -50,27 +45,20 @@ internal sealed class NodeHost : IHost
         var arena = new KeyspaceArena();
         EngineOptions engineOptions = NodeSettings.EngineOptionsOf(self, options, address, _disk.TotalBytes);
         RecoveredNode recovered = NodeRecovery.Open(
-            disk, engineOptions, arena, NodeSettings.SegmentBytesFor(_disk.FreeBytes), options.Fsync, random, new PoolWorkers(Environment.ProcessorCount));
+            disk, engineOptions, arena, NodeSettings.SegmentBytesFor(_disk.FreeBytes / engineOptions.Engines), options.Fsync, random, new PoolWorkers(Environment.ProcessorCount));
         RecoveryReport = recovered.Report;
-        _loop = new EventLoop(NodeSettings.LoopOptionsOf(options, $"holdfast {self}", new NodeReporter(_log, Fail)));
-        _task = new EngineTask(new Strangers(hasSecret: secret is not null));
-        _transport = new PeerTransport(_loop, new PeerTransportOptions { Secret = secret, Tls = tls?.Settings }, _task);
-        Engine? engine = null;
-        var completed = new CompletedWork(_loop, work => engine!.Complete(work));
-        _lanes = new DiskLanes(disk, completed.Add, Fail, NodeSettings.MaxPollMicrosOf(options));
-        _engine = engine = new Engine(engineOptions, recovered, _transport, _lanes, random, _loop.NowMicros);
+        var parts = new NodeParts(options, engineOptions, disk, () => _disk.TotalBytes, new PeerTransportOptions { Secret = secret, Tls = tls?.Settings }, log, Fail);
+        var counts = new RequestCounts();
+        SiblingPorts? PortsOf(Seat seat) => seat.Count == 1 ? null : new SiblingPorts(this, seat.IsFirst ? counts : counts.AddPart());
+        _engines = [.. recovered.Others.Prepend(recovered).Select(part => new EngineHost(parts, part, random.Fork(), PortsOf(part.Seat)))];
         RecoveryGarbage.Release();
-        _engine.WhenRemoved = Fail;
-        _task.Attach(_engine, _lanes);
-        _loop.SetTask(_task);
-        _monitor = new DiskMonitor(disk, () => _disk.TotalBytes, _lanes, _loop, _engine, Fail);
         _audit = AuditLog.Open(options.AuditLog, log.Say);
-        _front = new FrontEnds(options, address, _loop, _engine, _task, secret, tls?.Settings, clients, memory: _engine, _audit, options.Data, log.Say, Fail);
+        _front = new FrontEnds(options, address, [.. _engines.Select(static engine => engine.Running)], secret, tls?.Settings, clients, _audit, options.Data, log.Say, Fail);
         ListenToClusterClients();
     }
 
     /// <inheritdoc/>
-    public ClusterViewSource View => _engine.View;
+    public ClusterViewSource View => First.View;
 
     /// <summary>What the node found in its directory.</summary>
     public string RecoveryReport { get; }
@@ -87,6 +75,8 @@ internal sealed class NodeHost : IHost
     /// <inheritdoc/>
     public Task<Exception> Failed => _failed.Task;
 
+    private Engine First => _engines[0].Engine;
+
     /// <summary>Opens a node and starts it. Nodes of one process share the limit of clients.</summary>
     /// <exception cref="NodeStoppedException">It can't start.</exception>
     /// <exception cref="DiskException">Its directory can't be used.</exception>
@@ -97,8 +87,7 @@ internal sealed class NodeHost : IHost
         TlsKeeper? tls = TlsKeeper.Start(options.Tls, log.Say);
         var host = new NodeHost(self, options, await OwnAddress.OfAsync(options), secret, tls, clients, log);
         await host._front.StartAsync();
-        host._monitor.Start();
-        host._loop.Start();
+        Array.ForEach(host._engines, static engine => engine.Start());
         return host;
     }
 
@@ -108,17 +97,16 @@ internal sealed class NodeHost : IHost
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        _monitor.Dispose();
         _tls?.Dispose();
         await _front.DisposeAsync();
         _audit?.Dispose();
-        _loop.Dispose();
-        _lanes.Dispose();
-        _transport.Dispose();
-        _engine.Dispose();
+        Array.ForEach(_engines, static engine => engine.Dispose());
         _faulty?.Dispose();
         _disk.Dispose();
     }
+
+    /// <inheritdoc/>
+    void ISiblingPost.Send(int engine, Letter letter) => _engines[engine].Letters.Add(letter);
 
     private void Fail(Exception failure) => _failed.TrySetResult(failure);
 
@@ -132,7 +120,7 @@ internal sealed class NodeHost : IHost
         string address = (_address with { Port = port }).ToString();
         try
         {
-            _front.ListenToClusterClients(port, address, () => _engine.OffersClusterPort);
+            _front.ListenToClusterClients(port, address, () => First.OffersClusterPort);
         }
         catch (SocketException failure) when (_options.RespClusterPort is null)
         {
@@ -141,7 +129,7 @@ internal sealed class NodeHost : IHost
             return;
         }
 
-        _engine.RespClusterPort = port;
+        First.RespClusterPort = port;
         ClusterAddress = address;
     }
 }

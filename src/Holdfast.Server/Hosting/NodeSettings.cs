@@ -25,6 +25,12 @@ internal static class NodeSettings
     /// <summary>On a small disk a segment is smaller, so that the reserve of four does not take most of it.</summary>
     private const long SegmentsADisk = 64;
 
+    /// <summary>An engine keeps a core busy, and its log, the kernel's network and HTTP need some beside it.</summary>
+    private const int CoresAnEngine = 4;
+
+    /// <summary>With more, each would have a single one of the usual 16 partitions.</summary>
+    private const int MostEnginesByCores = 8;
+
     /// <summary>The program's version.</summary>
     public static string Version { get; } =
         typeof(NodeSettings).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0.0.0";
@@ -47,6 +53,7 @@ internal static class NodeSettings
             Replicas = options.Replicas,
             PartitionBy = options.PartitionBy,
             MaxValueBytes = options.MaxValueBytes,
+            Engines = EnginesOf(options),
             Given = options.Given,
             MaxMemoryBytes = options.MaxMemoryBytes ?? 0,
             EvictionPolicy = options.EvictionPolicy,
@@ -67,6 +74,9 @@ internal static class NodeSettings
             UnixOffsetMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - Environment.TickCount64,
         };
     }
+
+    /// <summary>How many engines a node is to run.</summary>
+    public static int EnginesOf(ServerOptions options) => options.Engines ?? Math.Clamp(Environment.ProcessorCount / CoresAnEngine, 1, MostEnginesByCores);
 
     /// <summary>The options for a proxy that nodes reach at an address.</summary>
     public static EngineOptions EngineOptionsOf(FrontOptions options, Endpoint address) => new()

@@ -38,8 +38,8 @@ internal sealed class ProxyLink : IDisposable
     /// <summary>What brings requests to the nodes.</summary>
     public ProxyEngine Engine { get; }
 
-    /// <summary>Takes what nodes send.</summary>
-    public IFrameReceiver Frames => _task;
+    /// <summary>What front ends need of it.</summary>
+    public RunningEngine Running => new(Loop, Engine, _task, Memory: null);
 
     /// <inheritdoc cref="IHost.Failed"/>
     public Task<Exception> Failed => _failed.Task;

@@ -100,6 +100,7 @@ public static class DevProgram
         ],
         Data = Path.Combine(options.Data, string.Create(CultureInfo.InvariantCulture, $"node-{id}")),
         Backups = options.Backups,
+        Engines = 1,
         ClusterSecretFile = options.ClusterSecretFile ?? Path.Combine(options.Data, "cluster-secret"),
         SecretWaitsForUsers = options.ClusterSecretFile is null,
         Tls = options.Tls,

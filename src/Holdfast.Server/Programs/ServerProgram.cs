@@ -16,11 +16,6 @@ public static class ServerProgram
             return Fail(null, $"--bind {bind} would serve the network without encryption and users: add --tls-cert and --cluster-secret-file, or add --insecure if that is meant");
         }
 
-        if (options.Engines > 1)
-        {
-            return Fail(null, "more than one engine is not in this version yet; leave --engines out");
-        }
-
         NodeId self;
         try
         {

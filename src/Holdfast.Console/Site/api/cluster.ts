@@ -51,6 +51,8 @@ export interface NodeBody {
   readonly replicas: number;
   readonly memory_bytes: number;
   readonly max_memory_bytes?: number;
+  /** Left out for one. */
+  readonly engines?: number;
   /** Left out for `noeviction`. */
   readonly maxmemory_policy?: string;
   /** As a leader, since it started. */

@@ -1,0 +1,74 @@
+using System.Collections.Concurrent;
+using Holdfast.Resp.PubSub;
+
+namespace Holdfast.Resp.Server;
+
+/// <summary>The open sessions of a node, on all its engines. Thread-safe.</summary>
+internal sealed class ClientList
+{
+    private const long RelieveMs = 1_000;
+
+    private readonly ConcurrentDictionary<long, RespClient> _clients = new();
+    private long _lastId;
+    private long _uncounted;
+    private long _relievedMs;
+
+    /// <summary>How many there are.</summary>
+    public int Count => _clients.Count;
+
+    /// <summary>How many connections were opened since the start, or since <see cref="ResetReceived"/>.</summary>
+    public long Received => Interlocked.Read(ref _lastId) - Interlocked.Read(ref _uncounted);
+
+    /// <summary>What they have left unread of their replies.</summary>
+    public BacklogSum Unread { get; } = new();
+
+    /// <summary>All of them, by number.</summary>
+    public IEnumerable<RespClient> All => _clients.Values.OrderBy(client => client.Id);
+
+    /// <summary>The one of a number; null when there is none.</summary>
+    public RespClient? Find(long id) => _clients.GetValueOrDefault(id);
+
+    /// <summary>Takes a new session in. One for a call is no connection that INFO counts.</summary>
+    public RespClient Add(string remoteAddress, string localAddress, IRespOutput output, UnreadReplies unread, bool isCall, long nowMs)
+    {
+        if (isCall)
+        {
+            Interlocked.Increment(ref _uncounted);
+        }
+
+        RespClient client = new(Interlocked.Increment(ref _lastId), remoteAddress, localAddress, output, unread, nowMs);
+        _clients[client.Id] = client;
+        return client;
+    }
+
+    /// <summary>Lets a session go.</summary>
+    public void Remove(RespClient client) => _clients.TryRemove(client.Id, out _);
+
+    /// <summary>Counts connections anew.</summary>
+    public void ResetReceived() => Interlocked.Exchange(ref _uncounted, Interlocked.Read(ref _lastId));
+
+    /// <summary>Where far more is unread than clients are to leave, cuts off those that have stopped reading, those with most first.</summary>
+    public void Relieve(RespOptions options, long nowMs)
+    {
+        if (Unread.Bytes > 2 * options.MaxUnsentBytesOfAll && nowMs - Volatile.Read(ref _relievedMs) >= RelieveMs)
+        {
+            Volatile.Write(ref _relievedMs, nowMs);
+            CutOffStuck(2 * options.MaxUnsentBytesOfAll, nowMs);
+        }
+    }
+
+    private void CutOffStuck(long most, long nowMs)
+    {
+        long left = Unread.Bytes;
+        foreach (RespClient stuck in _clients.Values.Where(client => client.Unread.IsStuck(nowMs)).OrderByDescending(client => client.Unread.Bytes))
+        {
+            if (left <= most)
+            {
+                return;
+            }
+
+            left -= stuck.Unread.Bytes;
+            stuck.Kill();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Protocol;
+
+namespace Holdfast.Resp;
+
+// On a node with several engines a session is served by one of them at a time, and moves when a command belongs on another (docs/adr/0048).
+public sealed partial class RespSession
+{
+    // Null on the way from one engine to the next.
+    private volatile RespServer? _servedBy;
+    private bool _staysAtFirst;
+
+    /// <summary>The engine that the session is to go to before it takes more input; null while it stays. The host calls <see cref="Leave"/> and <see cref="Arrive"/>.</summary>
+    public int? NextEngine { get; set; }
+
+    /// <summary>The last call on this engine's thread.</summary>
+    public void Leave()
+    {
+        _servedBy = null;
+        _gate.Dispose();
+    }
+
+    /// <summary>The first call on the thread of <see cref="NextEngine"/>.</summary>
+    public void Arrive()
+    {
+        _servedBy = Server = Server.Engines[NextEngine!.Value];
+        NextEngine = null;
+        _gate = Server.Gate.Open(this);
+    }
+
+    /// <summary>Whether the command at hand has to wait until the session has moved.</summary>
+    private bool MovesFirst(CommandSpec spec, in RespCommand command)
+    {
+        if (Server.Engines.Count == 1 || _isCall)
+        {
+            return false;
+        }
+
+        _staysAtFirst |= spec.RunsAt == RunsAt.FirstEngine;
+        int engine = _staysAtFirst ? 0 : EngineOfScript(spec, command);
+        if (engine == Server.Engine)
+        {
+            return false;
+        }
+
+        _waitsForPending = _pending.Count > 0;
+        NextEngine = _waitsForPending ? null : engine;
+        return true;
+    }
+
+    /// <summary>
+    /// Scripts borrow large collections from their own engine, and those on the same keys run together there. One may run anywhere, though, so none waits to be moved.
+    /// </summary>
+    private int EngineOfScript(CommandSpec spec, in RespCommand command) =>
+        _pending.Count == 0 && Server.Gate.PartitionCount > 0 && spec.TakesCount(command.Count) && spec.Keys.In(command) is { Count: > 0 } keys && Server.Routes is { } routes
+            ? routes.EngineOf(routes.PartitionOf(routes.SlotOf(command[keys.First])))
+            : Server.Engine;
+}

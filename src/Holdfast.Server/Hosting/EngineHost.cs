@@ -1,0 +1,71 @@
+using Holdfast.Disk;
+using Holdfast.Net.Loop;
+using Holdfast.Net.Peers;
+using Holdfast.Primitives;
+using Holdfast.Runtime;
+using Holdfast.Runtime.Recovery;
+
+namespace Holdfast.Server.Hosting;
+
+/// <summary>What all engines of a node are made with.</summary>
+/// <param name="Options">What the operator said.</param>
+/// <param name="Engine">What an engine needs of that.</param>
+/// <param name="Disk">The data directory.</param>
+/// <param name="DiskBytes">Gives the size of its disk.</param>
+/// <param name="Transport">How other nodes are reached.</param>
+/// <param name="Log">Is told of connections that fail.</param>
+/// <param name="Fail">Ends the node.</param>
+internal sealed record NodeParts(
+    ServerOptions Options, EngineOptions Engine, IDisk Disk, Func<long> DiskBytes, PeerTransportOptions Transport, NodeLog Log, Action<Exception> Fail);
+
+/// <summary>One engine of a node with all that it has to itself: a loop's thread, connections to the other nodes, and threads for its log and snapshots.</summary>
+internal sealed class EngineHost : IDisposable
+{
+    private readonly EventLoop _loop;
+    private readonly PeerTransport _transport;
+    private readonly DiskLanes _lanes;
+    private readonly DiskMonitor _monitor;
+
+    /// <summary>Makes it. It runs from <see cref="Start"/> on.</summary>
+    public EngineHost(NodeParts node, RecoveredNode recovered, SeededRandom random, SiblingPorts? siblings)
+    {
+        string name = recovered.Seat.IsFirst ? $"holdfast {node.Engine.Self}" : $"holdfast {node.Engine.Self}.{recovered.Seat.Number}";
+        _loop = new EventLoop(NodeSettings.LoopOptionsOf(node.Options, name, new NodeReporter(node.Log, node.Fail)));
+        var task = new EngineTask(new Strangers(hasSecret: node.Transport.Secret is not null));
+        _transport = new PeerTransport(_loop, node.Transport, task);
+        var completed = new Inbox<DiskWork>(_loop, work => Engine!.Complete(work));
+        _lanes = new DiskLanes(node.Disk, completed.Add, node.Fail, NodeSettings.MaxPollMicrosOf(node.Options));
+        Engine = new Engine(node.Engine, recovered, _transport, _lanes, random, _loop.NowMicros, siblings) { WhenRemoved = node.Fail };
+        Letters = new Inbox<Letter>(_loop, Engine.Receive);
+        task.Attach(Engine, _lanes);
+        _loop.SetTask(task);
+        _monitor = new DiskMonitor(node.Disk, node.DiskBytes, _lanes, _loop, Engine, node.Fail);
+        Running = new RunningEngine(_loop, Engine, task, Engine);
+    }
+
+    /// <summary>The engine.</summary>
+    public Engine Engine { get; }
+
+    /// <summary>Takes what the other engines tell it.</summary>
+    public Inbox<Letter> Letters { get; }
+
+    /// <summary>What front ends need of it.</summary>
+    public RunningEngine Running { get; }
+
+    /// <summary>Starts its threads.</summary>
+    public void Start()
+    {
+        _monitor.Start();
+        _loop.Start();
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _monitor.Dispose();
+        _loop.Dispose();
+        _lanes.Dispose();
+        _transport.Dispose();
+        Engine.Dispose();
+    }
+}
