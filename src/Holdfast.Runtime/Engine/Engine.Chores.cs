@@ -170,7 +170,12 @@ public sealed partial class Engine
             SendReport(_peers.All);
         }
 
-        long bytes = _watching.IsWanted(_nowMicros) ? long.MaxValue : WatchInterest.UnwatchedBytes;
+        if (_seat.IsFirst)
+        {
+            _unwatched.Keep(_watching.IsWanted(_nowMicros), _groups, hasSiblings: _mail is not null);
+        }
+
+        long bytes = _watching.KeptBytes(_nowMicros);
         foreach (PartitionReplica replica in _groups.Partitions)
         {
             replica.Machine.State.KeepHistory(bytes);

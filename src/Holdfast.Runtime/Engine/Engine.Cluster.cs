@@ -22,7 +22,7 @@ public sealed partial class Engine
             return;
         }
 
-        _watching.Watched(_nowMicros);
+        _watching.Restarted(_recovered.WasUnwatched, _nowMicros);
         if (_seat.IsFirst)
         {
             _startedMicros = _manifest.Current.Map is null ? null : _nowMicros;

@@ -60,6 +60,7 @@ public sealed partial class Engine : IEngine
     private readonly Evictor _evictor;
     private readonly Admission _admission;
     private readonly WatchInterest _watching;
+    private readonly UnwatchedMark _unwatched;
     private readonly Router _router;
     private readonly MessageHub _hub;
     private readonly Coordinator _transactions;
@@ -131,6 +132,7 @@ public sealed partial class Engine : IEngine
         Adopt(new MemorySettings(options.MaxMemoryBytes, options.EvictionPolicy, options.EvictionSamples));
         _admission = new Admission(options.Self, _memory, _evictor);
         _watching = new WatchInterest((long)options.HistoryMs);
+        _unwatched = new UnwatchedMark(_manifest);
         _router = new Router(options, _table, _forwarder, _admission, _wallClock) { Counts = siblings?.Counts ?? new RequestCounts() };
         if (_mail is not null)
         {

@@ -72,7 +72,9 @@ internal sealed partial class GroupReplay
 
         if (_loader is not null)
         {
-            Groups[_snapshotGroup].Keyspace = _loader.Complete();
+            KeyspaceState keyspace = Groups[_snapshotGroup].Keyspace = _loader.Complete();
+            keyspace.KeepHistory(_historyBytes);
+            keyspace.Reclaim(long.MaxValue);
         }
 
         _system = null;

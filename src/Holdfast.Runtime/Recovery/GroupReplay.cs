@@ -3,6 +3,7 @@ using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Placing;
+using Holdfast.Runtime.Space;
 using Holdfast.Runtime.SystemGroup;
 using Holdfast.Storage;
 using Holdfast.Wire.Control;
@@ -27,6 +28,7 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
     private readonly KeyspaceArena _arena = arena;
     private readonly List<Entry> _decoded = [];
     private readonly EntryBlockPool _blocks = new(TailBytes);
+    private readonly long _historyBytes = UnwatchedMark.IsIn(manifest) ? WatchInterest.UnwatchedBytes : long.MaxValue;
     private (Stage Stage, GroupId Group, string What)? _damage;
 
     /// <summary>When damage shows.</summary>
@@ -205,6 +207,7 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         {
             recovered.Keyspace = new KeyspaceState(_arena, KeyspaceOptions());
             recovered.Keyspace.PostponeOrder();
+            recovered.Keyspace.KeepHistory(_historyBytes);
         }
 
         return recovered;

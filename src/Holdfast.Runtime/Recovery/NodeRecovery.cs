@@ -70,8 +70,14 @@ public static class NodeRecovery
             Array.ForEach(engines, static engine => engine.Rescue());
             manifest.PendingRescue = null;
             EngineLogs.ClearUp(disk, manifest, logs);
+            bool wasUnwatched = UnwatchedMark.IsIn(manifest);
             bool isCounted = TryCountStart(disk, manifest, engines.Aggregate(0UL, static (sum, engine) => sum + engine.Written), random) && synced;
-            RecoveredNode recovered = NodeOf(engines, isCounted, hindrance);
+            RecoveredNode recovered = NodeOf(engines, hindrance);
+            foreach (RecoveredNode part in recovered.Others.Prepend(recovered))
+            {
+                (part.IsCounted, part.WasUnwatched) = (isCounted, wasUnwatched);
+            }
+
             recovered.HasDamagedFiles = DamagedFiles.Exist(disk);
             return recovered;
         }
@@ -92,7 +98,7 @@ public static class NodeRecovery
         {
             ReadAll(engines, workers: null);
             Array.ForEach(engines, static engine => engine.ApplyAll());
-            return look(NodeOf(engines, isCounted: false, hindrance: null));
+            return look(NodeOf(engines, hindrance: null));
         }
         finally
         {
@@ -114,11 +120,10 @@ public static class NodeRecovery
         steps.Run();
     }
 
-    private static RecoveredNode NodeOf(EngineRecovery[] engines, bool isCounted, string? hindrance)
+    private static RecoveredNode NodeOf(EngineRecovery[] engines, string? hindrance)
     {
         string report = string.Join("; ", engines.SelectMany(static engine => engine.Findings).Append(hindrance).OfType<string>());
         RecoveredNode[] all = [.. engines.Select(engine => engine.ToNode(report, engines))];
-        Array.ForEach(all, node => node.IsCounted = isCounted);
         all[0].Others = all[1..];
         return all[0];
     }

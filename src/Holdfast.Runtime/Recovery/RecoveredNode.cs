@@ -46,6 +46,9 @@ public sealed class RecoveredNode
     /// <summary>Whether the manifest's mark holds: this start is counted, and what the log has written is durable.</summary>
     internal bool IsCounted { get; set; }
 
+    /// <summary>Whether nobody watched when the node stopped (<see cref="UnwatchedMark"/>).</summary>
+    internal bool WasUnwatched { get; set; }
+
     /// <summary>Whether there are files of a damaged directory that this one took the place of.</summary>
     internal bool HasDamagedFiles { get; set; }
 

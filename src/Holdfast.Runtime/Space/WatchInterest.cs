@@ -14,14 +14,33 @@ internal sealed class WatchInterest(long keptMs)
     private const long NewsMicros = 5_000_000;
 
     private long? _lastMicros;
+    private long _inDoubtUntilMicros = long.MinValue;
 
-    /// <summary>Whether whole histories are to be kept.</summary>
+    /// <summary>Whether somebody watches, or did so lately.</summary>
     public bool IsWanted(long nowMicros) => _lastMicros is { } last && nowMicros - last < keptMs * 1000;
+
+    /// <summary>The most that a partition is to keep now, in bytes.</summary>
+    public long KeptBytes(long nowMicros) => IsWanted(nowMicros) || nowMicros < _inDoubtUntilMicros ? long.MaxValue : UnwatchedBytes;
 
     /// <summary>How long ago somebody watched, in ms; the largest number when nobody did.</summary>
     public ulong AgoMs(long nowMicros) => _lastMicros is { } last ? (ulong)(nowMicros - last) / 1000 : ulong.MaxValue;
 
-    /// <summary>Somebody watches at this node, or may have until it started.</summary>
+    /// <summary>The node starts again. A watch may have begun at another node meanwhile, which will say so in a moment.</summary>
+    /// <param name="wasUnwatched">Whether nobody is known to have watched when it stopped.</param>
+    /// <param name="nowMicros">The time.</param>
+    public void Restarted(bool wasUnwatched, long nowMicros)
+    {
+        if (wasUnwatched)
+        {
+            _inDoubtUntilMicros = nowMicros + NewsMicros;
+        }
+        else
+        {
+            Watched(nowMicros);
+        }
+    }
+
+    /// <summary>Somebody watches at this node.</summary>
     public void Watched(long nowMicros) => _lastMicros = nowMicros;
 
     /// <summary>Another node says that somebody watched, so long ago.</summary>

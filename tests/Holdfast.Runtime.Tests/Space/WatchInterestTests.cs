@@ -69,6 +69,55 @@ public class WatchInterestTests
         Assert.False(HaveGaps(10));
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void A_node_that_restarts_keeps_whole_histories_only_if_somebody_may_have_watched(bool watches, bool startsUnmarked)
+    {
+        using TestCluster cluster = TestCluster.Formed(nodes: 1, partitions: 1);
+        var sink = new RecordingSink();
+        ulong id = 0;
+        void Ask(byte[] request)
+        {
+            cluster[0].Engine.Open(sink).Submit(request);
+            cluster.Until(() => sink.Find(id) is not null);
+        }
+
+        void Change(int count)
+        {
+            for (int i = 0; i < count; i++)
+            {
+                Ask(Fakes.Requests.Put(++id, "key", new string('x', 1_000_000)));
+            }
+
+            cluster.Steps(200);
+        }
+
+        Change(3);
+        if (watches)
+        {
+            Ask(Fakes.Requests.Encode(new Request { Id = ++id, Operation = Operation.Changes, Flags = RequestFlags.FromNow }));
+            cluster.Steps(100);
+        }
+
+        Change(7);
+        cluster.Crash(0);
+        if (startsUnmarked)
+        {
+            // As a start of an older program, this one leaves the mark as it is.
+            cluster.Restart(0);
+            cluster.Crash(0);
+        }
+
+        cluster.Restart(0);
+        Assert.Equal(watches || startsUnmarked, StateOf(cluster, 0).HistoryFloor.Value == 0);
+
+        cluster.Steps(6_000);
+        Change(7);
+        Assert.Equal(watches || startsUnmarked, StateOf(cluster, 0).HistoryFloor.Value <= 10);
+    }
+
     private static KeyspaceState StateOf(TestCluster cluster, uint node) =>
         ((PartitionReplica)cluster[node].Engine.FindReplica(new Primitives.PartitionId(0).Group)!).Machine.State;
 }

@@ -134,6 +134,7 @@ public class ControlFormatTests
         Manifest.skipped=7 UInt64
         Manifest.spoiled_states=16 Message SpoiledState repeated
         Manifest.takes_place=19 Bool
+        Manifest.unwatched_start=22 Fixed64
         Member.address=2 String
         Member.id=1 UInt32
         Member.incarnation=3 Fixed64
