@@ -10,6 +10,12 @@ public sealed partial class LoopConnection
     private bool _tellsDrained;
     private bool _hasSaidEnd;
 
+    /// <summary>All bytes that were written so far, sent or not.</summary>
+    public long WrittenOutput => _output.Sent + _output.Pending;
+
+    /// <summary>Its socket, while bytes can be given to that as they are; else null.</summary>
+    internal int? DirectDescriptor => _state == State.Open && _channel is null && !_isWaitingToWrite ? _fd : null;
+
     internal void OnOutputWritten()
     {
         if (!_isDirty && !_isWaitingToWrite)

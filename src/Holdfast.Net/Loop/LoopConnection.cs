@@ -1,8 +1,8 @@
-using System.Buffers;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Holdfast.Net.Linux;
 using Holdfast.Net.Tls;
+using Holdfast.Primitives;
 
 namespace Holdfast.Net.Loop;
 
@@ -63,7 +63,7 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
     /// Where replies are written. What was advanced over is sent at the end of the iteration, in one system call. After the
     /// connection closed it takes bytes and drops them.
     /// </summary>
-    public IBufferWriter<byte> Output => _output;
+    public IDirectWriter Output => _output;
 
     /// <summary>Bytes written that the kernel has not taken yet.</summary>
     public long PendingOutput => _output.Pending;

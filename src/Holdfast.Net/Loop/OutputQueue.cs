@@ -5,15 +5,35 @@ using Holdfast.Primitives;
 namespace Holdfast.Net.Loop;
 
 /// <summary>A connection's output: a chain of chunks that is written at its end and sent from its front.</summary>
-internal sealed unsafe class OutputQueue(LoopConnection owner) : IBufferWriter<byte>
+internal sealed unsafe class OutputQueue(LoopConnection owner) : IDirectWriter
 {
     private const int MaxVectors = 64;
+
+    /// <summary>To copy less costs less than the two system calls.</summary>
+    private const int LeastDirectBytes = 256 * 1024;
 
     private OutputChunk? _first;
     private OutputChunk? _last;
     private bool _isClosed;
 
     internal long Pending { get; private set; }
+
+    /// <summary>The bytes that the kernel has taken so far.</summary>
+    internal long Sent { get; private set; }
+
+    public void WriteLong(ReadOnlySpan<byte> bytes)
+    {
+        // An error stays, so the next flush meets it.
+        if (bytes.Length >= LeastDirectBytes && owner.DirectDescriptor is { } fd && Send(fd, channel: null, OutputChunk.StandardBytes, out _) >= 0 && Pending == 0)
+        {
+            // No more than a flush sends: with 16 MiB at once, others waited twice as long.
+            int sent = Math.Max(0, TcpSocket.Send(fd, bytes[..Math.Min(bytes.Length, owner.Loop.Options.WriteBytes)]));
+            Sent += sent;
+            bytes = bytes[sent..];
+        }
+
+        this.Write(bytes);
+    }
 
     public void Advance(int count)
     {
@@ -62,6 +82,7 @@ internal sealed unsafe class OutputQueue(LoopConnection owner) : IBufferWriter<b
             isBlocked = sent < offered;
             total += sent;
             Pending -= sent;
+            Sent += sent;
             Drop(sent);
         }
 

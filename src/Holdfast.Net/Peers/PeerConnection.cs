@@ -72,10 +72,10 @@ internal sealed class PeerConnection(PeerDialer dialer, PeerHandle peer, PeerAdd
             return false;
         }
 
-        IBufferWriter<byte> output = connection.Output;
+        IDirectWriter output = connection.Output;
         BinaryPrimitives.WriteUInt32LittleEndian(output.GetSpan(PeerFraming.LengthBytes), (uint)frame.Length);
         output.Advance(PeerFraming.LengthBytes);
-        output.Write(frame);
+        output.WriteLong(frame);
         return true;
     }
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using Holdfast.Primitives;
 
 namespace Holdfast.Resp.Protocol;
 
@@ -43,7 +44,15 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool resp3, Erro
         if (value.Length > WholeBytes)
         {
             Number((byte)'$', value.Length);
-            output.Write(value);
+            if (output is IDirectWriter direct)
+            {
+                direct.WriteLong(value);
+            }
+            else
+            {
+                output.Write(value);
+            }
+
             output.Write("\r\n"u8);
             return;
         }

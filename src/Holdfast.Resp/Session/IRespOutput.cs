@@ -14,6 +14,9 @@ public interface IRespOutput
     /// <summary>The bytes written to <see cref="Writer"/> that the connection has not taken yet. Above a limit the session takes no input.</summary>
     long UnsentBytes { get; }
 
+    /// <summary>Grows by each byte that is written during a call of the session, also if it is sent at once.</summary>
+    long WrittenBytes => UnsentBytes;
+
     /// <summary>
     /// Something was written, or <see cref="RespSession.WantsInput"/> or <see cref="RespSession.CloseAfterFlush"/> may have
     /// changed. It is the last thing that the session does in a call. Out of <see cref="RespSession.OnReplies"/> the host may

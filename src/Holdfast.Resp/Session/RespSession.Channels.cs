@@ -37,10 +37,10 @@ public sealed partial class RespSession : IMessageSink
         }
 
         ReadClock();
-        long unsent = _output.UnsentBytes;
+        long written = _output.WrittenBytes;
         IBufferWriter<byte> output = MayTellNow ? _output.Writer : _later ??= new();
         PushText.Write(new RespWriter(output, Client.Resp3), message);
-        Server.Statistics.Give(_output.UnsentBytes - unsent);
+        Server.Statistics.Give(_output.WrittenBytes - written);
         if (_backlog!.IsTooMuch(WaitingBytes, _nowMs))
         {
             Server.Messages.Cut();

@@ -53,7 +53,7 @@ public sealed partial class RespSession
         }
 
         ReadClock();
-        long unsent = _output.UnsentBytes;
+        long written = _output.WrittenBytes;
         if (_startsTracking is not null && Server.Changes.IsStarting)
         {
             Server.Tracker.WakeLater(tracking);
@@ -67,7 +67,7 @@ public sealed partial class RespSession
         SendInvalidations();
         if (!_disposed)
         {
-            Server.Statistics.Give(_output.UnsentBytes - unsent);
+            Server.Statistics.Give(_output.WrittenBytes - written);
             _output.Changed();
         }
     }

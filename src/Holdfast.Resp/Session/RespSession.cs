@@ -124,7 +124,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
         ReadClock();
         Client.ActiveMs = _nowMs;
         _waitsForPending = false;
-        long unsent = _output.UnsentBytes;
+        long written = _output.WrittenBytes;
         int consumed = 0;
         while (consumed < input.Length && TakesCommands)
         {
@@ -149,7 +149,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
         CountUnread();
         Client.InputBytes = input.Length - consumed;
         Server.Statistics.Take(consumed, _nowMs);
-        Server.Statistics.Give(_output.UnsentBytes - unsent);
+        Server.Statistics.Give(_output.WrittenBytes - written);
         TellLater();
         HandOver();
         _output.Changed();
@@ -165,7 +165,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
         }
 
         ReadClock();
-        long unsent = _output.UnsentBytes;
+        long written = _output.WrittenBytes;
         while (!replies.IsEmpty)
         {
             OperationStatus status = Reply.TryRead(replies, out Reply reply, out int used);
@@ -177,7 +177,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
         GoOnWithTransaction();
         SettleTracking();
         CountUnread();
-        Server.Statistics.Give(_output.UnsentBytes - unsent);
+        Server.Statistics.Give(_output.WrittenBytes - written);
         if (_hits + _misses > 0)
         {
             Server.Statistics.Read(_hits, _misses);

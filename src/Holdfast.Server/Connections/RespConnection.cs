@@ -32,6 +32,9 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     public long UnsentBytes => Connection.PendingOutput;
 
     /// <inheritdoc/>
+    public long WrittenBytes => Connection.WrittenOutput;
+
+    /// <inheritdoc/>
     public bool IsAnswered => Session.IsIdle;
 
     /// <inheritdoc/>

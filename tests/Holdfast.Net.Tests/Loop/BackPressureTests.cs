@@ -33,6 +33,41 @@ public sealed class BackPressureTests
     }
 
     [Fact]
+    public void Long_payloads_keep_their_place_whether_the_kernel_takes_all_of_them_or_a_part_or_none()
+    {
+        byte[] payload = [.. Enumerable.Range(0, 1 << 20).Select(i => (byte)(i % 251))];
+        const int payloads = 32;
+        using var test = new TestLoop();
+        (long Written, long Pending) counted = default;
+        var handler = new TestHandler
+        {
+            Data = (connection, data) =>
+            {
+                for (int i = 0; i < payloads; i++)
+                {
+                    connection.Output.Write([(byte)i]);
+                    connection.Output.WriteLong(payload);
+                }
+
+                counted = (connection.WrittenOutput, connection.PendingOutput);
+                return data.Length;
+            },
+        };
+        using PortListener listener = test.Listen(handler);
+        using Socket client = TestClient.Connect(listener);
+        client.Send("*"u8);
+        Eventually.True(() => handler.DataCalls > 0, "the request has come");
+        test.OnLoop(() => { });
+        Assert.Equal(payloads * (1L + payload.Length), counted.Written);
+        Assert.InRange(counted.Pending, 1, counted.Written - payloads);
+        for (int i = 0; i < payloads; i++)
+        {
+            Assert.Equal([(byte)i], client.ReceiveExactly(1));
+            Assert.True(payload.AsSpan().SequenceEqual(client.ReceiveExactly(payload.Length)));
+        }
+    }
+
+    [Fact]
     public void A_client_that_does_not_read_its_replies_is_not_read_from()
     {
         const int requests = 1000;
