@@ -30,6 +30,7 @@ public sealed class OldDataTests(ITestOutputHelper output)
     [InlineData("data-1977770.tar.gz", 8, "locks in its log")]
     [InlineData("data-095f7ad.tar.gz", 9, "libraries of functions")]
     [InlineData("data-8ad5d21.tar.gz", 10, "streams, which were changed after the snapshots, and evictions in its log")]
+    [InlineData("data-64a20c3.tar.gz", 11, "the logs of two engines, copied from one, and a transaction over both after that")]
     public async Task A_directory_of_an_earlier_version_is_read_written_and_read_again(string fixture, int level, string has)
     {
         output.WriteLine($"a directory with {has}");
@@ -126,6 +127,11 @@ public sealed class OldDataTests(ITestOutputHelper output)
             Assert.Equal("""{"result":[["1-1",["a","b"]],["1-2",["c","d"]]]}""", await node.CommandAsync("""["XRANGE","streams/short","-","+"]"""));
             Assert.Equal("""{"result":"stream"}""", await node.CommandAsync("""["TYPE","streams/empty"]"""));
             Assert.Equal((null, 4_000), (await node.GetAsync("cache/0"), (await node.GetAsync("cache/299"))?.Length));
+        }
+
+        if (level >= 11)
+        {
+            Assert.Equal("""{"result":["one","two","three","four"]}""", await node.CommandAsync("""["MGET","engines/a","engines/b","engines/c","engines/d"]"""));
         }
 
         if (level >= 1)
