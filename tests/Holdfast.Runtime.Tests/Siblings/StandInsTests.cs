@@ -6,7 +6,7 @@ using Holdfast.Runtime.Siblings;
 
 namespace Holdfast.Runtime.Tests.Siblings;
 
-public sealed class StandInsTests : ISiblingPost, IReplySink
+public sealed class StandInsTests : ISiblingPost, IReplySink, IDisposable
 {
     private const int Here = 0;
     private const int There = 1;
@@ -81,6 +81,8 @@ public sealed class StandInsTests : ISiblingPost, IReplySink
         Settle();
         Assert.Equal(0, _sides[Here].Mail.UnreadBy(There));
     }
+
+    public void Dispose() => _client.Dispose();
 
     void ISiblingPost.Send(int engine, Letter letter) => _onTheirWay.Enqueue((engine, (Parcel)letter));
 
