@@ -43,4 +43,4 @@ internal sealed unsafe partial class ChangeHistory
 }
 
 /// <summary>A place in a history to go back to.</summary>
-internal readonly record struct HistoryMark(long End, Revision Last, long Count, long Bytes, int Added);
+internal readonly record struct HistoryMark(long End, Revision Last, long Count, long Bytes, long Added);

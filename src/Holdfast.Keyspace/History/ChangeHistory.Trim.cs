@@ -5,19 +5,19 @@ namespace Holdfast.Keyspace;
 /// <content>Letting changes go.</content>
 internal sealed unsafe partial class ChangeHistory
 {
-    // So many changes go at once, and twice as many as came: what is too much shrinks, and no command does much more than its own work.
+    // So many changes go at once, and enough for twice the bytes that came: what is too much shrinks, and no command does much more than its own work.
     private const int LetGoAtOnce = 32;
 
     // What it costs to let a change go, in bytes of a budget.
     private const long CostOfLettingGo = 256;
 
     /// <summary>
-    /// Lets the oldest changes go that are too many bytes or too old at that time, at most some tens, and frees the memory of some that
+    /// Lets the oldest changes go that are too many bytes or too old at that time, some tens after a small command, and frees the memory of some that
     /// were let go before. Called after each command.
     /// </summary>
     public void Trim(ulong timeMs)
     {
-        int budget = LetGoAtOnce + (2 * _added);
+        long budget = LetGoAtOnce + (2 * _added);
         _added = 0;
         LetGo(budget, timeMs);
         Free(budget + LetGoAtOnce);
@@ -78,7 +78,7 @@ internal sealed unsafe partial class ChangeHistory
     // No reader needs what is before this, nor does the walk.
     private long Releasable => _blocks.Settle(Math.Min(_first, _walk?.Needed ?? long.MaxValue));
 
-    private void LetGo(int budget, ulong timeMs)
+    private void LetGo(long budget, ulong timeMs)
     {
         _first = _blocks.Settle(_first);
         while (budget > 0 && Count > 0 && (Bytes > _maxBytes || IsTooOld(_blocks.At(_first).Fields.TimeMs, timeMs)))
@@ -117,7 +117,7 @@ internal sealed unsafe partial class ChangeHistory
     }
 
     // Frees some changes that nobody needs any more; false when there are none.
-    private bool Free(int budget)
+    private bool Free(long budget)
     {
         long end = Releasable;
         if (_oldest >= end)

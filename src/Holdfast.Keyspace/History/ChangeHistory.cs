@@ -23,8 +23,8 @@ internal sealed unsafe partial class ChangeHistory
     // The one that was added last, which may be gone.
     private Change _last;
 
-    // Since changes were let go for the last time.
-    private int _added;
+    // What came since changes were let go for the last time, counted in the shortest changes that would take its room.
+    private long _added;
 
     public ChangeHistory(KeyspaceArena arena, KeyspaceOptions options)
     {
@@ -204,6 +204,7 @@ internal sealed unsafe partial class ChangeHistory
         chain->Last = change.Revision;
         chain->Length = change.Fields.ValueLength;
         Bytes += Change.LongSize + chain->Bytes - before;
+        _added += Math.Max(0, chain->Bytes - before) / Change.HeadSize;
     }
 
     // The size is without the transaction.
@@ -231,7 +232,7 @@ internal sealed unsafe partial class ChangeHistory
         change.Fields.TimeMs = timeMs;
         Last = revision;
         Count++;
-        _added++;
+        _added += size / Change.HeadSize;
         return change;
     }
 

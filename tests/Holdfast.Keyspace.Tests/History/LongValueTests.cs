@@ -106,6 +106,24 @@ public sealed class LongValueTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(1900)]
+    [InlineData(Long)]
+    public void Large_values_after_many_small_ones_keep_the_history_within_its_limit(int length)
+    {
+        while (_keyspace.HistoryFloor.Value == 0)
+        {
+            Apply(Command.Put(Slot, "small"u8, []));
+        }
+
+        for (int written = 0; written < 6 * Long; written += length)
+        {
+            Apply(Command.Put(Slot, "large"u8, Filled(1, length)));
+            Assert.InRange(_keyspace.HistoryBytes, Long, 3 * Long);
+            Assert.InRange(_keyspace.MemoryBytes, Long, 4 * Long);
+        }
+    }
+
     [Fact]
     public void A_batch_that_fails_leaves_a_long_value_as_if_it_had_never_been()
     {
