@@ -94,7 +94,8 @@ public sealed class PeerTransportTests
                 Assert.True(here.Transport.Send(peer, TransportLane.Requests, frame));
             }
 
-            Assert.InRange(here.Transport.Unsent(peer, TransportLane.Requests), 5L * frame.Length, 5L * (frame.Length + 100));
+            // The start of a long frame goes to the kernel at once.
+            Assert.InRange(here.Transport.Unsent(peer, TransportLane.Requests), 4L * frame.Length, 5L * (frame.Length + 100));
         });
         Eventually.True(() => there.Received.Count == 5, "all frames arrive");
         Assert.Equal(0, here.Unsent(peer));
