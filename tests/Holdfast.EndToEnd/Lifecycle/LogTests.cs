@@ -25,7 +25,7 @@ public sealed partial class LogTests(ITestOutputHelper output)
         string[] lines = cluster[0].Log.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         Assert.EndsWith("has stopped", lines[^1], StringComparison.Ordinal);
         Assert.Single(lines, line => !Timed().IsMatch(line));
-        Assert.Single(lines, line => line.Contains("waits for all nodes", StringComparison.Ordinal));
+        Assert.Single(lines, line => line.Contains("to form the cluster", StringComparison.Ordinal));
     }
 
     [FactNeeding("bash")]
