@@ -114,7 +114,7 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
     public bool ComesAfterReplies { get; init; }
 
     /// <summary>Where it is carried out.</summary>
-    public RunsAt RunsAt { get; init; }
+    public RunsAt RunsAt { get; init; } = (Traits & CommandTraits.Blocking) != CommandTraits.None ? RunsAt.EngineOfKey : RunsAt.AnyEngine;
 
     /// <summary>What it is about.</summary>
     public CommandCategories Topics { get; init; }

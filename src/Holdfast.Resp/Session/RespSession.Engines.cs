@@ -37,7 +37,7 @@ public sealed partial class RespSession
         }
 
         _staysAtFirst |= spec.RunsAt == RunsAt.FirstEngine;
-        int engine = _staysAtFirst ? 0 : EngineOfScript(spec, command);
+        int engine = _staysAtFirst ? 0 : EngineOfKey(spec, command);
         if (engine == Server.Engine)
         {
             return false;
@@ -50,8 +50,9 @@ public sealed partial class RespSession
 
     /// <summary>
     /// Scripts borrow large collections from their own engine, and those on the same keys run together there. One may run anywhere, though, so none waits to be moved.
+    /// Clients that wait for a key use their turns in order only if one thread serves them.
     /// </summary>
-    private int EngineOfScript(CommandSpec spec, in RespCommand command) =>
+    private int EngineOfKey(CommandSpec spec, in RespCommand command) =>
         _pending.Count == 0 && Server.Gate.PartitionCount > 0 && spec.TakesCount(command.Count) && spec.Keys.In(command) is { Count: > 0 } keys && Server.Routes is { } routes
             ? routes.EngineOf(routes.PartitionOf(routes.SlotOf(command[keys.First])))
             : Server.Engine;

@@ -49,6 +49,7 @@ public sealed class EnginesTests(ITestOutputHelper output)
         try
         {
             await CountsAreOfAllAsync(clients);
+            await WhoWaitsIsServedInOrderAsync(clients, cluster.PortOf(0));
             await ScriptsRunForKeysOfAllEnginesAsync(clients);
             await OthersAreReachedAsync(clients, ids);
             await MemoryIsTheNodesAsync(clients[3], clients[2]);
@@ -72,6 +73,25 @@ public sealed class EnginesTests(ITestOutputHelper output)
         string info = await AskAsync(clients[2], "INFO everything");
         Assert.Contains($"cmdstat_incr:calls={50 * Engines},", info, StringComparison.Ordinal);
         Assert.Contains($"connected_clients:{Engines}\r\n", info, StringComparison.Ordinal);
+    }
+
+    private static async Task WhoWaitsIsServedInOrderAsync(RawConnection[] clients, int port)
+    {
+        using RawConnection pusher = await RawConnection.OpenAsync(port);
+        for (int queue = 0; queue < 8; queue++)
+        {
+            for (int i = 0; i < Engines; i++)
+            {
+                await clients[i].SendAsync($"BLPOP queue{queue} 0\r\n");
+                await Patience.UntilAsync("the client waits", async () => (await AskAsync(pusher, "INFO clients")).Contains($"blocked_clients:{i + 1}\r", StringComparison.Ordinal));
+            }
+
+            await AskAsync(pusher, $"RPUSH queue{queue} job0! job1! job2! job3!");
+            for (int i = 0; i < Engines; i++)
+            {
+                Assert.EndsWith($"job{i}!\r\n", await clients[i].ReadUntilAsync("!\r\n"), StringComparison.Ordinal);
+            }
+        }
     }
 
     private static async Task ScriptsRunForKeysOfAllEnginesAsync(RawConnection[] clients)
