@@ -53,7 +53,7 @@ public sealed class MachineTests
     {
         using var folder = new TemporaryFolder();
         string port = $"{FreePorts.Take(1)}";
-        await using var node = NodeProcess.Start(["server", "--port", port, "--data", folder["data"]], ["bash", "-c", TooFewDescriptors, "bash"]);
+        await using var node = NodeProcess.Start(["server", "--port", port, "--data", folder["data"], "--engines=1"], ["bash", "-c", TooFewDescriptors, "bash"]);
         Assert.Equal(1, await node.ExitAsync());
         Assert.Contains("may have 256 open files, and needs more than 288: raise the limit (ulimit -n 1024)", node.Log, StringComparison.Ordinal);
     }
