@@ -48,7 +48,7 @@ public enum Operation : byte
     /// <summary>Sets or drops a key's deadline; <see cref="RequestFlags.ReturnOld"/> answers with its value.</summary>
     Expire = 12,
 
-    /// <summary>When a key expires, in ms since the Unix epoch: zero when never.</summary>
+    /// <summary>When a key expires, in ms since the Unix epoch: zero when never. The payload is the partition's time, in 8 bytes; older nodes give none.</summary>
     Deadline = 13,
 
     /// <summary>

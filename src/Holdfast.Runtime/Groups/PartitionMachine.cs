@@ -15,6 +15,7 @@ internal sealed partial class PartitionMachine(
     private readonly ArrayBufferWriter<byte> _page = new();
     private readonly ArrayBufferWriter<byte> _results = new();
     private readonly KeySlots _slots = new();
+    private readonly byte[] _time = new byte[sizeof(ulong)];
 
     /// <summary>The keys and values.</summary>
     public KeyspaceState State { get; private set; } = state;
@@ -27,6 +28,9 @@ internal sealed partial class PartitionMachine(
 
     /// <summary>Mistakes for the simulator to find.</summary>
     public PlantedBugs Bugs { get; set; } = PlantedBugs.None;
+
+    /// <summary>Group time stands still while nobody writes, so the clock counts too.</summary>
+    private ulong NowMs => Math.Max(State.TimeMs, clock.UnixMs);
 
     /// <summary>Puts the state of a snapshot in place of the state.</summary>
     public void Replace(KeyspaceState state)
@@ -225,6 +229,8 @@ internal sealed partial class PartitionMachine(
 
     private void ReadDeadline(in Request request, Slot slot, ref Reply reply)
     {
+        BinaryPrimitives.WriteUInt64LittleEndian(_time, NowMs);
+        reply.Payload = _time;
         if (State.TryGet(slot, request.Key, out ValueView value) && !IsGoneByOwnClock(value.DeadlineMs))
         {
             reply.Flags = ReplyFlags.Found;
@@ -250,13 +256,10 @@ internal sealed partial class PartitionMachine(
         reply.Payload = fault is FaultCode.None or FaultCode.InvalidArgument ? result : Detail(fault);
     }
 
-    /// <summary>
-    /// What is left until a deadline, 0 standing for none. Group time stands still while nobody writes, so it is counted from the clock;
-    /// a key that is there though its time has come goes with the next advance.
-    /// </summary>
+    /// <summary>What is left until a deadline, 0 standing for none. A key that is there though its time has come goes with the next advance.</summary>
     private ulong TimeToLive(ulong deadlineMs)
     {
-        ulong now = Math.Max(State.TimeMs, clock.UnixMs);
+        ulong now = NowMs;
         return deadlineMs == 0 ? 0 : deadlineMs <= now ? 1 : deadlineMs - now;
     }
 

@@ -15,7 +15,7 @@ internal readonly record struct ClockReading(long OffsetMs, bool IsSettled);
 internal sealed class ClusterClock
 {
     /// <summary>What the clocks of healthy nodes and the delay of a report may make up.</summary>
-    private const long ToleranceMs = 1_000;
+    public const long ToleranceMs = 1_000;
 
     private const ulong MaxGroupLagMs = 1_000;
     private const long FreshMicros = 10_000_000;

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
@@ -67,6 +68,9 @@ internal sealed class ReadKey(byte[] name)
     /// <summary>When it expires, in ms since the Unix epoch; zero when never.</summary>
     public ulong DeadlineMs { get; private set; }
 
+    /// <summary>The time by which its partition let keys expire, in ms since the Unix epoch; zero when it did not say.</summary>
+    public ulong PartitionMs { get; private set; }
+
     /// <summary>Its revision; none when it was absent.</summary>
     public Revision Revision => _ofValue ?? Revision.None;
 
@@ -89,7 +93,7 @@ internal sealed class ReadKey(byte[] name)
     public void BeginAsking(KeyspaceState? lender) => (IsAsked, Lender, _ofValue, _ofDeadline) = (true, lender, null, null);
 
     /// <summary>It is what its lender has now.</summary>
-    public void Take(scoped in ValueView lent) => (Type, _ofValue) = (lent.Type, lent.Revision);
+    public void Take(scoped in ValueView lent) => (Type, DeadlineMs, _ofValue) = (lent.Type, lent.DeadlineMs, lent.Revision);
 
     /// <summary>Takes an answer.</summary>
     public void Take(Operation operation, in Reply reply)
@@ -113,6 +117,7 @@ internal sealed class ReadKey(byte[] name)
         else
         {
             DeadlineMs = (ulong)reply.Number;
+            PartitionMs = BinaryPrimitives.TryReadUInt64LittleEndian(reply.Payload, out ulong timeMs) ? timeMs : 0;
             _ofDeadline = revision;
         }
     }

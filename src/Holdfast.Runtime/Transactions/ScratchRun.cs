@@ -251,9 +251,10 @@ internal sealed class ScratchRun : IDisposable
                     return null;
                 }
 
+                ulong deadlineMs = DeadlineInPartition(key, now.DeadlineMs);
                 change.Operation = isCall ? Operation.Call : Operation.Put;
-                change.Value = isCall ? KeyContent.Edit(key.Name, log, now.DeadlineMs) : now.Value;
-                change.Expiry = isCall || now.DeadlineMs == 0 ? default : Expiry.At((long)now.DeadlineMs);
+                change.Value = isCall ? KeyContent.Edit(key.Name, log, deadlineMs) : now.Value;
+                change.Expiry = isCall || deadlineMs == 0 ? default : Expiry.At((long)deadlineMs);
                 if (IsGone(key.Name) || isCall)
                 {
                     (change.Flags, change.Revision) = (RequestFlags.None, Revision.None);
@@ -290,6 +291,12 @@ internal sealed class ScratchRun : IDisposable
 
         return fits;
     }
+
+    // A partition's time never goes back, so it may be far ahead of the time here. A new deadline would then be past as soon as it is set.
+    private ulong DeadlineInPartition(ReadKey key, ulong deadlineMs) =>
+        deadlineMs == 0 || deadlineMs == key.DeadlineMs || key.PartitionMs <= _nowMs + ClusterClock.ToleranceMs
+            ? deadlineMs
+            : Math.Min(deadlineMs + (key.PartitionMs - _nowMs), long.MaxValue);
 
     // A condition on a revision is met here by the copy's, where it is met by the key's.
     private Request Renumber(Request operation, KeyReading reading)

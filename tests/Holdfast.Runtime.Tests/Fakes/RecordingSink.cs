@@ -14,6 +14,8 @@ internal sealed record KeptReply(ulong Id, FaultCode Fault, Outcome Outcome, lon
 
     public uint? StalenessMs { get; init; }
 
+    public ulong TimeToLiveMs { get; init; }
+
     public bool IsDone => Fault == FaultCode.None;
 }
 
@@ -40,6 +42,7 @@ internal sealed class RecordingSink : IReplySink
                 Revision = reply.Revision,
                 ServedBy = reply.ServedBy.Value,
                 StalenessMs = reply.StalenessMs,
+                TimeToLiveMs = reply.TimeToLiveMs,
             };
             replies = replies[consumed..];
             Replies.Add(kept);

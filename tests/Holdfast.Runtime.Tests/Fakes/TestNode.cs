@@ -42,6 +42,9 @@ internal sealed class TestNode : TestMachine, IDiskLanes
     /// <summary>While set, the process read its clock before it stood still, and the network after.</summary>
     public bool StallsBeforeReading { get; set; }
 
+    /// <summary>By how much the wall clock was set forward; back, when negative.</summary>
+    public long ClockSetByMs { get; set; }
+
     /// <summary>While set, disk work waits: the disk hangs.</summary>
     public bool DiskHangs { get; set; }
 
@@ -111,7 +114,7 @@ internal sealed class TestNode : TestMachine, IDiskLanes
         }
 
         Engine.SetTime(nowMicros);
-        Engine.SetWallClock(WallClockOrigin + (nowMicros / 1_000));
+        Engine.SetWallClock(WallClockOrigin + ClockSetByMs + (nowMicros / 1_000));
         Engine.Tick(nowMicros);
         do
         {

@@ -65,6 +65,31 @@ public sealed class ProgramRunnerTests : IDisposable
         Assert.Equal("", Get("lock"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_key_lives_no_shorter_than_a_program_says_after_a_restart_with_clocks_that_were_set_back(bool atProxy)
+    {
+        const int Lifetime = 10_000;
+        Run(0, new Setting("lock", Expiry.After(1)), ["lock"]);
+        AllAnswered();
+        _cluster.Steps(100);
+        _cluster.Kill(_proxy);
+        uint[] ids = [0, 1, 2];
+        Array.ForEach(ids, _cluster.Crash);
+        Array.ForEach(ids, id => _cluster.Restart(id).ClockSetByMs = -3_600_000);
+        TestProxy proxy = _cluster.StartProxy("proxy:2", join: 1);
+        _cluster.Until(() => _cluster.HasLeaders(4) && proxy.WaitingFor is null);
+
+        IEngine engine = atProxy ? proxy.Engine : _cluster[0].Engine;
+        Assert.True(engine.Open(_sink).TryRun(++_lastId, new Setting("lock", Expiry.After(Lifetime)), ["lock"u8.ToArray()], timeoutMs: 0));
+        AllAnswered();
+        Assert.Equal("set", Get("lock"));
+        _cluster[0].Engine.Open(_sink).Submit(Fakes.Requests.Encode(new Request { Id = ++_lastId, Operation = Operation.Deadline, Key = "lock"u8 }));
+        AllAnswered();
+        Assert.InRange(_sink.Replies[^1].TimeToLiveMs, Lifetime - 100UL, Lifetime + 100UL);
+    }
+
     [Fact]
     public void A_proxy_that_has_just_begun_runs_programs_as_soon_as_it_knows_the_time()
     {
