@@ -174,12 +174,18 @@ public sealed class World : IDisposable
     /// <summary>Somebody set a wall clock, or a node with a right one may be lost.</summary>
     internal void ClockWasSet()
     {
-        // Of two clocks nobody can tell which is the wrong one. That of a proxy has no say.
-        int members = _hosts.Count(host => host is { IsInUse: true, IsLost: false, IsProxy: false });
-        int most = members < 3 ? 0 : ((members / 2) + 1) / 2;
-        if (ClocksLostAt == long.MaxValue && _hosts.Count(host => host is { IsProxy: false, Clock.IsWrong: true }) > most)
+        // The clock of a proxy has no say. Founders that start may not know yet that others have joined.
+        SimHost[] nodes = [.. _hosts.Where(host => !host.IsProxy)];
+        if (ClocksLostAt == long.MaxValue && (AreTooManyWrong(nodes) || AreTooManyWrong([.. nodes.Where(node => !node.Joins)])))
         {
             ClocksLostAt = Now;
+        }
+
+        // Of two clocks nobody can tell which is the wrong one.
+        static bool AreTooManyWrong(SimHost[] nodes)
+        {
+            int members = nodes.Count(node => node is { IsInUse: true, IsLost: false });
+            return nodes.Count(node => node.Clock.IsWrong) > (members < 3 ? 0 : ((members / 2) + 1) / 2);
         }
     }
 
