@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Net.Listening;
+using Holdfast.Net.Loop;
 using Holdfast.Net.Peers;
 using Holdfast.Net.Tests.Support;
 using Holdfast.Primitives;
@@ -95,7 +96,8 @@ public sealed class PeerTransportTests
             }
 
             // The start of a long frame goes to the kernel at once.
-            Assert.InRange(here.Transport.Unsent(peer, TransportLane.Requests), 4L * frame.Length, 5L * (frame.Length + 100));
+            int sentAtOnce = here.Test.Loop.Options.WriteBytes + OutputChunk.StandardBytes;
+            Assert.InRange(here.Transport.Unsent(peer, TransportLane.Requests), 5L * (frame.Length - sentAtOnce), 5L * (frame.Length + 100));
         });
         Eventually.True(() => there.Received.Count == 5, "all frames arrive");
         Assert.Equal(0, here.Unsent(peer));
