@@ -6,13 +6,15 @@ namespace Holdfast.Runtime.Peers;
 
 /// <summary>
 /// Gathers what goes to one node on one lane into frames of about 64 KiB at most, so that no bulk of one group delays another's. An item
-/// that is longer has a frame of its own.
+/// that is longer has a frame of its own. While there is no connection, frames wait for one until they are <paramref name="mostWaitingBytes"/>.
 /// </summary>
-internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, TransportLane lane, PeerFrame header)
+internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, TransportLane lane, PeerFrame header, long mostWaitingBytes = 0)
 {
     private const int FrameBytes = 64 * 1024;
 
     private readonly ArrayBufferWriter<byte> _frame = new(1024);
+    private readonly Queue<byte[]> _waiting = new();
+    private long _waitingBytes;
 
     /// <summary>The number of the frame that is being gathered.</summary>
     public ulong Frame { get; private set; }
@@ -45,20 +47,37 @@ internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, Transp
         }
     }
 
-    /// <summary>Sends what was gathered.</summary>
+    /// <summary>Sends what waited, and what was gathered.</summary>
     public void Flush()
     {
+        while (_waitingBytes > 0 && transport.Send(peer, lane, _waiting.Peek()))
+        {
+            _waitingBytes -= _waiting.Dequeue().Length;
+        }
+
         if (_frame.WrittenCount == 0)
         {
             return;
         }
 
-        bool sent = transport.Send(peer, lane, _frame.WrittenSpan);
+        bool isTaken = (_waitingBytes == 0 && transport.Send(peer, lane, _frame.WrittenSpan)) || TryKeep(_frame.WrittenSpan);
         _frame.ResetWrittenCount();
         ulong frame = Frame++;
-        if (!sent)
+        if (!isTaken)
         {
             Dropped?.Invoke(frame);
         }
+    }
+
+    private bool TryKeep(ReadOnlySpan<byte> frame)
+    {
+        if (_waitingBytes >= mostWaitingBytes)
+        {
+            return false;
+        }
+
+        _waiting.Enqueue(frame.ToArray());
+        _waitingBytes += frame.Length;
+        return true;
     }
 }

@@ -33,9 +33,12 @@ internal sealed class Peer
         _entries = new FrameBuilder(transport, handle, TransportLane.Entries, header(FrameKind.Consensus));
         _bulk = new FrameBuilder(transport, handle, TransportLane.Bulk, header(FrameKind.Consensus));
         Requests = new FrameBuilder(transport, handle, TransportLane.Requests, header(FrameKind.Requests));
-        Replies = new FrameBuilder(transport, handle, TransportLane.Requests, header(FrameKind.Replies));
         Messages = new FrameBuilder(transport, handle, TransportLane.Bulk, header(FrameKind.Messages));
-        MessageReplies = new FrameBuilder(transport, handle, TransportLane.Requests, header(FrameKind.MessageReplies));
+
+        // A request may come before the connection back is up. Its sender would not learn that the reply was dropped, and would wait in vain.
+        Replies = new FrameBuilder(transport, handle, TransportLane.Requests, header(FrameKind.Replies), RepliesBytes);
+        MessageReplies = new FrameBuilder(transport, handle, TransportLane.Requests, header(FrameKind.MessageReplies), RepliesBytes);
+
         Heartbeats = new HeartbeatSender(transport, handle, header(FrameKind.Heartbeats));
         Answers = new HeartbeatReceiver(transport, handle, header(FrameKind.HeartbeatAnswer));
     }

@@ -24,7 +24,8 @@ internal abstract class TestMachine(TestNetwork network, string address) : ITran
     public bool Send(PeerHandle peer, TransportLane lane, ReadOnlySpan<byte> frame) =>
         _opened[peer.Value] is { } to && network.Send(this, to, lane, frame);
 
-    public long Unsent(PeerHandle peer, TransportLane lane) => _opened[peer.Value] is { } to ? network.Unsent(this, to) : long.MaxValue;
+    public long Unsent(PeerHandle peer, TransportLane lane) =>
+        _opened[peer.Value] is { } to && !network.IsConnecting(this, lane) ? network.Unsent(this, to) : long.MaxValue;
 
     public void Disconnected(Predicate<string> match)
     {

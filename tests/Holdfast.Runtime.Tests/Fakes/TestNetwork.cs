@@ -22,6 +22,9 @@ internal sealed class TestNetwork
     /// <summary>Frames from a node to another, by their addresses, that this answers with true are lost.</summary>
     public Func<string, string, bool> LosesBetween { get; set; } = (_, _) => false;
 
+    /// <summary>The node whose own connections for requests and replies are not up yet, while those to it are.</summary>
+    public TestMachine? Connecting { get; set; }
+
     /// <summary>How many bytes of long frames arrive from a node at another in a step; one goes beyond.</summary>
     public Func<string, string, long> Bandwidth { get; set; } = (_, _) => long.MaxValue;
 
@@ -30,9 +33,11 @@ internal sealed class TestNetwork
 
     public bool IsConnected(string from, string to) => !_cutOff.Contains(from) && !_cutOff.Contains(to) && Find(to) is not null;
 
+    public bool IsConnecting(TestMachine from, TransportLane lane) => from == Connecting && lane == TransportLane.Requests;
+
     public bool Send(TestMachine from, string to, TransportLane lane, ReadOnlySpan<byte> frame)
     {
-        if (!IsConnected(from.Address, to))
+        if (!IsConnected(from.Address, to) || IsConnecting(from, lane))
         {
             return false;
         }

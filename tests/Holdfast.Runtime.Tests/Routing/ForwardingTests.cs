@@ -54,6 +54,22 @@ public sealed class ForwardingTests : IDisposable
     }
 
     [Fact]
+    public void Writes_that_come_before_the_leader_has_a_connection_back_are_answered_once_it_has()
+    {
+        IRequestSession session = Open(Follower);
+        Increment(session);
+        UntilAnswered();
+        _cluster.Network.Connecting = _cluster[Leader];
+        Increment(session, 5);
+        _cluster.Steps(20);
+        Assert.Single(_sink.Replies);
+
+        _cluster.Network.Connecting = null;
+        UntilAnswered();
+        AssertOnceInOrder();
+    }
+
+    [Fact]
     public void Writes_and_reads_keep_their_order_while_connections_break()
     {
         IRequestSession session = Open(Follower);
