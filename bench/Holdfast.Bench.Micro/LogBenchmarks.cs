@@ -74,7 +74,7 @@ public class LogBenchmarks : IDisposable
         {
         }
 
-        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload)
+        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload, RecordPlace place)
         {
         }
 

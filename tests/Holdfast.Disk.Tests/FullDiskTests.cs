@@ -68,7 +68,7 @@ public sealed class FullDiskTests
     {
         public void State(GroupId group, ReadOnlySpan<byte> payload) => throw new InvalidOperationException("the log is new");
 
-        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload) => throw new InvalidOperationException("the log is new");
+        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload, RecordPlace place) => throw new InvalidOperationException("the log is new");
 
         public void Forgotten(GroupId group) => throw new InvalidOperationException("the log is new");
 

@@ -77,7 +77,7 @@ public sealed class StorageOnRealDiskTests
         {
         }
 
-        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload) => Text = Encoding.ASCII.GetString(payload.Span);
+        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload, RecordPlace place) => Text = Encoding.ASCII.GetString(payload.Span);
 
         public void Forgotten(GroupId group)
         {

@@ -45,6 +45,10 @@ public sealed record ClusterView
     /// <summary>What the node still waits for before it is ready; null when ready.</summary>
     public string? WaitingFor { get; init; }
 
+    /// <summary>Whether that node is still loading partitions from its disk.</summary>
+    [JsonIgnore]
+    public bool IsLoading => Nodes.Any(node => node.Id == Self && node.Loading > 0);
+
     /// <summary>Which formats the nodes may write; null until the node knows its cluster.</summary>
     public FeatureLevelView? FeatureLevel { get; init; }
 
@@ -217,6 +221,10 @@ public sealed record NodeView
 
     /// <summary>How many partitions it holds a replica of.</summary>
     public required int Replicas { get; init; }
+
+    /// <summary>How many of them it is still loading from its disk, after a start.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Loading { get; init; }
 
     /// <summary>The memory that its keys and values take.</summary>
     public required long MemoryBytes { get; init; }

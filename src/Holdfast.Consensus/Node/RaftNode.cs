@@ -199,6 +199,9 @@ public sealed class RaftNode
     /// </summary>
     public void DiscardState() => _replica.DiscardState();
 
+    /// <summary>The state machine that <see cref="AwaitsState"/> was rebuilt up to <see cref="Applied"/> by other means than a snapshot, and takes entries again.</summary>
+    public void RestoreState() => _replica.RestoreState();
+
     /// <summary>
     /// The state machine of another replica awaits a snapshot, which must reach at least <paramref name="atLeast"/>. That index is applied here.
     /// Nothing happens when such a one is on its way, or this is not the leader.

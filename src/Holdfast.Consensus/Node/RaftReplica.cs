@@ -274,6 +274,9 @@ internal sealed class RaftReplica
         AwaitsState = true;
     }
 
+    /// <summary>The state machine is where it was before it was discarded.</summary>
+    public void RestoreState() => AwaitsState = false;
+
     /// <summary>Whether the state machine would begin anew with a snapshot at <paramref name="index"/>, so that it never goes back.</summary>
     public bool AwaitsStateAt(LogIndex index) => AwaitsState && index > Log.Applied;
 

@@ -19,7 +19,7 @@ internal sealed unsafe class ArenaMemory
     public long AllocatedBytes { get; private set; }
 
     /// <inheritdoc cref="KeyspaceArena.IsRestoring"/>
-    public bool IsRestoring { get; set; }
+    public bool IsRestoring { get; init; }
 
     /// <summary>Gives the chunk back that is kept though it is free.</summary>
     public void FreeSpare()

@@ -10,43 +10,27 @@ public sealed unsafe class KeyspaceArena : IDisposable
 {
     private ArenaMemory _memory = new();
 
-    /// <summary>An arena that has no memory yet.</summary>
-    public KeyspaceArena()
-        : this(new UseClock())
-    {
-    }
-
-    private KeyspaceArena(UseClock uses) => Uses = uses;
-
     /// <summary>The bytes taken from the operating system.</summary>
     public long AllocatedBytes => _memory.AllocatedBytes;
 
     /// <summary>The clock by which its keyspaces note that keys are used.</summary>
-    public UseClock Uses { get; }
+    public UseClock Uses { get; private set; } = new();
 
     /// <summary>
-    /// Whether keyspaces are being built by other threads than the one that will use them. The system's allocator keeps a heap for each thread, so it
+    /// Whether keyspaces are being built by another thread than the one that will use them. The system's allocator keeps a heap for each thread, so it
     /// won't reuse the large pieces of that time. <see cref="Trim"/> counts them when they are freed, though others take their place.
     /// </summary>
-    public bool IsRestoring
-    {
-        get => _memory.IsRestoring;
-        set => _memory.IsRestoring = value;
-    }
+    internal bool IsRestoring => _memory.IsRestoring;
 
-    /// <summary>An arena in which another thread builds keyspaces for this one, until <see cref="Join"/>. The clock must stand still meanwhile.</summary>
-    public KeyspaceArena Branch()
-    {
-        Invariant.Require(!Uses.CountsUses, "threads share a clock only while using it changes nothing in it");
-        return new KeyspaceArena(Uses) { IsRestoring = IsRestoring };
-    }
+    /// <summary>An arena in which a thread builds keyspaces for another one, until <see cref="Join"/>. Their keys count as last used when the node started.</summary>
+    public static KeyspaceArena Branch() => new() { _memory = new ArenaMemory { IsRestoring = true } };
 
     /// <summary>Makes the keyspaces of a branch this arena's, where they are. The branch is not disposed.</summary>
     public void Join(KeyspaceArena branch)
     {
-        Invariant.Require(branch.Uses == Uses && branch._memory != _memory, "a branch joins its own arena, once");
+        Invariant.Require(branch.IsRestoring, "a branch joins one arena, once");
         _memory.TakeOver(branch._memory);
-        branch._memory = _memory;
+        (branch._memory, branch.Uses) = (_memory, Uses);
     }
 
     /// <summary>Gives all memory back. No keyspace may be using any.</summary>

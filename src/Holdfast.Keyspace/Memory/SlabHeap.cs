@@ -51,7 +51,7 @@ internal sealed unsafe class SlabHeap(KeyspaceArena arena)
     }
 
     /// <summary>The arena's clock, for new records.</summary>
-    public UseClock Uses { get; } = arena.Uses;
+    public UseClock Uses => arena.Uses;
 
     /// <summary>The bytes usable in a piece.</summary>
     public static int CapacityOf(byte* piece, bool large) =>

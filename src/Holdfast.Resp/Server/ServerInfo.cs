@@ -115,7 +115,7 @@ internal static class ServerInfo
 
     private static void AppendPersistence(StringBuilder text, RespServer server, bool cluster)
     {
-        Line(text, "loading", server.Gate.PartitionCount == 0 ? 1 : 0);
+        Line(text, "loading", server.Gate.PartitionCount == 0 || server.Cluster.Current.IsLoading ? 1 : 0);
 
         // Every write is on disk before it is answered, and a node ends when its disk fails it.
         Line(text, "rdb_changes_since_last_save", 0);

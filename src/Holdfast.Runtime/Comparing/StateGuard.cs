@@ -3,7 +3,6 @@ using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Groups;
-using Holdfast.Runtime.Recovery;
 using Holdfast.Runtime.Routing;
 using Holdfast.Runtime.Snapshots;
 using Holdfast.Wire.Control;
@@ -36,17 +35,20 @@ internal sealed class StateGuard(
     private int _scrubbed;
     private long _nowMicros;
 
-    /// <summary>Begins with a replica that was recovered.</summary>
-    public void Recovered(PartitionReplica replica, RecoveredGroup recovered)
+    /// <summary>Begins with a replica that was recovered, and again when its state was loaded after that.</summary>
+    /// <param name="replica">The replica.</param>
+    /// <param name="isSpoiled">Whether its state can't be trusted.</param>
+    /// <param name="compared">The last entry after which replicas compare their states, and the checksum that this one had; zeros without one.</param>
+    public void Recovered(PartitionReplica replica, bool isSpoiled, (LogIndex Index, ulong Checksum) compared)
     {
-        if (recovered.IsSpoiled)
+        if (isSpoiled)
         {
             Begin(replica, isFinal: false);
             return;
         }
 
         marks.Recovered(replica.Group);
-        if (recovered.Compared is var (index, checksum) && index > LogIndex.Zero)
+        if (compared is var (index, checksum) && index > LogIndex.Zero)
         {
             replica.Comparison.Sums.NoteOwn(replica.Raft.Id, index, checksum);
         }
@@ -92,7 +94,7 @@ internal sealed class StateGuard(
             bool isNews = comparison.ToldOf > LogIndex.Zero
                 ? all || _nowMicros - comparison.ToldSinceMicros < ToldMicros
                 : replica.IsCurrent && IsCompared(replica);
-            if (comparison.Quarantine is not null || isNews)
+            if (!replica.IsSound || isNews)
             {
                 yield return new StateReport
                 {
@@ -101,7 +103,8 @@ internal sealed class StateGuard(
                     Index = comparison.Sums.Own.Index.Value,
                     Checksum = comparison.Sums.Own.Checksum,
                     IsQuarantined = comparison.Quarantine is not null,
-                    AwaitsFrom = replica.Raft.AwaitsState ? replica.Raft.Applied.Next.Value : 0,
+                    AwaitsFrom = replica is { IsLoading: false, Raft.AwaitsState: true } ? replica.Raft.Applied.Next.Value : 0,
+                    IsLoading = replica.IsLoading,
                 };
             }
         }
@@ -122,7 +125,7 @@ internal sealed class StateGuard(
                 replica.Comparison.Sums.Note(new ReplicaId(report.Replica), new LogIndex(report.Index), report.Checksum);
             }
 
-            if (replica.Serves && replica.Raft.Configuration.Contains(new ReplicaId(report.Replica)))
+            if (replica.Serves && !report.IsLoading && replica.Raft.Configuration.Contains(new ReplicaId(report.Replica)))
             {
                 Help(replica, report);
             }

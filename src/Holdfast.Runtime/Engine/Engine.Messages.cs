@@ -265,7 +265,9 @@ public sealed partial class Engine
     {
         peer.Report = report;
         peer.Heartbeats.RepeatsLists = Math.Max(1, report.Engines) < _seat.Count;
-        _memory.Heard(peer.Id, report.MemoryBytes, report.MaxMemoryBytes, report.Replicas);
+
+        // The room of others is reckoned by how this node's keys grow. While they are loaded that says nothing, and keys would be evicted for it.
+        _memory.Heard(peer.Id, report.MemoryBytes, LoadingCount > 0 ? 0 : report.MaxMemoryBytes, report.Replicas);
         _evictor.Heard(peer.Id, EvictionPolicies.OfNumber(report.EvictionPolicy));
         _guard.Hear(report.States);
         _watching.Heard(report.HasWatchedAgoMs ? report.WatchedAgoMs : 0, _nowMicros);

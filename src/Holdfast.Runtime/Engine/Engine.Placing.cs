@@ -203,6 +203,7 @@ public sealed partial class Engine
         _isWordDue = _mail is not null;
         _table.Left(replica.Group.Partition, _nowMicros);
         _router.Leave(replica);
+        replica.AbandonLoad();
         _snapshots.Cancel(replica);
         _sender.StopSending(replica);
         _receiver.Forget(replica.Group);
@@ -220,7 +221,7 @@ public sealed partial class Engine
         _groups.Add(replica);
         if (recovered is not null)
         {
-            _guard.Recovered(replica, recovered);
+            _guard.Recovered(replica, recovered.IsSpoiled, recovered.Compared);
         }
     }
 }

@@ -99,7 +99,7 @@ public sealed partial class Engine
         _groups.TakeDue(_ticked, _due);
         foreach (Replica replica in _due)
         {
-            if (MayStand && !StandsAside(replica))
+            if (MayStand && !StandsAside(replica) && !WaitsForState(replica))
             {
                 replica.Raft.Tick();
             }

@@ -43,6 +43,7 @@ public sealed partial class Engine
         Version = _options.Version,
         Leaders = ReplicasOfNode.Count(static replica => replica.IsLeader),
         Replicas = ReplicasOfNode.Count(),
+        Loading = LoadingCount,
         Engines = _seat.Count > 1 ? _seat.Count : null,
         MemoryBytes = _memory.UsedBytes,
         MaxMemoryBytes = _memory.MaxBytes,
@@ -65,6 +66,11 @@ public sealed partial class Engine
         if (_formation.WaitingFor is { } others)
         {
             return others;
+        }
+
+        if (LoadingCount is > 0 and int loading)
+        {
+            return string.Create(CultureInfo.InvariantCulture, $"{loading} of {ReplicasOfNode.Count()} partitions to be loaded from its disk");
         }
 
         if (!_takesPart)

@@ -30,7 +30,7 @@ namespace Holdfast.Runtime;
 
 /// <summary>
 /// A node: consensus, log and state of all its groups. It has no threads, clock, disk or network of its own. Inputs come by
-/// <see cref="Tick"/>, <see cref="Receive(ReadOnlySpan{byte})"/>, <see cref="Complete"/> and the sessions' requests; effects go to the ports that it was
+/// <see cref="Tick"/>, <see cref="Receive(ReadOnlySpan{byte})"/>, <see cref="Complete(DiskWork)"/> and the sessions' requests; effects go to the ports that it was
 /// made with; after any number of inputs, <see cref="Flush"/> carries out what they led to. One thread uses it.
 /// </summary>
 /// <remarks>
@@ -130,7 +130,7 @@ public sealed partial class Engine : IEngine
         _memory = new MemoryRoom(options.Self, _groups.Partitions);
         _evictor = new Evictor(options.Self, _groups, _memory);
         Adopt(new MemorySettings(options.MaxMemoryBytes, options.EvictionPolicy, options.EvictionSamples));
-        _admission = new Admission(options.Self, _memory, _evictor);
+        _admission = new Admission(options.Self, _memory, _evictor) { Engines = _seat.Count };
         _watching = new WatchInterest((long)options.HistoryMs);
         _unwatched = new UnwatchedMark(_manifest);
         _router = new Router(options, _table, _forwarder, _admission, _wallClock) { Counts = siblings?.Counts ?? new RequestCounts() };
@@ -339,6 +339,7 @@ public sealed partial class Engine : IEngine
             unused.Keyspace?.Dispose();
         }
 
+        DiscardLoads();
         _arena.Dispose();
         _recovered.Log.Dispose();
     }
@@ -347,5 +348,6 @@ public sealed partial class Engine : IEngine
     {
         _admission.IsDiskFull = _space.IsFull || _othersAreFull;
         _admission.IsLogHeld = _space.IsLogHeld;
+        _admission.IsLoading = LoadingCount > 0;
     }
 }

@@ -93,6 +93,9 @@ public sealed record EngineOptions
     /// <summary>How much a group's log grows, in bytes, before a snapshot is taken, unless its state is larger.</summary>
     public long SnapshotLogBytes { get; init; } = 64L * 1024 * 1024;
 
+    /// <summary>Partitions with no more bytes than this on the disk, all together, are loaded before the engine runs: that takes less time than an election.</summary>
+    public long LoadedFirstBytes { get; init; } = 32L * 1024 * 1024;
+
     /// <summary>
     /// How long the log waits at most, in µs, for company before it syncs, while many write; never more than half a sync. Zero is not
     /// at all.

@@ -28,7 +28,7 @@ internal sealed class Leadership(GroupSet groups, PeerTable peers, RaftClock clo
             }
 
             var preferred = new ReplicaId(map.Partitions[(int)replica.Group.Partition.Value].Replicas[0]);
-            if (preferred != replica.Raft.Id && KeepsUp(replica, preferred) && !peers.IsQuarantined(replica.Group, preferred) && !peers.IsDiskBehind(preferred.Node) && replica.Raft.TransferLeadership(preferred))
+            if (preferred != replica.Raft.Id && KeepsUp(replica, preferred) && IsFit(replica.Group, preferred) && replica.Raft.TransferLeadership(preferred))
             {
                 groups.MarkDirty(replica);
                 mayDisturb &= !isUsed;
@@ -46,7 +46,9 @@ internal sealed class Leadership(GroupSet groups, PeerTable peers, RaftClock clo
         {
             ReplicaId? best = replica.Raft.Progress
                 .Where(progress => progress.Replica != replica.Raft.Id && progress is { IsVoter: true, RecentlyActive: true } && accepts(progress.Replica.Node))
+                .Where(progress => replica.IsSound || !peers.IsLoading(replica.Group, progress.Replica))
                 .OrderBy(progress => peers.IsQuarantined(replica.Group, progress.Replica))
+                .ThenBy(progress => peers.IsLoading(replica.Group, progress.Replica))
                 .ThenBy(progress => peers.IsDiskBehind(progress.Replica.Node))
                 .ThenByDescending(progress => progress.Match)
                 .Select(progress => (ReplicaId?)progress.Replica)
@@ -61,6 +63,9 @@ internal sealed class Leadership(GroupSet groups, PeerTable peers, RaftClock clo
     /// <summary>Whether anybody could take over a group that is led here.</summary>
     public static bool HasOtherVoters(Replica replica) =>
         replica.Raft.Progress.Any(progress => progress.Replica != replica.Raft.Id && progress is { IsVoter: true, RecentlyActive: true });
+
+    /// <summary>A node that is loading any partition has no core to spare.</summary>
+    private bool IsFit(GroupId group, ReplicaId other) => !peers.IsQuarantined(group, other) && !peers.IsDiskBehind(other.Node) && !peers.IsLoading(other.Node);
 
     /// <summary>Writes wait until the next leader has the whole log: so a large one must not be on its way to it.</summary>
     private bool KeepsUp(Replica replica, ReplicaId other)

@@ -16,10 +16,10 @@ internal sealed partial class PartitionReplica
     public bool Serves => IsLeader && IsSound;
 
     /// <inheritdoc/>
-    public override bool IsSound => Comparison.Quarantine is null;
+    public override bool IsSound => Comparison.Quarantine is null && !IsLoading;
 
     /// <summary>Not of a memory that changed by itself either: after a restart nothing would tell that state from a sound one.</summary>
-    public override bool MaySnapshot => Comparison.Quarantine is null ? !Comparison.IsDamaged : Comparison.Quarantine is { IsFinal: true, IsOnDisk: true };
+    public override bool MaySnapshot => Comparison.Quarantine is null ? !Comparison.IsDamaged && !IsLoading : Comparison.Quarantine is { IsFinal: true, IsOnDisk: true };
 
     /// <summary>
     /// Gives up all that waits here, since the state can't be trusted any more, or goes. What became of writes under way can't be told without it; the

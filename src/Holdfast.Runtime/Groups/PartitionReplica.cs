@@ -77,7 +77,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public override long StateBytes => Machine.State.LogicalBytes;
 
     /// <inheritdoc/>
-    public override long SnapshotBytes => Machine.State.SnapshotBytes;
+    public override long SnapshotBytes => _load?.Bytes ?? Machine.State.SnapshotBytes;
 
     /// <inheritdoc/>
     public override void Apply(ReadOnlySpan<Entry> committed)
@@ -85,7 +85,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         for (int first = 0; first < committed.Length; first += KeyPrefetch.Capacity)
         {
             ReadOnlySpan<Entry> next = committed[first..Math.Min(first + KeyPrefetch.Capacity, committed.Length)];
-            Prefetch(next);
+            Machine.State.Prefetch(next);
             base.Apply(next);
         }
     }
@@ -228,23 +228,6 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         return _ready.Count > 0;
     }
 
-    private void Prefetch(ReadOnlySpan<Entry> entries)
-    {
-        if (entries.Length > 1)
-        {
-            var keys = new KeyPrefetch(Machine.State);
-            foreach (ref readonly Entry entry in entries)
-            {
-                if (entry.Kind == EntryKind.Command)
-                {
-                    keys.Add(entry.Data.Span);
-                }
-            }
-
-            keys.Run();
-        }
-    }
-
     private void Prefetch(List<PendingRequest> reads)
     {
         if (reads.Count > 1)
@@ -277,6 +260,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public override void Install(SnapshotMeta meta, IncomingState state)
     {
         var incoming = (IncomingKeyspace)state;
+        AbandonLoad();
         Machine.Replace(incoming.Take());
         Elements.StateReplaced();
         RefuseThrough(meta.Id.Index, "a snapshot took the place of the entry: it may have been applied");

@@ -75,7 +75,7 @@ internal abstract class Replica(GroupId group, RaftNode raft)
     /// <summary>Whether this node leads the group.</summary>
     public bool IsLeader => raft.Role == RoleKind.Leader;
 
-    /// <summary>Whether its state can be trusted, as far as is known.</summary>
+    /// <summary>Whether its state is there and can be trusted, as far as is known.</summary>
     public virtual bool IsSound => true;
 
     /// <summary>Whether snapshots of its state may be kept, for itself alone where that is not sound.</summary>

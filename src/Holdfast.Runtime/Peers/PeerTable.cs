@@ -85,8 +85,17 @@ internal sealed class PeerTable(ITransport transport, NodeId self, RaftClock clo
     public bool IsUp(Peer? peer) => peer is { LastHeardMicros: >= 0 } && clock.Micros - peer.LastHeardMicros < DownMicros;
 
     /// <summary>Whether a node says that the state of its replica differs from the others'.</summary>
-    public bool IsQuarantined(GroupId group, ReplicaId replica) => Find(replica.Node)?.Report is { } report
-        && report.States.Any(state => state.IsQuarantined && state.Group == group.Value && state.Replica == replica.Value);
+    public bool IsQuarantined(GroupId group, ReplicaId replica) => FindState(group, replica) is { IsQuarantined: true };
+
+    /// <summary>Whether a node says that it is still loading the state of its replica.</summary>
+    public bool IsLoading(GroupId group, ReplicaId replica) => FindState(group, replica) is { IsLoading: true };
+
+    /// <summary>Whether a node says that of any replica.</summary>
+    public bool IsLoading(NodeId node) => Find(node)?.Report?.States.Any(static state => state.IsLoading) == true;
+
+    /// <summary>Whether another node is up, and says neither of these of its replica.</summary>
+    public bool CanServe(GroupId group, ReplicaId replica) =>
+        Find(replica.Node) is { Report: not null } peer && IsUp(peer) && FindState(group, replica) is null or { IsQuarantined: false, IsLoading: false };
 
     /// <summary>Whether a node says that its disk is far slower than most.</summary>
     public bool IsDiskBehind(NodeId node) => Find(node)?.Report is { IsDiskBehind: true };
@@ -109,4 +118,7 @@ internal sealed class PeerTable(ITransport transport, NodeId self, RaftClock clo
             peer.Flush();
         }
     }
+
+    private StateReport? FindState(GroupId group, ReplicaId replica) =>
+        Find(replica.Node)?.Report?.States.FirstOrDefault(state => state.Group == group.Value && state.Replica == replica.Value);
 }

@@ -1,16 +1,20 @@
 using System.Globalization;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Loading;
+using Holdfast.Runtime.Placing;
 using Holdfast.Runtime.Rescue;
 using Holdfast.Storage;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Recovery;
 
-/// <summary>Rebuilds the groups of one engine: their snapshots, then its log on top of them. Engines have nothing in common that this writes.</summary>
+/// <summary>Reads the snapshots and the log of one engine. Engines have nothing in common that this writes.</summary>
 internal sealed class EngineRecovery(IDisk disk, EngineOptions options, Manifest manifest, Seat seat, LogOptions logOptions, KeyspaceArena arena)
 {
-    private readonly GroupReplay _replay = new(manifest, options, arena);
+    private readonly GroupReplay _replay = new(manifest, options);
+    private readonly KeyspaceShape _shape = new(manifest, options);
+    private readonly List<StateLoad> _loads = [];
     private IReadOnlyCollection<GroupId> _leftBehind = [];
     private SnapshotStore? _snapshots;
     private RecoveredLog? _log;
@@ -23,7 +27,7 @@ internal sealed class EngineRecovery(IDisk disk, EngineOptions options, Manifest
 
     private WriteAheadLog Log => _log?.Log ?? throw Invariant.Unreachable("a log is used once it was read");
 
-    /// <summary>Reads everything.</summary>
+    /// <summary>Verifies everything, and finds what the groups promised.</summary>
     /// <exception cref="NodeStoppedException">It can't be trusted, or is a newer program's.</exception>
     public void Read(IWorkers? workers)
     {
@@ -55,6 +59,28 @@ internal sealed class EngineRecovery(IDisk disk, EngineOptions options, Manifest
         }
     }
 
+    /// <summary>Opens what the states of its groups are loaded from, but for those that can't be trusted.</summary>
+    public GroupLoad[] OpenStates() => [.. _replay.Groups.Where(static found => !found.Value.IsSpoiled).OrderBy(static found => found.Key).Select(found => Open(found.Key, found.Value))];
+
+    /// <summary>The work of loading some of them together.</summary>
+    public StateLoad NewLoad(IEnumerable<GroupLoad> groups)
+    {
+        _loads.Add(new StateLoad(disk, seat, _shape, Log.KeepRecords(), groups));
+        return _loads[^1];
+    }
+
+    /// <summary>Takes the states of work that has run before the engine is made.</summary>
+    public void Take(StateLoad load)
+    {
+        foreach (GroupLoad loaded in load.Finish(arena))
+        {
+            RecoveredGroup group = _replay.Groups[loaded.Group];
+            (group.Load, group.Keyspace, group.System, group.IsSpoiled, group.Compared) = (null, loaded.Keyspace, loaded.System, loaded.IsSpoiled, loaded.Compared);
+        }
+
+        _loads.Remove(load);
+    }
+
     /// <inheritdoc cref="RescuedGroups.GoOn(IDisk, Manifest, GroupReplay, WriteAheadLog, Predicate{GroupId})"/>
     public void Rescue() => RescuedGroups.GoOn(disk, manifest, _replay, Log, IsOwn);
 
@@ -73,7 +99,12 @@ internal sealed class EngineRecovery(IDisk disk, EngineOptions options, Manifest
     /// <summary>Gives back all that was built. The first engine's arena is the caller's, and goes on without it.</summary>
     public void Discard()
     {
-        _replay.AllForgotten();
+        _loads.ForEach(load => load.Discard(arena));
+        foreach (RecoveredGroup group in _replay.Groups.Values)
+        {
+            group.Keyspace?.Dispose();
+        }
+
         _log?.Log?.Dispose();
         if (!seat.IsFirst)
         {
@@ -83,34 +114,21 @@ internal sealed class EngineRecovery(IDisk disk, EngineOptions options, Manifest
 
     private bool IsOwn(GroupId stored) => EngineLogs.EngineOf(manifest, seat.Count, stored) == seat.Number;
 
+    private GroupLoad Open(GroupId group, RecoveredGroup recovered)
+    {
+        SnapshotReader? snapshot = _snapshots!.OpenNewest(StoredGroup.Of(group, HostedReplicas.Find(manifest, group) ?? default));
+        Invariant.Require((snapshot?.Info.Id.Index ?? LogIndex.Zero) == recovered.SnapshotIndex, "a state is loaded from the snapshot that its log goes on from");
+        return recovered.Load = new GroupLoad(group, recovered, snapshot);
+    }
+
     private RecoveredLog ReadFiles(IWorkers? workers)
     {
         var held = new HeldReplicasReplay(manifest, _replay, workers?.Count ?? 1);
-        try
-        {
-            RecoveredSnapshots snapshots = OpenSnapshots(held, workers);
-            _snapshots = snapshots.Store ?? throw new NodeStoppedException($"the snapshots can't be opened: {snapshots.Refused}");
-            RecoveredLog log = WriteAheadLog.Recover(disk, logOptions, held, workers);
-            held.BuildOrder(workers);
-            return log;
-        }
-        finally
-        {
-            held.Join();
-            _leftBehind = held.LeftBehind;
-        }
-    }
-
-    private RecoveredSnapshots OpenSnapshots(HeldReplicasReplay replay, IWorkers? workers)
-    {
-        try
-        {
-            return SnapshotStore.Recover(disk, logOptions.Incarnation, replay, workers, IsOwn);
-        }
-        catch (SnapshotFormatException malformed)
-        {
-            // The file's checksums hold, so it is as it was written.
-            throw new NodeStoppedException($"the snapshots can't be opened: {malformed.Message}; start the version that wrote them", malformed);
-        }
+        RecoveredSnapshots snapshots = SnapshotStore.Recover(disk, logOptions.Incarnation, held, workers, IsOwn);
+        _snapshots = snapshots.Store ?? throw new NodeStoppedException($"the snapshots can't be opened: {snapshots.Refused}");
+        RecoveredLog log = WriteAheadLog.Recover(disk, logOptions, held, workers);
+        held.Join();
+        _leftBehind = held.LeftBehind;
+        return log;
     }
 }

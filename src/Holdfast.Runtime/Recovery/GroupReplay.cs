@@ -1,10 +1,9 @@
-using System.Runtime.InteropServices;
+using System.Globalization;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Comparing;
 using Holdfast.Runtime.Placing;
-using Holdfast.Runtime.Space;
-using Holdfast.Runtime.SystemGroup;
 using Holdfast.Storage;
 using Holdfast.Wire.Control;
 using Holdfast.Wire.Log;
@@ -13,11 +12,11 @@ using Holdfast.Wire.Messages;
 namespace Holdfast.Runtime.Recovery;
 
 /// <summary>
-/// Rebuilds the groups of a node from its snapshots and log. Entries up to the commit index that the log itself recorded are applied
-/// as they are read; only a bounded tail of them, for followers that are a little behind, and what is not known to be committed stays in memory.
-/// For one thread at a time.
+/// Finds out what the groups of a node promised, and whether their snapshots and log fit together. States are not built here: entries up to the commit
+/// index that the log itself recorded count as applied, and their places are noted for <see cref="Loading.GroupLoad"/>. Only a bounded tail of them, for
+/// followers that are a little behind, and what is not known to be committed stays in memory. For one thread at a time.
 /// </summary>
-internal sealed partial class GroupReplay(Manifest manifest, EngineOptions options, KeyspaceArena arena)
+internal sealed class GroupReplay(Manifest manifest, EngineOptions options)
 {
     /// <summary>What a group may keep of its applied entries at least. It covers what was in flight to a follower when all nodes stopped.</summary>
     private const long TailBytes = 2 << 20;
@@ -25,10 +24,8 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
     /// <summary>A follower that is further behind is sent a snapshot. So a large state has a longer tail, at little cost beside its own memory.</summary>
     private const long StateBytesOfTailByte = 32;
 
-    private readonly KeyspaceArena _arena = arena;
     private readonly List<Entry> _decoded = [];
     private readonly EntryBlockPool _blocks = new(TailBytes);
-    private readonly long _historyBytes = UnwatchedMark.IsIn(manifest) ? WatchInterest.UnwatchedBytes : long.MaxValue;
     private (Stage Stage, GroupId Group, string What)? _damage;
 
     /// <summary>When damage shows.</summary>
@@ -49,13 +46,11 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
     public SortedDictionary<GroupId, string> Spoiled { get; } = [];
 
     /// <summary>A replay of other groups, for another thread, until <see cref="Join"/>.</summary>
-    public GroupReplay Branch() => new(manifest, options, _arena.Branch());
+    public GroupReplay Branch() => new(manifest, options);
 
     /// <summary>Takes over the groups of a branch, and what it found.</summary>
     public void Join(GroupReplay branch)
     {
-        branch._loader?.Dispose();
-        _arena.Join(branch._arena);
         foreach ((GroupId group, RecoveredGroup recovered) in branch.Groups)
         {
             Groups.Add(group, recovered);
@@ -69,6 +64,36 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         if (branch._damage is { } damage)
         {
             Note(damage);
+        }
+    }
+
+    /// <inheritdoc cref="ISnapshotVisitor.Found"/>
+    public void Found(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, long payloadBytes)
+    {
+        if (Begin(group, id, meta) is { } recovered)
+        {
+            recovered.SnapshotBytes = payloadBytes;
+            recovered.IsSpoiled = !group.IsSystem && QuarantineMarks.AreOf(manifest, group, id.Index);
+        }
+        else
+        {
+            Note((Stage.Snapshot, group, $"the snapshot of group {group} has no readable configuration"));
+        }
+    }
+
+    /// <inheritdoc cref="ISnapshotVisitor.Damaged"/>
+    public void Damaged(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, string what)
+    {
+        string damage = string.Create(CultureInfo.InvariantCulture, $"snapshot {id} of group {group}: {what}");
+        if (!group.IsSystem && !meta.IsEmpty && Begin(group, id, meta) is { CanBeRebuilt: true } recovered)
+        {
+            // The log goes on from there, and what the replica promised is in it.
+            recovered.IsSpoiled = true;
+            Spoiled.Add(group, $"{damage}, which the other replicas still have");
+        }
+        else
+        {
+            Note((Stage.Snapshot, group, damage));
         }
     }
 
@@ -89,7 +114,7 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
     }
 
     /// <inheritdoc cref="IRecordVisitor.Entries"/>
-    public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload)
+    public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload, RecordPlace place)
     {
         if (last < first)
         {
@@ -127,32 +152,19 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
 
         foreach (Entry entry in _decoded)
         {
-            Add(group, recovered, entry);
+            Add(group, recovered, entry, place);
         }
 
         recovered.LoggedBytes += payload.Length;
-        ApplyCommitted(group, recovered);
+        recovered.Applied = LogIndex.Min(recovered.Commit, recovered.Last.Index);
+        Trim(recovered);
     }
 
     /// <inheritdoc cref="IRecordVisitor.Forgotten"/>
-    public void Forgotten(GroupId group)
-    {
-        if (Groups.Remove(group, out RecoveredGroup? recovered))
-        {
-            recovered.Keyspace?.Dispose();
-        }
-    }
+    public void Forgotten(GroupId group) => Groups.Remove(group);
 
     /// <inheritdoc cref="IRecordVisitor.AllForgotten"/>
-    public void AllForgotten()
-    {
-        _loader?.Dispose();
-        _loader = null;
-        foreach (GroupId group in Groups.Keys.ToArray())
-        {
-            Forgotten(group);
-        }
-    }
+    public void AllForgotten() => Groups.Clear();
 
     /// <summary>Checks what only the whole log can show.</summary>
     public void Finish()
@@ -167,28 +179,14 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         }
     }
 
-    /// <summary>Applies also what isn't known to be committed: a partition that goes on from its replica here alone keeps that.</summary>
+    /// <summary>Counts as applied also what isn't known to be committed: a partition that goes on from its replica here alone keeps that.</summary>
     public void ApplyAll()
     {
-        foreach ((GroupId group, RecoveredGroup recovered) in Groups.Where(group => !group.Key.IsSystem))
+        foreach ((_, RecoveredGroup recovered) in Groups.Where(group => !group.Key.IsSystem))
         {
-            recovered.Commit = recovered.Last.Index;
-            ApplyCommitted(group, recovered);
+            recovered.Applied = recovered.Commit = recovered.Last.Index;
         }
     }
-
-    /// <summary>Sorts the keys of all partitions, which is put off while they are read.</summary>
-    public void BuildOrder()
-    {
-        foreach (RecoveredGroup recovered in Groups.Values)
-        {
-            recovered.Keyspace?.BuildOrder();
-        }
-    }
-
-    private KeyspaceOptions KeyspaceOptions() => options.KeyspaceOptions(
-        manifest.Map ?? throw Invariant.Unreachable("a partition has data only once the map is on record"),
-        (int)manifest.Formation.Settings.MaxValueBytes);
 
     /// <summary>A group; it begins where there is nothing of it yet.</summary>
     public RecoveredGroup Find(GroupId group)
@@ -199,18 +197,26 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
             Groups.Add(group, recovered);
         }
 
-        if (group.IsSystem)
+        return recovered;
+    }
+
+    /// <summary>Begins a group with what its snapshot says besides the state; null when that can't be read.</summary>
+    private RecoveredGroup? Begin(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta)
+    {
+        if (!Configuration.TryDecode(SnapshotHeader.Parser.ParseFrom(meta).Configuration.Span, out Configuration? configuration))
         {
-            recovered.System ??= new SystemSnapshot();
-        }
-        else if (recovered.Keyspace is null)
-        {
-            recovered.Keyspace = new KeyspaceState(_arena, KeyspaceOptions());
-            recovered.Keyspace.PostponeOrder();
-            recovered.Keyspace.KeepHistory(_historyBytes);
+            return null;
         }
 
-        return recovered;
+        return Groups[group] = new RecoveredGroup
+        {
+            Base = new SnapshotMeta(new EntryId(id.Term, id.Index), configuration),
+            Applied = id.Index,
+            Commit = id.Index,
+            SnapshotIndex = id.Index,
+            CanBeRebuilt = configuration.Voters.Count > 1,
+            Blocks = new EntryBlocks(_blocks),
+        };
     }
 
     /// <summary>Of several damages the same one is named, however the groups were dealt out.</summary>
@@ -238,7 +244,7 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         recovered.Truncate(keep: 0);
     }
 
-    private static void Add(GroupId group, RecoveredGroup recovered, in Entry entry)
+    private static void Add(GroupId group, RecoveredGroup recovered, in Entry entry, RecordPlace place)
     {
         if (entry.Id.Index == recovered.SnapshotIndex && recovered.SnapshotIndex == recovered.Base.Id.Index)
         {
@@ -266,6 +272,7 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         Invariant.Require(entry.Id.Index == recovered.Last.Index.Next, $"group {group}: the log has no gap before {entry.Id}");
         recovered.Entries.Add(entry with { Data = recovered.Blocks.Copy(entry.Id.Index, entry.Data.Span) });
         recovered.KeptBytes += entry.Size;
+        recovered.Places.Add(entry.Id.Index, place);
     }
 
     /// <summary>
@@ -282,75 +289,11 @@ internal sealed partial class GroupReplay(Manifest manifest, EngineOptions optio
         }
     }
 
-    private void ApplyCommitted(GroupId group, RecoveredGroup recovered)
-    {
-        LogIndex through = LogIndex.Min(recovered.Commit, recovered.Last.Index);
-        while (recovered.Applied < through)
-        {
-            ReadOnlySpan<Entry> next = CollectionsMarshal.AsSpan(recovered.Entries)
-                .Slice((int)(recovered.Applied - recovered.Base.Id.Index), (int)Math.Min(through - recovered.Applied, KeyPrefetch.Capacity));
-            Prefetch(recovered, next);
-            foreach (ref readonly Entry entry in next)
-            {
-                recovered.Applied = entry.Id.Index;
-                if (entry.Kind == EntryKind.Command)
-                {
-                    Apply(group, recovered, entry);
-                }
-            }
-        }
-
-        // What a flush or a deleted collection left would otherwise add up over the whole log.
-        recovered.Keyspace?.Reclaim(long.MaxValue);
-        Trim(recovered);
-    }
-
-    private static void Prefetch(RecoveredGroup recovered, ReadOnlySpan<Entry> entries)
-    {
-        if (entries.Length > 1 && recovered is { Keyspace: { } keyspace, IsSpoiled: false })
-        {
-            var keys = new KeyPrefetch(keyspace);
-            foreach (ref readonly Entry entry in entries)
-            {
-                if (entry.Kind == EntryKind.Command)
-                {
-                    keys.Add(entry.Data.Span);
-                }
-            }
-
-            keys.Run();
-        }
-    }
-
-    private static void Apply(GroupId group, RecoveredGroup recovered, in Entry entry)
-    {
-        try
-        {
-            if (recovered.Keyspace is not { } keyspace)
-            {
-                SystemReplica.Apply(recovered.System!, entry.Data.Span);
-            }
-            else if (!recovered.IsSpoiled)
-            {
-                var result = default(ApplyResult);
-                keyspace.Apply(entry.Data.Span, ref result);
-                if (CommandCodec.IsCompare(entry.Data.Span))
-                {
-                    recovered.Compared = (entry.Id.Index, keyspace.Checksum);
-                }
-            }
-        }
-        catch (UnreadableCommandException unread)
-        {
-            throw NodeStoppedException.NeedsNewerProgram(group, unread);
-        }
-    }
-
     /// <summary>Forgets applied entries beyond the tail, in bulk, so that the list is not moved each time.</summary>
     private void Trim(RecoveredGroup recovered)
     {
         long kept = recovered.KeptBytes;
-        long most = Math.Min(Math.Max(TailBytes, (recovered.Keyspace?.LogicalBytes ?? 0) / StateBytesOfTailByte), options.Raft.MaxLogBytes);
+        long most = Math.Min(Math.Max(TailBytes, recovered.StoredBytes / StateBytesOfTailByte), options.Raft.MaxLogBytes);
         if (kept <= most)
         {
             return;

@@ -55,6 +55,11 @@ internal sealed class GroupStarter(
             Cuts = { MaxBytes = options.MaxCutBytesOf(table.Ranges!.Partitions) },
         };
         GoOn(replica, group);
+        if (group?.Load is { } load)
+        {
+            replica.AwaitLoad(load);
+        }
+
         return replica;
     }
 

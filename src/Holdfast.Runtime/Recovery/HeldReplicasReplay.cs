@@ -7,12 +7,12 @@ namespace Holdfast.Runtime.Recovery;
 
 /// <summary>
 /// Passes on what the log and the snapshots hold of the replicas that the node still has, under the numbers of their groups. What is left of others means
-/// nothing: some of it may be deleted already. The partitions are dealt out to shares, each with a replay and an arena of its own, so that workers
-/// rebuild them at once.
+/// nothing: some of it may be deleted already. The partitions are dealt out to shares, each with a replay of its own, so that workers
+/// go through them at once.
 /// </summary>
 internal sealed class HeldReplicasReplay : IRecordVisitor, ISnapshotVisitor
 {
-    /// <summary>Several shares a worker even out partitions of different sizes. Each share begins a chunk of memory of its own.</summary>
+    /// <summary>Several shares a worker even out partitions of different sizes.</summary>
     private const int SharesOfWorker = 4;
 
     private readonly Manifest _manifest;
@@ -49,32 +49,14 @@ internal sealed class HeldReplicasReplay : IRecordVisitor, ISnapshotVisitor
     /// <summary>The numbers under which there is something of replicas that the node gave up (<see cref="StoredGroup"/>).</summary>
     public IReadOnlyCollection<GroupId> LeftBehind => _leftBehind;
 
-    /// <summary>Has each share sort its keys, once all is read.</summary>
-    public void BuildOrder(IWorkers? workers)
-    {
-        var steps = new SharedSteps<GroupReplay>(workers, share => share.BuildOrder());
-        for (int share = 0; share < _shares.Count; share++)
-        {
-            steps.Add(share, _shares[share]);
-        }
-
-        steps.Run();
-    }
-
-    /// <summary>Gives the first share all that the others have built, also after a failure.</summary>
+    /// <summary>Gives the first share all that the others have found.</summary>
     public void Join() => _shares[1..].ForEach(_shares[0].Join);
 
     /// <inheritdoc/>
     public int ShareOf(GroupId group) => _held.GetValueOrDefault(group);
 
     /// <inheritdoc/>
-    public void Begin(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, long payloadBytes) => ReplayOf(group)?.Begin(StoredGroup.GroupOf(group), id, meta);
-
-    /// <inheritdoc/>
-    public void Chunk(GroupId group, ReadOnlySpan<byte> payload) => ReplayOf(group)?.Chunk(payload);
-
-    /// <inheritdoc/>
-    public void End(GroupId group) => ReplayOf(group)?.End();
+    public void Found(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, long payloadBytes) => ReplayOf(group)?.Found(StoredGroup.GroupOf(group), id, meta, payloadBytes);
 
     /// <inheritdoc/>
     public void Damaged(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, string what) => ReplayOf(group)?.Damaged(StoredGroup.GroupOf(group), id, meta, what);
@@ -83,8 +65,8 @@ internal sealed class HeldReplicasReplay : IRecordVisitor, ISnapshotVisitor
     public void State(GroupId group, ReadOnlySpan<byte> payload) => ReplayOf(group)?.State(StoredGroup.GroupOf(group), payload);
 
     /// <inheritdoc/>
-    public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload) =>
-        ReplayOf(group)?.Entries(StoredGroup.GroupOf(group), first, last, payload);
+    public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload, RecordPlace place) =>
+        ReplayOf(group)?.Entries(StoredGroup.GroupOf(group), first, last, payload, place);
 
     /// <inheritdoc/>
     public void Forgotten(GroupId group) => ReplayOf(group)?.Forgotten(StoredGroup.GroupOf(group));

@@ -2,6 +2,7 @@ using System.Globalization;
 using Google.Protobuf;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Loading;
 using Holdfast.Runtime.Placing;
 using Holdfast.Storage;
 using Holdfast.Wire.Control;
@@ -23,8 +24,8 @@ public static class NodeRecovery
         : null;
 
     /// <summary>
-    /// Reads everything, or begins a new directory; also in the place of a damaged one, where other nodes may have what it held. Blocks; called once,
-    /// before the engine is made.
+    /// Verifies everything, or begins a new directory; also in the place of a damaged one, where other nodes may have what it held. Blocks; called once,
+    /// before the engine is made. Large states are left to <see cref="RecoveredNode.Loads"/>.
     /// </summary>
     /// <param name="disk">The directory.</param>
     /// <param name="options">What the node was started with.</param>
@@ -38,7 +39,6 @@ public static class NodeRecovery
     public static RecoveredNode Open(
         IDisk disk, EngineOptions options, KeyspaceArena arena, long segmentBytes, bool synced, SeededRandom random, IWorkers? workers = null)
     {
-        arena.IsRestoring = true;
         try
         {
             return OpenWhole(disk, options, arena, segmentBytes, synced, random, workers);
@@ -48,10 +48,6 @@ public static class NodeRecovery
             RecoveredNode next = OpenWhole(disk, options, arena, segmentBytes, synced, random, workers);
             next.Damage = damage.Damage;
             return next;
-        }
-        finally
-        {
-            arena.IsRestoring = false;
         }
     }
 
@@ -67,6 +63,7 @@ public static class NodeRecovery
         try
         {
             ReadAll(engines, workers);
+            List<StateLoad> loads = Load(engines, manifest, options.LoadedFirstBytes, workers);
             Array.ForEach(engines, static engine => engine.Rescue());
             manifest.PendingRescue = null;
             EngineLogs.ClearUp(disk, manifest, logs);
@@ -75,7 +72,7 @@ public static class NodeRecovery
             RecoveredNode recovered = NodeOf(engines, hindrance);
             foreach (RecoveredNode part in recovered.Others.Prepend(recovered))
             {
-                (part.IsCounted, part.WasUnwatched) = (isCounted, wasUnwatched);
+                (part.IsCounted, part.WasUnwatched, part.Loads) = (isCounted, wasUnwatched, loads);
             }
 
             recovered.HasDamagedFiles = DamagedFiles.Exist(disk);
@@ -98,6 +95,7 @@ public static class NodeRecovery
         {
             ReadAll(engines, workers: null);
             Array.ForEach(engines, static engine => engine.ApplyAll());
+            Load(engines, manifest, long.MaxValue, workers: null);
             return look(NodeOf(engines, hindrance: null));
         }
         finally
@@ -118,6 +116,27 @@ public static class NodeRecovery
         }
 
         steps.Run();
+    }
+
+    /// <summary>Loads group 0, and the partitions if all of them have no more than so many bytes. Returns what is left to do.</summary>
+    private static List<StateLoad> Load(EngineRecovery[] engines, Manifest manifest, long mostBytes, IWorkers? workers)
+    {
+        List<(int Engine, GroupLoad Group)> groups = [.. engines.SelectMany(static (engine, number) => engine.OpenStates().Select(group => (number, group)))];
+        List<(int Engine, GroupLoad Group)> partitions = groups.FindAll(static state => !state.Group.Group.IsSystem);
+        List<StateLoad> first = [.. groups.Except(partitions).Select(system => engines[system.Engine].NewLoad([system.Group]))];
+        List<StateLoad> later = [];
+        (partitions.Sum(static partition => partition.Group.Bytes) <= mostBytes ? first : later)
+            .AddRange(LoadPlan.Deal(manifest, partitions, workers?.Count ?? 1).Select(share => engines[share.Engine].NewLoad(share.Groups)));
+
+        var steps = new SharedSteps<StateLoad>(workers, static load => load.Run());
+        for (int number = 0; number < first.Count; number++)
+        {
+            steps.Add(number, first[number]);
+        }
+
+        steps.Run();
+        first.ForEach(load => engines[load.Seat.Number].Take(load));
+        return later;
     }
 
     private static RecoveredNode NodeOf(EngineRecovery[] engines, string? hindrance)

@@ -1,6 +1,7 @@
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Loading;
 using Holdfast.Storage;
 using Holdfast.Wire.Control;
 
@@ -34,6 +35,12 @@ public sealed class RecoveredNode
 
     /// <summary>Of the first engine, what there is for the others.</summary>
     public IReadOnlyList<RecoveredNode> Others { get; internal set; } = [];
+
+    /// <summary>
+    /// The states that are still to be loaded, for all engines, in the order in which to begin. The host runs each once the engines are made, and then gives it
+    /// to its engine.
+    /// </summary>
+    public IReadOnlyList<StateLoad> Loads { get; internal set; } = [];
 
     /// <summary>How many batches the logs of the other engines have.</summary>
     internal IReadOnlyList<ulong> WrittenByOthers { get; init; } = [];
@@ -83,7 +90,10 @@ internal sealed class RecoveredGroup
     /// <summary>The last entry of the log.</summary>
     public EntryId Last => Entries.Count > 0 ? Entries[^1].Id : Base.Id;
 
-    /// <summary>How far the state is.</summary>
+    /// <summary>Where the log has the entries after the snapshot.</summary>
+    public EntryPlaces Places { get; } = new();
+
+    /// <summary>How far the state is, once it is loaded.</summary>
     public LogIndex Applied { get; set; }
 
     /// <summary>What is known to be committed.</summary>
@@ -91,6 +101,15 @@ internal sealed class RecoveredGroup
 
     /// <summary>The newest durable snapshot.</summary>
     public LogIndex SnapshotIndex { get; set; }
+
+    /// <summary>The bytes of that snapshot.</summary>
+    public long SnapshotBytes { get; set; }
+
+    /// <summary>
+    /// Whether that snapshot names other replicas to take the state from. Leaders of the first version give it to nobody who asks. But a node that
+    /// did not start would keep the cluster at their level.
+    /// </summary>
+    public bool CanBeRebuilt { get; init; }
 
     /// <summary>Whether the log had entries that follow on others not read yet, and those were not read since.</summary>
     public bool HasGap { get; set; }
@@ -101,11 +120,17 @@ internal sealed class RecoveredGroup
     /// <summary>The bytes of log since that snapshot.</summary>
     public long LoggedBytes { get; set; }
 
+    /// <summary>The bytes that the state is loaded from.</summary>
+    public long StoredBytes => SnapshotBytes + LoggedBytes;
+
     /// <summary>Whether the state can't be trusted, or not even read: the log goes on from its snapshot, and the state is to come from another replica.</summary>
     public bool IsSpoiled { get; set; }
 
     /// <summary>The last entry after which replicas compare their states, and the checksum that this one had; zeros without one.</summary>
     public (LogIndex Index, ulong Checksum) Compared { get; set; }
+
+    /// <summary>What brings the state while the engine runs; null when that is here, or spoiled.</summary>
+    public GroupLoad? Load { get; set; }
 
     /// <summary>The state of a partition.</summary>
     public KeyspaceState? Keyspace { get; set; }
@@ -123,5 +148,6 @@ internal sealed class RecoveredGroup
 
         Entries.RemoveRange(keep, Entries.Count - keep);
         Blocks.Truncate(Last.Index.Next);
+        Places.Truncate(Last.Index.Next);
     }
 }

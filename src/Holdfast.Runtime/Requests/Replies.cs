@@ -43,6 +43,10 @@ internal static class Replies
         string.Create(CultureInfo.InvariantCulture, $"partition {partition} had no leader that could be reached before the deadline"),
         200);
 
+    /// <summary>Answers such a request where this node is still loading the partition.</summary>
+    public static void RefuseLoading(this EngineSession session, NodeId self, ulong id, PartitionId partition) => session.Refuse(
+        self, id, FaultCode.Starting, Outcome.NotApplied, string.Create(CultureInfo.InvariantCulture, $"partition {partition} is still being loaded from the disk"), 200);
+
     /// <summary>Answers a request whose deadline passed.</summary>
     public static void RefuseLate(this EngineSession session, NodeId self, ulong id, Operation operation, bool mayBeApplied)
     {

@@ -12,6 +12,17 @@ namespace Holdfast.Runtime.Routing;
 /// </summary>
 internal sealed class Admission(NodeId self, MemoryRoom memory, Evictor evictor)
 {
+    /// <summary>While partitions are loaded nobody knows how much memory they will take. Until then, writes may bring this part of the limit.</summary>
+    private const int PartsWhileLoading = 16;
+
+    private long _takenWhileLoading;
+
+    /// <summary>How many engines share the node's memory.</summary>
+    public int Engines { get; init; } = 1;
+
+    /// <summary>Whether the node is still loading partitions.</summary>
+    public bool IsLoading { get; set; }
+
     /// <summary>Whether the disk's free space is below the reserve that deletes, votes and snapshots need.</summary>
     public bool IsDiskFull { get; set; }
 
@@ -21,15 +32,32 @@ internal sealed class Admission(NodeId self, MemoryRoom memory, Evictor evictor)
     /// <summary>Why a write to a partition that is led here is not taken; null when it is.</summary>
     /// <param name="replica">The partition.</param>
     /// <param name="request">The write.</param>
-    /// <param name="mayWait">Whether evictions are about to make room for it.</param>
+    /// <param name="mayWait">Whether there may soon be room for it: keys are being evicted, or partitions loaded.</param>
     public Fault? Refuse(PartitionReplica replica, in Request request, out bool mayWait)
     {
-        mayWait = false;
+        mayWait = IsLoading && !TryTakeWhileLoading(request);
+        if (mayWait)
+        {
+            return new Fault(FaultCode.Overloaded, Outcome.NotApplied, "partitions are being loaded, and may need the memory that is left", default, 200);
+        }
+
         bool hasMemory = memory.TryTake(replica, BytesOf(request));
         return hasMemory && !IsDiskFull && !IsLogHeld ? null : RefuseByNeed(replica, request, hasMemory, ref mayWait);
     }
 
     private static int BytesOf(in Request request) => request.Key.Length + request.Value.Length;
+
+    private bool TryTakeWhileLoading(in Request request)
+    {
+        if (memory.MaxBytes == 0 || WriteNeeds.Of(request) != WriteNeed.Value)
+        {
+            return true;
+        }
+
+        bool hasRoom = _takenWhileLoading < memory.MaxBytes / PartsWhileLoading / Engines;
+        _takenWhileLoading += hasRoom ? BytesOf(request) : 0;
+        return hasRoom;
+    }
 
     private Fault? RefuseByNeed(PartitionReplica replica, in Request request, bool hasMemory, ref bool mayWait)
     {

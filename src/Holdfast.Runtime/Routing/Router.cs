@@ -194,7 +194,11 @@ internal sealed partial class Router(
         {
             foreach (PendingRequest request in _held.TakeAll(partition, request => request.DeadlineMicros <= _nowMicros))
             {
-                if (ServerOf(partition) is null)
+                if (ServerOf(partition) is null && table.LocalReplica(partition) is { IsLoading: true })
+                {
+                    request.Session.RefuseLoading(options.Self, request.Id, partition);
+                }
+                else if (ServerOf(partition) is null)
                 {
                     request.Session.RefuseNoLeader(options.Self, request.Id, partition);
                 }

@@ -147,6 +147,7 @@ internal sealed class ClusterDescriber(
             Version = report?.Version,
             Leaders = peers.IsUp(peer) ? report?.Led.Count(led => led.Group != 0) ?? 0 : 0,
             Replicas = (int)(report?.Replicas ?? 0),
+            Loading = peers.IsUp(peer) ? report?.States.Count(static state => state.IsLoading) ?? 0 : 0,
             Engines = report?.Engines is > 1 and <= int.MaxValue ? (int)report.Engines : null,
             MemoryBytes = report?.MemoryBytes ?? 0,
             MaxMemoryBytes = report?.MaxMemoryBytes ?? 0,
@@ -223,6 +224,7 @@ internal sealed class ClusterDescriber(
             : ReplicaRole.Follower;
         bool wasLost = _records.Any(node => node.Member.Id == replica.Node.Value && node.FirstGeneration > replica.Generation);
         ReplicaState state = wasLost || !peers.IsUp(replica.Node) ? ReplicaState.Down
+            : here?.IsLoading ?? peers.IsLoading(group, replica) ? ReplicaState.CatchingUp
             : here is { IsSound: false } ? ReplicaState.Quarantined
             : peers.IsQuarantined(group, replica) ? ReplicaState.Quarantined
             : report is not null && lag > LagAtEase ? ReplicaState.CatchingUp

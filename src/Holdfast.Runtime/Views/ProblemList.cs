@@ -73,7 +73,7 @@ internal sealed class ProblemList
             Add(
                 "no-leader",
                 string.Create(CultureInfo.InvariantCulture, $"{without} partitions have no leader"),
-                "bring a majority of their nodes back");
+                up >= majority && nodes.Any(static node => node.Loading > 0) ? "wait until their nodes have loaded them" : "bring a majority of their nodes back");
         }
     }
 

@@ -33,6 +33,8 @@ internal readonly struct ReplicaFacts(PartitionReplica replica)
 
     public bool IsSound { get; } = replica.IsSound;
 
+    public bool IsLoading { get; } = replica.IsLoading;
+
     public bool IsLeftOut { get; } = replica.IsLeftOut;
 
     /// <summary>Whether anything was ever written to the partition.</summary>

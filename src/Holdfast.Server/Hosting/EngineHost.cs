@@ -3,6 +3,7 @@ using Holdfast.Net.Loop;
 using Holdfast.Net.Peers;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
+using Holdfast.Runtime.Loading;
 using Holdfast.Runtime.Recovery;
 
 namespace Holdfast.Server.Hosting;
@@ -37,6 +38,7 @@ internal sealed class EngineHost : IDisposable
         _lanes = new DiskLanes(node.Disk, completed.Add, node.Fail, NodeSettings.MaxPollMicrosOf(node.Options));
         Engine = new Engine(node.Engine, recovered, _transport, _lanes, random, _loop.NowMicros, siblings) { WhenRemoved = node.Fail };
         Letters = new Inbox<Letter>(_loop, Engine.Receive);
+        Loaded = new Inbox<StateLoad>(_loop, Engine.Complete);
         task.Attach(Engine, _lanes);
         _loop.SetTask(task);
         _monitor = new DiskMonitor(node.Disk, node.DiskBytes, _lanes, _loop, Engine, node.Fail);
@@ -48,6 +50,9 @@ internal sealed class EngineHost : IDisposable
 
     /// <summary>Takes what the other engines tell it.</summary>
     public Inbox<Letter> Letters { get; }
+
+    /// <summary>Takes the states of its partitions.</summary>
+    public Inbox<StateLoad> Loaded { get; }
 
     /// <summary>What front ends need of it.</summary>
     public RunningEngine Running { get; }

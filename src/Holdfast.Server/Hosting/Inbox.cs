@@ -4,7 +4,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Server.Hosting;
 
-/// <summary>What is on its way to an engine's thread, in order: disk work that has run, or letters of other engines. Any thread may add.</summary>
+/// <summary>What is on its way to an engine's thread, in order: disk work that has run, loaded states, or letters of other engines. Any thread may add.</summary>
 internal sealed class Inbox<T>(EventLoop loop, Action<T> take) : ILoopWork
 {
     // One queue, posted once for each item in it: every batch of the log comes this way, and leaves nothing to the collector.

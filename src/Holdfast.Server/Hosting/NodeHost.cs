@@ -28,6 +28,7 @@ internal sealed class NodeHost : IHost, ISiblingPost
     private readonly RealDisk _disk;
     private readonly FaultyDisk? _faulty;
     private readonly EngineHost[] _engines;
+    private readonly LoadThreads _loads;
     private readonly AuditLog? _audit;
     private readonly FrontEnds _front;
     private readonly TlsKeeper? _tls;
@@ -55,6 +56,7 @@ internal sealed class NodeHost : IHost, ISiblingPost
         _audit = AuditLog.Open(options.AuditLog, log.Say);
         _front = new FrontEnds(options, address, [.. _engines.Select(static engine => engine.Running)], secret, tls?.Settings, clients, _audit, options.Data, log.Say, Fail);
         ListenToClusterClients();
+        _loads = new LoadThreads(recovered.Loads, load => _engines[load.Seat.Number].Loaded.Add(load));
     }
 
     /// <inheritdoc/>
@@ -97,6 +99,7 @@ internal sealed class NodeHost : IHost, ISiblingPost
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        _loads.Dispose();
         _tls?.Dispose();
         await _front.DisposeAsync();
         _audit?.Dispose();

@@ -21,11 +21,11 @@ internal sealed class ServiceManager(string? address, Action<string> say)
     /// <summary>The service manager of this process.</summary>
     public static ServiceManager OfProcess(Action<string> say) => new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), say);
 
-    /// <summary>Takes, each second, what the program waits for before it can serve; null is nothing.</summary>
-    public void Look(string? waitingFor, DateTimeOffset now)
+    /// <summary>Takes, each second, what the program waits for before it can serve; null is nothing. While it loads its data it waits for no other node.</summary>
+    public void Look(string? waitingFor, DateTimeOffset now, bool isLoading = false)
     {
         string status = waitingFor is null ? "serves" : $"waits for {waitingFor}";
-        _waitsSince ??= now;
+        _waitsSince = isLoading ? now : _waitsSince ?? now;
         bool starts = !_hasStarted && (waitingFor is null || now - _waitsSince >= Patience);
         if (starts || status != _status)
         {

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
 using Holdfast.Server.Hosting;
@@ -60,8 +61,9 @@ public static class ServerProgram
         var manager = ServiceManager.OfProcess(log.Say);
         log.Watch(now =>
         {
-            story.Look(host.View.Latest, now);
-            manager.Look(host.View.Latest.WaitingFor, now);
+            ClusterView view = host.View.Latest;
+            story.Look(view, now);
+            manager.Look(view.WaitingFor, now, view.IsLoading);
         });
         await using CancellationTokenRegistration told = cancellationToken.Register(() =>
         {

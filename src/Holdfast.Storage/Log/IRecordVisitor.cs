@@ -10,9 +10,10 @@ public interface IRecordVisitor : IGroupShares
 
     /// <summary>
     /// Entries of a group, which replace earlier ones from <paramref name="first"/> on. Without entries
-    /// (<paramref name="last"/> before <paramref name="first"/>) it only removes those. The payload is valid during the call.
+    /// (<paramref name="last"/> before <paramref name="first"/>) it only removes those. The payload is valid during the call;
+    /// <see cref="KeptRecords"/> reads it again by its <paramref name="place"/>.
     /// </summary>
-    void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload);
+    void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload, RecordPlace place);
 
     /// <summary>The group was forgotten here: drop what came before.</summary>
     void Forgotten(GroupId group);

@@ -92,7 +92,8 @@ public static class LogFolders
 
         public void State(GroupId group, ReadOnlySpan<byte> payload) => LogOf(group).AppendState(group, payload);
 
-        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload) => LogOf(group).AppendEntries(group, first, last, payload.Span);
+        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload, RecordPlace place) =>
+            LogOf(group).AppendEntries(group, first, last, payload.Span);
 
         public void Forgotten(GroupId group) => LogOf(group).Forget(group);
 

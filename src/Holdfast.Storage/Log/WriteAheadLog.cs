@@ -39,6 +39,9 @@ public sealed class WriteAheadLog : IDisposable
     public static RecoveredLog Recover(IDisk disk, LogOptions options, IRecordVisitor visitor, IWorkers? workers = null) =>
         new LogRecovery(disk, options, visitor, workers).Run();
 
+    /// <summary>Keeps what <see cref="Recover"/> found until that is released. Before the first batch is taken.</summary>
+    public KeptRecords KeepRecords() => new(_options, _segments.Live);
+
     /// <summary>Appends a group's hard state. Durable once <see cref="CompletedThrough"/> reaches <see cref="PendingBatch"/>, as of now.</summary>
     public void AppendState(GroupId group, ReadOnlySpan<byte> payload)
     {

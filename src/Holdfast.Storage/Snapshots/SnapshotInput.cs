@@ -32,13 +32,13 @@ internal sealed class SnapshotInput(string name, SnapshotFileHeader header, long
     }
 
     /// <summary>Reads and verifies one block. The bytes are valid until the next call; false when they do not verify.</summary>
-    public bool TryReadBlock(IDiskFile file, long number, out ReadOnlySpan<byte> block)
+    public bool TryReadBlock(IDiskFile file, long number, out ReadOnlyMemory<byte> block)
     {
         int length = (int)Math.Min(SnapshotFileFormat.BlockBytes, payload - (number * SnapshotFileFormat.BlockBytes));
         Span<byte> bytes = _block.AsSpan(0, length + SnapshotFileFormat.ChecksumBytes);
         int read = file.Read(SnapshotFileFormat.BlockOffset(header.PayloadStart, number), bytes);
-        block = bytes[..length];
+        block = _block.AsMemory(0, length);
         return read == bytes.Length
-            && BinaryPrimitives.ReadUInt32LittleEndian(bytes[length..]) == SnapshotFileFormat.BlockChecksum(block, number, header.Checksum);
+            && BinaryPrimitives.ReadUInt32LittleEndian(bytes[length..]) == SnapshotFileFormat.BlockChecksum(block.Span, number, header.Checksum);
     }
 }

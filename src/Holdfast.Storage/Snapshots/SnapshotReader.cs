@@ -2,7 +2,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Storage;
 
-/// <summary>Reads a durable snapshot piece by piece, for a follower. It keeps the file, also when a newer snapshot replaces it, until closed.</summary>
+/// <summary>Reads a durable snapshot piece by piece, for a follower or a start. It keeps the file, also when a newer snapshot replaces it, until closed.</summary>
 public sealed class SnapshotReader
 {
     private readonly SnapshotStore _store;
@@ -33,6 +33,20 @@ public sealed class SnapshotReader
         Invariant.Require(offset >= 0 && offset <= Info.PayloadBytes && maxBytes > 0, "a read begins within the payload");
         _read.Aim(offset, maxBytes);
         return _read;
+    }
+
+    /// <summary>The whole payload in verified pieces, each valid until the next is taken. Any thread may ask, and blocks.</summary>
+    /// <exception cref="DiskException">The disk failed, or the file is not what it was.</exception>
+    public IEnumerable<ReadOnlyMemory<byte>> ReadAll(IDisk disk)
+    {
+        SnapshotInput input = _stored.NewInput();
+        using IDiskFile file = disk.Open(input.Name);
+        for (long block = 0; block < input.Blocks; block++)
+        {
+            yield return input.TryReadBlock(file, block, out ReadOnlyMemory<byte> bytes)
+                ? bytes
+                : throw new DiskException(DiskFault.Failed, $"block {block} of {input.Name} changed while it was read");
+        }
     }
 
     /// <summary>Ends the reading. Not while a read is on its way.</summary>
@@ -86,14 +100,14 @@ public sealed class SnapshotRead : DiskWork
         for (int filled = 0; filled < _length;)
         {
             long block = (Offset + filled) / SnapshotFileFormat.BlockBytes;
-            if (!_input.TryReadBlock(file, block, out ReadOnlySpan<byte> bytes))
+            if (!_input.TryReadBlock(file, block, out ReadOnlyMemory<byte> bytes))
             {
                 Damaged = $"block {block} of {_input.Name} does not verify";
                 _length = 0;
                 return;
             }
 
-            ReadOnlySpan<byte> part = bytes[(int)((Offset + filled) % SnapshotFileFormat.BlockBytes)..];
+            ReadOnlySpan<byte> part = bytes.Span[(int)((Offset + filled) % SnapshotFileFormat.BlockBytes)..];
             part = part[..Math.Min(part.Length, _length - filled)];
             part.CopyTo(_buffer.AsSpan(filled));
             filled += part.Length;

@@ -40,7 +40,7 @@ internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISna
 
     private void Visit(Opened newest)
     {
-        if (Deliver(newest) is string damage)
+        if (Verify(newest) is string damage)
         {
             visitor.Damaged(newest.File.Group, newest.File.Id, HeaderOf(newest) is { } header ? header.Meta : default, damage);
         }
@@ -49,7 +49,7 @@ internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISna
     private void Take(List<Opened> newestFirst)
     {
         GroupId group = newestFirst[0].File.Group;
-        if (newestFirst[0].Delivered is not { } newest)
+        if (newestFirst[0].Verified is not { } newest)
         {
             // Its log may reach no further back than this snapshot, so an older one does not stand in for it.
             _damaged[group] = [.. newestFirst.Select(item => item.File.Path)];
@@ -63,8 +63,8 @@ internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISna
         }
     }
 
-    /// <summary>Gives a snapshot to the visitor; returns what is damaged instead, before the visitor has seen anything of it.</summary>
-    private string? Deliver(Opened snapshot)
+    /// <summary>Tells the visitor of a snapshot that verifies; returns what is damaged instead.</summary>
+    private string? Verify(Opened snapshot)
     {
         string path = snapshot.File.Path;
         if (HeaderOf(snapshot) is not { } header)
@@ -86,19 +86,8 @@ internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISna
             }
         }
 
-        visitor.Begin(header.Group, header.Id, header.Meta, input.PayloadBytes);
-        for (long block = 0; block < input.Blocks; block++)
-        {
-            if (!input.TryReadBlock(file, block, out ReadOnlySpan<byte> bytes))
-            {
-                throw new DiskException(DiskFault.Failed, $"block {block} of {path} changed while it was read");
-            }
-
-            visitor.Chunk(header.Group, bytes);
-        }
-
-        visitor.End(header.Group);
-        snapshot.Delivered = new StoredSnapshot(path, header, input.PayloadBytes);
+        visitor.Found(header.Group, header.Id, header.Meta, input.PayloadBytes);
+        snapshot.Verified = new StoredSnapshot(path, header, input.PayloadBytes);
         return null;
     }
 
@@ -130,7 +119,7 @@ internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISna
 
     private sealed record Opened(Found File, SnapshotHeaderState State, SnapshotFileHeader? Header)
     {
-        /// <summary>Set once the visitor has all of it.</summary>
-        public StoredSnapshot? Delivered { get; set; }
+        /// <summary>Set once it was verified.</summary>
+        public StoredSnapshot? Verified { get; set; }
     }
 }

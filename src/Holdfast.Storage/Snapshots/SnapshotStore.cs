@@ -31,10 +31,10 @@ public sealed class SnapshotStore
         _lastSerial = lastSerial;
     }
 
-    /// <summary>Opens the store while the node starts: removes what was left unfinished, and gives the newest snapshot of each group to the visitor.</summary>
+    /// <summary>Opens the store while the node starts: removes what was left unfinished, and verifies the newest snapshot of each group.</summary>
     /// <param name="disk">The directory.</param>
     /// <param name="incarnation">The directory's.</param>
-    /// <param name="visitor">Takes the snapshots.</param>
+    /// <param name="visitor">Is told of the snapshots.</param>
     /// <param name="workers">Threads that read at once; null is the caller's alone.</param>
     /// <param name="isOwn">Which groups are this store's, where several engines have one each; null is all.</param>
     /// <exception cref="DiskException">The disk failed.</exception>

@@ -36,6 +36,18 @@ public sealed class ServiceManagerTests : IDisposable
     }
 
     [Fact]
+    public void One_that_loads_its_data_has_not_started_however_long_that_takes()
+    {
+        ServiceManager manager = Listen($"@holdfast-{Guid.NewGuid()}");
+        manager.Look("its data", Start, isLoading: true);
+        manager.Look("its data", Start.AddSeconds(60), isLoading: true);
+        manager.Look("leaders", Start.AddSeconds(61));
+        manager.Look(null, Start.AddSeconds(62));
+
+        Assert.Equal(["STATUS=waits for its data", "STATUS=waits for leaders", "READY=1\nSTATUS=serves"], Told(3));
+    }
+
+    [Fact]
     public void One_that_waits_for_others_has_started_too_after_a_while_so_that_these_can_be_started()
     {
         ServiceManager manager = Listen($"@holdfast-{Guid.NewGuid()}");

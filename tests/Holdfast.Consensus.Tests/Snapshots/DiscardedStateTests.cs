@@ -26,6 +26,22 @@ public sealed class DiscardedStateTests
     }
 
     [Fact]
+    public void One_whose_state_is_restored_where_it_was_applies_what_came_meanwhile()
+    {
+        var cluster = new SimulatedCluster(3, SmallChunks);
+        SimulatedReplica leader = cluster.Elect(1);
+        cluster.Tick(20);
+        cluster[3].Node.DiscardState();
+        leader.Node.Propose("meanwhile"u8, out EntryId id);
+        cluster.TickUntil(() => cluster[3].Node.Commit == id.Index);
+        Assert.True(cluster[3].Node.Applied < id.Index);
+
+        cluster[3].Node.RestoreState();
+        cluster.TickUntil(() => cluster[3].Node.Applied == id.Index);
+        Assert.Equal((0, leader.State), (cluster[3].StatesReplaced, cluster[3].State));
+    }
+
+    [Fact]
     public void What_it_acknowledged_after_the_snapshot_survives_that_and_a_crash()
     {
         SimulatedCluster cluster = Spoiled(out SimulatedReplica leader, out SimulatedReplica spoiled);

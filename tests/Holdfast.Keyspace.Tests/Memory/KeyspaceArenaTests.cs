@@ -11,7 +11,7 @@ public sealed class KeyspaceArenaTests
     public void A_keyspace_of_a_branch_goes_on_in_the_arena_that_it_joined_and_shares_its_free_pages()
     {
         using var arena = new KeyspaceArena();
-        KeyspaceArena branch = arena.Branch();
+        KeyspaceArena branch = KeyspaceArena.Branch();
         using var built = new KeyspaceState(branch, Collect.Options);
         PutAll(built, valueBytes: 10);
         Assert.Equal(0, arena.AllocatedBytes);
@@ -28,12 +28,11 @@ public sealed class KeyspaceArenaTests
     [InlineData(false)]
     public void Large_values_that_others_replace_are_given_back_to_the_system_if_they_were_restored(bool isRestored)
     {
-        using var arena = new KeyspaceArena { IsRestoring = isRestored };
-        KeyspaceArena branch = arena.Branch();
-        using var keyspace = new KeyspaceState(branch, Collect.Options with { MaxHistoryBytes = 1 });
+        using var arena = new KeyspaceArena();
+        KeyspaceArena branch = KeyspaceArena.Branch();
+        using var keyspace = new KeyspaceState(isRestored ? branch : arena, Collect.Options with { MaxHistoryBytes = 1 });
         PutAll(keyspace, valueBytes: 10_000);
         arena.Join(branch);
-        arena.IsRestoring = false;
 
         PutAll(keyspace, valueBytes: 10_100);
         Assert.Equal(isRestored, arena.Trim(leastBytes: 0));

@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Loading;
 using Holdfast.Runtime.Recovery;
 using Holdfast.Storage.Tests.Fakes;
 
@@ -25,6 +26,7 @@ internal sealed class TestNode : TestMachine, IDiskLanes
         var random = new SeededRandom(seed);
         RecoveredNode recovered = NodeRecovery.Open(disk, options, _arena, segmentBytes, synced: true, random, new SeededWorkers(count: 2, seed));
         Engine = new Engine(options, recovered, this, this, random, nowMicros);
+        Loads = [.. recovered.Loads];
         Engine.WhenRemoved = _ => IsRemoved = true;
         ReportDisk();
     }
@@ -33,6 +35,9 @@ internal sealed class TestNode : TestMachine, IDiskLanes
     public bool IsRemoved { get; private set; }
 
     public override Engine Engine { get; }
+
+    /// <summary>What the start left to be loaded, and was not yet. Nothing is loaded unless a test says so.</summary>
+    public List<StateLoad> Loads { get; }
 
     public CrashableDisk Disk => _disk;
 
@@ -69,6 +74,17 @@ internal sealed class TestNode : TestMachine, IDiskLanes
     }
 
     public void Submit(DiskLane lane, DiskWork work) => _work.Enqueue(work);
+
+    /// <summary>Loads the next so many shares of its partitions.</summary>
+    public void Load(int shares = int.MaxValue)
+    {
+        foreach (StateLoad load in Loads.Take(shares).ToArray())
+        {
+            Loads.Remove(load);
+            load.Run();
+            Engine.Complete(load);
+        }
+    }
 
     /// <summary>Tells the engine what is free on the disk.</summary>
     public void ReportDisk() => Engine.ReportDisk(new DiskHealth(_disk.FreeBytes, Engine.SettledDiskBytes, 0, false));

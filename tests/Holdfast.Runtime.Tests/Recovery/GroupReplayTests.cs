@@ -1,5 +1,4 @@
 using Holdfast.Consensus;
-using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Recovery;
 using Holdfast.Runtime.Snapshots;
@@ -124,8 +123,7 @@ public sealed class GroupReplayTests
     private static void Snapshot(GroupReplay replay, EntryId id)
     {
         var meta = new SnapshotMeta(id, new Configuration([new ReplicaId(1)]));
-        replay.Begin(GroupId.System, new SnapshotId(id.Index, id.Term), SnapshotTaker.Describe(meta));
-        replay.End();
+        replay.Found(GroupId.System, new SnapshotId(id.Index, id.Term), SnapshotTaker.Describe(meta), payloadBytes: 0);
     }
 
     private static void Restart(GroupReplay replay, EntryId id)
@@ -133,20 +131,19 @@ public sealed class GroupReplayTests
         var record = new byte[LogRecords.StateBytes];
         LogRecords.EncodeState(new HardState(id.Term, null), id, record);
         replay.State(GroupId.System, record);
-        replay.Entries(GroupId.System, id.Index.Next, id.Index, default);
+        replay.Entries(GroupId.System, id.Index.Next, id.Index, payload: default, place: default);
     }
 
     private static GroupReplay NewReplay() => new(
         new Manifest { Self = new Member(), Formation = new Formation { Settings = new ClusterSettings(), Members = { new Member() } } },
-        new EngineOptions { Self = new NodeId(0), Address = "localhost:8000" },
-        new KeyspaceArena());
+        new EngineOptions { Self = new NodeId(0), Address = "localhost:8000" });
 
     private static void Append(GroupReplay replay, ulong commit, params Entry[] entries)
     {
         var record = new byte[LogRecords.EntriesHeaderBytes + EntryBlock.SizeOf(entries)];
         LogRecords.EncodeEntriesHeader(new LogIndex(commit), record);
         EntryBlock.Encode(entries, record.AsSpan(LogRecords.EntriesHeaderBytes));
-        replay.Entries(GroupId.System, entries[0].Id.Index, entries[^1].Id.Index, record);
+        replay.Entries(GroupId.System, entries[0].Id.Index, entries[^1].Id.Index, record, place: default);
     }
 
     private static Entry Entry(ulong term, ulong index) => new(Id(term, index), EntryKind.NoOp, default);

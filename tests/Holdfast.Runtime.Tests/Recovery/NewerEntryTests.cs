@@ -1,11 +1,6 @@
 using Holdfast.Consensus;
-using Holdfast.Keyspace;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Recovery;
 using Holdfast.Runtime.Tests.Fakes;
-using Holdfast.Wire.Control;
-using Holdfast.Wire.Log;
-using Holdfast.Wire.Messages;
 
 namespace Holdfast.Runtime.Tests.Recovery;
 
@@ -28,28 +23,24 @@ public sealed class NewerEntryTests
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public void A_node_that_finds_a_newer_entry_in_its_log_does_not_start(uint group)
+    [InlineData(0, long.MaxValue)]
+    [InlineData(1, long.MaxValue)]
+    [InlineData(1, 0)]
+    public void A_node_that_finds_a_newer_entry_in_its_log_stops_before_it_serves_the_group(uint group, long loadedFirstBytes)
     {
-        using var arena = new KeyspaceArena();
-        var replay = new GroupReplay(
-            new Manifest
-            {
-                Self = new Member(),
-                Formation = new Formation { Settings = new ClusterSettings { MaxValueBytes = 1000 }, Members = { new Member() } },
-                Map = new ClusterMap { Partitions = { new PartitionPlacement { Replicas = { 0 } } } },
-            },
-            new EngineOptions { Self = new NodeId(0), Address = "localhost:8000" },
-            arena);
-        Entry[] entries = [new Entry(new EntryId(new Term(1), new LogIndex(1)), EntryKind.Command, Newer[group])];
-        var record = new byte[LogRecords.EntriesHeaderBytes + EntryBlock.SizeOf(entries)];
-        LogRecords.EncodeEntriesHeader(new LogIndex(1), record);
-        EntryBlock.Encode(entries, record.AsSpan(LogRecords.EntriesHeaderBytes));
+        using TestCluster cluster = TestCluster.Formed(nodes: 1, partitions: 1, options => options with { LoadedFirstBytes = loadedFirstBytes });
+        RaftNode raft = cluster[0].Engine.FindReplica(new GroupId(group))!.Raft;
 
-        NodeStoppedException stopped = Assert.Throws<NodeStoppedException>(
-            () => replay.Entries(new GroupId(group), new LogIndex(1), new LogIndex(1), record));
+        // It applies nothing, as if it knew the entry. The next one notes that it is committed.
+        raft.DiscardState();
+        for (int i = 0; i < 2; i++)
+        {
+            raft.Propose(Newer[group], out EntryId id);
+            cluster.Until(() => raft.Commit >= id.Index);
+        }
+
+        cluster.Crash(0);
+        NodeStoppedException stopped = Assert.Throws<NodeStoppedException>(() => cluster.Restart(0).Load());
         Assert.Contains("does not know", stopped.Message, StringComparison.Ordinal);
-        replay.AllForgotten();
     }
 }

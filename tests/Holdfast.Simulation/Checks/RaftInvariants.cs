@@ -198,7 +198,7 @@ public sealed class EqualStates : IWorldInvariant
     {
         foreach (GroupFacts facts in groups)
         {
-            if (world.Spoiled.Contains(facts.Group) || (stepped.Disk.IsDamaged && !facts.IsSound))
+            if (facts.IsLoading || world.Spoiled.Contains(facts.Group) || (stepped.Disk.IsDamaged && !facts.IsSound))
             {
                 continue;
             }

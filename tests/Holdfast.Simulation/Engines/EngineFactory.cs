@@ -34,6 +34,7 @@ public sealed class EngineFactory : ISimNodeFactory
             Engines = environment.Engines,
             MaxFeatureLevel = environment.MaxFeatureLevel,
             SnapshotLogBytes = 32 * 1024,
+            LoadedFirstBytes = environment.LoadsSlowly ? 0 : long.MaxValue,
             MaxLogBytes = 128 * 1024,
             CompareMicros = 500 * VirtualTime.Millisecond,
             MaxHistoryBytes = environment.HistoryBytes,

@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
+using Holdfast.Runtime.Loading;
 using Holdfast.Runtime.Recovery;
 
 namespace Holdfast.Simulation;
@@ -13,6 +14,8 @@ internal sealed class EngineTeam : IDisposable
 {
     private const int TypicalMicros = 60;
     private const int LongestWaitMicros = 80_000;
+    private const int TypicalLoadMicros = 100_000;
+    private const int LongestLoadMicros = 3_000_000;
 
     private readonly NodeEnvironment _environment;
     private readonly Dictionary<DiskWork, int> _byWork = new(ReferenceEqualityComparer.Instance);
@@ -33,6 +36,10 @@ internal sealed class EngineTeam : IDisposable
         All = recovered.Others.Count == 0
             ? [new Engine(options, recovered, transport, environment.Lanes, environment.Random, nowMicros)]
             : [.. recovered.Others.Prepend(recovered).Select(Make)];
+        foreach (StateLoad load in recovered.Loads)
+        {
+            LoadLater(load);
+        }
 
         Engine Make(RecoveredNode part)
         {
@@ -61,6 +68,15 @@ internal sealed class EngineTeam : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => Array.ForEach(All, static engine => engine.Dispose());
+
+    /// <summary>The files are read at the last moment, when the engine has had the most time to change them.</summary>
+    private void LoadLater(StateLoad load) => _environment.Later(
+        _environment.Random.Next(_environment.Random.Chance(0.5) ? TypicalLoadMicros : LongestLoadMicros),
+        () => _run(() =>
+        {
+            load.Run();
+            All[load.Seat.Number].Complete(load);
+        }));
 
     private sealed class Ports(EngineTeam team, Seat seat, ITransport transport, IDiskLanes lanes) : ITransport, IDiskLanes, ISiblingPost
     {

@@ -56,6 +56,7 @@ internal sealed class GroupReader
             state,
             state?.Checksum ?? ((SystemReplica)replica).State.FeatureLevel,
             replica.IsSound,
+            replica is PartitionReplica { IsLoading: true },
             replica.StateIndex,
             raft.Configuration,
             raft.ConfigurationIndex,
@@ -84,6 +85,7 @@ internal sealed class GroupReader
         {
             FeatureLevel = state.FeatureLevel,
             IsSound = sight.IsSound,
+            IsLoading = sight.IsLoading,
             StateHash = sight.IsSound && sight.StateAt == sight.Applied ? sight.Checksum : null,
             Keys = state.Count,
             NextDeadlineMs = state.NextDeadlineMs,
@@ -127,6 +129,7 @@ internal sealed class GroupReader
         KeyspaceState? State,
         ulong Checksum,
         bool IsSound,
+        bool IsLoading,
         LogIndex StateAt,
         Configuration Members,
         LogIndex MembersAt,

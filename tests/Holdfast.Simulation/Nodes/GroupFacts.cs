@@ -33,7 +33,7 @@ public enum GroupRole
 /// </param>
 /// <param name="Keys">How many keys it holds.</param>
 /// <param name="NextDeadlineMs">The earliest deadline of a key, in ms since 1970; zero when none has one.</param>
-/// <param name="IsSound">Whether it takes its state for that of the others: else it serves nothing.</param>
+/// <param name="IsSound">Whether it has its state, and takes it for that of the others: else it serves nothing.</param>
 /// <param name="FeatureLevel">The feature level that its state has; null where there are none.</param>
 /// <param name="HeldByLearners">
 /// How far a learner holds the log at most, as its leader knows; null where there is none, or the leader has yet to commit an entry of its term.
@@ -43,6 +43,7 @@ public enum GroupRole
 /// <param name="Lockers">How many of them hold names.</param>
 /// <param name="PreparedFor">The partition that decides one of them which is prepared here; null while there is none.</param>
 /// <param name="Prepared">Those of them that are prepared here; null while none is open.</param>
+/// <param name="IsLoading">Whether its state is still to come from its disk.</param>
 public sealed record GroupFacts(
     GroupId Group,
     ReplicaId Replica,
@@ -61,7 +62,8 @@ public sealed record GroupFacts(
     int OpenTransactions = 0,
     int Lockers = 0,
     PartitionId? PreparedFor = null,
-    IReadOnlyList<TransactionId>? Prepared = null);
+    IReadOnlyList<TransactionId>? Prepared = null,
+    bool IsLoading = false);
 
 /// <summary>What tells one log entry from another.</summary>
 /// <param name="Term">The term in which it was proposed.</param>

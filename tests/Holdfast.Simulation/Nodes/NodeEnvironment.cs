@@ -42,6 +42,9 @@ public sealed record NodeEnvironment
     /// <summary>Makes the same for a further engine.</summary>
     public required Func<IDiskLanes> MoreLanes { get; init; }
 
+    /// <inheritdoc cref="WorldOptions.LoadsSlowly"/>
+    public bool LoadsSlowly { get; init; }
+
     /// <summary>How many engines it is to run.</summary>
     public required int Engines { get; init; }
 

@@ -8,7 +8,7 @@ namespace Holdfast.Simulation;
 public static class SimulationCommand
 {
     private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]"
-        + " [--streams yes|no] [--eviction yes|no] [--engines N]";
+        + " [--streams yes|no] [--eviction yes|no] [--engines N] [--loading yes|no]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
@@ -21,6 +21,9 @@ public static class SimulationCommand
     // In one of so many, nodes run up to so many engines.
     private const int EnginesEach = 5;
     private const int MostEngines = 3;
+
+    // In one of so many, nodes load their partitions while they run.
+    private const int LoadingEach = 3;
 
     /// <summary>Runs seeds and prints their counts. 0: all rules held; 1: one was broken, and the report says how to see it again; 2: bad usage.</summary>
     public static int Run(IReadOnlyList<string> args, ISimNodeFactory factory, TextWriter output)
@@ -65,6 +68,7 @@ public static class SimulationCommand
         }
 
         options = IsOpen("--engines") && IsOpen("--plant") && seed % EnginesEach == 1 ? WithEngines(options, MostEngines) : options;
+        options = IsOpen("--loading") && IsOpen("--plant") && seed % LoadingEach == 1 ? LoadingSlowly(options) : options;
         if (options.World.HasEviction || (IsOpen("--eviction") && IsOpen("--plant") && seed % EvictionEach == 0))
         {
             return options.Evicting();
@@ -118,6 +122,9 @@ public static class SimulationCommand
                 case "--eviction" when value is "yes" or "no":
                     options = value == "yes" ? options.Evicting() : options;
                     break;
+                case "--loading" when value is "yes" or "no":
+                    options = value == "yes" ? LoadingSlowly(options) : options;
+                    break;
                 case "--proxies" when int.TryParse(value, CultureInfo.InvariantCulture, out int proxies):
                     options = options with { World = options.World with { Proxies = proxies } };
                     break;
@@ -149,6 +156,8 @@ public static class SimulationCommand
         faults = [.. names.Where(name => Enum.TryParse(name, ignoreCase: true, out FaultKind _)).Select(name => Enum.Parse<FaultKind>(name, ignoreCase: true))];
         return faults.Length == names.Length;
     }
+
+    private static SimulationOptions LoadingSlowly(SimulationOptions options) => options with { World = options.World with { LoadsSlowly = true } };
 
     private static SimulationOptions WithEngines(SimulationOptions options, int most) => options with { World = options.World with { MostEngines = most } };
 

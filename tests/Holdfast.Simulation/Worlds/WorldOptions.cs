@@ -20,6 +20,9 @@ public sealed record WorldOptions
     /// <summary>The most engines of a node. Each start draws how many it runs.</summary>
     public int MostEngines { get; init; } = 1;
 
+    /// <summary>Whether nodes load their partitions while they run, and take up to seconds for that; else before.</summary>
+    public bool LoadsSlowly { get; init; }
+
     /// <summary>Whether clients work with lists, sets, sorted sets and hashes for the most part; else with strings alone.</summary>
     public bool HasCollections { get; init; }
 
@@ -53,5 +56,6 @@ public sealed record WorldOptions
     /// <summary>The arguments of the simulator's command that ask for such a world, each after a space.</summary>
     internal string Arguments =>
         $"{(Bug == PlantedBug.None ? "" : $" --plant {Bug}")}{(HasCollections ? " --types all" : "")}{(HasLocks ? " --locks yes" : "")}{(HasEviction ? " --eviction yes" : "")}"
-        + $"{(HasStreams ? " --streams yes" : "")}{(MostEngines == 1 ? "" : $" --engines {MostEngines}")}{(Proxies == 0 ? "" : $" --proxies {Proxies}")}{(Faults.Count == 0 ? "" : $" --faults {string.Join(',', Faults)}")}";
+        + $"{(HasStreams ? " --streams yes" : "")}{(LoadsSlowly ? " --loading yes" : "")}"
+        + $"{(MostEngines == 1 ? "" : $" --engines {MostEngines}")}{(Proxies == 0 ? "" : $" --proxies {Proxies}")}{(Faults.Count == 0 ? "" : $" --faults {string.Join(',', Faults)}")}";
 }

@@ -25,12 +25,16 @@ internal sealed class LogHarness(CrashableDisk disk)
     /// <summary>The records that recovery gave out, each as a line.</summary>
     public List<string> Records { get; private set; } = [];
 
+    /// <summary>Where those of entries stand.</summary>
+    public RecordPlace[] Places { get; private set; } = [];
+
     public LogHarness Recover()
     {
         var visitor = new Lines();
         Recovered = WriteAheadLog.Recover(disk, Options, visitor);
         Log = Recovered.Log!;
         Records = visitor.Records;
+        Places = [.. visitor.Places];
         return this;
     }
 
@@ -90,11 +94,16 @@ internal sealed class LogHarness(CrashableDisk disk)
     {
         public List<string> Records { get; } = [];
 
+        public List<RecordPlace> Places { get; } = [];
+
         public void State(GroupId group, ReadOnlySpan<byte> payload) =>
             Records.Add(StateLine(group.Value, Encoding.UTF8.GetString(payload)));
 
-        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload) =>
+        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload, RecordPlace place)
+        {
             Records.Add(EntriesLine(group.Value, first.Value, last.Value, Encoding.UTF8.GetString(payload.Span)));
+            Places.Add(place);
+        }
 
         public void Forgotten(GroupId group) => Records.Add($"{group} forgotten");
 

@@ -186,7 +186,7 @@ public sealed class WriteAheadLogTests
         {
         }
 
-        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload) => Payload = payload.ToArray();
+        public void Entries(GroupId group, LogIndex first, LogIndex last, ReadOnlyMemory<byte> payload, RecordPlace place) => Payload = payload.ToArray();
 
         public void Forgotten(GroupId group)
         {

@@ -29,7 +29,8 @@ public sealed class SnapshotStoreTests
         Assert.Equal((Group, Id(10), 7L), (info.Group, info.Id, info.PayloadBytes));
         _disk.Crash(new SeededRandom(1));
         Reopen();
-        Assert.Equal(["begin 4 10-2 meta 7", "payload", "end"], _seen.Calls);
+        Assert.Equal(["found 4 10-2 meta 7"], _seen.Calls);
+        Assert.Equal("payload"u8.ToArray(), ReadAll());
         Assert.Equal("meta"u8.ToArray(), _store.Newest(Group)!.Meta.ToArray());
     }
 
@@ -47,8 +48,17 @@ public sealed class SnapshotStoreTests
 
         Reopen();
 
-        Assert.Equal(payload, _seen.Payload);
+        Assert.Equal(payload, ReadAll());
         Assert.Equal(size, _store.Newest(Group)!.PayloadBytes);
+    }
+
+    [Fact]
+    public void A_block_that_changed_since_the_start_verified_it_is_not_given_out()
+    {
+        Write(10, Payload(200_000));
+        Reopen();
+        _disk.Corrupt(_disk.Names.Single(), 100_000, 1);
+        Assert.Contains("block 1 of", Assert.Throws<DiskException>(ReadAll).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -87,7 +97,7 @@ public sealed class SnapshotStoreTests
         Complete(again);
         Assert.Null(_store.Unfinished(Group, Id(10)));
         Reopen();
-        Assert.Equal("abcdef"u8.ToArray(), _seen.Payload);
+        Assert.Equal("abcdef"u8.ToArray(), ReadAll());
     }
 
     [Fact]
@@ -283,7 +293,7 @@ public sealed class SnapshotStoreTests
         run.Reopen();
 
         Assert.DoesNotContain(run._seen.Calls, call => call.StartsWith("damaged", StringComparison.Ordinal));
-        Assert.Contains(run._seen.Payload.Length, new[] { 1_000, 100_000 });
+        Assert.Contains(run.ReadAll().Length, new[] { 1_000, 100_000 });
         Assert.Single(run._disk.Names);
     }
 
@@ -327,6 +337,8 @@ public sealed class SnapshotStoreTests
         Complete(writer);
     }
 
+    private byte[] ReadAll() => [.. _store.OpenNewest(Group)!.ReadAll(_disk).SelectMany(piece => piece.ToArray())];
+
     private void UntilPowerIsGone(int steps, Action action)
     {
         _disk.LosePowerAfter(steps);
@@ -369,25 +381,10 @@ public sealed class SnapshotStoreTests
 
     private sealed class Collector : ISnapshotVisitor
     {
-        private readonly List<byte> _payload = [];
-
         public List<string> Calls { get; } = [];
 
-        public byte[] Payload => [.. _payload];
-
-        public void Begin(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, long payloadBytes)
-        {
-            Calls.Add($"begin {group} {id} {Encoding.UTF8.GetString(meta)} {payloadBytes}");
-            _payload.Clear();
-        }
-
-        public void Chunk(GroupId group, ReadOnlySpan<byte> payload)
-        {
-            Calls.Add(payload.Length < 100 ? Encoding.UTF8.GetString(payload) : "chunk");
-            _payload.AddRange(payload);
-        }
-
-        public void End(GroupId group) => Calls.Add("end");
+        public void Found(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, long payloadBytes) =>
+            Calls.Add($"found {group} {id} {Encoding.UTF8.GetString(meta)} {payloadBytes}");
 
         public void Damaged(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta, string what) => Calls.Add($"damaged {group} {id}");
     }

@@ -104,7 +104,7 @@ spec:
           ports:
             - { name: holdfast, containerPort: 8000 }
             - { name: redis-cluster, containerPort: 18000 }
-          # A node reads its data before it answers.
+          # A node verifies its data before it answers.
           startupProbe:
             httpGet: { path: /health/live, port: holdfast, scheme: {{ include "holdfast.scheme" . }} }
             periodSeconds: 5

@@ -53,6 +53,7 @@ export interface NodeBody {
   readonly max_memory_bytes?: number;
   /** Left out for one. */
   readonly engines?: number;
+  readonly loading?: number;
   /** Left out for `noeviction`. */
   readonly maxmemory_policy?: string;
   /** As a leader, since it started. */

@@ -16,7 +16,7 @@ internal sealed class Segment(LogOptions options, ulong sequence, long bytes)
     /// <summary>Where the checksums of its batches and records start.</summary>
     public uint Seed { get; } = LogFormat.Seed(options.Incarnation, options.Lane, sequence);
 
-    /// <summary>How many things keep it: a group's latest hard state here, a stretch of a group's entries here.</summary>
+    /// <summary>How many things keep it: a group's latest hard state here, a stretch of a group's entries here, <see cref="KeptRecords"/>.</summary>
     public int Pins { get; set; }
 
     /// <summary>Whether the file can be recycled: false once an attempt to make or to delete it has failed.</summary>

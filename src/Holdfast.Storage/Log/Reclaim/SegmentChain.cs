@@ -20,6 +20,9 @@ internal sealed class SegmentChain(LogOptions options, IReadOnlyList<Segment> li
     private ulong _lastSequence = lastSequence;
     private LogUpkeep? _upkeep;
 
+    /// <summary>Those that hold the log, oldest first.</summary>
+    public IReadOnlyList<Segment> Live => _live;
+
     public int Count => _live.Count + _spent.Count + (_ahead is null ? 0 : 1);
 
     public long Bytes => _live.Sum(segment => segment.Bytes) + _spent.Sum(segment => segment.Bytes) + (_ahead?.Bytes ?? 0);

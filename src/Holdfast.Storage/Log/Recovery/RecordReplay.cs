@@ -8,7 +8,9 @@ namespace Holdfast.Storage;
 /// </summary>
 internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups, SegmentContent content, IWorkers? workers)
 {
-    private readonly SharedSteps<(RecordHeader Record, ReadOnlyMemory<byte> Payload)> _visits = new(workers, step => Visit(visitor, step.Record, step.Payload));
+    private readonly SharedSteps<(RecordHeader Record, ReadOnlyMemory<byte> Payload, RecordPlace Place)> _visits =
+        new(workers, step => Visit(visitor, step.Record, step.Payload, step.Place));
+
     private readonly List<LogDamage> _damage = [];
 
     public IReadOnlyList<LogDamage> Damage => _damage;
@@ -32,7 +34,7 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups, Se
             Note(record, segment);
             if (record.PayloadVerifies(rest.Span, segment.Seed))
             {
-                Take(record, rest[RecordHeader.Size..size]);
+                Take(record, rest[RecordHeader.Size..size], new RecordPlace(segment.Sequence, checked((int)start), size));
             }
             else
             {
@@ -40,6 +42,7 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups, Se
             }
 
             rest = rest[size..];
+            start += size;
         }
     }
 
@@ -65,7 +68,7 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups, Se
         }
     }
 
-    private void Take(in RecordHeader record, ReadOnlyMemory<byte> payload)
+    private void Take(in RecordHeader record, ReadOnlyMemory<byte> payload, RecordPlace place)
     {
         GroupId group = record.Group;
         if (record.Kind == RecordKind.Reset)
@@ -81,10 +84,10 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups, Se
             _damage.RemoveAll(damage => damage.Group == group);
         }
 
-        _visits.Add(visitor.ShareOf(group), (record, payload));
+        _visits.Add(visitor.ShareOf(group), (record, payload, place));
     }
 
-    private static void Visit(IRecordVisitor visitor, in RecordHeader record, ReadOnlyMemory<byte> payload)
+    private static void Visit(IRecordVisitor visitor, in RecordHeader record, ReadOnlyMemory<byte> payload, RecordPlace place)
     {
         switch (record.Kind)
         {
@@ -92,7 +95,7 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups, Se
                 visitor.State(record.Group, payload.Span);
                 break;
             case RecordKind.Entries:
-                visitor.Entries(record.Group, record.First, record.Last, payload);
+                visitor.Entries(record.Group, record.First, record.Last, payload, place);
                 break;
             case RecordKind.Forget:
                 visitor.Forgotten(record.Group);

@@ -15,7 +15,7 @@ internal sealed class SegmentContent(IDisk disk, LogOptions options) : IDisposab
     private long _end;
 
     /// <summary>How much is read at once, unless more is asked for.</summary>
-    public long StretchBytes { get; } = Math.Max(LogFormat.SectorBytes, options.SegmentBytes / StretchesOfSegment);
+    public long StretchBytes { get; init; } = Math.Max(LogFormat.SectorBytes, options.SegmentBytes / StretchesOfSegment);
 
     /// <summary>Whether <see cref="Of"/> has these bytes without reading, so that what it gave before stays valid.</summary>
     public bool Holds(Segment segment, long offset, long length) =>

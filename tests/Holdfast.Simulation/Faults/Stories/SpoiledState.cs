@@ -25,7 +25,7 @@ internal static class SpoiledState
             return spoiled.TrySpoil(stage.Group, key);
         };
 
-        yield return () => stage.Of(spoiled) is { IsSound: false };
+        yield return () => stage.Of(spoiled) is { IsSound: false, IsLoading: false };
         spoiled.Crash();
         spoiled.Start();
         yield return () => stage.Of(spoiled) is { Applied.Value: > 0 };

@@ -13,6 +13,7 @@ export function nodeDetail(node: NodeBody): HTMLElement {
   const facts: readonly (readonly [string, Child])[] = [
     ['Address', h('span.mono', node.address)], ['Zone', node.zone ?? 'none'], ['Weight', node.weight], ['Version', node.version ?? 'unknown'],
     ['Leads', num(node.leaders)], ['Replicas', num(node.replicas)],
+    ...(node.loading ? [['Still loading', `${num(node.loading)} of ${num(node.replicas)} partitions`] as const] : []),
     ...(node.engines ? [['Engines', num(node.engines)] as const] : []),
     ['Keys and values', told(`${bytes(node.memory_bytes)}${limit > 0 ? ` of ${bytes(limit)}` : ', without a limit'}`)],
     ['Eviction policy', told(policyOf(node))],
