@@ -8,6 +8,7 @@ internal sealed class RaftReplica
     private readonly HeldMessages _held = new();
     private Ready _spare = new();
     private long _heardLeaderAt;
+    private long _bytesBeforeDiscard;
 
     public RaftReplica(
         RaftOptions options, ReplicaId id, RestoredState state, SeededRandom random, RaftClock clock, EntryBlockPool? pool)
@@ -271,6 +272,7 @@ internal sealed class RaftReplica
     public void DiscardState()
     {
         Invariant.Require(Log.Delivered == Log.Applied, "what was given out is applied before the state is discarded");
+        _bytesBeforeDiscard = AwaitsState ? _bytesBeforeDiscard : Log.Bytes - Log.UncommittedBytes;
         AwaitsState = true;
     }
 
@@ -285,7 +287,7 @@ internal sealed class RaftReplica
     /// before the leader knows that more is committed than was applied here: until then it may need this log to have a snapshot that helps.
     /// </summary>
     public bool HasRoomFor(in Message append) =>
-        !AwaitsState || Log.Bytes < Options.MaxLogBytes || append.Commit <= Log.Applied;
+        !AwaitsState || Log.Bytes - _bytesBeforeDiscard < Options.MaxLogBytes || append.Commit <= Log.Applied;
 
     /// <summary>
     /// A snapshot came in and is durable: it takes the place of state machine and log, unless they are as far. Where the state machine alone

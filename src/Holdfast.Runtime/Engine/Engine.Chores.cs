@@ -29,7 +29,7 @@ public sealed partial class Engine
     /// <summary>
     /// Whether a stop was prepared and nothing is under way any more: all requests are answered, no group is led here, all writes are durable.
     /// </summary>
-    public bool IsQuiet => _isStopping && _log.IsIdle && !HasRequests && !_groups.All.Any(replica => replica.IsLeader && Leadership.HasOtherVoters(replica));
+    public bool IsQuiet => _isStopping && _log.IsIdle && !HasRequests && !_groups.All.Any(replica => replica.IsLeader && _leadership.CanHandOver(replica));
 
     private bool HasRequests
     {
@@ -197,7 +197,8 @@ public sealed partial class Engine
     {
         foreach (Replica replica in _groups.All)
         {
-            if (replica.Raft.Leader is not null)
+            // One that stands aside is not ticked, and so goes on naming a leader whom it no longer hears.
+            if (replica.IsLeader || (replica.Raft.Leader is not null && replica.Raft.Due >= _clock.Ticks))
             {
                 replica.LastLedMicros = _nowMicros;
             }

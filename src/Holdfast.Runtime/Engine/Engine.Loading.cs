@@ -38,7 +38,7 @@ public sealed partial class Engine
     /// then until one of them has caught up.
     /// </summary>
     private bool WaitsForState(Replica replica) =>
-        replica is PartitionReplica { IsLoading: true, IsLeader: false }
+        replica is { IsLoading: true, IsLeader: false }
         && (_nowMicros - Math.Max(replica.LastLedMicros, _beganMicros) < ElectionMicros
             || !replica.Raft.Configuration.Voters.Any(voter => _peers.CanServe(replica.Group, voter)));
 

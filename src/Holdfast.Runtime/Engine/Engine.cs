@@ -170,6 +170,11 @@ public sealed partial class Engine : IEngine
         Routes = new LiveRoutes(options.Self, _table, () => _nowMicros, _seat);
         _formation.IsOver = !_seat.IsFirst;
         GoOnWithCluster();
+        if (_seat.IsFirst && recovered.Loads.Count > 0)
+        {
+            // Redis clients ask at once whether the server is loading.
+            View.Refresh();
+        }
     }
 
     /// <summary>The number of partitions; zero until the node knows its cluster. Any thread may ask.</summary>

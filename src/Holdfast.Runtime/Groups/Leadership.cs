@@ -44,11 +44,9 @@ internal sealed class Leadership(GroupSet groups, PeerTable peers, RaftClock clo
     {
         foreach (Replica replica in replicas.Where(replica => replica.IsLeader && replica.Raft.TransferTarget is null))
         {
-            ReplicaId? best = replica.Raft.Progress
-                .Where(progress => progress.Replica != replica.Raft.Id && progress is { IsVoter: true, RecentlyActive: true } && accepts(progress.Replica.Node))
-                .Where(progress => replica.IsSound || !peers.IsLoading(replica.Group, progress.Replica))
+            ReplicaId? best = SuccessorsOf(replica)
+                .Where(progress => accepts(progress.Replica.Node))
                 .OrderBy(progress => peers.IsQuarantined(replica.Group, progress.Replica))
-                .ThenBy(progress => peers.IsLoading(replica.Group, progress.Replica))
                 .ThenBy(progress => peers.IsDiskBehind(progress.Replica.Node))
                 .ThenByDescending(progress => progress.Match)
                 .Select(progress => (ReplicaId?)progress.Replica)
@@ -61,8 +59,10 @@ internal sealed class Leadership(GroupSet groups, PeerTable peers, RaftClock clo
     }
 
     /// <summary>Whether anybody could take over a group that is led here.</summary>
-    public static bool HasOtherVoters(Replica replica) =>
-        replica.Raft.Progress.Any(progress => progress.Replica != replica.Raft.Id && progress is { IsVoter: true, RecentlyActive: true });
+    public bool CanHandOver(Replica replica) => SuccessorsOf(replica).Any();
+
+    private IEnumerable<ReplicaProgress> SuccessorsOf(Replica replica) => replica.Raft.Progress
+        .Where(progress => progress.Replica != replica.Raft.Id && progress is { IsVoter: true, RecentlyActive: true } && !peers.IsLoading(replica.Group, progress.Replica));
 
     /// <summary>A node that is loading any partition has no core to spare.</summary>
     private bool IsFit(GroupId group, ReplicaId other) => !peers.IsQuarantined(group, other) && !peers.IsDiskBehind(other.Node) && !peers.IsLoading(other.Node);

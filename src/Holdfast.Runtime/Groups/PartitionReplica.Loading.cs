@@ -8,8 +8,8 @@ internal sealed partial class PartitionReplica
 {
     private GroupLoad? _load;
 
-    /// <summary>Whether another thread still builds its state. It votes and acknowledges, but applies and serves nothing.</summary>
-    public bool IsLoading => _load is not null;
+    /// <inheritdoc/>
+    public override bool IsLoading => _load is not null;
 
     /// <summary>The state is to come from the disk; until then there is an empty one.</summary>
     public void AwaitLoad(GroupLoad load)

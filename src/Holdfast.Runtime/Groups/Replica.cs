@@ -75,6 +75,9 @@ internal abstract class Replica(GroupId group, RaftNode raft)
     /// <summary>Whether this node leads the group.</summary>
     public bool IsLeader => raft.Role == RoleKind.Leader;
 
+    /// <summary>Whether another thread still builds its state. It votes and acknowledges, but applies and serves nothing.</summary>
+    public virtual bool IsLoading => false;
+
     /// <summary>Whether its state is there and can be trusted, as far as is known.</summary>
     public virtual bool IsSound => true;
 
@@ -109,17 +112,17 @@ internal abstract class Replica(GroupId group, RaftNode raft)
     /// <summary>Begins to write the state out.</summary>
     public abstract OutgoingState BeginSnapshot();
 
-    /// <summary>A leader, perhaps this replica, knows the log to be committed up to an index. The first such word is the one to catch up with.</summary>
+    /// <summary>A leader, perhaps this replica, knows the log to be committed up to an index. The first such word is the one to catch up with, or the last while it was loading.</summary>
     public void HearCommit(LogIndex commit)
     {
         if (commit > LogIndex.Zero)
         {
-            _heardCommit ??= commit;
+            _heardCommit = IsLoading ? commit : _heardCommit ?? commit;
         }
     }
 
     /// <summary>Looks whether the replica has caught up with what a leader told it.</summary>
-    public void ObserveProgress() => IsCurrent |= raft.Leader is not null && StateIndex >= _heardCommit;
+    public void ObserveProgress() => IsCurrent |= !IsLoading && raft.Leader is not null && StateIndex >= _heardCommit;
 }
 
 /// <summary>A state that is being received in pieces.</summary>

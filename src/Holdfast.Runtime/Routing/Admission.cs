@@ -32,11 +32,11 @@ internal sealed class Admission(NodeId self, MemoryRoom memory, Evictor evictor)
     /// <summary>Why a write to a partition that is led here is not taken; null when it is.</summary>
     /// <param name="replica">The partition.</param>
     /// <param name="request">The write.</param>
-    /// <param name="mayWait">Whether there may soon be room for it: keys are being evicted, or partitions loaded.</param>
+    /// <param name="mayWait">Whether evictions are about to make room for it.</param>
     public Fault? Refuse(PartitionReplica replica, in Request request, out bool mayWait)
     {
-        mayWait = IsLoading && !TryTakeWhileLoading(request);
-        if (mayWait)
+        mayWait = false;
+        if (IsLoading && memory.MaxBytes > 0 && _takenWhileLoading >= memory.MaxBytes / PartsWhileLoading / Engines && WriteNeeds.Of(request) == WriteNeed.Value)
         {
             return new Fault(FaultCode.Overloaded, Outcome.NotApplied, "partitions are being loaded, and may need the memory that is left", default, 200);
         }
@@ -45,19 +45,10 @@ internal sealed class Admission(NodeId self, MemoryRoom memory, Evictor evictor)
         return hasMemory && !IsDiskFull && !IsLogHeld ? null : RefuseByNeed(replica, request, hasMemory, ref mayWait);
     }
 
+    /// <summary>A write was proposed.</summary>
+    public void Proposed(in Request request) => _takenWhileLoading += IsLoading ? BytesOf(request) : 0;
+
     private static int BytesOf(in Request request) => request.Key.Length + request.Value.Length;
-
-    private bool TryTakeWhileLoading(in Request request)
-    {
-        if (memory.MaxBytes == 0 || WriteNeeds.Of(request) != WriteNeed.Value)
-        {
-            return true;
-        }
-
-        bool hasRoom = _takenWhileLoading < memory.MaxBytes / PartsWhileLoading / Engines;
-        _takenWhileLoading += hasRoom ? BytesOf(request) : 0;
-        return hasRoom;
-    }
 
     private Fault? RefuseByNeed(PartitionReplica replica, in Request request, bool hasMemory, ref bool mayWait)
     {

@@ -51,6 +51,7 @@ internal sealed partial class Router
         if (result == ProposeResult.Accepted)
         {
             replica.Copying.Add(id.Index, replica.Machine.EstimateCopying(request));
+            admission.Proposed(request);
         }
 
         return result;

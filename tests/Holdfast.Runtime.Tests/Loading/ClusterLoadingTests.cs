@@ -28,6 +28,55 @@ public sealed class ClusterLoadingTests
     }
 
     [Fact]
+    public void The_entries_that_it_kept_for_others_take_none_of_its_room_for_new_ones()
+    {
+        using var scene = new LoadingScene(nodes: 3, partitions: 1, options => options with { Raft = options.Raft with { MaxLogBytes = 64 * 1024 } });
+        (uint leader, uint loading, uint third) = Roles(scene);
+        string value = new('x', 10_000);
+        Assert.All(Enumerable.Range(0, 6), i => Assert.True(scene.Put(leader, $"before{i}", value).IsDone));
+        scene.Cluster.Steps(200);
+        scene.Restart(loading);
+        scene.Cluster.Until(() => scene.Of(loading).Raft.Leader is not null);
+        scene.Cluster.Crash(third);
+        Assert.All(Enumerable.Range(0, 4), i => Assert.True(scene.Put(leader, $"meanwhile{i}", value).IsDone));
+    }
+
+    [Fact]
+    public void Its_node_is_ready_only_when_it_also_has_what_was_written_meanwhile()
+    {
+        using var scene = new LoadingScene(nodes: 3, partitions: 1, options => options with { Raft = options.Raft with { MaxLogBytes = 16 * 1024 } });
+        (uint leader, uint loading, _) = Roles(scene);
+        scene.Restart(loading);
+        scene.Cluster.Network.Loses = (_, lane, _) => lane == TransportLane.Bulk;
+        scene.Cluster.Steps(2_000);
+        Assert.All(Enumerable.Range(0, 10), i => Assert.True(scene.Put(leader, $"meanwhile{i}", new string('x', 10_000)).IsDone));
+        LogIndex written = scene.Of(leader).Raft.Commit;
+        scene.Cluster.Steps(200);
+
+        scene.Cluster[loading].Load();
+        scene.Cluster.Steps(1_000);
+        Assert.NotNull(scene.ViewOf(loading).WaitingFor);
+        scene.Cluster.Network.Loses = (_, _, _) => false;
+        scene.Cluster.Until(() => scene.ViewOf(loading).WaitingFor is null);
+        Assert.True(scene.Of(loading).StateIndex >= written);
+    }
+
+    [Fact]
+    public void A_leader_that_is_to_stop_neither_hands_over_to_it_nor_waits_for_it()
+    {
+        using var scene = new LoadingScene(nodes: 3, partitions: 1);
+        (uint leader, uint second, uint third) = Roles(scene);
+        scene.Restart(second, third);
+        scene.Cluster.Until(() => scene.Of(leader) is { IsLeader: true, Raft.Progress: var all } && all.Count(other => other.RecentlyActive) >= 2);
+        scene.Cluster.Steps(1_000);
+        Term term = scene.Of(leader).Raft.Term;
+
+        scene.Cluster[leader].Engine.PrepareStop();
+        scene.Cluster.Until(() => scene.Cluster[leader].Engine.IsQuiet);
+        Assert.Equal(term, scene.Of(second).Raft.Term);
+    }
+
+    [Fact]
     public void After_a_restart_of_all_nodes_every_partition_serves_once_each_node_has_loaded_a_third()
     {
         using var scene = new LoadingScene(nodes: 3, partitions: 6);
@@ -53,14 +102,15 @@ public sealed class ClusterLoadingTests
     }
 
     [Fact]
-    public void One_that_has_the_longer_log_leads_until_a_loaded_one_has_caught_up()
+    public void One_that_has_the_longer_log_when_its_leader_dies_leads_until_a_loaded_one_has_caught_up()
     {
         using var scene = new LoadingScene(nodes: 3, partitions: 1);
         (uint leader, uint loading, uint behind) = Roles(scene);
+        scene.Restart(loading);
+        scene.Cluster.Until(() => scene.Of(loading).Raft.Leader is not null);
         scene.Cluster.Network.CutOff(scene.Cluster[behind].Address);
         Assert.True(scene.Put(leader, "meanwhile", "written").IsDone);
         scene.Cluster.Crash(leader);
-        scene.Restart(loading);
         scene.Cluster.Network.Reconnect(scene.Cluster[behind].Address);
 
         Assert.Equal("written", scene.Get(behind, "meanwhile").Payload);

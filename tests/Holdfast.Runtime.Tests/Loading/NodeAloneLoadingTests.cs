@@ -44,6 +44,7 @@ public sealed class NodeAloneLoadingTests
     {
         using var scene = new LoadingScene(nodes: 1, partitions: 4);
         RestartAndLoadOne(scene);
+        Assert.True(scene.Cluster[0].Engine.View.Current.IsLoading);
         scene.Cluster.Steps(3_000);
 
         ClusterView view = scene.ViewOf(0);
@@ -112,18 +113,19 @@ public sealed class NodeAloneLoadingTests
     }
 
     [Fact]
-    public void Writes_take_a_small_part_of_the_memory_limit_and_then_wait_until_it_is_known_how_much_is_free()
+    public void Writes_take_a_small_part_of_the_memory_limit_and_are_then_refused_until_it_is_known_how_much_is_free()
     {
         const int MaxBytes = 16 << 20;
         using var scene = new LoadingScene(nodes: 1, partitions: 2, options => options with { MaxMemoryBytes = MaxBytes });
         (int loaded, _) = RestartAndLoadOne(scene);
         Assert.True(scene.Put(0, scene.KeyOf(loaded, "first"), new string('x', MaxBytes / 16)).IsDone);
-        ulong second = scene.Submit(0, id => Fakes.Requests.Put(id, scene.KeyOf(loaded, "second"), "x", timeoutMs: 10_000));
-        scene.Cluster.Steps(2_000);
-        Assert.False(scene.IsAnswered(second));
+        KeptReply refused = scene.Put(0, scene.KeyOf(loaded, "second"), "x");
+        Assert.Equal((FaultCode.Overloaded, Outcome.NotApplied), (refused.Fault, refused.Outcome));
+        scene.AssertWhole(0, loaded);
 
         scene.Cluster[0].Load();
-        Assert.True(scene.Await(second).IsDone);
+        scene.Cluster.Until(() => scene.ViewOf(0).WaitingFor is null);
+        Assert.True(scene.Put(0, scene.KeyOf(loaded, "second"), "x").IsDone);
     }
 
     private static (int Loaded, int[] Others) RestartAndLoadOne(LoadingScene scene)

@@ -56,7 +56,7 @@ internal sealed class GroupReader
             state,
             state?.Checksum ?? ((SystemReplica)replica).State.FeatureLevel,
             replica.IsSound,
-            replica is PartitionReplica { IsLoading: true },
+            replica.IsLoading,
             replica.StateIndex,
             raft.Configuration,
             raft.ConfigurationIndex,
