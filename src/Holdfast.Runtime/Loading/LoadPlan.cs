@@ -23,9 +23,9 @@ internal static class LoadPlan
         long shareBytes = partitions.Sum(static partition => partition.Group.Bytes) / (threads * SharesOfThread);
         List<(int Engine, List<GroupLoad> Groups)> shares = [];
         Dictionary<(int Engine, int Rank), (List<GroupLoad> Groups, long Bytes)> open = [];
-        foreach ((int engine, GroupLoad group) in partitions.OrderBy(Rank).ThenByDescending(static partition => partition.Group.Bytes))
+        foreach ((int engine, GroupLoad group) in partitions.OrderBy(partition => RankOf(manifest, partition.Group.Group)).ThenByDescending(static partition => partition.Group.Bytes))
         {
-            (int, int) kind = (engine, Rank((engine, group)));
+            (int, int) kind = (engine, RankOf(manifest, group.Group));
             if (!open.TryGetValue(kind, out (List<GroupLoad> Groups, long Bytes) share) || share.Bytes + (group.Bytes / 2) > shareBytes)
             {
                 share = ([], 0);
@@ -37,8 +37,6 @@ internal static class LoadPlan
         }
 
         return shares;
-
-        int Rank((int Engine, GroupLoad Group) partition) => RankOf(manifest, partition.Group.Group);
     }
 
     /// <summary>The place of the node's replica among those that the map names; one that is about to leave comes last.</summary>

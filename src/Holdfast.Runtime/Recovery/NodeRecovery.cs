@@ -124,9 +124,12 @@ public static class NodeRecovery
         List<(int Engine, GroupLoad Group)> groups = [.. engines.SelectMany(static (engine, number) => engine.OpenStates().Select(group => (number, group)))];
         List<(int Engine, GroupLoad Group)> partitions = groups.FindAll(static state => !state.Group.Group.IsSystem);
         List<StateLoad> first = [.. groups.Except(partitions).Select(system => engines[system.Engine].NewLoad([system.Group]))];
-        List<StateLoad> later = [];
-        (partitions.Sum(static partition => partition.Group.Bytes) <= mostBytes ? first : later)
-            .AddRange(LoadPlan.Deal(manifest, partitions, workers?.Count ?? 1).Select(share => engines[share.Engine].NewLoad(share.Groups)));
+        List<StateLoad> later = [.. LoadPlan.Deal(manifest, partitions, workers?.Count ?? 1).Select(share => engines[share.Engine].NewLoad(share.Groups))];
+        if (partitions.Sum(static partition => partition.Group.Bytes) <= mostBytes)
+        {
+            first.AddRange(later);
+            later.Clear();
+        }
 
         var steps = new SharedSteps<StateLoad>(workers, static load => load.Run());
         for (int number = 0; number < first.Count; number++)
