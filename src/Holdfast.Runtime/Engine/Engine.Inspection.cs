@@ -38,12 +38,16 @@ public sealed partial class Engine
         return begun;
     }
 
-    /// <summary>Changes who votes in a group; not while a replica of it is down, lost or being rebuilt, which may need any of the others.</summary>
+    /// <summary>
+    /// Changes who votes in a group; not while a replica of it is down, lost or being rebuilt, which may need any of the others. One that never answered gets no
+    /// vote: it may not have begun, and begins only when a leader speaks to it.
+    /// </summary>
     internal bool TryConfigure(Replica replica, ConfigurationChange change)
     {
         bool begun = replica.IsSound
             && !replica.Raft.Configuration.Members.Any(member => _peers.IsQuarantined(replica.Group, member))
             && replica.Raft.Progress.All(progress => progress.RecentlyActive || progress.Replica == replica.Raft.Id)
+            && !replica.Raft.Progress.Any(progress => progress.Match == LogIndex.Zero && change.AddVoters.Contains(progress.Replica))
             && replica.Raft.ProposeConfiguration(change, out _) == ProposeResult.Accepted;
         _groups.MarkDirty(replica);
         return begun;

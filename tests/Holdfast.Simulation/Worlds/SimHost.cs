@@ -361,14 +361,15 @@ public sealed class SimHost
         {
             step(node);
         }
-        catch (InvariantViolationException e)
+        catch (SimulatedCrashException)
         {
-            _world.Fail("a node's own invariants", $"n{Index}: {e.Message}\n{e.StackTrace}");
+            Crash();
+            ScheduleStart();
             return;
         }
         catch (Exception e)
         {
-            _world.Fail("a node never throws", $"n{Index}: {e}");
+            _world.Fail(e is InvariantViolationException ? "a node's own invariants" : "a node never throws", $"n{Index}: {e}");
             return;
         }
 
