@@ -192,9 +192,11 @@ public sealed class SeedRunner : IDisposable
     private bool EndedWithItsSession(ClientOperation operation) => operation.Fault == FaultCode.SessionExpired && _world.ClocksLostAt != long.MaxValue;
 
     // Not all nodes may know the newest operations, and a batch over partitions waits for a level that is about to begin. A moment is lost when a leader goes back to its place, and who waits there for elements has to ask the next one.
+    // So has one who waits at a node that has left the cluster, when its process ends.
     private bool MayBeRefused(ClientOperation operation) =>
         operation.Fault == FaultCode.SnapshotGone
         || operation is { Operation: Operation.Await, Fault: FaultCode.NoLeader }
+        || (operation is { Operation: Operation.Await, Fault: FaultCode.Stopping } && _world.Hosts.Any(host => host.HasLeft))
         || ((operation.Fault is FaultCode.CrossSlot or FaultCode.Unsupported || (CollectionKeys.Has(operation.Key) && operation is { Operation: Operation.Batch, Fault: FaultCode.Timeout })) && _plan.Includes(FaultKind.Upgrade));
 
     private void Expect(string rule, bool holds, Func<string> explanation)
