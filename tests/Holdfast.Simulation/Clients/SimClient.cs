@@ -46,6 +46,9 @@ internal sealed class SimClient : IClient
     /// <inheritdoc/>
     public int Number { get; }
 
+    /// <summary>Its waits for elements that ended with the process of a node which had left the cluster.</summary>
+    public List<ClientOperation> WaitsAtLeftNodes { get; } = [];
+
     /// <summary>It has nothing under way and asks nothing more.</summary>
     public bool IsIdle { get; private set; }
 
@@ -180,6 +183,11 @@ internal sealed class SimClient : IClient
             : finished with { Completed = _history.NextMoment(_world.Now), CompletedAt = _world.Now };
         _world.Record(TraceKind.Respond, host, Number, crc, recorded);
         _history.Add(recorded);
+        if (recorded is { Operation: Operation.Await, Fault: FaultCode.Stopping } && _world.Hosts[host].HasLeft)
+        {
+            WaitsAtLeftNodes.Add(recorded);
+        }
+
         _workload.Saw(recorded);
 
         // Bursts make operations overlap; the pauses let the nodes fall idle.

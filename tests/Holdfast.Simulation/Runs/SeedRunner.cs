@@ -196,7 +196,7 @@ public sealed class SeedRunner : IDisposable
     private bool MayBeRefused(ClientOperation operation) =>
         operation.Fault == FaultCode.SnapshotGone
         || operation is { Operation: Operation.Await, Fault: FaultCode.NoLeader }
-        || (operation is { Operation: Operation.Await, Fault: FaultCode.Stopping } && _world.Hosts.Any(host => host.HasLeft))
+        || _clients.Exists(client => client.WaitsAtLeftNodes.Contains(operation))
         || ((operation.Fault is FaultCode.CrossSlot or FaultCode.Unsupported || (CollectionKeys.Has(operation.Key) && operation is { Operation: Operation.Batch, Fault: FaultCode.Timeout })) && _plan.Includes(FaultKind.Upgrade));
 
     private void Expect(string rule, bool holds, Func<string> explanation)
