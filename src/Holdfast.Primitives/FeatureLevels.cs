@@ -7,7 +7,7 @@ namespace Holdfast.Primitives;
 public static class FeatureLevels
 {
     /// <summary>The highest level that this program knows.</summary>
-    public const uint Newest = 11;
+    public const uint Newest = 12;
 
     /// <summary>The first level at which a batch may have keys in several partitions.</summary>
     public const uint Transactions = 4;
