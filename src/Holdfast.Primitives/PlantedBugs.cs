@@ -101,4 +101,22 @@ public sealed record PlantedBugs
 
     /// <summary>Of several entries that a consumer gets, the last one stays new to its group.</summary>
     public bool DeliversAgain { get; init; }
+
+    /// <summary>After a change of leader a read is retried although a later write of its connection may be applied.</summary>
+    public bool RetriesOvertakenReads { get; init; }
+
+    /// <summary>A forwarded read is retried while any client's earlier write is open, and so sees later writes of its own client.</summary>
+    public bool RetriesReadsBehindOtherClients { get; init; }
+
+    /// <summary>A request that waits for a transaction's lock is overtaken by the next one of its connection.</summary>
+    public bool OvertakesLockWaiters { get; init; }
+
+    /// <summary>A native connection's batch over several partitions is not ordered with its other requests.</summary>
+    public bool PipelinesOvertakeTransactions { get; init; }
+
+    /// <summary>A message is published before the earlier writes of its connection have taken effect.</summary>
+    public bool PublishesEarly { get; init; }
+
+    /// <summary>A script starts before the earlier commands of its connection have taken effect.</summary>
+    public bool StartsScriptsEarly { get; init; }
 }

@@ -55,6 +55,12 @@ public interface IReplySink
     bool HasRoom => true;
 
     /// <summary>
+    /// Whether the caller passes a client's pipeline on as it is. The session then also orders batches over several partitions, and
+    /// messages. Other callers do that themselves, by waiting for replies.
+    /// </summary>
+    bool IsPipelined => false;
+
+    /// <summary>
     /// One or more whole, encoded replies, in any order of requests; the bytes are gone after the return. Called on the
     /// engine's thread, never from within <see cref="IRequestSession.Submit"/>: it must be quick and must not block.
     /// It may submit further requests.

@@ -162,6 +162,6 @@ public enum ReplyFlags : byte
     /// <summary>The reply has <see cref="Reply.StalenessMs"/>, where others have <see cref="Reply.RetryAfterMs"/>.</summary>
     HasStaleness = 1 << 6,
 
-    /// <summary>Of a step that decides a transaction: it was decided before, and this is what it gave then.</summary>
+    /// <summary>Between nodes: the write or decision was applied by an earlier attempt, and this is its kept result.</summary>
     Repeated = 1 << 7,
 }

@@ -137,6 +137,9 @@ public ref struct Request
         output.Advance(span.Length);
     }
 
+    /// <summary>Changes the timeout of an encoded request.</summary>
+    public static void SetTimeout(Span<byte> encoded, uint timeoutMs) => BinaryPrimitives.WriteUInt32LittleEndian(encoded[16..], timeoutMs);
+
     /// <summary>
     /// Reads the first request of <paramref name="input"/>. <see cref="OperationStatus.NeedMoreData"/> while it is incomplete;
     /// <see cref="OperationStatus.InvalidData"/> when it can't be a request, after which the stream has lost its frame.

@@ -24,6 +24,10 @@ public sealed partial class KeyspaceState
     /// <summary>The table, for tests.</summary>
     internal SessionTable Sessions => _sessions;
 
+    /// <summary>Whether the write with this number in a session was applied, and its result is still kept.</summary>
+    public bool HasResult(ulong session, ulong sequence) =>
+        sequence > 0 && _sessions.Find(CommandOrigin.OfSession(session, sequence, sequence), TimeMs).IsKept;
+
     // Apart, so that commands without an origin don't pay for it.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void ApplyOnce(in Command command, ref ApplyResult result, IBufferWriter<byte>? batchResults)

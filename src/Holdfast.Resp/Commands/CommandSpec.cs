@@ -113,6 +113,9 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
     /// <summary>Whether it begins once all earlier commands of its connection are answered: what it leads to comes unasked, and must not come before their replies, or it reads keys that it only finds out by then.</summary>
     public bool ComesAfterReplies { get; init; }
 
+    /// <summary>Whether it runs a script or a function.</summary>
+    public bool RunsScript { get; init; }
+
     /// <summary>Where it is carried out.</summary>
     public RunsAt RunsAt { get; init; } = (Traits & CommandTraits.Blocking) != CommandTraits.None ? RunsAt.EngineOfKey : RunsAt.AnyEngine;
 

@@ -94,6 +94,7 @@ internal static class ScriptRows
         Arguments = $"{source} numkeys:integer [key]... [arg]...",
         Keys = KeyPositions.Counted(2, access),
         AsksKeyByKey = true,
+        RunsScript = true,
         RunsAt = RunsAt.EngineOfKey,
         InTransaction = Transactions.TransactionRule.Queued,
         Topics = CommandCategories.Scripting,

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Holdfast.Access;
 using Holdfast.Api;
 
@@ -54,7 +53,7 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     protected void Arrive(RespSession session, long milliseconds)
     {
         // Two nodes may number their clients alike.
-        ulong client = ((ulong)session.Client.Id << 32) | (uint)RandomNumberGenerator.GetInt32(int.MaxValue);
+        ulong client = ((ulong)session.Client.Id << 32) | session.Server.RunTag;
         _ticket = new UInt128((ulong)session.Server.Clock.UnixTimeMicroseconds, client);
         _untilMicros = milliseconds is 0 or >= Ever ? long.MaxValue : session.NowMicros + (milliseconds * 1_000);
         Outstanding = 1;

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Resp;
 
@@ -58,4 +59,7 @@ public sealed record RespOptions
 
     /// <summary>The bounds of <see cref="RespCalls"/>, whose replies are in memory until the last one is there.</summary>
     public RespOptions ForCalls() => this with { MaxUnsentBytes = Limits.MaxReplyBytes, MaxGatheredBytes = 2L * Limits.MaxReplyBytes };
+
+    /// <summary>Bugs that the simulator plants.</summary>
+    public PlantedBugs Bugs { get; init; } = PlantedBugs.None;
 }

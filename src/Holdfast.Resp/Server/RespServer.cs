@@ -1,5 +1,7 @@
+using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Changes;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
@@ -68,6 +70,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
 
     /// <summary>The servers of all engines of the node.</summary>
     internal List<RespServer> Engines { get => field ??= [this]; private init; }
+
+    /// <summary>A number that tells this process from the others of the cluster.</summary>
+    internal uint RunTag { get; } = Crc32C.Compute(Encoding.ASCII.GetBytes(identity.RunId));
 
     /// <summary>The open sessions.</summary>
     internal ClientList Clients { get; private init; } = new();

@@ -5,6 +5,7 @@ using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp;
@@ -12,6 +13,7 @@ namespace Holdfast.Resp;
 // How commands become pending, and how replies go out in their order.
 public sealed partial class RespSession
 {
+    private DeferredMessages? _deferred;
     private bool _repliesOff;
     private bool _skipNext;
     private bool _silent;
@@ -160,6 +162,12 @@ public sealed partial class RespSession
         }
 
         _commandBytes += request.EncodedBytes;
+        if (request.Operation == Operation.Publish && !Options.Bugs.PublishesEarly
+            && (_deferred ??= new()).TryDefer(RequestId.Command(request.Id), _pending.First, request))
+        {
+            return;
+        }
+
         if (_requests.Written.Length > 0 && _requests.Written.Length + request.EncodedBytes > HandOverBytes)
         {
             HandOver();
@@ -295,6 +303,7 @@ public sealed partial class RespSession
         }
 
         SendAnswered();
+        _deferred?.Release(_pending.First, _requests);
     }
 
     /// <summary>Counts a command that was answered with an error, if there is one more than before.</summary>

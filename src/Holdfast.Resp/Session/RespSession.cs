@@ -204,6 +204,9 @@ public sealed partial class RespSession : IReplySink, IDisposable
         Blocked?.Leave(this);
         StopTracking();
         StopListening();
+
+        // The writes before these messages still take effect, so subscribers must not miss them.
+        _deferred?.Release(ulong.MaxValue, _requests);
         HandOver();
 
         _gate.Dispose();
@@ -260,7 +263,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
         }
 
         _isOverPartitions = spec is not null && IsOverPartitions(spec, command);
-        if ((_isOverPartitions || (spec is { MayBlock: true } or { ComesAfterReplies: true } && !Transaction.IsOpen)) && _pending.Count > 0)
+        if (_pending.Count > 0 && spec is not null && (_isOverPartitions || StartsAfterReplies(spec)))
         {
             _waitsForPending = true;
             return false;
@@ -329,6 +332,11 @@ public sealed partial class RespSession : IReplySink, IDisposable
         return spec.OverPartitions
             || (!spec.AsksKeyByKey && spec.TakesCount(command.Count) && spec.Keys.In(command).Count > 1 && PartitionOfKeys(spec, command) is null);
     }
+
+    // Scripts run outside the session, and may use any partition.
+    private bool StartsAfterReplies(CommandSpec spec) => Transaction.IsOpen
+        ? spec.Handler == TransactionCommands.Exec && Transaction.Queue!.Scripts.Count > 0
+        : spec.MayBlock || spec.ComesAfterReplies || (spec.RunsScript && !Options.Bugs.StartsScriptsEarly);
 
     /// <summary>The partition of a command's keys; null when they are in several, or may be.</summary>
     private PartitionId? PartitionOfKeys(CommandSpec spec, in RespCommand command)

@@ -25,7 +25,7 @@ public sealed partial class Engine
         if (replica is PartitionReplica partition && partition.Reads.TryClose(out ulong context)
             && replica.Raft.RequestRead(context) == ReadResult.NotLeader)
         {
-            _router.RejectReads(partition, context);
+            _router.ResumeWaiting(partition);
         }
 
         CarryOutAll(replica);
@@ -86,7 +86,7 @@ public sealed partial class Engine
         GrantReads(replica, ready);
         SnapshotWriteRequest[] writes = ready.SnapshotWrites.ToArray();
         SnapshotReadRequest[] reads = ready.SnapshotReads.ToArray();
-        ulong[] rejected = ready.RejectedReads.ToArray();
+        bool hasRejected = !ready.RejectedReads.IsEmpty;
         if (applied > LogIndex.Zero)
         {
             replica.Raft.AppliedTo(applied);
@@ -100,9 +100,13 @@ public sealed partial class Engine
         {
             partition.AnswerReads();
             partition.TellNewChanges(_nowMicros);
+            if (hasRejected)
+            {
+                partition.Reads.Strand();
+            }
         }
 
-        Answer(replica, writes, reads, rejected);
+        Answer(replica, writes, reads);
         if (roleChanged)
         {
             RoleChanged(replica);
@@ -113,9 +117,9 @@ public sealed partial class Engine
             _router.MadeRoom(committed);
         }
 
-        if (replica is PartitionReplica { Locks.HasFreed: true } unlocked)
+        if (replica is PartitionReplica waitedAt)
         {
-            _router.LetWaitingGo(unlocked);
+            _router.ResumeWaiting(waitedAt);
         }
 
         if (replica == _groups.System)
@@ -161,7 +165,7 @@ public sealed partial class Engine
         }
     }
 
-    private void Answer(Replica replica, SnapshotWriteRequest[] writes, SnapshotReadRequest[] reads, ulong[] rejected)
+    private void Answer(Replica replica, SnapshotWriteRequest[] writes, SnapshotReadRequest[] reads)
     {
         foreach (SnapshotWriteRequest write in writes)
         {
@@ -171,11 +175,6 @@ public sealed partial class Engine
         foreach (SnapshotReadRequest read in reads)
         {
             _sender.Read(replica, read);
-        }
-
-        foreach (ulong context in rejected)
-        {
-            _router.RejectReads((PartitionReplica)replica, context);
         }
     }
 
@@ -197,11 +196,6 @@ public sealed partial class Engine
 
         if (replica is PartitionReplica { IsLeader: false } former)
         {
-            if (former.Locks.Waiting > 0)
-            {
-                _router.LetWaitingGo(former);
-            }
-
             _router.LetElementWaitersGo(former);
         }
 

@@ -213,7 +213,7 @@ public sealed partial class Engine : IEngine
     public long SettledDiskBytes => _space.SettledBytes;
 
     /// <summary>Opens a session. Its requests and replies belong to the engine's thread.</summary>
-    public IRequestSession Open(IReplySink sink) => new EngineSession(_router, sink, isForwarder: false);
+    public IRequestSession Open(IReplySink sink) => _router.Open(sink);
 
     /// <summary>A frame came from another node. One that is malformed, of another cluster, or from an incarnation that is not on record is ignored.</summary>
     /// <returns>The node, where the frame was heard.</returns>

@@ -41,6 +41,9 @@ internal sealed partial class PartitionMachine(
         State = state;
     }
 
+    /// <summary>Whether the last command had been applied before, so that its kept result was returned.</summary>
+    public bool WasRepeated { get; private set; }
+
     /// <summary>Applies a command; gives the reply for the kind of request that it came from.</summary>
     public Reply Apply(ReadOnlySpan<byte> command, Operation operation, bool returnsOld)
     {
@@ -49,10 +52,12 @@ internal sealed partial class PartitionMachine(
         {
             _results.ResetWrittenCount();
             State.Apply(command, ref result, _results);
+            WasRepeated = result.Repeated;
             return operation == Operation.Decide ? ReplyOfDecision(result) : ReplyOfBatch(result);
         }
 
         State.Apply(command, ref result);
+        WasRepeated = result.Repeated;
         FaultCode fault = FaultOf(result.Status);
         return new Reply
         {

@@ -30,7 +30,9 @@ internal sealed partial class PartitionReplica
         RefuseThrough(new LogIndex(ulong.MaxValue), IsGone
             ? "the partition has left this node: the write may have been applied"
             : "this node's copy of the partition turned out to be wrong: the write may have been applied");
-        Reads.TakeRejected(ulong.MaxValue, reads);
+        FailReadsBeforeWrites();
+        Reads.TakeStranded(reads);
+        HasLeaderRequests = false;
         ReplicaReads.Reset(reads);
         _changeWaiters.TakeAll(reads);
         Elements.TakeAll(reads);

@@ -70,6 +70,18 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>Reads that wait for their confirmation or turn.</summary>
     public ReadQueue Reads { get; } = new();
 
+    /// <summary>Whether requests were queued here while it led, and were not routed again since.</summary>
+    public bool HasLeaderRequests { get; set; }
+
+    /// <summary>Whether requests from a past leadership wait here. New ones of this node's clients must not pass them.</summary>
+    public bool HasLeftovers => Reads.HasStranded || (HasLeaderRequests && !IsLeader);
+
+    /// <summary>The term of the last entry that was applied.</summary>
+    public Term AppliedTerm { get; private set; }
+
+    /// <summary>Called before a write in a session is applied. Set only while reads that this node forwarded depend on it.</summary>
+    public Action<PartitionReplica, SessionNumber>? BeforeSessionWrite { get; set; }
+
     /// <summary>Reads that are answered here whoever leads.</summary>
     public ReplicaReads ReplicaReads { get; } = new();
 
@@ -93,6 +105,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <inheritdoc/>
     protected override void Apply(in Entry entry)
     {
+        AppliedTerm = entry.Id.Term;
         bool mine = Writes.TryTake(entry.Id, _taken, out PendingWrite write);
         if (mine)
         {
@@ -113,6 +126,12 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
         if (entry.Kind == EntryKind.Command)
         {
+            if (BeforeSessionWrite is not null && IsSound && CommandCodec.TryDecode(entry.Data.Span, out Command command, out _)
+                && command.Origin.Kind == CommandOriginKind.Session)
+            {
+                BeforeSessionWrite(this, new SessionNumber(command.Origin.SessionId, command.Origin.Sequence, command.Origin.LowestOpen));
+            }
+
             bool isDone = false;
             Cuts.Expect(mine);
             Reply reply = mine
@@ -121,6 +140,11 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             if (mine)
             {
                 reply.Id = write.Id;
+                if (Machine.WasRepeated && write.Session.IsForwarder && !write.Operation.Row().IsStep)
+                {
+                    reply.Flags |= ReplyFlags.Repeated;
+                }
+
                 isDone = reply.Fault == FaultCode.None;
                 uint delayMs = Pace.Charge(entry.Size, write.DeadlineMicros);
                 reply.RetryAfterMs = reply.Fault == FaultCode.None ? delayMs : reply.RetryAfterMs;
@@ -172,13 +196,38 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     {
         Invariant.Require(IsSound, "a state that differs from the other replicas' is not read");
         Request request = read.Decode();
-        if (!Machine.IsReadable(request))
+        if (Machine.IsReadable(request))
+        {
+            Answer(read.Session, request, SlotOf(request));
+            read.Release();
+        }
+        else if (IsBlocked(read))
+        {
+            // Only a later write of its client forces a blocked read to be answered.
+            FailOvertaken(read);
+        }
+        else
         {
             Wait(read);
-            return;
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool IsBlocked(in PendingRequest read) => !Machine.State.Locks.IsEmpty && read.Session.IsOrdered
+        && read.Decode() is var request && ClientKey.IsOrdered(request) && !Machine.IsReadable(request);
+
+    /// <summary>Fails a read whose place before a later write is lost. A node that forwarded it may still have a way to answer it.</summary>
+    public void FailOvertaken(in PendingRequest read)
+    {
+        if (read.Session.IsForwarder)
+        {
+            read.Session.RefuseNotLeader(_self, read.Id, Raft.Leader?.Node, "this node does not lead the partition");
+        }
+        else
+        {
+            read.Session.RefuseOvertaken(_self, read.Id, read.Operation);
         }
 
-        Answer(read.Session, request, SlotOf(request));
         read.Release();
     }
 
@@ -261,9 +310,18 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     {
         var incoming = (IncomingKeyspace)state;
         AbandonLoad();
+        FailReadsBeforeWrites();
+        RefuseThrough(meta.Id.Index, "a snapshot took the place of the entry: it may have been applied");
         Machine.Replace(incoming.Take());
         Elements.StateReplaced();
-        RefuseThrough(meta.Id.Index, "a snapshot took the place of the entry: it may have been applied");
+    }
+
+    private void FailReadsBeforeWrites()
+    {
+        var reads = new List<PendingRequest>();
+        Reads.Strand();
+        Reads.TakeFollowedByWrites(Group.Partition, reads);
+        reads.ForEach(read => FailOvertaken(read));
     }
 
     private void RefuseThrough(LogIndex index, string why)
@@ -271,6 +329,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         Writes.TakeThrough(index, _taken);
         foreach (PendingWrite write in _taken)
         {
+            write.Session.AnswerBeforeWrite(this);
             write.Session.Refuse(_self, write.Id, FaultCode.Timeout, Outcome.Unknown, why);
         }
 

@@ -10,16 +10,24 @@ namespace Holdfast.Runtime.Groups;
 /// after its arrival (Ongaro §6.4) and its place is applied; or right before the first entry that was proposed after it is applied,
 /// since the commit of that entry, whose acknowledgements were sent after the read came, confirms leadership as well.
 /// </summary>
+/// <remarks>
+/// When the leader steps down, a read that a write of its session has followed can't be retried elsewhere, because it could see that
+/// write. The reads are then <i>stranded</i>: they stay until the log shows whether the write was committed.
+/// </remarks>
 internal sealed class ReadQueue
 {
     private readonly Queue<WaitingRead> _plain = new();
     private readonly Queue<WaitingRead> _ordered = new();
+    private readonly Queue<WaitingRead> _stranded = new();
     private ulong _granted;
     private LogIndex _grantedIndex;
     private bool _hasUnrequested;
 
     /// <summary>How many wait.</summary>
-    public int Count => _plain.Count + _ordered.Count;
+    public int Count => _plain.Count + _ordered.Count + _stranded.Count;
+
+    /// <summary>Whether reads from before a loss of leadership are still here.</summary>
+    public bool HasStranded => _stranded.Count > 0;
 
     /// <summary>The context under which reads that arrive now are to be confirmed.</summary>
     public ulong OpenContext { get; private set; } = 1;
@@ -74,13 +82,61 @@ internal sealed class ReadQueue
 
     /// <summary>Takes the next read that must be answered before <paramref name="next"/> is applied, and may be.</summary>
     public bool TryTakeBefore(EntryId next, out PendingRequest request) =>
-        TryTakeBefore(_plain, next, out request) || Leaves(TryTakeBefore(_ordered, next, out request), request);
+        TryTakeBefore(_stranded, next, out request) || TryTakeBefore(_plain, next, out request)
+        || Leaves(TryTakeBefore(_ordered, next, out request), request);
 
-    /// <summary>Takes all reads of a context that can't be confirmed, and all before it.</summary>
-    public void TakeRejected(ulong context, List<PendingRequest> rejected) => Take(context, lateMicros: long.MinValue, rejected);
+    /// <summary>No read that waits can be confirmed any more.</summary>
+    public void Strand()
+    {
+        foreach (WaitingRead read in _ordered)
+        {
+            read.Request.Session.OrderedReads--;
+        }
+
+        // The sort is stable, and of one session the plain reads came first.
+        foreach (WaitingRead read in _plain.Concat(_ordered).OrderBy(read => read.Arrival.Index))
+        {
+            _stranded.Enqueue(read);
+        }
+
+        _plain.Clear();
+        _ordered.Clear();
+    }
+
+    /// <summary>Whether a write that followed a stranded read may still commit. An entry of a later term proves that it won't.</summary>
+    public bool WaitsForWrites(PartitionId partition, Term applied) =>
+        _stranded.Any(read => read.Arrival.Term >= applied && IsFollowedByWrite(read, partition));
+
+    /// <summary>Takes the stranded reads, in order.</summary>
+    public void TakeStranded(List<PendingRequest> taken) => Take(_stranded, _ => true, taken);
+
+    /// <summary>Takes the stranded reads that a write of their session has followed.</summary>
+    public void TakeFollowedByWrites(PartitionId partition, List<PendingRequest> taken) =>
+        Take(_stranded, read => IsFollowedByWrite(read, partition), taken);
 
     /// <summary>Takes all reads whose deadline passed.</summary>
-    public void TakeLate(long nowMicros, List<PendingRequest> late) => Take(upToContext: 0, nowMicros, late);
+    public void TakeLate(long nowMicros, List<PendingRequest> late)
+    {
+        if (Count == 0)
+        {
+            return;
+        }
+
+        bool IsLate(WaitingRead read) => read.Request.DeadlineMicros <= nowMicros;
+
+        Take(_stranded, IsLate, late);
+        Take(_plain, IsLate, late);
+        int others = late.Count;
+        Take(_ordered, IsLate, late);
+        for (int i = others; i < late.Count; i++)
+        {
+            late[i].Session.OrderedReads--;
+        }
+    }
+
+    private static bool IsFollowedByWrite(in WaitingRead read, PartitionId partition) =>
+        read.Request.Session.LastProposed(partition, read.Arrival.Term) > read.Arrival.Index
+        && ClientKey.Of(read.Request.Session, read.Request.Decode()) is not null;
 
     private static bool Leaves(bool isTaken, in PendingRequest ordered)
     {
@@ -90,17 +146,6 @@ internal sealed class ReadQueue
         }
 
         return isTaken;
-    }
-
-    private void Take(ulong upToContext, long lateMicros, List<PendingRequest> taken)
-    {
-        Take(_plain, upToContext, lateMicros, taken);
-        int plain = taken.Count;
-        Take(_ordered, upToContext, lateMicros, taken);
-        for (int i = plain; i < taken.Count; i++)
-        {
-            taken[i].Session.OrderedReads--;
-        }
     }
 
     private bool TryTakeReady(Queue<WaitingRead> queue, LogIndex applied, out PendingRequest request)
@@ -129,13 +174,12 @@ internal sealed class ReadQueue
         return true;
     }
 
-    /// <summary>Takes those of the contexts up to one (they begin at one), and those whose deadline was not after a time.</summary>
-    private static void Take(Queue<WaitingRead> queue, ulong upToContext, long lateMicros, List<PendingRequest> taken)
+    private static void Take(Queue<WaitingRead> queue, Predicate<WaitingRead> match, List<PendingRequest> taken)
     {
         for (int remaining = queue.Count; remaining > 0; remaining--)
         {
             WaitingRead read = queue.Dequeue();
-            if (read.Context <= upToContext || read.Request.DeadlineMicros <= lateMicros)
+            if (match(read))
             {
                 taken.Add(read.Request);
             }

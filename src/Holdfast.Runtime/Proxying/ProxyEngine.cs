@@ -117,7 +117,7 @@ public sealed partial class ProxyEngine : IEngine
     public bool IsQuiet => _isStopping && _router.RequestCount <= _forwarder.AsideCount;
 
     /// <inheritdoc/>
-    public IRequestSession Open(IReplySink sink) => new EngineSession(_router, sink, isForwarder: false);
+    public IRequestSession Open(IReplySink sink) => _router.Open(sink);
 
     /// <inheritdoc/>
     public PeerHandle? Receive(ReadOnlySpan<byte> frame)

@@ -21,6 +21,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     private bool _hasReplies;
     private EntryId[] _lastProposed = [];
     private ForwarderOrder[] _orders = [];
+    private ClientLine?[] _lines = [];
     private OpenRequests? _open;
     private List<(ulong Id, SlowRequest Request)>? _slow;
 
@@ -32,6 +33,12 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
 
     /// <summary>Whether it asks for the steps of transactions that are led on this node.</summary>
     public bool IsOfTransactions { get; init; }
+
+    /// <summary>Whether it is a client, whose requests to a partition take effect in the order sent.</summary>
+    public bool IsOrdered { get; init; }
+
+    /// <summary>Identifies the client in the ids of its forwarded requests (<see cref="ClientKey"/>); zero until it has one.</summary>
+    public ushort Tag { get; set; }
 
     /// <summary>Its stand-ins at other engines; null while it has none.</summary>
     public StandIns.Away? Away { get; set; }
@@ -104,6 +111,25 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         EntryId last = _lastProposed[partition.Value];
         return last.Term == term ? last.Index : LogIndex.Zero;
     }
+
+    /// <summary>Whether this session has proposed an entry to a partition, in any term, at a position after this one.</summary>
+    public bool HasProposedAfter(PartitionId partition, LogIndex index) =>
+        partition.Value < (uint)_lastProposed.Length && _lastProposed[partition.Value].Index > index;
+
+    /// <summary>The client's forwarded requests to a partition.</summary>
+    public ClientLine LineOf(PartitionId partition, int partitions)
+    {
+        if (_lines.Length == 0)
+        {
+            _lines = new ClientLine?[partitions];
+        }
+
+        return _lines[partition.Value] ??= new ClientLine();
+    }
+
+    /// <summary>The same if there are any; else null.</summary>
+    public ClientLine? OpenLineOf(PartitionId partition) =>
+        _lines.Length > 0 && _lines[partition.Value] is { First: not null } line ? line : null;
 
     /// <summary>Remembers a proposal.</summary>
     public void Proposed(PartitionId partition, EntryId id, int partitions)
@@ -206,7 +232,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>Answers a read that may be answered, or lets it wait until there is room: then it is answered by <paramref name="source"/> too.</summary>
     public void Answer(IReadSource source, in PendingRequest read)
     {
-        if (MayAnswer)
+        if (MayAnswer && !source.IsBlocked(read))
         {
             source.Answer(read);
         }

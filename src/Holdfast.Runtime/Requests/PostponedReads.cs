@@ -135,10 +135,12 @@ internal sealed class PostponedReads
         }
     }
 
+    private static bool IsBlocked(in PostponedRead read) => read.Source.IsBlocked(read.Request);
+
     private bool TryAnswerFirst(EngineSession session)
     {
         // Its reads may have been late, or answered before a write.
-        if (session.Postponed!.Count == 0 || (!session.IsClosed && !session.HasRoom))
+        if (session.Postponed!.Count == 0 || (!session.IsClosed && (!session.HasRoom || IsBlocked(session.Postponed.Peek()))))
         {
             return false;
         }
@@ -166,4 +168,7 @@ internal interface IReadSource
 {
     /// <summary>Answers a read from the state as it is now, and releases it.</summary>
     void Answer(in PendingRequest read);
+
+    /// <summary>Whether a transaction has locked a key of the read since it arrived. It then waits ahead of its client's later reads.</summary>
+    bool IsBlocked(in PendingRequest read) => false;
 }

@@ -47,6 +47,16 @@ internal static class Replies
     public static void RefuseLoading(this EngineSession session, NodeId self, ulong id, PartitionId partition) => session.Refuse(
         self, id, FaultCode.Starting, Outcome.NotApplied, string.Create(CultureInfo.InvariantCulture, $"partition {partition} is still being loaded from the disk"), 200);
 
+    /// <summary>Refuses a request that can no longer take effect before a later write of its connection.</summary>
+    public static void RefuseOvertaken(this EngineSession session, NodeId self, ulong id, Operation operation) => session.Refuse(
+        self,
+        id,
+        FaultCode.Overloaded,
+        Outcome.NotApplied,
+        operation.IsWrite()
+            ? "the write was refused, and a retry would take effect after a later write of the connection"
+            : "the result of the read was lost, and a retry could see a later write of the connection");
+
     /// <summary>Answers a request whose deadline passed.</summary>
     public static void RefuseLate(this EngineSession session, NodeId self, ulong id, Operation operation, bool mayBeApplied)
     {

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -19,7 +20,9 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
     private const long MaxDrainMicros = 200_000;
 
     private readonly SortedDictionary<ulong, Forwarded> _returned = [];
+    private readonly Dictionary<ulong, Forwarded> _writesAfterReads = [];
     private long _returnedSinceMicros;
+    private long? _leaderChangedMicros;
     private Wait _wait;
     private bool _mayGoAtOnce;
     private long _plainUntilMicros;
@@ -54,6 +57,12 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
 
     /// <summary>How many requests came back and wait to be sent again.</summary>
     public int ReturnedCount => _returned.Count;
+
+    /// <summary>How many rounds of retries were sent.</summary>
+    public int Retries { get; set; }
+
+    /// <summary>Whether a write is in flight that was sent while a read of its client had no reply yet.</summary>
+    public bool HasWritesAfterReads => _writesAfterReads.Count > 0;
 
     /// <summary>Whether the lane is on the list of those that may go on.</summary>
     public bool IsListed { get; set; }
@@ -98,16 +107,34 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
     /// Whether what is in flight is to be sent again, to <paramref name="leader"/>: it went to another node, or was not answered for long while
     /// something waits for that.
     /// </summary>
-    public bool IsToBeRecalled(NodeId leader, long nowMicros) =>
-        InFlight > 0 && (leader != Target || (_returned.Count > 0 && nowMicros - _returnedSinceMicros >= MaxDrainMicros));
+    public bool IsToBeRecalled(NodeId leader, long nowMicros)
+    {
+        _leaderChangedMicros = InFlight > 0 && leader != Target ? _leaderChangedMicros ?? nowMicros : null;
+
+        // A former leader that handed over is about to reply, and only it can answer a read that a write has followed.
+        bool hasLeftTarget = leader != Target && (!HasWritesAfterReads || nowMicros - _leaderChangedMicros >= MaxDrainMicros);
+        return InFlight > 0 && (hasLeftTarget || (_returned.Count > 0 && nowMicros - _returnedSinceMicros >= MaxDrainMicros));
+    }
+
+    /// <summary>Notes a write in the lane's session that directly follows a read of its client.</summary>
+    public void AddWriteAfterRead(Forwarded write) => _writesAfterReads[write.Sequence] = write;
+
+    /// <summary>Forgets such a write; false if it is none.</summary>
+    public bool RemoveWriteAfterRead(Forwarded write) =>
+        HasWritesAfterReads && _writesAfterReads.GetValueOrDefault(write.Sequence) == write && _writesAfterReads.Remove(write.Sequence);
+
+    /// <summary>The noted write with this number, or null.</summary>
+    public Forwarded? FindWriteAfterRead(in SessionNumber number) =>
+        _writesAfterReads.GetValueOrDefault(number.Sequence) is { } write && write.Session == number.Session ? write : null;
 
     /// <summary>A request that is not a poll is sent to <see cref="Forwarded.To"/>.</summary>
-    public void Enter(ref Forwarded forwarded)
+    public void Enter(Forwarded forwarded)
     {
         if (forwarded.To != Target)
         {
             Target = forwarded.To;
             _inFlightBytes = 0;
+            _leaderChangedMicros = null;
             _turn++;
         }
 
@@ -117,7 +144,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
     }
 
     /// <summary>A request that is not a poll was answered, or is not waited for any more.</summary>
-    public void Leave(in Forwarded forwarded)
+    public void Leave(Forwarded forwarded)
     {
         InFlight -= forwarded.IsRepeatable ? 1 : 0;
         _inFlightBytes -= forwarded.Turn == _turn ? forwarded.Request.Bytes.Length : 0;
@@ -131,17 +158,11 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
     }
 
     /// <summary>Gives a request the number under which it is sent; false when it has to wait for others' answers.</summary>
-    public bool TryNumber(ref Forwarded forwarded, long nowMicros)
+    public bool TryNumber(Forwarded forwarded, long nowMicros)
     {
         if (forwarded.Kind == ForwardKind.Read)
         {
-            // Sent again, it follows the same writes as before: if it waited for later ones too, it would see what came after it.
-            if (forwarded.Order == 0 || forwarded.Session != Session.Id)
-            {
-                forwarded.Session = Session.Id;
-                forwarded.Sequence = Session.Last;
-            }
-
+            forwarded.Sequence = forwarded.Order == 0 ? Session.Last : forwarded.Sequence;
             return true;
         }
 
@@ -164,21 +185,25 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
             return false;
         }
 
+        RemoveWriteAfterRead(forwarded);
         forwarded.Session = Session.Id;
         forwarded.Sequence = Session.Take();
         return true;
     }
 
     /// <summary>A request is to be sent again: at once when nothing is in flight any more, or with the next look for a leader.</summary>
-    public void Return(in Forwarded forwarded, bool atOnce, long nowMicros)
+    public void Return(Forwarded forwarded, bool atOnce, long nowMicros)
     {
         _returnedSinceMicros = _returned.Count == 0 ? nowMicros : _returnedSinceMicros;
         _returned.Add(forwarded.Order, forwarded);
         _mayGoAtOnce |= atOnce;
     }
 
+    /// <summary>Withdraws a request from those that wait for a retry; false if it is not one of them.</summary>
+    public bool TryWithdraw(Forwarded forwarded) => _returned.Count > 0 && _returned.Remove(forwarded.Order);
+
     /// <summary>Takes the first that came back of those after a place in the order.</summary>
-    public bool TryTakeReturned(ulong after, out Forwarded forwarded)
+    public bool TryTakeReturned(ulong after, [NotNullWhen(true)] out Forwarded? forwarded)
     {
         foreach ((ulong order, Forwarded first) in _returned)
         {
@@ -209,7 +234,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
     }
 
     /// <summary>A write is answered for good.</summary>
-    public void Close(in Forwarded forwarded, bool wasApplied)
+    public void Close(Forwarded forwarded, bool wasApplied)
     {
         if (forwarded is { Kind: ForwardKind.InSession, Sequence: > 0 })
         {
@@ -218,20 +243,16 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
     }
 
     /// <summary>What follows from an answer, other than one that the node does not lead the partition.</summary>
-    public ForwardVerdict Judge(ref Forwarded forwarded, in Reply reply, long nowMicros)
-    {
-        return forwarded.Kind switch
-        {
-            // With the write before it not yet applied, the read does not see what its client wrote; a stale one need not.
-            ForwardKind.Read => reply.Fault == FaultCode.None && HasOpenWriteBefore(forwarded) && !forwarded.IsStale
-                ? ForwardVerdict.Again
-                : ForwardVerdict.Answer,
-            ForwardKind.InSession => JudgeWrite(ref forwarded, reply, nowMicros),
-            _ => ForwardVerdict.Answer,
-        };
-    }
+    public ForwardVerdict Judge(Forwarded forwarded, in Reply reply, long nowMicros) =>
+        forwarded.Kind == ForwardKind.InSession ? JudgeWrite(forwarded, reply, nowMicros) : ForwardVerdict.Answer;
 
-    private ForwardVerdict JudgeWrite(ref Forwarded forwarded, in Reply reply, long nowMicros)
+    /// <summary>
+    /// Whether a reply is the result of executing the request. A refusal before the log says nothing of earlier attempts, nor that the
+    /// partition knows the session. Malformed requests are refused on this node, so from the leader those faults are results.
+    /// </summary>
+    public static bool IsResult(in Reply reply) => reply.Outcome == Outcome.Done || reply.Fault.Row().IsResult;
+
+    private ForwardVerdict JudgeWrite(Forwarded forwarded, in Reply reply, long nowMicros)
     {
         if (reply.Outcome == Outcome.Unknown)
         {
@@ -239,7 +260,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
             return ForwardVerdict.Again;
         }
 
-        if (IsFromApply(reply))
+        if (IsResult(reply))
         {
             // Also a fault: had an earlier attempt been applied, its result would have been repeated.
             Close(forwarded, wasApplied: true);
@@ -253,6 +274,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
                 Session.Renew();
             }
 
+            RemoveWriteAfterRead(forwarded);
             forwarded.Sequence = 0;
             return ForwardVerdict.AgainAtOnce;
         }
@@ -263,10 +285,10 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
             return ForwardVerdict.AnswerUnknown;
         }
 
-        return (reply.Flags & ReplyFlags.NotKept) != ReplyFlags.None ? SendPlainly(ref forwarded, reply, nowMicros) : ForwardVerdict.Answer;
+        return (reply.Flags & ReplyFlags.NotKept) != ReplyFlags.None ? SendPlainly(forwarded, reply, nowMicros) : ForwardVerdict.Answer;
     }
 
-    private ForwardVerdict SendPlainly(ref Forwarded forwarded, in Reply reply, long nowMicros)
+    private ForwardVerdict SendPlainly(Forwarded forwarded, in Reply reply, long nowMicros)
     {
         // The results of a batch may be too long to be kept by themselves; with others it is the table that is full.
         if (forwarded.Request.Operation != Operation.Batch)
@@ -275,17 +297,8 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
         }
 
         forwarded.Kind = ForwardKind.Plain;
-        forwarded.IsNotKept = true;
         return ForwardVerdict.AgainAtOnce;
     }
-
-    private bool HasOpenWriteBefore(in Forwarded read) => read.Session == Session.Id
-        ? Session.LowestOpen <= read.Sequence
-        : _returned.Count > 0 || Session.LowestOpen <= Session.Last;
-
-    // What is refused before it is in the log says nothing of earlier attempts, nor that the partition knows the session. Malformed
-    // requests are refused on this node: of the leader, these faults are results.
-    private static bool IsFromApply(in Reply reply) => reply.Outcome == Outcome.Done || reply.Fault.Row().IsResult;
 }
 
 /// <summary>What follows from an answer to a forwarded request.</summary>

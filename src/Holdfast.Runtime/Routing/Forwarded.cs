@@ -1,23 +1,28 @@
-using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Requests;
 
 namespace Holdfast.Runtime.Routing;
 
-/// <summary>A request that was forwarded: it is in flight, or came back to be sent again.</summary>
-internal struct Forwarded(PendingRequest request, ForwardKind kind, ForwardLane lane)
+/// <summary>A forwarded request without a final reply: in flight, waiting for a retry, or parked. Instances are reused.</summary>
+internal sealed class Forwarded
 {
     /// <summary>The request.</summary>
-    public readonly PendingRequest Request => request;
+    public PendingRequest Request { get; private set; }
 
     /// <summary>Its partition's lane.</summary>
-    public readonly ForwardLane Lane => lane;
+    public ForwardLane Lane { get; private set; } = null!;
 
     /// <summary>How it is sent.</summary>
-    public ForwardKind Kind { get; set; } = kind;
+    public ForwardKind Kind { get; set; }
 
-    /// <summary>Its place among what is forwarded: the number of its first attempt.</summary>
+    /// <summary>Its position among all forwarded requests; zero before the first attempt.</summary>
     public ulong Order { get; set; }
+
+    /// <summary>The id of the attempt in flight; zero when there is none.</summary>
+    public ulong AttemptId { get; set; }
+
+    /// <summary>Which of its lane's rounds of retries sent it last; zero for a first attempt.</summary>
+    public int Retry { get; set; }
 
     /// <summary>Where it was sent last.</summary>
     public NodeId To { get; set; }
@@ -25,35 +30,70 @@ internal struct Forwarded(PendingRequest request, ForwardKind kind, ForwardLane 
     /// <summary>When it was sent first, in the engine's time.</summary>
     public long SentMicros { get; set; }
 
+    /// <summary>When a leader first reported it as applied, if its reply is being delayed.</summary>
+    public long? AppliedMicros { get; set; }
+
     /// <summary>The turn of its lane's targets in which it was sent last.</summary>
     public int Turn { get; set; }
 
     /// <summary>The frame that it was sent in last.</summary>
     public ulong Frame { get; set; }
 
-    /// <summary>The session that its number is of; of a read, the lane's when it was sent.</summary>
+    /// <summary>The session of a write's sequence number.</summary>
     public ulong Session { get; set; }
 
-    /// <summary>Its number in the session, zero before the first attempt; of a read, the last number taken when it was sent first in that session.</summary>
+    /// <summary>A write's sequence number, zero before the first attempt. For a read, that of the lane's last write before it.</summary>
     public ulong Sequence { get; set; }
 
     /// <summary>Whether it is a write one of whose attempts may have been applied, or may still be.</summary>
     public bool MayBeApplied { get; set; }
 
-    /// <summary>Whether the partition could not keep its result: a write of the same client that is done meanwhile overtakes it.</summary>
-    public bool IsNotKept { get; set; }
+    /// <summary>Whether a later write of its client may have taken effect before it.</summary>
+    public bool IsOvertaken { get; set; }
 
-    /// <summary>Whether it can be sent again although an earlier attempt may be carried out.</summary>
-    public readonly bool IsRepeatable => Kind is ForwardKind.Read or ForwardKind.InSession;
+    /// <summary>The encoded result of a retried read, until the reply to the next write shows whether it is valid.</summary>
+    public byte[]? ParkedReply { get; set; }
 
-    /// <summary>Whether it need not show the writes before it: what a replica has is enough, or it is about an earlier moment.</summary>
-    public readonly bool IsStale
+    /// <summary>Its client's requests to the partition; null if it has no place in their order.</summary>
+    public ClientLine? Line { get; set; }
+
+    /// <summary>The request before it in <see cref="Line"/>.</summary>
+    public Forwarded? Earlier { get; set; }
+
+    /// <summary>The request after it in <see cref="Line"/>.</summary>
+    public Forwarded? Later { get; set; }
+
+    /// <summary>The nearest write before it in <see cref="Line"/>.</summary>
+    public Forwarded? EarlierWrite
     {
         get
         {
-            Request decoded = request.Decode();
-            return (decoded.Flags & RequestFlags.Stale) != RequestFlags.None || !decoded.Cut.IsNone;
+            Forwarded? earlier = Earlier;
+            while (earlier is { IsWrite: false })
+            {
+                earlier = earlier.Earlier;
+            }
+
+            return earlier;
         }
+    }
+
+    /// <summary>Whether it is a client's write.</summary>
+    public bool IsWrite => Kind is ForwardKind.InSession or ForwardKind.Plain;
+
+    /// <summary>Whether an attempt waits for its reply.</summary>
+    public bool IsInFlight => AttemptId != 0;
+
+    /// <summary>Whether it can be sent again although an earlier attempt may be executed.</summary>
+    public bool IsRepeatable => Kind is ForwardKind.Read or ForwardKind.InSession;
+
+    /// <summary>Starts over with another request.</summary>
+    public Forwarded Reset(in PendingRequest request, ForwardKind kind, ForwardLane lane)
+    {
+        (Request, Kind, Lane) = (request, kind, lane);
+        (Order, AttemptId, Retry, SentMicros, AppliedMicros, Frame, Session, Sequence) = (0, 0, 0, 0, null, 0, 0, 0);
+        (MayBeApplied, IsOvertaken, ParkedReply, Line, Earlier, Later) = (false, false, null, null, null, null);
+        return this;
     }
 }
 

@@ -13,13 +13,13 @@ internal sealed partial class Forwarder
     /// <summary>Sends one to a node; one that can't be sent, or whose answer will not come, is refused.</summary>
     public void ForwardAside(NodeId? to, PartitionId partition, in PendingRequest request)
     {
-        var forwarded = new Forwarded(request, ForwardKind.Aside, LaneOf(partition));
+        Forwarded forwarded = Track(request, ForwardKind.Aside, partition);
         if (to is { } node)
         {
             RefuseAsidesElsewhere(forwarded.Lane, node);
         }
 
-        if (to is not { } known || !TrySend(ref forwarded, known))
+        if (to is not { } known || !TrySend(forwarded, known))
         {
             RefuseAside(forwarded);
         }
@@ -39,7 +39,7 @@ internal sealed partial class Forwarder
     }
 
     // A read changes nothing, and a step of a transaction that did something can be taken back or repeated: but for the one that decides.
-    private void GiveUpAside(in Forwarded sent)
+    private void GiveUpAside(Forwarded sent)
     {
         if (sent.Request.Operation == Operation.Decide)
         {
@@ -51,7 +51,7 @@ internal sealed partial class Forwarder
         }
     }
 
-    private void RefuseAside(in Forwarded forwarded)
+    private void RefuseAside(Forwarded forwarded)
     {
         forwarded.Request.Session.Refuse(
             options.Self,
@@ -60,6 +60,6 @@ internal sealed partial class Forwarder
             Outcome.NotApplied,
             "the replica that was asked does not tell what changes: another one has to be found",
             PollAgainMs);
-        forwarded.Request.Release();
+        Complete(forwarded, WriteEffect.None);
     }
 }

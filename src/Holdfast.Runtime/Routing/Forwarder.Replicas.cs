@@ -19,8 +19,7 @@ internal sealed partial class Forwarder
         {
             if (peers.Find(replicas[(int)(++_turn % (uint)replicas.Count)]) is { TakesRequests: true } peer && peers.IsUp(peer))
             {
-                var forwarded = new Forwarded(PendingRequest.Keep(session, encoded, request, deadlineMicros), ForwardKind.Spread, LaneOf(partition));
-                return TrySend(ref forwarded, peer.Id);
+                return TrySend(Track(PendingRequest.Keep(session, encoded, request, deadlineMicros), ForwardKind.Spread, partition), peer.Id);
             }
         }
 

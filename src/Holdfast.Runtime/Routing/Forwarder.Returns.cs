@@ -65,6 +65,7 @@ internal sealed partial class Forwarder
     /// <summary>Answers everything whose deadline passed.</summary>
     public void ExpireLate()
     {
+        Guard.ExpireLate(_nowMicros);
         TakeInFlight(forwarded => forwarded.Request.DeadlineMicros <= _nowMicros);
         foreach (Forwarded forwarded in _taken)
         {
@@ -89,7 +90,7 @@ internal sealed partial class Forwarder
     }
 
     // A copy that is still on its way may be applied after this: that is what an unknown outcome means.
-    private void AnswerLate(in Forwarded forwarded, bool wasSent)
+    private void AnswerLate(Forwarded forwarded, bool wasSent)
     {
         forwarded.Lane.Close(forwarded, wasApplied: false);
         PendingRequest request = forwarded.Request;
@@ -106,22 +107,28 @@ internal sealed partial class Forwarder
             request.Session.RefuseNoLeader(options.Self, request.Id, forwarded.Lane.Partition);
         }
 
-        request.Release();
+        Complete(forwarded, wasSent || forwarded.MayBeApplied ? WriteEffect.AppliedEarlier : WriteEffect.None);
     }
 
     private void SendReturned(ForwardLane lane, NodeId to)
     {
         // What comes back at once, since it can't be sent, is not taken a second time.
         ulong last = 0;
-        while (lane.TryTakeReturned(last, out Forwarded forwarded))
+        lane.Retries++;
+        while (lane.TryTakeReturned(last, out Forwarded? forwarded))
         {
             _returnedCount--;
             last = forwarded.Order;
+            forwarded.Retry = lane.Retries;
             if (forwarded.Request.DeadlineMicros <= _nowMicros)
             {
                 AnswerLate(forwarded, wasSent: false);
             }
-            else if (!TrySend(ref forwarded, to))
+            else if (Guard.IsOvertaken(forwarded))
+            {
+                FailOvertaken(forwarded);
+            }
+            else if (!TrySend(forwarded, to))
             {
                 Return(forwarded, atOnce: false);
                 return;
@@ -186,23 +193,17 @@ internal sealed partial class Forwarder
 
     private void TakeInFlight(Predicate<Forwarded> match)
     {
-        _takenNumbers.Clear();
-        foreach ((ulong number, Forwarded forwarded) in _inFlight)
+        _taken.Clear();
+        foreach (Forwarded forwarded in _inFlight.Values)
         {
             if (match(forwarded))
             {
-                _takenNumbers.Add(number);
+                _taken.Add(forwarded);
             }
         }
 
-        // A dictionary's order follows its history of removals; the numbers' order is that of arrival.
-        _takenNumbers.Sort();
-        _taken.Clear();
-        foreach (ulong number in _takenNumbers)
-        {
-            _inFlight.Remove(number, out Forwarded forwarded);
-            Left(forwarded);
-            _taken.Add(forwarded);
-        }
+        // A dictionary's order follows its history of removals.
+        _taken.Sort(static (one, other) => one.Order.CompareTo(other.Order));
+        _taken.ForEach(Withdraw);
     }
 }

@@ -17,25 +17,31 @@ namespace Holdfast.Runtime.Routing;
 /// <param name="random">
 /// Gives the first number, and the sessions: an answer to what the process before forwarded must not be taken for an answer to this one's.
 /// </param>
-internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, RoutingTable table, SeededRandom random) : IReplySink
+internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, RoutingTable table, SeededRandom random)
+    : IReplySink, IForwardedRequests
 {
     private const int LargeBytes = 64 * 1024;
 
     /// <summary>A number names the engine in its highest bits: other nodes may send their replies to any.</summary>
     private const int EngineShift = 59;
 
+    /// <summary>How many unused <see cref="Forwarded"/> objects are kept, so that forwarding allocates nothing.</summary>
+    private const int MaxSpare = 8192;
+
     private readonly Dictionary<ulong, Forwarded> _inFlight = [];
     private readonly ArrayBufferWriter<byte> _own = new(256);
     private readonly List<Forwarded> _taken = [];
-    private readonly List<ulong> _takenNumbers = [];
     private readonly List<ForwardLane> _mayGoOn = [];
+    private readonly Stack<Forwarded> _spare = new();
     private ForwardLane?[] _lanes = [];
+    private PipelineGuard? _guard;
+    private ushort _lastTag;
     private int _returnedCount;
-    private ulong _lastNumber = ((ulong)peers.Seat.Number << EngineShift) | (random.NextUInt64() >> (65 - EngineShift));
+    private ulong _lastNumber = random.NextUInt64() >> (65 - ClientKey.TagShift);
     private long _nowMicros;
 
     /// <summary>How many wait for an answer, or to be sent again.</summary>
-    public int Count => _inFlight.Count + _returnedCount;
+    public int Count => _inFlight.Count + _returnedCount + Guard.ParkedCount;
 
     /// <summary>How many of them are polls for changes, which wait by intent.</summary>
     public int AsideCount { get; private set; }
@@ -52,6 +58,8 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
     /// <summary>Takes a reply that names another engine of this node.</summary>
     public Action<int, ReadOnlySpan<byte>>? OfSibling { get; init; }
 
+    private PipelineGuard Guard => _guard ??= new PipelineGuard(options, table, this);
+
     /// <summary>The engine's time.</summary>
     public void SetTime(long nowMicros) => _nowMicros = nowMicros;
 
@@ -64,22 +72,23 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
         || (bytes >= LargeBytes && leader is { } node && peers.Find(node) is { HasRoomForRequests: false });
 
     /// <summary>Sends a request to a node; false when it has to wait, or the node is unknown.</summary>
-    public bool TryForward(NodeId to, PartitionId partition, in PendingRequest request, ForwardKind kind)
-    {
-        var forwarded = new Forwarded(request, kind, LaneOf(partition));
-        return TrySend(ref forwarded, to);
-    }
+    public bool TryForward(NodeId to, PartitionId partition, in PendingRequest request, ForwardKind kind, bool isOrdered) =>
+        TrySend(Track(request, kind, partition), to, isOrdered);
+
+    /// <summary>This node now leads a partition to which it has forwarded requests of a client, and is about to execute the next one.</summary>
+    public void BeforeLocal(ClientLine line) => Guard.BeforeLocal(line);
 
     /// <summary>Takes replies from a node, or from this one.</summary>
     public void OnReplies(ReadOnlySpan<byte> replies)
     {
         while (Reply.TryRead(replies, out Reply reply, out int consumed) == OperationStatus.Done)
         {
-            if (_inFlight.Remove(reply.Id, out Forwarded forwarded))
+            if (_inFlight.Remove(reply.Id, out Forwarded? forwarded))
             {
+                ForwardLane lane = forwarded.Lane;
                 Left(forwarded);
                 Receive(forwarded, ref reply);
-                List(forwarded.Lane);
+                List(lane);
             }
             else
             {
@@ -105,6 +114,70 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
         }
     }
 
+    /// <inheritdoc/>
+    public ForwardLane LaneOf(PartitionId partition)
+    {
+        if (partition.Value >= (uint)_lanes.Length)
+        {
+            Array.Resize(ref _lanes, Math.Max((int)partition.Value + 1, table.Ranges?.Partitions ?? 0));
+        }
+
+        return _lanes[partition.Value] ??= new ForwardLane(partition, random);
+    }
+
+    /// <inheritdoc/>
+    public void Answer(Forwarded request, ref Reply reply)
+    {
+        Withdraw(request);
+        WriteEffect effect = WriteEffect.None;
+        reply.Id = request.Request.Id;
+        request.Request.Session.Handover = new Handover(request.SentMicros, request.Request.Operation);
+        if (request.IsWrite)
+        {
+            effect = reply.Outcome == Outcome.Unknown || (reply.Flags & ReplyFlags.Repeated) != ReplyFlags.None ? WriteEffect.AppliedEarlier
+                : ForwardLane.IsResult(reply) ? WriteEffect.Applied
+                : WriteEffect.None;
+            reply.Flags &= ~ReplyFlags.Repeated;
+        }
+
+        if (request.Request.Operation.IsWrite())
+        {
+            request.Request.Session.ReplyToWrite(reply);
+        }
+        else
+        {
+            request.Request.Session.Reply(reply);
+        }
+
+        Complete(request, effect, reply.Revision);
+    }
+
+    /// <inheritdoc/>
+    public void Retry(Forwarded request) => Return(request, atOnce: false);
+
+    /// <inheritdoc/>
+    public void Fail(Forwarded write, string detail)
+    {
+        Withdraw(write);
+        write.Lane.Close(write, wasApplied: false);
+        AnswerUnknown(write, detail);
+    }
+
+    /// <inheritdoc/>
+    public void FailOvertaken(Forwarded request)
+    {
+        if (request.MayBeApplied)
+        {
+            Fail(request, "the reply to the write was lost, and a retry could follow a later write of the connection");
+            return;
+        }
+
+        Withdraw(request);
+        request.Lane.Close(request, wasApplied: false);
+        request.Request.Session.RefuseOvertaken(options.Self, request.Request.Id, request.Request.Operation);
+        Complete(request, WriteEffect.None);
+    }
+
     private void Receive(Forwarded forwarded, ref Reply reply)
     {
         ForwardLane lane = forwarded.Lane;
@@ -117,27 +190,16 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
             return;
         }
 
-        ForwardVerdict verdict = lane.Judge(ref forwarded, reply, _nowMicros);
+        if (forwarded.Line is not null && ForwardLane.IsResult(reply) && !Guard.Accepts(forwarded, reply, _nowMicros))
+        {
+            return;
+        }
+
+        ForwardVerdict verdict = lane.Judge(forwarded, reply, _nowMicros);
         switch (verdict)
         {
             case ForwardVerdict.Answer:
-                if (forwarded.Lane.ReturnedCount > 0 && forwarded.Request.Operation.IsWrite() && reply.Outcome == Outcome.Done)
-                {
-                    RefuseOvertaken(forwarded);
-                }
-
-                reply.Id = forwarded.Request.Id;
-                forwarded.Request.Session.Handover = new Handover(forwarded.SentMicros, forwarded.Request.Operation);
-                if (forwarded.Request.Operation.IsWrite())
-                {
-                    forwarded.Request.Session.ReplyToWrite(reply);
-                }
-                else
-                {
-                    forwarded.Request.Session.Reply(reply);
-                }
-
-                forwarded.Request.Release();
+                Answer(forwarded, ref reply);
                 break;
             case ForwardVerdict.AnswerUnknown:
                 AnswerUnknown(forwarded, "an earlier attempt of the write, whose answer was lost, may have been applied");
@@ -148,44 +210,75 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
         }
     }
 
-    // A write whose result could not be kept is sent plainly, but not after a later one of its client that took effect.
-    private void RefuseOvertaken(in Forwarded forwarded)
+    private void AnswerUnknown(Forwarded forwarded, string detail)
     {
-        EngineSession client = forwarded.Request.Session;
-        ulong order = forwarded.Order;
-        foreach (Forwarded overtaken in TakeReturned(
-            forwarded.Lane, returned => returned.IsNotKept && returned.Order < order && returned.Request.Session == client))
+        forwarded.Request.Session.Refuse(options.Self, forwarded.Request.Id, FaultCode.Timeout, Outcome.Unknown, detail);
+        Complete(forwarded, WriteEffect.AppliedEarlier);
+    }
+
+    private Forwarded Track(in PendingRequest request, ForwardKind kind, PartitionId partition) =>
+        (_spare.TryPop(out Forwarded? spare) ? spare : new Forwarded()).Reset(request, kind, LaneOf(partition));
+
+    /// <summary>The client has the request's final reply. The object must not be used afterwards.</summary>
+    private void Complete(Forwarded forwarded, WriteEffect effect, Revision revision = default)
+    {
+        if (forwarded.Line is not null)
         {
-            client.Refuse(
-                options.Self,
-                overtaken.Request.Id,
-                FaultCode.Overloaded,
-                Outcome.NotApplied,
-                "the partition remembers as many results of sessions and idempotency keys as it can",
-                1000);
-            overtaken.Request.Release();
+            if (forwarded is { IsWrite: true, Earlier: not null })
+            {
+                Guard.Settle(forwarded, effect, revision);
+            }
+
+            Guard.Forget(forwarded);
+        }
+
+        forwarded.Request.Release();
+        if (_spare.Count < MaxSpare)
+        {
+            _spare.Push(forwarded.Reset(default, default, forwarded.Lane));
         }
     }
 
-    private void AnswerUnknown(in Forwarded forwarded, string detail)
+    /// <summary>Stops waiting for a request's reply or its next attempt.</summary>
+    private void Withdraw(Forwarded forwarded)
     {
-        forwarded.Request.Session.Refuse(options.Self, forwarded.Request.Id, FaultCode.Timeout, Outcome.Unknown, detail);
-        forwarded.Request.Release();
+        if (forwarded.IsInFlight)
+        {
+            _inFlight.Remove(forwarded.AttemptId);
+            Left(forwarded);
+        }
+        else if (forwarded.Lane.TryWithdraw(forwarded))
+        {
+            _returnedCount--;
+        }
     }
 
-    private bool TrySend(ref Forwarded forwarded, NodeId to)
+    private bool TrySend(Forwarded forwarded, NodeId to, bool isOrdered = false)
     {
         Peer? peer = peers.Find(to);
-        if (peer is { TakesRequests: false } || (peer is null && to != options.Self) || !forwarded.Lane.TryNumber(ref forwarded, _nowMicros))
+        if (peer is { TakesRequests: false } || (peer is null && to != options.Self) || !forwarded.Lane.TryNumber(forwarded, _nowMicros))
         {
             return false;
         }
 
-        ulong number = ++_lastNumber;
-        forwarded.Order = forwarded.Order == 0 ? number : forwarded.Order;
+        EngineSession client = forwarded.Request.Session;
+        if (isOrdered)
+        {
+            client.Tag = client.Tag != 0 ? client.Tag : _lastTag = (ushort)((_lastTag % ushort.MaxValue) + 1);
+            client.LineOf(forwarded.Lane.Partition, _lanes.Length).Append(forwarded);
+        }
+
+        if (forwarded.Earlier is not null)
+        {
+            Guard.BeforeSend(forwarded, to);
+        }
+
+        ulong tag = forwarded.Line is null ? 0UL : client.Tag;
+        ulong number = forwarded.AttemptId = ((ulong)peers.Seat.Number << EngineShift) | (tag << ClientKey.TagShift) | ++_lastNumber;
+        forwarded.Order = forwarded.Order == 0 ? _lastNumber : forwarded.Order;
         forwarded.SentMicros = forwarded.SentMicros == 0 ? _nowMicros : forwarded.SentMicros;
         forwarded.To = to;
-        Entered(ref forwarded);
+        Entered(forwarded);
         if (peer is null)
         {
             _inFlight.Add(number, forwarded);
@@ -208,7 +301,7 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
     }
 
     // The lowest open number is that of this moment: what the answers that came meanwhile closed can be forgotten.
-    private void Encode(in Forwarded forwarded, ulong number, ArrayBufferWriter<byte> output)
+    private void Encode(Forwarded forwarded, ulong number, ArrayBufferWriter<byte> output)
     {
         PendingRequest request = forwarded.Request;
         SessionNumber session = forwarded.Kind == ForwardKind.InSession
@@ -217,7 +310,7 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
         Request.Forward(request.Bytes, number, (uint)Math.Max(1, (request.DeadlineMicros - _nowMicros) / 1000), session, output);
     }
 
-    private void Entered(ref Forwarded forwarded)
+    private void Entered(Forwarded forwarded)
     {
         if (forwarded.Kind == ForwardKind.Aside)
         {
@@ -231,12 +324,13 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
         }
         else
         {
-            forwarded.Lane.Enter(ref forwarded);
+            forwarded.Lane.Enter(forwarded);
         }
     }
 
-    private void Left(in Forwarded forwarded)
+    private void Left(Forwarded forwarded)
     {
+        forwarded.AttemptId = 0;
         if (forwarded.Kind == ForwardKind.Aside)
         {
             forwarded.Lane.Asides--;
@@ -250,16 +344,6 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
         {
             forwarded.Lane.Leave(forwarded);
         }
-    }
-
-    private ForwardLane LaneOf(PartitionId partition)
-    {
-        if (partition.Value >= (uint)_lanes.Length)
-        {
-            Array.Resize(ref _lanes, Math.Max((int)partition.Value + 1, table.Ranges?.Partitions ?? 0));
-        }
-
-        return _lanes[partition.Value] ??= new ForwardLane(partition, random);
     }
 
     private void List(ForwardLane lane)

@@ -15,6 +15,11 @@ internal sealed partial class Router
     {
         if (!request.Operation.IsWrite())
         {
+            if (WaitsBehindClient(session, replica, encoded, request, deadlineMicros))
+            {
+                return;
+            }
+
             if (!replica.Locks.IsIdle && !options.Bugs.ReadsPastLocks && WaitsForLocks(session, replica, encoded, request, deadlineMicros))
             {
                 return;
@@ -31,7 +36,7 @@ internal sealed partial class Router
         if (session.IsForwarder && PostponedReads.Has(session, replica))
         {
             // Applied now, the write would make this node gather what the other one has no room for. It is brought again.
-            RefuseNotLeader(session, request.Id, replica.Group.Partition);
+            HoldOrRefuse(session, encoded, request, replica.Group.Partition, deadlineMicros);
             return;
         }
 
@@ -56,6 +61,11 @@ internal sealed partial class Router
     private bool TryWrite(
         EngineSession session, PartitionReplica replica, ReadOnlySpan<byte> encoded, in Request request, Slot slot, long deadlineMicros, bool isSpread)
     {
+        if (!isSpread && WaitsBehindClient(session, replica, encoded, request, deadlineMicros))
+        {
+            return true;
+        }
+
         uint missing = MissingLevel(replica, request, isSpread);
         if (request.Operation.Row().IsStep && missing > 0)
         {

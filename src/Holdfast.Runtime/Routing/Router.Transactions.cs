@@ -65,9 +65,6 @@ internal sealed partial class Router
         }
     }
 
-    /// <summary>Lets those go on that waited for names which are free now, or for which this node is no more the one to ask.</summary>
-    public void LetWaitingGo(PartitionReplica replica) => RouteFirst(replica.Group.Partition, replica.Locks.TakeFreed());
-
     private void BeginTransaction(EngineSession session, PartitionReplica home, ReadOnlySpan<byte> encoded, in Request batch, long deadlineMicros)
     {
         if (home.Machine.State.FeatureLevel < FeatureLevels.Transactions)
@@ -81,6 +78,18 @@ internal sealed partial class Router
         SpreadBatch? parts = batch.Operation == Operation.Cut ? null : SpreadBatch.TrySplit(batch, home.Group.Partition, table.Ranges!, table.PartitionBy);
         session.BeginSteps(batch.Id, _nowMicros);
         _transactions!.Begin(PendingRequest.Keep(session, encoded, batch, deadlineMicros), home, parts);
+    }
+
+    private bool WaitsBehindClient(
+        EngineSession session, PartitionReplica replica, ReadOnlySpan<byte> encoded, in Request request, long deadlineMicros)
+    {
+        bool waits = replica.Locks.IsBehindWaiter(session, request) && !options.Bugs.OvertakesLockWaiters;
+        if (waits)
+        {
+            replica.Locks.WaitBehind(PendingRequest.Keep(session, encoded, request, deadlineMicros));
+        }
+
+        return waits;
     }
 
     /// <summary>Whether a request has to wait for others, or was refused for them.</summary>

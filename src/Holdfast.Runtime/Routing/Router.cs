@@ -39,6 +39,11 @@ internal sealed partial class Router(
     /// <inheritdoc/>
     public PostponedReads Postponed { get; } = new();
 
+    /// <summary>Opens a session for a client.</summary>
+    public IRequestSession Open(IReplySink sink) => sink.IsPipelined
+        ? new PipelinedSession(options, table, this, () => _nowMicros, sink)
+        : new EngineSession(this, sink, isForwarder: false) { IsOrdered = true };
+
     /// <inheritdoc/>
     public void Route(EngineSession session, ReadOnlySpan<byte> requests)
     {
@@ -115,35 +120,15 @@ internal sealed partial class Router(
     public void ReleaseAll()
     {
         table.AllowRedirects();
+        foreach (PartitionReplica replica in table.LocalReplicas)
+        {
+            ResumeWaiting(replica);
+        }
+
         forwarder.LookAgain(Release);
         foreach (PartitionId partition in _held.Partitions)
         {
             Release(partition);
-        }
-    }
-
-    /// <summary>
-    /// Routes again the reads that a replica can't confirm any more, before what waits already: it came after them. A read may be done twice.
-    /// </summary>
-    public void RejectReads(PartitionReplica replica, ulong context)
-    {
-        _taken.Clear();
-        replica.Reads.TakeRejected(context, _taken);
-        RouteFirst(replica.Group.Partition, _taken.ToArray());
-    }
-
-    /// <summary>Routes again what came before all that waits at this node for the partition.</summary>
-    private void RouteFirst(PartitionId partition, PendingRequest[] first)
-    {
-        PendingRequest[] later = _held.TakeAll(partition);
-        foreach (PendingRequest request in first)
-        {
-            Again(request);
-        }
-
-        foreach (PendingRequest request in later)
-        {
-            _held.Add(partition, request);
         }
     }
 
@@ -233,6 +218,7 @@ internal sealed partial class Router(
         }
 
         PartitionReplica? replica = table.LocalReplica(partition);
+        replica?.HasLeaderRequests |= replica.IsLeader;
         if (TryReadAtReplica(session, replica, encoded, request, partition, slot, deadlineMicros))
         {
             return;
@@ -252,18 +238,30 @@ internal sealed partial class Router(
         {
             forwarder.ForwardAside(ServerOf(partition), partition, PendingRequest.Keep(session, encoded, request, deadlineMicros));
         }
-        else if (!session.IsForwarder && (_held.HasBefore(partition) || forwarder.HoldsBack(partition, ServerOf(partition), encoded.Length)))
+        else if (!session.IsForwarder && (_held.HasBefore(partition) || replica is { HasLeftovers: true }
+            || forwarder.HoldsBack(partition, ServerOf(partition), encoded.Length)))
         {
             // Others wait already, perhaps of this session: they go first, even if a leader is known by now.
             HoldOrRefuse(session, encoded, request, partition, deadlineMicros);
         }
         else if (replica is { Serves: true })
         {
+            if (session.OpenLineOf(partition) is { } line)
+            {
+                forwarder.BeforeLocal(line);
+            }
+
             CarryOut(session, replica, encoded, request, slot, deadlineMicros, isSpread);
         }
         else if (!session.IsForwarder && ServerOf(partition) is { } leader)
         {
-            Forward(session, encoded, request, partition, leader, deadlineMicros);
+            // Reads that wait here for room must not see what the leader does next.
+            if (replica is not null)
+            {
+                session.AnswerBeforeWrite(replica);
+            }
+
+            Forward(PendingRequest.Keep(session, encoded, request, deadlineMicros), request, partition, leader, isSpread);
         }
         else
         {
@@ -271,14 +269,12 @@ internal sealed partial class Router(
         }
     }
 
-    private void Forward(
-        EngineSession session, ReadOnlySpan<byte> encoded, in Request request, PartitionId partition, NodeId leader, long deadlineMicros)
+    private void Forward(in PendingRequest pending, in Request request, PartitionId partition, NodeId leader, bool isSpread)
     {
-        PendingRequest pending = PendingRequest.Keep(session, encoded, request, deadlineMicros);
         ForwardKind kind = !request.Operation.IsWrite() ? ForwardKind.Read
             : options.ForwardsInSessions && request.Session.IsNone && request.Token.IsEmpty ? ForwardKind.InSession
             : ForwardKind.Plain;
-        if (!forwarder.TryForward(leader, partition, pending, kind))
+        if (!forwarder.TryForward(leader, partition, pending, kind, pending.Session.IsOrdered && !isSpread && ClientKey.IsOrdered(request)))
         {
             _held.Add(partition, pending);
         }
@@ -287,7 +283,12 @@ internal sealed partial class Router(
     private void HoldOrRefuse(
         EngineSession session, ReadOnlySpan<byte> encoded, in Request request, PartitionId partition, long deadlineMicros)
     {
-        if (session.IsForwarder)
+        if (session.IsForwarder && _resuming is { Serves: true } replica && ClientKey.Of(session, request) is { } client)
+        {
+            // Its node already counts on it: later writes of the client are on their way, and would be accepted.
+            replica.Locks.WaitForRoom(PendingRequest.Keep(session, encoded, request, deadlineMicros), client);
+        }
+        else if (session.IsForwarder)
         {
             RefuseNotLeader(session, request.Id, partition);
         }

@@ -12,6 +12,7 @@ internal enum SessionTraits : byte
     IsForwarder = 1,
     IsCounted = 2,
     IsOfTransactions = 4,
+    IsOrdered = 8,
 }
 
 /// <summary>
@@ -126,7 +127,8 @@ internal sealed class StandIns(SiblingMail mail, IRequestRouter router, int engi
 
         public SessionTraits Traits { get; } = (session.IsForwarder ? SessionTraits.IsForwarder : SessionTraits.None)
             | (session.IsCounted ? SessionTraits.IsCounted : SessionTraits.None)
-            | (session.IsOfTransactions ? SessionTraits.IsOfTransactions : SessionTraits.None);
+            | (session.IsOfTransactions ? SessionTraits.IsOfTransactions : SessionTraits.None)
+            | (session.IsOrdered ? SessionTraits.IsOrdered : SessionTraits.None);
 
         /// <summary>Where they are, a bit for each engine.</summary>
         public int Engines { get; set; }
@@ -154,6 +156,7 @@ internal sealed class StandIns(SiblingMail mail, IRequestRouter router, int engi
             {
                 IsCounted = first.Traits.HasFlag(SessionTraits.IsCounted),
                 IsOfTransactions = first.Traits.HasFlag(SessionTraits.IsOfTransactions),
+                IsOrdered = first.Traits.HasFlag(SessionTraits.IsOrdered),
             };
         }
 

@@ -33,6 +33,9 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     private readonly NameLocks _waitedFor = new();
     private readonly List<Waiter> _waiters = [];
 
+    // A client's later requests wait behind its first one, whatever their keys are.
+    private readonly HashSet<ClientKey> _waitingClients = [];
+
     // Those whose last step is in the log: what is proposed now comes after it, but reads show the state as it is.
     private readonly HashSet<TransactionId> _ending = [];
 
@@ -108,6 +111,25 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         var claimer = new RequestNameHolder(_waitedFor, id, age);
         RequestNames.Visit(decoded, ref claimer);
         _waiters.Add(new Waiter(request, id, age));
+        if (ClientKey.Of(request.Session, decoded) is { } client)
+        {
+            _waitingClients.Add(client);
+        }
+    }
+
+    /// <summary>Whether a request must wait because an earlier one of its client does.</summary>
+    public bool IsBehindWaiter(EngineSession session, in Request request) =>
+        _waitingClients.Count > 0 && ClientKey.Of(session, request) is { } client && _waitingClients.Contains(client);
+
+    /// <summary>Queues a request behind its client's earlier ones. It claims no names before its turn, so it delays no other client.</summary>
+    public void WaitBehind(in PendingRequest request) => _waiters.Add(new Waiter(request, default, null));
+
+    /// <summary>Keeps a request whose locks are free but for which the partition has no room yet. It is retried at every opportunity.</summary>
+    public void WaitForRoom(in PendingRequest request, ClientKey client)
+    {
+        WaitBehind(request);
+        _waitingClients.Add(client);
+        HasFreed = true;
     }
 
     /// <summary>A step was proposed: one that prepares holds its names from here on, and one that finishes is in nobody's way any more.</summary>
@@ -147,8 +169,16 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     {
         PendingRequest[] waiting = [.. _waiters.Select(waiter => waiter.Request)];
         _ages.Clear();
-        _waiters.ForEach(waiter => _ages[(waiter.Request.Session, waiter.Request.Id)] = waiter.Age);
+        foreach (Waiter waiter in _waiters)
+        {
+            if (waiter.Age is { } age)
+            {
+                _ages[(waiter.Request.Session, waiter.Request.Id)] = age;
+            }
+        }
+
         _waiters.Clear();
+        _waitingClients.Clear();
         _waitedFor.Clear();
         HasFreed = false;
         return waiting;
@@ -157,14 +187,23 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     /// <summary>Takes all whose deadline passed.</summary>
     public void TakeLate(long nowMicros, List<PendingRequest> late)
     {
-        for (int i = _waiters.Count - 1; i >= 0; i--)
+        int before = late.Count;
+        foreach (Waiter waiter in _waiters)
         {
-            if (_waiters[i].Request.DeadlineMicros <= nowMicros)
+            if (waiter.Request.DeadlineMicros <= nowMicros)
             {
-                late.Add(_waiters[i].Request);
-                _waitedFor.Release(_waiters[i].Id);
-                _waiters.RemoveAt(i);
-                HasFreed = _waiters.Count > 0;
+                late.Add(waiter.Request);
+                _waitedFor.Release(waiter.Id);
+            }
+        }
+
+        if (late.Count > before)
+        {
+            _waiters.RemoveAll(waiter => waiter.Request.DeadlineMicros <= nowMicros);
+            HasFreed = _waiters.Count > 0;
+            if (!HasFreed)
+            {
+                _waitingClients.Clear();
             }
         }
     }
@@ -190,7 +229,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         }
     }
 
-    private readonly record struct Waiter(PendingRequest Request, TransactionId Id, TransactionAge Age);
+    private readonly record struct Waiter(PendingRequest Request, TransactionId Id, TransactionAge? Age);
 
     private struct Search(PartitionLocks locks, TransactionId self, IReadOnlySet<TransactionId>? gone) : INameVisitor
     {

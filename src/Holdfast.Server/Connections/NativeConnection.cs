@@ -24,6 +24,9 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
     public bool IsAnswered => _unanswered == 0;
 
     /// <inheritdoc/>
+    public bool IsPipelined => true;
+
+    /// <inheritdoc/>
     public bool IsAsking { get; private set; }
 
     /// <inheritdoc/>

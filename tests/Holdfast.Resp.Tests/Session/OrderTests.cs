@@ -187,4 +187,64 @@ public sealed class OrderTests
             _ => FakeConnection.Encode("GET", key),
         };
     }
+
+    [Fact]
+    public void A_message_waits_for_the_writes_before_it_and_later_writes_do_not_wait_for_the_message()
+    {
+        FakeNode node = new();
+        using FakeConnection subscriber = Subscribe(node);
+        using FakeConnection client = node.Connect();
+
+        client.Feed("PUBLISH c first\r\nSET a 1\r\nPUBLISH c second\r\nPUBLISH c third\r\nSET b 2\r\n");
+        Assert.Equal(2, node.Gate.Log.Count);
+        node.Gate.Deliver(max: 0);
+        Assert.Equal(Message("first"), subscriber.Take());
+        node.Gate.DeliverAll();
+
+        Assert.Equal(Message("second") + Message("third"), subscriber.Take());
+        Assert.Equal(":1\r\n+OK\r\n:1\r\n:1\r\n+OK\r\n", client.Take());
+    }
+
+    [Fact]
+    public void A_message_is_published_although_its_client_leaves_before_the_write_is_acknowledged()
+    {
+        FakeNode node = new();
+        using FakeConnection subscriber = Subscribe(node);
+        using (FakeConnection client = node.Connect())
+        {
+            client.Feed("SET a 1\r\nPUBLISH c changed\r\n");
+        }
+
+        node.Gate.DeliverAll();
+        Assert.Equal(Message("changed"), subscriber.Take());
+    }
+
+    [Theory]
+    [InlineData("EVAL \"return 1\" 0\r\n")]
+    [InlineData("MULTI\r\nEVAL \"return 1\" 1 a\r\nEXEC\r\n")]
+    public void A_script_starts_once_the_commands_before_it_have_their_replies(string script)
+    {
+        FakeNode node = new();
+        int runs = 0;
+        node.Gate.ChangeProgram = program =>
+        {
+            runs++;
+            return program;
+        };
+        using FakeConnection client = node.Connect();
+
+        client.Feed("SET a 1\r\n" + script);
+        Assert.Equal(0, runs);
+        client.Send("");
+        Assert.Equal(1, runs);
+    }
+
+    private static FakeConnection Subscribe(FakeNode node)
+    {
+        FakeConnection subscriber = node.Connect();
+        subscriber.Call("SUBSCRIBE", "c");
+        return subscriber;
+    }
+
+    private static string Message(string text) => FakeConnection.Encode("message", "c", text);
 }

@@ -27,6 +27,8 @@ internal sealed class RecordingSink : IReplySink
     /// <summary>The most replies that one turn of the engine delivered.</summary>
     public int MostAtOnce { get; private set; }
 
+    public bool IsPipelined { get; set; }
+
     public Action<KeptReply>? Then { get; set; }
 
     public KeptReply? Find(ulong id) => Replies.SingleOrDefault(reply => reply.Id == id);

@@ -110,19 +110,18 @@ public sealed class ReadQueueTests : IDisposable
     }
 
     [Fact]
-    public void A_context_that_can_not_be_confirmed_gives_up_its_reads_and_all_before_it()
+    public void Stranded_reads_are_taken_in_the_order_of_their_arrival()
     {
         Add(1, arrival: 5);
-        _queue.TryClose(out _);
         Add(2, arrival: 5, own: 5);
-        _queue.TryClose(out ulong context);
-        Add(3, arrival: 5, session: _other);
+        Add(3, arrival: 6, session: _other);
 
-        var rejected = new List<PendingRequest>();
-        _queue.TakeRejected(context, rejected);
+        var stranded = new List<PendingRequest>();
+        _queue.Strand();
+        _queue.TakeStranded(stranded);
 
-        Assert.Equal([1UL, 2UL], rejected.Select(read => read.Id));
-        Assert.Equal(1, _queue.Count);
+        Assert.Equal([1UL, 2UL, 3UL], stranded.Select(read => read.Id));
+        Assert.Equal(0, _queue.Count);
         Assert.Equal(0, _mine.OrderedReads);
     }
 

@@ -21,7 +21,7 @@ public class ForwardLaneTests
         Assert.True(_lane.HoldsBack(Leader, Self));
         Assert.False(_lane.MayGoOn);
 
-        Assert.Equal(ForwardVerdict.Answer, Judge(ref first, FaultCode.None));
+        Assert.Equal(ForwardVerdict.Answer, Judge(first, FaultCode.None));
         Assert.True(_lane.MayGoOn);
         _lane.GoOn();
         Assert.False(_lane.HoldsBack(Leader, Self));
@@ -34,10 +34,10 @@ public class ForwardLaneTests
     {
         Begin();
         Forwarded[] quarters = [.. Enumerable.Range(0, 4).Select(_ => New(value: new string('v', 1 << 18)))];
-        foreach (ref Forwarded quarter in quarters.AsSpan())
+        foreach (Forwarded quarter in quarters)
         {
             Assert.False(_lane.HoldsBack(Leader, Self));
-            Enter(ref quarter, Leader);
+            Enter(quarter, Leader);
         }
 
         Assert.True(_lane.HoldsBack(Leader, Self));
@@ -53,16 +53,16 @@ public class ForwardLaneTests
     {
         Begin();
         Forwarded lost = New(ForwardKind.Plain, value: new string('v', 1 << 20));
-        Enter(ref lost, Leader);
+        Enter(lost, Leader);
         Assert.True(_lane.HoldsBack(Leader, Self));
         var next = new NodeId(2);
         Assert.False(_lane.HoldsBack(next, Self));
         Forwarded small = New();
-        Enter(ref small, next);
+        Enter(small, next);
         _lane.Leave(lost);
         Assert.False(_lane.HoldsBack(next, Self));
         Forwarded large = New(value: new string('v', 1 << 20));
-        Enter(ref large, next);
+        Enter(large, next);
         Assert.True(_lane.HoldsBack(next, Self));
     }
 
@@ -73,7 +73,7 @@ public class ForwardLaneTests
     {
         Forwarded first = Sent();
         first.MayBeApplied = true;
-        Assert.Equal(ForwardVerdict.Answer, Judge(ref first, fault));
+        Assert.Equal(ForwardVerdict.Answer, Judge(first, fault));
         Assert.True(_lane.Session.IsBegun);
     }
 
@@ -86,7 +86,7 @@ public class ForwardLaneTests
         Begin();
         Forwarded write = Sent();
         write.MayBeApplied = true;
-        Assert.Equal(ForwardVerdict.AnswerUnknown, Judge(ref write, fault));
+        Assert.Equal(ForwardVerdict.AnswerUnknown, Judge(write, fault));
         Assert.Equal(_lane.Session.Last + 1, _lane.Session.LowestOpen);
     }
 
@@ -95,7 +95,7 @@ public class ForwardLaneTests
     {
         Begin();
         Forwarded write = Sent();
-        Assert.Equal(ForwardVerdict.Answer, Judge(ref write, FaultCode.DiskFull));
+        Assert.Equal(ForwardVerdict.Answer, Judge(write, FaultCode.DiskFull));
     }
 
     [Fact]
@@ -105,15 +105,15 @@ public class ForwardLaneTests
         ulong old = _lane.Session.Id;
         Forwarded first = Sent();
         Forwarded second = Sent();
-        Assert.Equal(ForwardVerdict.AgainAtOnce, Judge(ref first, FaultCode.SessionExpired));
+        Assert.Equal(ForwardVerdict.AgainAtOnce, Judge(first, FaultCode.SessionExpired));
         ulong renewed = _lane.Session.Id;
         Assert.NotEqual(old, renewed);
-        Assert.Equal(ForwardVerdict.AgainAtOnce, Judge(ref second, FaultCode.SessionExpired));
+        Assert.Equal(ForwardVerdict.AgainAtOnce, Judge(second, FaultCode.SessionExpired));
         Assert.Equal(renewed, _lane.Session.Id);
 
-        Assert.True(_lane.TryNumber(ref first, nowMicros: 0));
+        Assert.True(_lane.TryNumber(first, nowMicros: 0));
         Assert.Equal((renewed, 1UL), (first.Session, first.Sequence));
-        Assert.False(_lane.TryNumber(ref second, nowMicros: 0));
+        Assert.False(_lane.TryNumber(second, nowMicros: 0));
     }
 
     [Fact]
@@ -125,9 +125,9 @@ public class ForwardLaneTests
         (ulong session, ulong sequence) = (uncertain.Session, uncertain.Sequence);
         uncertain.MayBeApplied = true;
         _lane.Session.Renew();
-        Assert.True(_lane.TryNumber(ref uncertain, nowMicros: 0));
+        Assert.True(_lane.TryNumber(uncertain, nowMicros: 0));
         Assert.Equal((session, sequence), (uncertain.Session, uncertain.Sequence));
-        Assert.True(_lane.TryNumber(ref certain, nowMicros: 0));
+        Assert.True(_lane.TryNumber(certain, nowMicros: 0));
         Assert.Equal((_lane.Session.Id, 1UL), (certain.Session, certain.Sequence));
     }
 
@@ -136,52 +136,15 @@ public class ForwardLaneTests
     {
         Begin();
         Forwarded write = Sent();
-        Assert.Equal(ForwardVerdict.AgainAtOnce, Judge(ref write, FaultCode.Overloaded, ReplyFlags.NotKept));
-        Assert.Equal((ForwardKind.Plain, true), (write.Kind, write.IsNotKept));
+        Assert.Equal(ForwardVerdict.AgainAtOnce, Judge(write, FaultCode.Overloaded, ReplyFlags.NotKept));
+        Assert.Equal(ForwardKind.Plain, write.Kind);
 
         Forwarded next = New();
-        Assert.True(_lane.TryNumber(ref next, nowMicros: 999_999));
+        Assert.True(_lane.TryNumber(next, nowMicros: 999_999));
         Assert.Equal(ForwardKind.Plain, next.Kind);
         next = New();
-        Assert.True(_lane.TryNumber(ref next, nowMicros: 1_000_000));
+        Assert.True(_lane.TryNumber(next, nowMicros: 1_000_000));
         Assert.Equal(ForwardKind.InSession, next.Kind);
-    }
-
-    [Fact]
-    public void A_read_that_was_answered_before_a_write_that_was_sent_before_it_is_asked_again()
-    {
-        Begin();
-        Forwarded write = Sent();
-        Forwarded read = New(ForwardKind.Read);
-        Assert.True(_lane.TryNumber(ref read, nowMicros: 0));
-        Assert.Equal(ForwardVerdict.Again, Judge(ref read, FaultCode.None));
-        Assert.Equal(ForwardVerdict.Answer, Judge(ref write, FaultCode.None));
-        Assert.Equal(ForwardVerdict.Answer, Judge(ref read, FaultCode.None));
-    }
-
-    [Fact]
-    public void A_read_that_is_sent_again_waits_for_no_later_writes_than_before()
-    {
-        Begin();
-        Forwarded write = Sent();
-        Forwarded read = New(ForwardKind.Read);
-        Assert.True(_lane.TryNumber(ref read, nowMicros: 0));
-        read.Order = 3;
-        Sent();
-        Assert.True(_lane.TryNumber(ref read, nowMicros: 0));
-        Assert.Equal(ForwardVerdict.Again, Judge(ref read, FaultCode.None));
-        Assert.Equal(ForwardVerdict.Answer, Judge(ref write, FaultCode.None));
-        Assert.Equal(ForwardVerdict.Answer, Judge(ref read, FaultCode.None));
-    }
-
-    [Fact]
-    public void A_stale_read_is_answered_before_a_write_that_was_sent_before_it()
-    {
-        Begin();
-        Sent();
-        Forwarded read = New(ForwardKind.Read, RequestFlags.Stale);
-        Assert.True(_lane.TryNumber(ref read, nowMicros: 0));
-        Assert.Equal(ForwardVerdict.Answer, Judge(ref read, FaultCode.None));
     }
 
     [Fact]
@@ -189,7 +152,7 @@ public class ForwardLaneTests
     {
         Begin();
         Forwarded inFlight = New();
-        Enter(ref inFlight, Leader);
+        Enter(inFlight, Leader);
         foreach (ulong order in (ulong[])[5, 3, 4])
         {
             Forwarded write = New();
@@ -203,7 +166,7 @@ public class ForwardLaneTests
         Assert.True(_lane.MayGoOn);
 
         var taken = new List<ulong>();
-        for (ulong after = 0; _lane.TryTakeReturned(after, out Forwarded next); after = next.Order)
+        for (ulong after = 0; _lane.TryTakeReturned(after, out Forwarded? next); after = next.Order)
         {
             taken.Add(next.Order);
         }
@@ -215,7 +178,7 @@ public class ForwardLaneTests
     public void What_is_in_flight_is_recalled_from_another_node_and_when_others_wait_for_it_too_long()
     {
         Forwarded inFlight = New();
-        Enter(ref inFlight, Leader);
+        Enter(inFlight, Leader);
         Assert.False(_lane.IsToBeRecalled(Leader, nowMicros: 0));
         Assert.True(_lane.IsToBeRecalled(Self, nowMicros: 0));
 
@@ -229,36 +192,35 @@ public class ForwardLaneTests
     private void Begin()
     {
         Forwarded first = Sent();
-        Judge(ref first, FaultCode.None);
+        Judge(first, FaultCode.None);
     }
 
     private Forwarded Sent()
     {
         Forwarded write = New();
-        Assert.True(_lane.TryNumber(ref write, nowMicros: 0));
+        Assert.True(_lane.TryNumber(write, nowMicros: 0));
         return write;
     }
 
-    private void Enter(ref Forwarded forwarded, NodeId to)
+    private void Enter(Forwarded forwarded, NodeId to)
     {
         forwarded.To = to;
-        _lane.Enter(ref forwarded);
+        _lane.Enter(forwarded);
     }
 
-    private Forwarded New(ForwardKind kind = ForwardKind.InSession, RequestFlags flags = RequestFlags.None, string value = "")
+    private Forwarded New(ForwardKind kind = ForwardKind.InSession, string value = "")
     {
         var request = new Request
         {
-            Operation = kind == ForwardKind.Read ? Operation.Get : Operation.Put,
-            Flags = flags,
+            Operation = Operation.Put,
             Key = "k"u8,
             Value = Encoding.UTF8.GetBytes(value),
         };
         var client = new EngineSession(new RecordingRouter(), new RecordingSink(), isForwarder: false);
-        return new Forwarded(PendingRequest.Keep(client, Fakes.Requests.Encode(request), request, deadlineMicros: 1), kind, _lane);
+        return new Forwarded().Reset(PendingRequest.Keep(client, Fakes.Requests.Encode(request), request, deadlineMicros: 1), kind, _lane);
     }
 
-    private ForwardVerdict Judge(ref Forwarded forwarded, FaultCode fault, ReplyFlags flags = ReplyFlags.None)
+    private ForwardVerdict Judge(Forwarded forwarded, FaultCode fault, ReplyFlags flags = ReplyFlags.None)
     {
         var reply = new Reply
         {
@@ -267,6 +229,6 @@ public class ForwardLaneTests
             Flags = flags,
             RetryAfterMs = 1000,
         };
-        return _lane.Judge(ref forwarded, reply, nowMicros: 0);
+        return _lane.Judge(forwarded, reply, nowMicros: 0);
     }
 }

@@ -259,11 +259,15 @@ public sealed class TransactionTests : IDisposable
                 _client.Add(Operation.Put, key, value);
             }
 
-            _client.Begin(other, _keys[0]);
+            BatchSink transaction = _client.Begin(other, _keys[0]);
             _cluster.Steps(died);
             _cluster.Crash(home);
+
+            // These are other clients, so the transaction may commit between two of their reads.
             string[] seen = [.. _keys.Select(key => _client.Get(other, key))];
-            Assert.Single(seen.Distinct());
+            Assert.All(seen.SkipWhile(old => old != value), later => Assert.Equal(value, later));
+            Assert.Equal(FaultCode.None, _client.Wait(transaction).Fault);
+            Assert.All(_keys, key => Assert.Equal(value, _client.Get(other, key)));
             _cluster.Restart(home);
             _cluster.Until(() => _cluster.HasLeaders(Partitions) && _cluster.LeaderOf(0) == home);
         }

@@ -62,7 +62,8 @@ public sealed class EngineFactory : ISimNodeFactory
         return new EngineNode(environment, options, SegmentBytes);
     }
 
-    private static PlantedBugs BugsOf(PlantedBug bug) => new()
+    /// <summary>The switch in the product that plants a bug.</summary>
+    internal static PlantedBugs BugsOf(PlantedBug bug) => new()
     {
         CommitsOldTermEntries = bug == PlantedBug.CommitsOldTermEntry,
         SendsUncommittedToLearners = bug == PlantedBug.LearnersGetUncommitted,
@@ -96,5 +97,11 @@ public sealed class EngineFactory : ISimNodeFactory
         EvictsKeysOfTransactions = bug == PlantedBug.EvictsKeysOfTransactions,
         ForgetsLastStreamId = bug == PlantedBug.ForgetsLastStreamId,
         DeliversAgain = bug == PlantedBug.DeliversAgain,
+        RetriesOvertakenReads = bug == PlantedBug.RetriesOvertakenReads,
+        RetriesReadsBehindOtherClients = bug == PlantedBug.RetriesReadsBehindOtherClients,
+        OvertakesLockWaiters = bug == PlantedBug.OvertakesLockWaiters,
+        PipelinesOvertakeTransactions = bug == PlantedBug.PipelinesOvertakeTransactions,
+        PublishesEarly = bug == PlantedBug.PublishesEarly,
+        StartsScriptsEarly = bug == PlantedBug.StartsScriptsEarly,
     };
 }

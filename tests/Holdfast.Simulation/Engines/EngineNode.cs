@@ -98,6 +98,9 @@ public sealed class EngineNode : ISimNode
     public long UsedBytes => HasStopped ? 0 : _team!.First.UsedMemoryBytes;
 
     /// <inheritdoc/>
+    public IReadOnlyList<IEngine> Engines => _team?.All ?? [];
+
+    /// <inheritdoc/>
     public bool HasWork => !HasStopped && Array.Exists(_team!.All, static engine => engine.HasWork);
 
     /// <inheritdoc/>

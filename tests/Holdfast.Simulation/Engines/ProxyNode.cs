@@ -8,13 +8,16 @@ namespace Holdfast.Simulation;
 public sealed class ProxyNode(NodeEnvironment environment) : ISimNode
 {
     private readonly ProxyEngine _engine = new(
-        new EngineOptions { Self = default, Address = environment.Address, Peers = [.. environment.Founders] },
+        new EngineOptions { Self = default, Address = environment.Address, Peers = [.. environment.Founders], Bugs = EngineFactory.BugsOf(environment.Bug) },
         environment.Transport,
         environment.Random,
         environment.Clock.MonotonicMicros);
 
     /// <inheritdoc/>
     public bool HasStopped => false;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<IEngine> Engines => [_engine];
 
     /// <inheritdoc/>
     public bool HasWork => _engine.HasWork;

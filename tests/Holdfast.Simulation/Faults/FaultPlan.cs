@@ -15,6 +15,7 @@ public sealed class FaultPlan
     private readonly List<FaultAction> _actions;
     private readonly List<Running> _running = [];
     private readonly int _pauseMs;
+    private bool _hasBegun;
     private bool _calm;
 
     internal FaultPlan(World world, IReadOnlyCollection<FaultKind> kinds, SeededRandom random)
@@ -46,6 +47,9 @@ public sealed class FaultPlan
     /// <summary>Whether the plan has faults of a kind.</summary>
     public bool Includes(FaultKind kind) => _actions.Exists(action => action.Kind == kind);
 
+    /// <summary>Whether a fault of a kind may happen now. Clients use it to time one for the moment when their requests are in flight.</summary>
+    internal bool Allows(FaultKind kind) => _hasBegun && !_calm && Includes(kind);
+
     /// <summary>Chooses the programs that the nodes start with, and what goes wrong from the start.</summary>
     public void Prepare()
     {
@@ -64,6 +68,7 @@ public sealed class FaultPlan
     /// <summary>Begins to make things go wrong.</summary>
     public void Begin()
     {
+        _hasBegun = true;
         if (_actions.Count > 0)
         {
             ScheduleNext();

@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime;
 
 namespace Holdfast.Simulation;
 
@@ -33,6 +34,9 @@ public interface ISimNode : IDisposable
 
     /// <summary>What the node would tell an operator who asks why something isn't done yet, for whoever reads a violation.</summary>
     string Explanation => "";
+
+    /// <summary>The real engines, for front ends to run on. Empty for a stand-in, and for a process that refused to start.</summary>
+    IReadOnlyList<IEngine> Engines => [];
 
     /// <summary>There is more to do than one flush does: another one is to follow without further input.</summary>
     bool HasWork { get; }

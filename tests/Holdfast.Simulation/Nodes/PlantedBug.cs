@@ -128,4 +128,22 @@ public enum PlantedBug
 
     /// <summary>Of several entries that a consumer gets, the last one stays new to its group.</summary>
     DeliversAgain,
+
+    /// <summary>After a change of leader a read is retried although a later write of its connection may be applied.</summary>
+    RetriesOvertakenReads,
+
+    /// <summary>A forwarded read is retried while another client's write waits for a lock, and sees its own later writes.</summary>
+    RetriesReadsBehindOtherClients,
+
+    /// <summary>A request that waits for a transaction's lock is overtaken by the next one of its connection.</summary>
+    OvertakesLockWaiters,
+
+    /// <summary>A native connection's batch over several partitions is not ordered with its other requests.</summary>
+    PipelinesOvertakeTransactions,
+
+    /// <summary>A message is published before the earlier writes of its connection have taken effect.</summary>
+    PublishesEarly,
+
+    /// <summary>A script starts before the earlier commands of its connection have taken effect.</summary>
+    StartsScriptsEarly,
 }

@@ -107,6 +107,11 @@ public sealed class SeedRunner : IDisposable
             _sides.Add(new StreamTraffic(_world, Repetitions));
         }
 
+        if (_options.World.HasPipelines)
+        {
+            _sides.Add(new PipelineTraffic(_world, _plan));
+        }
+
         _sides.ForEach(side => side.Start());
     }
 

@@ -8,13 +8,14 @@ namespace Holdfast.Simulation;
 public static class SimulationCommand
 {
     private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]"
-        + " [--streams yes|no] [--eviction yes|no] [--engines N] [--loading yes|no]";
+        + " [--streams yes|no] [--pipelines yes|no] [--eviction yes|no] [--engines N] [--loading yes|no]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
     private const int FoundingAt = 3;
 
     // One in so many has the clients of a cache instead of the others, and one in so many of the rest those of streams beside them.
+    // The seeds without streams have clients that send pipelines.
     private const int EvictionEach = 7;
     private const int StreamsEach = 3;
 
@@ -76,6 +77,7 @@ public static class SimulationCommand
 
         options = IsOpen("--types") && seed % 2 == 0 ? OfAllTypes(options) : options;
         options = IsOpen("--locks") && seed % 4 < 2 ? WithLocks(options) : options;
+        options = IsOpen("--pipelines") && IsOpen("--plant") && seed % StreamsEach != 0 ? options.Pipelining() : options;
         return IsOpen("--streams") && IsOpen("--plant") && seed % StreamsEach == 0 ? WithStreams(options) : options;
 
         bool IsOpen(string option) => !args.Contains(option);
@@ -118,6 +120,9 @@ public static class SimulationCommand
                     break;
                 case "--streams" when value is "yes" or "no":
                     options = value == "yes" ? WithStreams(options) : options;
+                    break;
+                case "--pipelines" when value is "yes" or "no":
+                    options = value == "yes" ? options.Pipelining() : options;
                     break;
                 case "--eviction" when value is "yes" or "no":
                     options = value == "yes" ? options.Evicting() : options;

@@ -35,7 +35,10 @@ public sealed record SimulationOptions
 
     /// <summary>The same with the clients of a cache and of a lock, in the place of those that count on their keys to stay.</summary>
     public SimulationOptions Evicting(EvictionPolicy? policy = null) =>
-        this with { World = World with { HasEviction = true, Policy = policy ?? World.Policy, HasLocks = true, HasStreams = false, HasCollections = false }, Clients = 0, MinOperations = 0 };
+        this with { World = World with { HasEviction = true, Policy = policy ?? World.Policy, HasLocks = true, HasStreams = false, HasPipelines = false, HasCollections = false }, Clients = 0, MinOperations = 0 };
+
+    /// <summary>The same with clients that send pipelines, in the place of half of the others.</summary>
+    public SimulationOptions Pipelining() => this with { World = World with { HasPipelines = true }, Clients = 4, MinOperations = 500 };
 
     /// <summary>How a seed is run to find a bug: with the clients and the faults that bring it to light.</summary>
     public SimulationOptions Planting(PlantedBug bug) => (bug switch
@@ -43,6 +46,7 @@ public sealed record SimulationOptions
         PlantedBug.ReleasesLocksOfOthers => this with { World = World with { HasLocks = true } },
         PlantedBug.ChangesSharedBlocks or PlantedBug.LosesEditsOfSnapshots or PlantedBug.KeepsTurns => this with { World = World with { HasCollections = true } },
         PlantedBug.ForgetsLastStreamId or PlantedBug.DeliversAgain => this with { World = World with { HasStreams = true } },
+        >= PlantedBug.RetriesOvertakenReads and <= PlantedBug.StartsScriptsEarly => Pipelining(),
 
         // Other policies seldom choose a key that was just used.
         PlantedBug.EvictsLocks => Evicting(EvictionPolicy.VolatileTtl),
@@ -96,6 +100,8 @@ public sealed record SimulationOptions
             PlantedBug.OldCopyVotes => [FaultKind.RestoredCopy],
             PlantedBug.ForgetsEndedTransactions or PlantedBug.EvictsKeysOfTransactions => [FaultKind.CrashInTransaction],
             >= PlantedBug.EvictsLocks and <= PlantedBug.EvictsTooMuch => [],
+            PlantedBug.RetriesOvertakenReads => [FaultKind.ConnectionBreak],
+            >= PlantedBug.RetriesReadsBehindOtherClients and <= PlantedBug.StartsScriptsEarly => [],
             PlantedBug.PreparedTooSoon => [FaultKind.Upgrade],
             PlantedBug.LosesLocksInSnapshots or PlantedBug.TakesOpenForCommitted or PlantedBug.TakesOpenForAborted => [FaultKind.CrashInTransaction, FaultKind.ForcedSnapshot],
             _ => Faults,

@@ -115,6 +115,21 @@ public enum WorkKind
 
     /// <summary>A client that waited for entries was told that there are some.</summary>
     ReaderWoken,
+
+    /// <summary>A command of a pipeline succeeded.</summary>
+    Pipelined,
+
+    /// <summary>A script in a pipeline succeeded.</summary>
+    PipelinedScript,
+
+    /// <summary>A blocking pop in a pipeline succeeded.</summary>
+    PipelinedPop,
+
+    /// <summary>A subscriber read the key that a message announced.</summary>
+    ReadAfterMessage,
+
+    /// <summary>A pipelined command failed because a retry would have followed a later write of its connection.</summary>
+    Overtaken,
 }
 
 /// <summary>How often each kind of work occurred.</summary>

@@ -34,8 +34,8 @@ public sealed class World : IDisposable
             Network.Register(host);
         }
 
-        // Watches alone know which keys were evicted.
-        KeepsAllHistory = random.Chance(0.7) || options.HasEviction;
+        // Watches alone know which keys were evicted, and in which order pipelined commands took effect.
+        KeepsAllHistory = random.Chance(0.7) || options.HasEviction || options.HasPipelines;
         if (random.Chance(0.2))
         {
             // Wrong from the start, which no jump tells anyone.

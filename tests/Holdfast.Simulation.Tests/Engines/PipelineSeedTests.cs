@@ -1,0 +1,43 @@
+using Xunit.Abstractions;
+
+namespace Holdfast.Simulation.Tests;
+
+/// <summary>As <see cref="EngineSeedTests"/>, with clients that send pipelines through the real Redis sessions and the native protocol.</summary>
+public class PipelineSeedTests(ITestOutputHelper output)
+{
+    private const int Seeds = 4;
+    private const int MaxHunted = 30;
+
+    private static readonly SimulationOptions Options = new SimulationOptions().Pipelining();
+
+    [Fact]
+    public void Each_connection_keeps_its_order_at_nodes_with_several_engines_and_at_proxies()
+    {
+        SimulationOptions options = Options with { World = Options.World with { Proxies = 1, MostEngines = 3 } };
+        var results = new SeedResult[Seeds];
+        Parallel.For(0, Seeds, i => results[i] = SeedRunner.Run((ulong)i + 1, options, new EngineFactory()));
+
+        Assert.All(results, result => Assert.True(result.Violation is null, result.Report));
+        Assert.All(
+            (WorkKind[])[WorkKind.Pipelined, WorkKind.PipelinedScript, WorkKind.PipelinedPop, WorkKind.ReadAfterMessage],
+            kind => Assert.True(results.Sum(result => result.Work[kind]) > 100, $"too few of {kind}"));
+    }
+
+    [Fact]
+    public void A_seed_with_pipelines_replays_to_the_same_events() =>
+        Assert.Equal(SeedRunner.Run(1, Options, new EngineFactory()).TraceHash, SeedRunner.Run(1, Options, new EngineFactory()).TraceHash);
+
+    [Theory]
+    [InlineData(PlantedBug.RetriesOvertakenReads, PipelineOrder.Rule)]
+    [InlineData(PlantedBug.RetriesReadsBehindOtherClients, PipelineOrder.Rule)]
+    [InlineData(PlantedBug.OvertakesLockWaiters, PipelineOrder.Rule)]
+    [InlineData(PlantedBug.PipelinesOvertakeTransactions, PipelineOrder.Rule)]
+    [InlineData(PlantedBug.StartsScriptsEarly, PipelineOrder.Rule)]
+    [InlineData(PlantedBug.PublishesEarly, PipelineOrder.MessageRule)]
+    public void A_planted_bug_of_order_is_found(PlantedBug bug, string rule)
+    {
+        SeedResult? found = BugHunt.Find(bug, Options, new EngineFactory(), firstSeed: 1, MaxHunted, rule);
+        Assert.True(found is not null, $"{bug} was not found in {MaxHunted} seeds");
+        output.WriteLine(found.Violation!.Explanation);
+    }
+}

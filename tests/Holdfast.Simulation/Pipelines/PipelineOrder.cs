@@ -1,0 +1,95 @@
+namespace Holdfast.Simulation;
+
+/// <summary>
+/// Checks that each connection's commands took effect in the order sent. The watches give every partition's order of writes, and
+/// values are unique. So a write is a point in that order, and a read lies between the write that it saw and the key's next one.
+/// A gap in a watch only widens these intervals.
+/// </summary>
+internal sealed class PipelineOrder
+{
+    /// <summary>The rule that <see cref="FindReordered"/> checks.</summary>
+    public const string Rule = "a connection's commands take effect in order";
+
+    /// <summary>The rule that <see cref="FindEarlyMessage"/> checks.</summary>
+    public const string MessageRule = "a message follows the writes before it";
+
+    private readonly Dictionary<string, List<WatchedChange>> _changes;
+    private readonly ILookup<(string Key, string Value), ulong> _revisions;
+    private readonly Func<string, uint> _partitionOf;
+
+    public PipelineOrder(IEnumerable<WatchedChange> changes, Func<string, uint> partitionOf)
+    {
+        _changes = changes.GroupBy(change => change.Key).ToDictionary(group => group.Key, group => group.ToList());
+        _revisions = _changes.Values.SelectMany(ofKey => ofKey).ToLookup(change => (change.Key, change.Value), change => change.Revision);
+        _partitionOf = partitionOf;
+    }
+
+    /// <summary>Describes the first command of a connection that took effect too early; null if there is none.</summary>
+    public string? FindReordered(IReadOnlyList<PipelinedCommand> sent, bool ordersTransactions)
+    {
+        // How far the connection has come, in each partition and in each key's partition as seen through that key.
+        Dictionary<object, (ulong Revision, PipelinedCommand? By)> reached = [];
+        foreach (PipelinedCommand command in sent.Where(command => command.Outcome == CommandOutcome.Done))
+        {
+            if (command.Expected is { } expected && (command.Reply ?? "") != expected
+                && Array.TrueForAll(command.Given, given => given.Outcome == CommandOutcome.Done))
+            {
+                return $"{command}, and not '{expected}' after {command.Given[^1]}";
+            }
+
+            (string Key, ulong From, ulong Until)[] places = [.. PlacesOf(command)];
+            foreach ((string key, _, ulong until) in places)
+            {
+                foreach (object scope in ScopesOf(key, inPartition: ordersTransactions || !command.MayBeSpread))
+                {
+                    if (reached.GetValueOrDefault(scope) is { By: { } earlier } position && position.Revision >= until)
+                    {
+                        return $"{command} took effect before revision {until}, and the earlier {earlier} at or after {position.Revision}";
+                    }
+                }
+            }
+
+            foreach ((string key, ulong from, _) in places)
+            {
+                foreach (object scope in ScopesOf(key, inPartition: !command.MayBeSpread).Where(scope => reached.GetValueOrDefault(scope).Revision < from))
+                {
+                    reached[scope] = (from, command);
+                }
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Describes a read that followed a message and missed the write that the message announced; null if there is none.</summary>
+    public string? FindEarlyMessage(IEnumerable<PipelinedCommand> reads) => reads
+        .Where(read => read is { Outcome: CommandOutcome.Done, After.Outcome: CommandOutcome.Done }
+            && PlacesOf(read).Any(seen => PlacesOf(read.After).Any(written => seen.Until <= written.From)))
+        .Select(read => $"{read} after the message about {read.After}")
+        .FirstOrDefault();
+
+    /// <summary>Describes a write that took effect twice, or though it was refused; null if there is none.</summary>
+    public string? FindUntruthful(IEnumerable<PipelinedCommand> sent) => sent
+        .Where(command => command.Writes.Any(key => _revisions[(key, command.Value)].Count() > (command.Outcome == CommandOutcome.NotApplied ? 0 : 1)))
+        .Select(command => command.ToString())
+        .FirstOrDefault();
+
+    private object[] ScopesOf(string key, bool inPartition) => inPartition ? [key, _partitionOf(key)] : [key];
+
+    /// <summary>For each of its keys: the partition had reached revision From when the command was done, and not Until before it.</summary>
+    private IEnumerable<(string Key, ulong From, ulong Until)> PlacesOf(PipelinedCommand command)
+    {
+        foreach (string key in command.Writes)
+        {
+            foreach (ulong revision in _revisions[(key, command.Value)])
+            {
+                yield return (key, revision, revision);
+            }
+        }
+
+        if (command.Reads is { } read && (command.Reply is null ? [0UL] : _revisions[(read, command.Reply)].ToArray()) is [var seen])
+        {
+            yield return (read, seen, _changes.GetValueOrDefault(read)?.Find(change => change.Revision > seen)?.Revision ?? ulong.MaxValue);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+using Holdfast.Primitives;
+
+namespace Holdfast.Simulation;
+
+/// <summary>Draws pipelines. All clients use the same few keys, so that commands often meet the locks of transactions.</summary>
+internal sealed class PipelineWorkload(SeededRandom random)
+{
+    /// <summary>The channel on which a client announces the value that it has just set.</summary>
+    public const string Channel = "pipe-changed";
+
+    private const int Keys = 10;
+    private const int MaxSteps = 8;
+
+    private int _values;
+    private string _lastKey = "pipe0";
+
+    /// <summary>The writes that were announced, by their values.</summary>
+    public Dictionary<string, PipelinedCommand> Announced { get; } = [];
+
+    /// <summary>GET, SET and MSET, for either protocol.</summary>
+    public List<PipelinedCommand> Strings() => Draw(() => [StringCommand()]);
+
+    /// <summary>The same with scripts, transactions, messages and lists.</summary>
+    public List<PipelinedCommand> Mixed() => Draw(() => random.Next(20) switch
+    {
+        0 => [ScriptSet()],
+        1 => [ScriptGet()],
+        2 => Transaction(),
+        3 or 4 => SetAndPublish(),
+        5 => PushReadDelete(),
+        6 => PushAndBlock(),
+        _ => [StringCommand()],
+    });
+
+    private static PipelinedCommand Get(string key) => new("GET", key) { Reads = key };
+
+    private List<PipelinedCommand> Draw(Func<PipelinedCommand[]> step) =>
+        [.. Enumerable.Range(0, 2 + random.Next(MaxSteps - 1)).SelectMany(_ => step())];
+
+    private string Key() => _lastKey = random.Chance(0.4) ? _lastKey : $"pipe{random.Next(Keys)}";
+
+    private string[] TwoKeys()
+    {
+        int first = random.Next(Keys);
+        return [$"pipe{first}", $"pipe{(first + 1 + random.Next(Keys - 1)) % Keys}"];
+    }
+
+    private string NextValue() => $"v{++_values}";
+
+    private PipelinedCommand StringCommand() => random.Next(12) switch
+    {
+        0 => MultiSet(),
+        < 6 => Set(),
+        _ => Get(Key()),
+    };
+
+    private PipelinedCommand Set()
+    {
+        (string key, string value) = (Key(), NextValue());
+        return new("SET", key, value) { Writes = [key], Value = value, HasToken = random.Chance(0.3) };
+    }
+
+    private PipelinedCommand MultiSet()
+    {
+        (string[] keys, string value) = (TwoKeys(), NextValue());
+        return new("MSET", keys[0], value, keys[1], value) { Writes = keys, Value = value, MayBeSpread = true };
+    }
+
+    private PipelinedCommand ScriptSet()
+    {
+        (string key, string value) = (Key(), NextValue());
+        return new("EVAL", "return redis.call('set', KEYS[1], ARGV[1])", "1", key, value) { Writes = [key], Value = value, MayBeSpread = true };
+    }
+
+    private PipelinedCommand ScriptGet()
+    {
+        string key = Key();
+        return new("EVAL", "return redis.call('get', KEYS[1])", "1", key) { Reads = key };
+    }
+
+    private PipelinedCommand[] Transaction()
+    {
+        (string[] keys, string value) = (TwoKeys(), NextValue());
+        return [new("MULTI"), new("SET", keys[0], value), new("SET", keys[1], value), new("EXEC") { Writes = keys, Value = value, MayBeSpread = true }];
+    }
+
+    private PipelinedCommand[] SetAndPublish()
+    {
+        PipelinedCommand set = Set();
+        Announced.Add(set.Value, set);
+        return [set, new("PUBLISH", Channel, set.Value)];
+    }
+
+    private PipelinedCommand[] PushReadDelete()
+    {
+        string element = NextValue();
+        string list = $"pipe-list-{element}";
+        PipelinedCommand push = new("RPUSH", list, element);
+        return [push, new("LRANGE", list, "0", "-1") { Expected = element, Given = [push] }, new("DEL", list) { Expected = "1", Given = [push] }];
+    }
+
+    private PipelinedCommand[] PushAndBlock()
+    {
+        string element = NextValue();
+        string list = $"pipe-list-{element}";
+        PipelinedCommand push = new("RPUSH", list, element);
+        PipelinedCommand pop = new(random.Chance(0.5) ? ["BLPOP", list, "1"] : ["BLPOP", "pipe-empty", list, "1"])
+        {
+            Expected = $"{list} {element}",
+            Given = [push],
+        };
+
+        // The second pop has to block until its timeout, with the rest of the pipeline behind it.
+        return random.Chance(0.7) ? [push, pop] : [push, pop, new("BLPOP", list, "0.02") { Expected = "", Given = [push, pop] }];
+    }
+}

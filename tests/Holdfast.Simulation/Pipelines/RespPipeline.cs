@@ -1,0 +1,158 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using Holdfast.Access;
+using Holdfast.Primitives;
+using Holdfast.Resp;
+
+namespace Holdfast.Simulation;
+
+/// <summary>A Redis client's connection, served by the real <see cref="RespSession"/>.</summary>
+internal sealed class RespPipeline(World world, SimHost host, SeededRandom random, RespFrontEnds frontEnds)
+    : PipelineConnection(world, host, random), IRespOutput
+{
+    private readonly ArrayBufferWriter<byte> _output = new();
+    private readonly RespOptions _options = new() { Bugs = EngineFactory.BugsOf(world.Options.Bug) };
+    private readonly int _engine = random.Next(Seat.MaxEngines);
+    private RespSession? _session;
+    private byte[] _input = [];
+    private string _replies = "";
+    private int _answered;
+    private bool _hasEnded;
+
+    /// <summary>Takes the messages of a connection that has subscribed.</summary>
+    public Action<string>? OnMessage { get; init; }
+
+    /// <inheritdoc/>
+    public override bool OrdersTransactions => true;
+
+    /// <inheritdoc/>
+    public IBufferWriter<byte> Writer => _output;
+
+    /// <inheritdoc/>
+    public long UnsentBytes => _output.WrittenCount;
+
+    /// <inheritdoc/>
+    public void Changed()
+    {
+        if (_output.WrittenCount > 0)
+        {
+            string text = Encoding.Latin1.GetString(_output.WrittenSpan);
+            _output.ResetWrittenCount();
+            ToClient(() => ReadReplies(text));
+        }
+
+        if (_input.Length >= _session!.NeededBytes && (_session.WantsInput || _session.NextEngine is not null))
+        {
+            PostToServer(Consume);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void RequestClose() => ToClient(Close);
+
+    /// <inheritdoc/>
+    public void Post(Action work) => PostToServer(work);
+
+    protected override byte[] Encode(PipelinedCommand command, int position) =>
+        Encoding.Latin1.GetBytes($"*{command.Words.Length}\r\n{string.Concat(command.Words.Select(word => $"${word.Length}\r\n{word}\r\n"))}");
+
+    protected override void Receive(ISimNode node, byte[] bytes)
+    {
+        if (_session is null && frontEnds.Of(Host, node) is { } server)
+        {
+            _session = new RespSession(_options, server, this, new Caller("client:1", IsLocal: true, "resp"), Host.Address);
+            _session.NextEngine = _engine % node.Engines.Count is > 0 and var engine ? engine : null;
+        }
+
+        _input = [.. _input, .. bytes];
+        Consume();
+    }
+
+    public override void Dispose()
+    {
+        _hasEnded = true;
+        _session?.Dispose();
+    }
+
+    /// <summary>Reads one reply; false while it is incomplete.</summary>
+    private static bool TryRead(string text, ref int at, out string? value, out bool isError)
+    {
+        (value, isError) = (null, false);
+        int end = text.IndexOf("\r\n", at, StringComparison.Ordinal);
+        if (end < 0)
+        {
+            return false;
+        }
+
+        (char kind, string line) = (text[at], text[(at + 1)..end]);
+        at = end + 2;
+        if (kind is not ('$' or '*'))
+        {
+            (value, isError) = (line, kind == '-');
+            return true;
+        }
+
+        int count = int.Parse(line, CultureInfo.InvariantCulture);
+        if (count >= 0 && kind == '$')
+        {
+            at += count + 2;
+            value = at <= text.Length ? text.Substring(end + 2, count) : null;
+            return at <= text.Length;
+        }
+
+        for (int i = 0; i < count; i++)
+        {
+            if (!TryRead(text, ref at, out string? element, out _))
+            {
+                return false;
+            }
+
+            value = i == 0 ? element ?? "" : $"{value} {element}";
+        }
+
+        return true;
+    }
+
+    private void Consume()
+    {
+        if (_session is null || _hasEnded)
+        {
+            return;
+        }
+
+        if (_session.NextEngine is not null)
+        {
+            _session.Leave();
+            _session.Arrive();
+        }
+
+        if (_input.Length >= _session.NeededBytes && _session.WantsInput)
+        {
+            _input = _input[_session.Consume(_input)..];
+        }
+    }
+
+    private void ReadReplies(string text)
+    {
+        _replies += text;
+        for (int at = 0; TryRead(_replies, ref at, out string? value, out bool isError); at = 0)
+        {
+            _replies = _replies[at..];
+            if (value?.StartsWith("message ", StringComparison.Ordinal) == true)
+            {
+                OnMessage!(value.Split(' ')[^1]);
+            }
+            else if (isError)
+            {
+                Complete(_answered++, value!.StartsWith("UNKNOWN", StringComparison.Ordinal) ? CommandOutcome.Unknown : CommandOutcome.NotApplied, value);
+            }
+            else
+            {
+                // A blocking pop whose partition has no leader times out, although there is an element.
+                bool hasTimedOut = value is null && Sent[_answered] is { Words: ["BLPOP", ..], Expected: not "" };
+                Complete(_answered++, hasTimedOut ? CommandOutcome.NotApplied : CommandOutcome.Done, value);
+            }
+        }
+    }
+}
