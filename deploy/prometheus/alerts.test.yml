@@ -33,3 +33,17 @@ tests:
           - { labels: '{alertname="HoldfastMemoryNearlyFull", instance="a"}', value: 1 }
           - { labels: '{alertname="HoldfastMovesStuck", instance="a"}', value: 1 }
           - { labels: '{alertname="HoldfastRequestsRefused"}', value: 1 }
+  - interval: 1m
+    input_series:
+      # Neither cluster has ever had a backup, so there is no timestamp that could get old.
+      - { series: 'holdfast_problems{job="failing",instance="a",code="backup-failing"}', values: '1x30' }
+      - { series: 'holdfast_problems{job="paused",instance="a",code="backup-paused"}', values: '1x30' }
+      - { series: 'holdfast_backup_until_timestamp_seconds{job="stalled",instance="a"}', values: '1x30' }
+      - { series: 'holdfast_backup_until_timestamp_seconds{job="healthy",instance="a"}', values: '0+60x30' }
+    promql_expr_test:
+      - expr: 'count by (job) (ALERTS{alertname="HoldfastBackupOld", alertstate="firing"})'
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{job="failing"}', value: 1 }
+          - { labels: '{job="paused"}', value: 1 }
+          - { labels: '{job="stalled"}', value: 1 }

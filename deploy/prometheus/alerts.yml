@@ -145,11 +145,11 @@ groups:
       - alert: HoldfastBackupOld
         expr: |
           time() - max by (job) (holdfast_backup_until_timestamp_seconds) > 900
-          or max by (job) (holdfast_problems{code="backup-failing"}) > 0
+          or max by (job) (holdfast_problems{code=~"backup-failing|backup-paused"}) > 0
         for: 10m
         labels: { severity: page }
         annotations:
-          summary: '{{ $labels.job }} is not backed up any more'
+          summary: '{{ $labels.job }} is not being backed up'
           description: 'What is written now would be lost with the cluster.'
           runbook_url: docs/alerts.md#holdfastbackupold
       - alert: HoldfastBackupUnchecked

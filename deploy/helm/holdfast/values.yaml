@@ -18,10 +18,12 @@ tls:
 clusterSecret:
   secretName: ""          # has the key "secret": 32 random characters or more
 admin:
-  secretName: ""          # has the key "secret", with which the first user, admin, logs in
+  secretName: ""          # has the key "secret", with which the first user, admin, logs in; requires clusterSecret
 
-# Where backups go: s3://BUCKET/FOLDER, or a folder that all pods have. Who may write there comes from the service account's role or from "env".
+# Where backups go: s3://BUCKET/FOLDER, with credentials from the service account's role or from "env", or a folder such as /backups.
 backups: ""
+# The volume that every pod mounts at that folder. All pods must see the same files, so a claim needs the access mode ReadWriteMany.
+backupVolume: {}          # such as { persistentVolumeClaim: { claimName: backups } } or { nfs: { server: nas, path: /holdfast } }
 serviceAccountName: ""    # the namespace's default
 env: []                   # such as [{ name: AWS_REGION, value: eu-central-1 }]
 envFrom: []               # such as [{ secretRef: { name: backup-credentials } }]
@@ -58,6 +60,7 @@ podLabels: {}
 serviceMonitor:
   enabled: false
   interval: 30s
+  partitionsInterval: 1m  # for /metrics/partitions, which has series for each partition; "" doesn't scrape it
   authorization: {}       # { credentials: { name: SECRET, key: secret } }, once the cluster has users
   labels: {}
 prometheusRule:

@@ -69,6 +69,35 @@ public sealed partial class ChartTests : IAsyncLifetime, IDisposable
         (await Tool.RunAsync("helm", ["lint", "--strict", Chart, "--set", "insecure=true,networkPolicy.enabled=true,serviceMonitor.enabled=true,prometheusRule.enabled=true"])).Succeeded();
     }
 
+    [FactNeeding("helm")]
+    public async Task A_backup_volume_is_mounted_at_the_backup_folder()
+    {
+        string manifests = (await RenderAsync("backups=/backups,backupVolume.persistentVolumeClaim.claimName=shared")).Succeeded().Out;
+        Assert.Contains("--backups=/backups", ArgumentsIn(manifests));
+        Assert.Contains("""- { name: backups, mountPath: "/backups" }""", manifests, StringComparison.Ordinal);
+        Assert.Matches(@"- name: backups\n +persistentVolumeClaim:\n +claimName: shared", manifests);
+    }
+
+    [FactNeeding("helm")]
+    public async Task The_service_monitor_scrapes_the_partitions_as_a_job_of_their_own()
+    {
+        string manifests = (await RenderAsync("serviceMonitor.enabled=true,serviceMonitor.authorization.credentials.name=reader")).Succeeded().Out;
+        string partitions = manifests.Split("- path: /metrics/partitions\n")[1];
+        Assert.Contains("name: reader", partitions, StringComparison.Ordinal);
+        Assert.Contains("targetLabel: job, replacement: \"kv-partitions\"", partitions, StringComparison.Ordinal);
+    }
+
+    [FactNeeding("helm")]
+    public async Task Values_that_cannot_work_together_are_refused()
+    {
+        Assert.Contains("requires clusterSecret.secretName", (await RenderAsync("admin.secretName=a")).Error, StringComparison.Ordinal);
+        Assert.Contains("set backups to a path", (await RenderAsync("backups=s3://b,backupVolume.nfs.server=n")).Error, StringComparison.Ordinal);
+        (await RenderAsync("admin.secretName=a,clusterSecret.secretName=c")).Succeeded();
+    }
+
+    private static Task<Ended> RenderAsync(string values) =>
+        Tool.RunAsync("helm", ["template", "kv", Chart, "--set", $"insecure=true,{values}"]);
+
     private static string[] ArgumentsIn(string manifests) =>
         [.. Arguments().Match(manifests).Groups["line"].Captures.Select(line => line.Value.Trim('"'))];
 

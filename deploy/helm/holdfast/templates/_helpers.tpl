@@ -40,6 +40,28 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- if and (not .Values.insecure) (not (and .Values.tls.secretName .Values.clusterSecret.secretName)) }}
 {{- fail "set tls.secretName and clusterSecret.secretName to secrets in this namespace, or insecure=true to let in everybody who reaches the nodes" }}
 {{- end }}
+{{- if and .Values.admin.secretName (not .Values.clusterSecret.secretName) }}
+{{- fail "admin.secretName requires clusterSecret.secretName: users protect nothing while any client can pass for a node" }}
+{{- end }}
+{{- if and .Values.backupVolume (not (hasPrefix "/" (include "holdfast.backupFolder" .))) }}
+{{- fail "backupVolume is mounted at the folder that backups names: set backups to a path such as /backups" }}
+{{- end }}
+{{- end }}
+
+{{- define "holdfast.backupFolder" -}}
+{{ trimPrefix "file://" (.Values.backups | default "") }}
+{{- end }}
+
+{{/* The settings that all scraped endpoints share. */}}
+{{- define "holdfast.scrape" -}}
+port: holdfast
+scheme: {{ include "holdfast.scheme" . | lower }}
+{{- if .Values.tls.secretName }}
+tlsConfig: { insecureSkipVerify: true } # Prometheus connects to pods by IP address, which no certificate names.
+{{- end }}
+{{- with .Values.serviceMonitor.authorization }}
+authorization: {{- toYaml . | nindent 2 }}
+{{- end }}
 {{- end }}
 
 {{- define "holdfast.scheme" -}}

@@ -13,16 +13,17 @@ spec:
       {{- include "holdfast.selector" . | nindent 6 }}
       app.kubernetes.io/component: nodes
   endpoints:
-    - port: holdfast
-      path: /metrics
+    - path: /metrics
       interval: {{ .Values.serviceMonitor.interval }}
-      scheme: {{ include "holdfast.scheme" . | lower }}
-      {{- if .Values.tls.secretName }}
-      tlsConfig: { insecureSkipVerify: true } # Prometheus asks for pods by their addresses, which no certificate has.
-      {{- end }}
-      {{- with .Values.serviceMonitor.authorization }}
-      authorization: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "holdfast.scrape" . | nindent 6 }}
+    {{- if .Values.serviceMonitor.partitionsInterval }}
+    - path: /metrics/partitions
+      interval: {{ .Values.serviceMonitor.partitionsInterval }}
+      {{- include "holdfast.scrape" . | nindent 6 }}
+      # A job of its own, or both endpoints would write the same "up" series.
+      relabelings:
+        - { action: replace, targetLabel: job, replacement: {{ printf "%s-partitions" .Release.Name | quote }} }
+    {{- end }}
 {{- end }}
 {{- if .Values.prometheusRule.enabled }}
 ---

@@ -81,7 +81,7 @@ spec:
             - --tls-key=/etc/holdfast/tls/tls.key
             {{- end }}
             {{- with .Values.backups }}
-            - --backups={{ . }}
+            - {{ printf "--backups=%s" . | quote }}
             {{- end }}
             {{- with .Values.maxmemoryPolicy }}
             - --maxmemory-policy={{ . }}
@@ -128,6 +128,9 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
+            {{- if .Values.backupVolume }}
+            - { name: backups, mountPath: {{ include "holdfast.backupFolder" . | quote }} }
+            {{- end }}
             {{- if .Values.clusterSecret.secretName }}
             - { name: cluster-secret, mountPath: /etc/holdfast/cluster, readOnly: true }
             {{- end }}
@@ -137,6 +140,10 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {}
+        {{- with .Values.backupVolume }}
+        - name: backups
+          {{- toYaml . | nindent 10 }}
+        {{- end }}
         {{- with .Values.clusterSecret.secretName }}
         - name: cluster-secret
           secret: { secretName: {{ . }}, defaultMode: 0440 }
