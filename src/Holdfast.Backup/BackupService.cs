@@ -14,16 +14,19 @@ namespace Holdfast.Backup;
 /// <param name="cluster">The cluster.</param>
 /// <param name="store">Where backups go; null when the node was given no place.</param>
 /// <param name="clock">The time.</param>
-/// <param name="say">Is told what an operator should know.</param>
-/// <param name="show">Is told each second how the backups stand that this node takes; null when it takes none.</param>
-public sealed class BackupService(IBackupCluster cluster, IBackupStore? store, TimeProvider clock, Action<string> say, Action<BackupView?> show) : IAsyncDisposable
+/// <param name="log">The node's log.</param>
+/// <param name="publish">Receives the status of the backups each second; null when this node has nothing to report.</param>
+public sealed class BackupService(
+    IBackupCluster cluster, IBackupStore? store, TimeProvider clock, Action<string> log, Action<BackupView?> publish)
+    : IAsyncDisposable
 {
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan StepEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CatchUpPoll = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(70);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly CancellationTokenSource _stopping = new();
+    private readonly BackupSupervisor? _supervisor = store is null ? null : new(cluster, store, clock, log, publish);
     private Task _work = Task.CompletedTask;
-    private BackupKeeper? _keeper;
 
     /// <summary>Where backups go; null when the node was given no place.</summary>
     public string? Place => store?.Place;
@@ -32,16 +35,18 @@ public sealed class BackupService(IBackupCluster cluster, IBackupStore? store, T
     public BackupSchedule Schedule => BackupSchedule.Parse(cluster.View.Backups);
 
     /// <summary>How the backups stand; null at a node that doesn't take them by the schedule.</summary>
-    public BackupStatus? Status => _keeper?.Status;
+    public BackupView? Status => _supervisor?.Keeper?.Status.Describe(clock.GetUtcNow(), Schedule);
 
     /// <summary>Begins to keep the schedule.</summary>
-    public void Start() => _work = store is null ? Task.CompletedTask : KeepAsync(store);
+    public void Start() => _work = _supervisor?.RunAsync(_stopping.Token) ?? Task.CompletedTask;
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
-        await _work;
+
+        // Requests to an engine that has stopped get no reply.
+        await Task.WhenAny(_work, Task.Delay(StopTimeout, clock, CancellationToken.None));
         _stopping.Dispose();
     }
 
@@ -53,91 +58,100 @@ public sealed class BackupService(IBackupCluster cluster, IBackupStore? store, T
     public async Task<BackupCopy> TakeAsync(IProgress<BackupProgress> progress, CancellationToken cancellation)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _stopping.Token);
-        var work = new BackupWork(cluster, Store(), clock);
-        try
-        {
-            await work.BeginCopyAsync(ending.Token);
-            while (!work.IsRestorable)
-            {
-                await work.WaitAsync(StepEvery, ending.Token);
-                ending.Token.ThrowIfCancellationRequested();
-                progress.Report(new BackupProgress("copying", work.Progress.Pairs, null, "pairs"));
-                await work.StepAsync(ending.Token);
-            }
-
-            progress.Report(new BackupProgress("checking", work.Copy!.Files.Count, null, "files"));
-            await work.CheckAsync(ending.Token);
-            return new BackupCopy(work.CopyId!, work.Copy.Time, work.Until!.Value, work.Copy.Count, work.Copy.Bytes, IsChecked: true);
-        }
-        finally
-        {
-            await ending.CancelAsync();
-            await work.DisposeAsync();
-        }
+        await using var work = new BackupWork(cluster, Store(), clock);
+        await work.CopyAsync(progress, ending.Token);
+        BackupManifest copy = work.Copy!;
+        progress.Report(new BackupProgress("checking", copy.Files.Count, null, "files"));
+        await work.CheckAsync(ending.Token);
+        return new BackupCopy(
+            work.CopyId!, copy.Time, work.Until!.Value, work.Keys ?? copy.Count, copy.Bytes + work.ChangedBytes, IsChecked: true);
     }
 
-    /// <summary>Restores a backup into this cluster.</summary>
-    public async Task<RestoreResult> RestoreAsync(RestoreOptions options, IProgress<BackupProgress> progress, CancellationToken cancellation)
+    /// <summary>Restores a backup into this cluster, after saving a restore point that undoes it.</summary>
+    /// <param name="options">What to restore.</param>
+    /// <param name="progress">Receives the progress.</param>
+    /// <param name="onStart">Called with the expected result just before the first change; never for a dry run.</param>
+    /// <param name="cancellation">Cancels it.</param>
+    public async Task<RestoreResult> RestoreAsync(
+        RestoreOptions options, IProgress<BackupProgress> progress, Action<RestoreResult> onStart, CancellationToken cancellation)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _stopping.Token);
-        return await new Restorer(cluster, Store(), clock, progress).RunAsync(options, ending.Token);
+        IBackupStore place = Store();
+
+        // A name without a time, such as before-flushall, may mean a point that isn't written yet.
+        DateTimeOffset? needed = options.Point is { } name && !name.EndsWith('Z') ? clock.GetUtcNow() : options.At;
+        if (needed is { } at && (options.Cluster ?? cluster.View.Id) == cluster.View.Id)
+        {
+            await CatchUpAsync(at, progress, ending.Token);
+        }
+
+        RestoreResult? started = null;
+        var restorer = new Restorer(cluster, place, clock, progress)
+        {
+            BeforeChange = async expected =>
+            {
+                started = await SaveUndoPointAsync(expected, progress, ending.Token);
+                log($"restore started: {started.Describe(options)}");
+                onStart(started);
+                return started;
+            },
+        };
+        try
+        {
+            RestoreResult result = await restorer.RunAsync(options, ending.Token);
+            if (started is not null)
+            {
+                log($"restore finished: {result.Describe(options)}");
+            }
+
+            return result;
+        }
+        catch (Exception failure) when (started is not null)
+        {
+            log($"restore failed, and may be incomplete: {failure.Message}");
+            throw;
+        }
     }
 
-    /// <summary>Reads the backup of a moment without any cluster, and counts its keys.</summary>
+    /// <summary>Reads the backup that <paramref name="options"/> select without any cluster, and counts its keys.</summary>
     public static async Task<(string Cluster, DateTimeOffset Time, long Keys)> VerifyAsync(
-        IBackupStore store, string? cluster, DateTimeOffset? at, IProgress<BackupProgress> progress, CancellationToken cancellation)
+        IBackupStore store, RestoreOptions options, IProgress<BackupProgress> progress, CancellationToken cancellation)
     {
-        string source = cluster ?? await BackupList.FindClusterAsync(store, cancellation);
-        var keys = new LoadedKeys((ulong)(at ?? DateTimeOffset.UtcNow).ToUnixTimeMilliseconds());
-        RestorePlan plan = await SoundPlans.FindAsync(store, source, at, keys, edited: null, progress, cancellation);
+        string source = await BackupList.FindClusterAsync(store, options.Cluster, cancellation);
+        var keys = new KeyCounter(new RestoredKeys(options), options.At ?? DateTimeOffset.UtcNow);
+        RestorePlan plan = await SoundPlans.FindAsync(store, source, options, keys, edited: null, progress, cancellation);
         return (source, plan.Time, keys.Count);
     }
 
     private IBackupStore Store() => store ?? throw new NoBackupException("the node has no place for backups: start all nodes with --backups FOLDER or --backups s3://BUCKET/FOLDER");
 
-    private async Task KeepAsync(IBackupStore place)
+    /// <summary>Right after a mistake, the time before it isn't in the store yet. This waits for the step that writes it.</summary>
+    private async Task CatchUpAsync(DateTimeOffset at, IProgress<BackupProgress> progress, CancellationToken cancellation)
+    {
+        DateTimeOffset wanted = new[] { at, clock.GetUtcNow() }.Min();
+        long began = clock.GetTimestamp();
+        while ((Status ?? cluster.View.Backup)?.Until < wanted && !Schedule.IsPaused && clock.GetElapsedTime(began) < CatchUpTimeout
+            && !cluster.View.Problems.Any(static problem => problem.Code == "backup-failing"))
+        {
+            _supervisor?.Keeper?.RequestStep();
+            progress.Report(
+                new BackupProgress("waiting for the next backup", (long)clock.GetElapsedTime(began).TotalSeconds, null, "seconds"));
+            await Task.Delay(CatchUpPoll, clock, cancellation);
+        }
+    }
+
+    /// <summary>A restore must work without a restore point, too: after a disaster the place may be read-only or full.</summary>
+    private async Task<RestoreResult> SaveUndoPointAsync(
+        RestoreResult expected, IProgress<BackupProgress> progress, CancellationToken cancellation)
     {
         try
         {
-            while (true)
-            {
-                await Task.Delay(Look, clock, _stopping.Token);
-                if (!IsOurs(cluster.View))
-                {
-                    continue;
-                }
-
-                using var ending = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-                _keeper = new BackupKeeper(cluster, place, () => Schedule, clock, say);
-                Task keeping = _keeper.RunAsync(ending.Token);
-                while (IsOurs(cluster.View) && !keeping.IsCompleted)
-                {
-                    show(_keeper.Status.Describe(clock.GetUtcNow(), Schedule));
-                    await Task.WhenAny(keeping, Task.Delay(Look, clock, _stopping.Token));
-                    _stopping.Token.ThrowIfCancellationRequested();
-                }
-
-                await ending.CancelAsync();
-                _keeper = null;
-                show(null);
-                await EndAsync(keeping);
-            }
+            await using var work = new BackupWork(cluster, Store(), clock) { IsForUndo = true };
+            return expected with { UndoPoint = await work.SaveUndoPointAsync(progress, cancellation) };
         }
-        catch (OperationCanceledException)
+        catch (Exception failure) when (failure is BackupStoreException or DamagedBackupException or ChangesLostException)
         {
-            // The node stops.
+            return expected with { UndoProblem = failure.Message };
         }
     }
-
-    private async Task EndAsync(Task keeping)
-    {
-        await Task.WhenAny(keeping);
-        if (keeping.Exception is { } failure)
-        {
-            say($"the backups ended, and begin anew: {failure.InnerException}");
-        }
-    }
-
-    /// <summary>Whether this node takes the backups now. While there is no leader nobody does.</summary>
-    private static bool IsOurs(ClusterView view) => view is { Id: not null, WaitingFor: null, Partitions.Count: > 0, Self: { } self } && view.System.Leader == self;
 }

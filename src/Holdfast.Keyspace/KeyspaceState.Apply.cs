@@ -58,10 +58,10 @@ public sealed partial class KeyspaceState
                 Clear(command, ref result);
                 break;
             case CommandKind.Flush:
-                Flush(ref result);
+                Flush(database: null, transaction: default, ref result);
                 break;
             case CommandKind.FlushDatabase:
-                Flush((int)command.Limit - 1, ref result);
+                Flush((int)command.Limit - 1, transaction: default, ref result);
                 break;
             case CommandKind.Advance:
                 Advance(command, ref result);

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -8,6 +10,9 @@ public sealed partial class KeyspaceState
 {
     private const int ClearBatch = 128;
 
+    /// <summary>Where recent flushes and deletions by prefix started, for the restore points of backups.</summary>
+    public RecentDeletions Deletions { get; } = new();
+
     // Work is bounded by the keys looked at, spared ones included.
     private void Clear(in Command command, ref ApplyResult result)
     {
@@ -16,6 +21,7 @@ public sealed partial class KeyspaceState
         Record lastSpared = Record.None;
         uint left = command.Limit;
         Revision before = Revision;
+        long keys = Count;
         bool revisionPerKey = (command.Flags & CommandFlags.RevisionPerKey) != CommandFlags.None;
         TreeCursor cursor = _state.Seek(command.Key, exclusive: false);
         while (left > 0 && IsBefore(cursor.Current, command.End))
@@ -46,6 +52,33 @@ public sealed partial class KeyspaceState
         result.Bound = bound;
         result.More = IsBefore(cursor.Current, command.End);
         result.NextKey = result.More ? cursor.Current.Key : default;
+        if (command.Bound == Revision.None)
+        {
+            RecordDeletion(BulkDeletionKind.Clear, command.Key, before, keys, transaction: default);
+        }
+    }
+
+    // Deletes the keys of one database, or of all if it is null.
+    private void Flush(int? database, TransactionId transaction, ref ApplyResult result)
+    {
+        (Revision before, long keys) = (Revision, Count);
+        if (database is { } number)
+        {
+            Flush(number, ref result);
+            byte[] scope = Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture));
+            RecordDeletion(BulkDeletionKind.FlushDatabase, scope, before, keys, transaction);
+        }
+        else
+        {
+            Flush(ref result);
+            RecordDeletion(BulkDeletionKind.FlushAll, [], before, keys, transaction);
+        }
+    }
+
+    private void RecordDeletion(BulkDeletionKind kind, ReadOnlySpan<byte> scope, Revision before, long keys, TransactionId transaction)
+    {
+        byte[] start = scope[..Math.Min(scope.Length, BulkDeletion.MaxScopeBytes)].ToArray();
+        Deletions.Add(new BulkDeletion(kind, start, before.Value, TimeMs, keys, transaction) { HasDeleted = Revision != before });
     }
 
     private void Delete(Record record, Revision revision, ref ApplyResult result)

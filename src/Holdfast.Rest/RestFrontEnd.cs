@@ -83,7 +83,7 @@ internal sealed class RestFrontEnd : IDisposable
             new OperationCalls(cluster, changes),
             new UserCalls(access, _calls, passwords),
             new SessionCalls(access, sessions, passwords, links),
-            new BackupCalls(backups, changes),
+            new BackupCalls(backups, changes, access),
             _watches,
             new OpenApiCalls(cluster));
     }

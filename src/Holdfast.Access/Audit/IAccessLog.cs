@@ -1,7 +1,8 @@
 namespace Holdfast.Access;
 
 /// <summary>Something that an operator may have to account for later. It never holds a secret or a value.</summary>
-/// <param name="Event">What happened: <c>login</c>, <c>refusal</c>, <c>user</c>, <c>cluster</c>, <c>clear</c> or <c>flush</c>.</param>
+/// <param name="Event">What happened: <c>login</c>, <c>refusal</c>, <c>user</c>, <c>cluster</c>, <c>clear</c>, <c>flush</c> or
+/// <c>restore</c>.</param>
 /// <param name="User">For whom.</param>
 /// <param name="Caller">From where; null where the program itself did it.</param>
 /// <param name="By">How the user showed who it is.</param>

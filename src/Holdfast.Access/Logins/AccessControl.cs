@@ -46,6 +46,10 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
             Done = outcome != AccessEvent.IsDone || deed.Done is null || keys == 0 ? null : keys is null ? deed.Done : string.Create(CultureInfo.InvariantCulture, $"{deed.Done}: {keys:N0}"),
         });
 
+    /// <summary>Records a deed that failed. Its sentence, if it has one, becomes an event: the deed was partly done.</summary>
+    public void NoteFailure(in Deed deed, Login login, string outcome) =>
+        log.Note(new AccessEvent(deed.Event, login.User.Name, login.Caller, login.Kind, deed.What, outcome) { Done = deed.Done });
+
     /// <summary>Tells of something that the program did to a user by itself.</summary>
     public void NoteOwn(string user, string what, string done) =>
         log.Note(new AccessEvent("user", user, Caller: null, LoginKind.None, what, AccessEvent.IsDone) { Done = done });

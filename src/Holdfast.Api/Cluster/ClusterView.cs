@@ -93,6 +93,14 @@ public sealed record BackupView(DateTimeOffset? Until, DateTimeOffset? Checked)
     /// <summary>Why none can be taken; null when they can. Nodes tell it as a problem.</summary>
     [JsonIgnore]
     public string? Problem { get; init; }
+
+    /// <summary>Whether an operator paused the schedule. Nodes report that as a problem, too.</summary>
+    [JsonIgnore]
+    public bool IsPaused { get; init; }
+
+    /// <summary>Whether the node takes no backups itself, and only reports that no other node does.</summary>
+    [JsonIgnore]
+    public bool IsStandby { get; init; }
 }
 
 /// <summary>The health of a cluster.</summary>

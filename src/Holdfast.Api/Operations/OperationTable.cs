@@ -24,8 +24,14 @@ public static class OperationTable
         new("list", OperationPlace.Request, KeyUse.Range) { Access = KeyAccess.Read, Refuses = OfDeadline },
         new("scan", OperationPlace.Request, KeyUse.None) { Access = KeyAccess.Read, Refuses = OfDeadline },
         new("count", OperationPlace.Request, KeyUse.None) { Command = "dbsize", Refuses = OfDeadline },
-        new("clear", OperationPlace.Request, KeyUse.Range) { Access = KeyAccess.Write, IsWrite = true, Refuses = OfDeadline },
-        new("flush", OperationPlace.Both, KeyUse.None) { Command = "flushall", Access = KeyAccess.Write, IsWrite = true, Refuses = OfDeadline },
+        new("clear", OperationPlace.Request, KeyUse.Range)
+        {
+            Access = KeyAccess.Write, IsWrite = true, NeedsTime = true, Refuses = OfDeadline,
+        },
+        new("flush", OperationPlace.Both, KeyUse.None)
+        {
+            Command = "flushall", Access = KeyAccess.Write, IsWrite = true, NeedsTime = true, Refuses = OfDeadline,
+        },
         new("expire", OperationPlace.Both, KeyUse.One) { Access = KeyAccess.Write, IsWrite = true, Needs = WriteNeed.NoValue, NeedsTime = true, Refuses = OfKey },
         new("deadline", OperationPlace.Both, KeyUse.One) { Command = "pexpiretime", Access = KeyAccess.Read, Refuses = OfDeadline },
         new("batch", OperationPlace.Request, KeyUse.One) { IsWrite = true, NeedsTime = true, Refuses = OfDeadline },

@@ -25,19 +25,38 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         static answer => (ulong)ReplyOf(answer).Number,
         cancellation);
 
-    /// <summary>One moment of all partitions: their revisions, and the cluster's time.</summary>
-    public async Task<Moment> TakeMomentAsync(CancellationToken cancellation)
+    /// <summary>Each partition's revision, and its flushes and deletions by prefix that started at the given revision or later.</summary>
+    /// <param name="since">A revision for each partition; null for all that it remembers.</param>
+    /// <param name="cancellation">Cancels it.</param>
+    public Task<(ulong Position, IReadOnlyList<BulkDeletion> Deletions)[]> ReadDeletionsAsync(
+        ulong[]? since, CancellationToken cancellation) =>
+        AskAllAsync(
+            partition => new Request
+            {
+                Operation = Operation.Changes,
+                Flags = RequestFlags.FromNow,
+                Partition = partition,
+                Revision = new Revision(since?[partition.Value] ?? 0),
+                Value = BulkDeletion.Query,
+            },
+            static answer => ((ulong)ReplyOf(answer).Number, BulkDeletion.ReadAll(ReplyOf(answer).Payload)),
+            cancellation);
+
+    /// <summary>One moment of all partitions: their revisions, the cluster's time and, on request, the number of keys.</summary>
+    public async Task<Moment> TakeMomentAsync(bool countKeys, CancellationToken cancellation)
     {
         while (true)
         {
             DateTimeOffset before = clock.GetUtcNow();
             byte[] taken = await AskAsync(new Request { Operation = Operation.Cut }, cancellation);
             TransactionId id = TransactionId.Read(ReplyOf(taken).Payload);
+            long? keys = countKeys ? (await CountAsync(id, cancellation))?.Sum(static count => count.Keys) : null;
             Position[] positions = await AskAllAsync(
                 partition => new Request { Operation = Operation.EndCut, Partition = partition, Cut = id }, static answer => Position.Of(ReplyOf(answer)), cancellation);
             if (positions.All(static position => position.IsKnown))
             {
-                return new Moment(before, [.. positions.Select(static position => position.Revision)], positions.Max(static position => position.TimeMs));
+                ulong[] revisions = [.. positions.Select(static position => position.Revision)];
+                return new Moment(before, revisions, positions.Max(static position => position.TimeMs)) { Keys = keys };
             }
 
             // A partition got another leader in between, which doesn't know the moment.
@@ -56,17 +75,13 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             DateTimeOffset before = clock.GetUtcNow();
             byte[] taken = await AskAsync(new Request { Operation = Operation.Cut }, cancellation);
             TransactionId id = TransactionId.Read(ReplyOf(taken).Payload);
-            try
+            if (await CountAsync(id, cancellation) is { } counts)
             {
-                ulong[] positions = await AskAllAsync(
-                    partition => new Request { Operation = Operation.Count, Partition = partition, Cut = id }, static answer => ReplyOf(answer).Revision.Value, cancellation);
-                return new Moment(before, positions, ClusterMs: 0) { Kept = id };
+                ulong[] revisions = [.. counts.Select(static count => count.Revision)];
+                return new Moment(before, revisions, ClusterMs: 0) { Kept = id, Keys = counts.Sum(static count => count.Keys) };
             }
-            catch (BackupRefusedException lost) when (lost.Fault.Code == FaultCode.SnapshotGone)
-            {
-                // A partition got another leader in between, which doesn't know the moment.
-                await Task.Delay(Pause, clock, cancellation);
-            }
+
+            await Task.Delay(Pause, clock, cancellation);
         }
     }
 
@@ -103,18 +118,33 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         },
         cancellation);
 
-    /// <summary>A page of a partition's changes after a revision; waits a moment for a replica that isn't as far.</summary>
-    public async Task<byte[]> ReadChangesAsync(int partition, ulong after, CancellationToken cancellation) => await AskAsync(
-        new Request
+    /// <summary>
+    /// A page of a partition's changes after a revision, and the revision that it reaches. Waits briefly for a replica that lags.
+    /// </summary>
+    /// <exception cref="ChangesLostException">The partition no longer has them.</exception>
+    public async Task<(ReadOnlyMemory<byte> Page, ulong Through)> ReadChangesAsync(
+        int partition, ulong after, CancellationToken cancellation)
+    {
+        byte[] answer = await AskAsync(
+            new Request
+            {
+                Operation = Operation.Changes,
+                Flags = RequestFlags.Stale,
+                Partition = new PartitionId((uint)partition),
+                Revision = new Revision(after),
+                Argument = WaitMs,
+                Value = ChangeItem.AskForEdits,
+            },
+            cancellation);
+        Reply reply = ReplyOf(answer);
+        if ((reply.Flags & ReplyFlags.Gap) != ReplyFlags.None)
         {
-            Operation = Operation.Changes,
-            Flags = RequestFlags.Stale,
-            Partition = new PartitionId((uint)partition),
-            Revision = new Revision(after),
-            Argument = WaitMs,
-            Value = ChangeItem.AskForEdits,
-        },
-        cancellation);
+            throw new ChangesLostException(partition);
+        }
+
+        bool hasPayload = answer.AsSpan().Overlaps(reply.Payload, out int start);
+        return (hasPayload ? answer.AsMemory(start, reply.Payload.Length) : default, (ulong)reply.Number);
+    }
 
     /// <summary>Asks one thing of each partition.</summary>
     public async Task<T[]> AskAllAsync<T>(PartitionRequest request, Func<byte[], T> read, CancellationToken cancellation)
@@ -140,6 +170,24 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         OperationStatus status = Reply.TryRead(answer, out Reply reply, out _);
         Invariant.Require(status == OperationStatus.Done, "a gate answers with a whole reply");
         return reply;
+    }
+
+    /// <summary>
+    /// Each partition's revision and number of keys at a moment; null when one got another leader, which doesn't know the moment.
+    /// </summary>
+    private async Task<(ulong Revision, long Keys)[]?> CountAsync(TransactionId moment, CancellationToken cancellation)
+    {
+        try
+        {
+            return await AskAllAsync(
+                partition => new Request { Operation = Operation.Count, Partition = partition, Cut = moment },
+                static answer => (ReplyOf(answer).Revision.Value, ReplyOf(answer).Number),
+                cancellation);
+        }
+        catch (BackupRefusedException lost) when (lost.Fault.Code == FaultCode.SnapshotGone)
+        {
+            return null;
+        }
     }
 
     private async Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, CancellationToken cancellation)
@@ -186,4 +234,7 @@ internal sealed record Moment(DateTimeOffset Time, ulong[] Positions, ulong Clus
 {
     /// <summary>What requests that read it name; none when the partitions keep it no longer.</summary>
     public TransactionId Kept { get; init; }
+
+    /// <summary>The number of keys; null when they weren't counted.</summary>
+    public long? Keys { get; init; }
 }

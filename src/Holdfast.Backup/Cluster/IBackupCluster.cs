@@ -30,3 +30,7 @@ public sealed class BackupRefusedException(Fault fault) : Exception(fault.Detail
     /// <summary>What it answered.</summary>
     public Fault Fault => fault;
 }
+
+/// <summary>The cluster no longer has changes that weren't backed up yet: a new copy of all pairs is needed.</summary>
+public sealed class ChangesLostException(int partition)
+    : Exception($"partition {partition} dropped changes from its history before the backup could read them (--watch-history)");

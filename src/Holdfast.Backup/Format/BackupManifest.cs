@@ -14,6 +14,9 @@ public enum BackupKind
 
     /// <summary>A copy and the changes up to a moment were read back, and are what they should be.</summary>
     Check,
+
+    /// <summary>A named restore point: the revisions just before a flush, a deletion by prefix or a restore.</summary>
+    Points,
 }
 
 /// <summary>
@@ -70,10 +73,53 @@ public sealed record BackupManifest
     /// <summary>Of a check: the copy of all pairs that was read back.</summary>
     public string? Checked { get; init; }
 
+    /// <summary>
+    /// The number of keys in the cluster at <see cref="Time"/>; null when it isn't known, as in backups of older versions.
+    /// </summary>
+    public long? Keys { get; init; }
+
+    /// <summary>
+    /// Of scheduled changes: the bytes of this part and all such parts before it, so that two manifests give the size of a range.
+    /// </summary>
+    public long? TotalBytes { get; init; }
+
+    /// <summary>
+    /// Of changes: the earlier moments that they can be restored to, in order. Older versions restore only the last moment.
+    /// </summary>
+    public IReadOnlyList<BackupMoment>? Moments { get; init; }
+
+    /// <summary>Whether it was written only so that a restore can be undone. It then never counts as the newest backup.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsForUndo { get; init; }
+
+    /// <summary>Of a named restore point: what it precedes, and where its changes are.</summary>
+    public BackupPoint? Point { get; init; }
+
     /// <summary>The bytes of all files.</summary>
     [JsonIgnore]
     public long Bytes => Files.Sum(static file => (long)file.Bytes);
 }
+
+/// <summary>A moment inside a part with changes. The part has the last change of each key before it.</summary>
+/// <param name="Time">All writes acknowledged before this time are included.</param>
+/// <param name="To">The revision of each partition.</param>
+public sealed record BackupMoment(DateTimeOffset Time, IReadOnlyList<ulong> To)
+{
+    /// <summary>As <see cref="BackupManifest.Flushed"/>, up to this moment; null when no partition was flushed.</summary>
+    public IReadOnlyList<ulong>? Flushed { get; init; }
+
+    /// <summary>The users, if they changed since the moment before.</summary>
+    public BackupUsers? Users { get; init; }
+
+    /// <summary>The libraries of functions, if they changed since the moment before.</summary>
+    public FunctionLibraries? Libraries { get; init; }
+}
+
+/// <summary>The details of a named restore point.</summary>
+/// <param name="Scope">The prefix or database that was deleted; empty when there is none.</param>
+/// <param name="IsExact">False when it had to be placed at an earlier moment, or some partitions were.</param>
+/// <param name="Part">The id of the changes that contain it; null when it is at the end of earlier ones.</param>
+public sealed record BackupPoint(string Scope, bool IsExact, string? Part);
 
 /// <summary>A file of a backup.</summary>
 /// <param name="Name">Its name in the store.</param>

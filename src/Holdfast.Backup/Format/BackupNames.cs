@@ -7,6 +7,7 @@ namespace Holdfast.Backup.Format;
 /// <code>
 /// CLUSTER/pairs/ID, CLUSTER/changes/ID, CLUSTER/check/ID      manifests
 /// CLUSTER/data/ID/0001.gz …                                   what they name
+/// CLUSTER/points/TIME-CAUSE                                   the restore point before-CAUSE-TIME
 /// </code>
 /// </summary>
 internal static class BackupNames
@@ -16,6 +17,18 @@ internal static class BackupNames
     /// <summary>A new id.</summary>
     public static string NewId(DateTimeOffset time) =>
         string.Create(CultureInfo.InvariantCulture, $"{TextOf(time)}-{Random.Shared.Next(0x10000):x4}");
+
+    /// <summary>The id of the restore point before a command, such as <c>flushall</c>.</summary>
+    public static string PointId(DateTimeOffset time, string cause) => $"{TextOf(time)}-{cause}";
+
+    /// <summary>The command that a restore point precedes.</summary>
+    public static string CauseOf(string pointId) => pointId.Split('-')[1];
+
+    /// <summary>The name that operators use for a restore point.</summary>
+    public static string PointName(string pointId) => $"before-{CauseOf(pointId)}-{pointId.Split('-')[0]}";
+
+    /// <summary>Whether the end of a name is an id, unlike a folder marker or the temporary file of a tool that copies backups.</summary>
+    public static bool IsId(string text) => text.Split('-') is [_, { Length: > 0 } suffix] && suffix.All(char.IsAsciiLetterOrDigit);
 
     /// <summary>The folder of a cluster's manifests of one kind.</summary>
     public static string ManifestsOf(string cluster, BackupKind kind) => $"{cluster}/{kind.ToString().ToLowerInvariant()}/";

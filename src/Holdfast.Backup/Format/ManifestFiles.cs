@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Stores;
@@ -37,6 +38,19 @@ internal static class ManifestFiles
     public static async Task<BackupManifest> ReadAsync(IBackupStore store, string name, CancellationToken cancellation) =>
         ManifestText.Read(name, await store.ReadAsync(name, cancellation) ?? throw new DamagedBackupException(name, "it is missing"));
 
+    /// <summary>Reads a manifest that the caller can do without; null when it is missing or damaged.</summary>
+    public static async Task<BackupManifest?> TryReadAsync(IBackupStore store, string name, CancellationToken cancellation)
+    {
+        try
+        {
+            return await ReadAsync(store, name, cancellation);
+        }
+        catch (DamagedBackupException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>The parts of a cluster's backups that are of one kind, in the order of their times.</summary>
     /// <param name="store">The backups.</param>
     /// <param name="cluster">The cluster.</param>
@@ -44,26 +58,21 @@ internal static class ManifestFiles
     /// <param name="from">Earlier ones are left out; null for all.</param>
     /// <param name="to">Later ones are left out; null for all.</param>
     /// <param name="cancellation">Ends it.</param>
-    public static async Task<List<NamedPart>> ListAsync(
-        IBackupStore store, string cluster, BackupKind kind, DateTimeOffset? from, DateTimeOffset? to, CancellationToken cancellation)
+    public static ValueTask<List<NamedPart>> ListAsync(
+        IBackupStore store, string cluster, BackupKind kind, DateTimeOffset? from, DateTimeOffset? to, CancellationToken cancellation) =>
+        EnumerateAsync(store, cluster, kind, from, cancellation).TakeWhile(part => to is null || part.Time <= to).ToListAsync(cancellation);
+
+    /// <summary>As <see cref="ListAsync"/>, for a caller that stops early.</summary>
+    public static async IAsyncEnumerable<NamedPart> EnumerateAsync(
+        IBackupStore store, string cluster, BackupKind kind, DateTimeOffset? from, [EnumeratorCancellation] CancellationToken cancellation)
     {
         string folder = BackupNames.ManifestsOf(cluster, kind);
-        var parts = new List<NamedPart>();
         await foreach (string name in store.ListAsync(folder, from is { } time ? folder + BackupNames.TextOf(time) : "", cancellation))
         {
-            if (BackupNames.TimeOf(name) is not { } when)
+            if (BackupNames.TimeOf(name) is { } when && BackupNames.IsId(name[folder.Length..]))
             {
-                continue;
+                yield return new NamedPart(name, name[folder.Length..], when);
             }
-
-            if (when > to)
-            {
-                break;
-            }
-
-            parts.Add(new NamedPart(name, name[folder.Length..], when));
         }
-
-        return parts;
     }
 }

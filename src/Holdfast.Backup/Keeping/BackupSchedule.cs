@@ -5,6 +5,9 @@ namespace Holdfast.Backup.Keeping;
 /// <summary>When a cluster is backed up, and how long that is kept.</summary>
 public sealed record BackupSchedule
 {
+    /// <summary>A thousand years. Longer times would overflow the date arithmetic.</summary>
+    private const long MaxSeconds = 1_000L * 365 * 86_400;
+
     /// <summary>How often what has changed is written: the most that is lost with the cluster.</summary>
     public TimeSpan Every { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -26,14 +29,17 @@ public sealed record BackupSchedule
     public static BackupSchedule Parse(string? text)
     {
         string[] words = (text ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        return words.Length < 3 ? new BackupSchedule() : new BackupSchedule
+        var usual = new BackupSchedule();
+        return words.Length < 3 ? usual : new BackupSchedule
         {
-            Every = Seconds(words[0]),
-            CopyEvery = Seconds(words[1]),
-            Keep = Seconds(words[2]),
+            Every = Seconds(words[0]) ?? usual.Every,
+            CopyEvery = Seconds(words[1]) ?? usual.CopyEvery,
+            Keep = Seconds(words[2]) ?? usual.Keep,
             IsPaused = words.Contains("paused"),
         };
     }
 
-    private static TimeSpan Seconds(string text) => TimeSpan.FromSeconds(long.Parse(text, CultureInfo.InvariantCulture));
+    private static TimeSpan? Seconds(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
+        ? TimeSpan.FromSeconds(Math.Min(seconds, MaxSeconds))
+        : null;
 }

@@ -9,6 +9,9 @@ namespace Holdfast.Backup.Keeping;
 /// </summary>
 internal static class Retention
 {
+    /// <summary>A day of changes is about 17,000 files. Not all stores can delete several in one request.</summary>
+    private const int MaxInFlight = 4;
+
     /// <summary>Deletes what is older. Gives how many files went.</summary>
     public static async Task<int> RunAsync(IBackupStore store, string cluster, DateTimeOffset keepFrom, CancellationToken cancellation)
     {
@@ -21,16 +24,15 @@ internal static class Retention
         int deleted = 0;
         foreach (string folder in Enum.GetValues<BackupKind>().Select(kind => BackupNames.ManifestsOf(cluster, kind)).Append(BackupNames.DataOf(cluster)))
         {
-            await foreach (string file in store.ListAsync(folder, "", cancellation))
-            {
-                if (string.CompareOrdinal(file, folder + oldest.Id) >= 0)
+            IAsyncEnumerable<string> old = store.ListAsync(folder, "", cancellation)
+                .TakeWhile(file => string.CompareOrdinal(file, folder + BackupNames.TextOf(oldest.Time)) < 0)
+                .Where(static file => BackupNames.TimeOf(file) is not null);
+            await Parallel.ForEachAsync(old, new ParallelOptions { MaxDegreeOfParallelism = MaxInFlight, CancellationToken = cancellation },
+                async (file, token) =>
                 {
-                    break;
-                }
-
-                await store.DeleteAsync(file, cancellation);
-                deleted++;
-            }
+                    await store.DeleteAsync(file, token);
+                    Interlocked.Increment(ref deleted);
+                });
         }
 
         return deleted;
@@ -41,7 +43,7 @@ internal static class Retention
         List<NamedPart> copies = await ManifestFiles.ListAsync(store, cluster, BackupKind.Pairs, from: null, keepFrom, cancellation);
         foreach (NamedPart check in (await ManifestFiles.ListAsync(store, cluster, BackupKind.Check, from: null, to: null, cancellation)).AsEnumerable().Reverse())
         {
-            string? copy = (await ManifestFiles.ReadAsync(store, check.Name, cancellation)).Checked;
+            string? copy = (await ManifestFiles.TryReadAsync(store, check.Name, cancellation))?.Checked;
             if (copies.Find(part => part.Id == copy) is { } found)
             {
                 return found;

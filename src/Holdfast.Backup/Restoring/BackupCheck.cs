@@ -16,17 +16,18 @@ internal static class BackupCheck
     /// <summary>Reads it.</summary>
     /// <param name="store">The backups.</param>
     /// <param name="plan">What to read.</param>
-    /// <param name="keys">Takes the keys that there are at that moment, if somebody wants to know.</param>
+    /// <param name="keys">Counts the keys at that moment, if that is wanted.</param>
     /// <param name="edited">Looks for what was done to collections, if it is to be restored.</param>
     /// <param name="stints">Has it rest, where there are clients to serve.</param>
     /// <param name="progress">Is told how far it is.</param>
     /// <param name="cancellation">Ends it.</param>
     /// <exception cref="Format.DamagedBackupException">A file isn't whole.</exception>
     public static async Task RunAsync(
-        IBackupStore store, RestorePlan plan, LoadedKeys? keys, EditedKeys? edited, Stints? stints, IProgress<BackupProgress>? progress, CancellationToken cancellation)
+        IBackupStore store, RestorePlan plan, KeyCounter? keys, EditedKeys? edited, Stints? stints, IProgress<BackupProgress>? progress,
+        CancellationToken cancellation)
     {
         int all = plan.Parts.Sum(static part => part.Manifest.Files.Count);
-        await foreach (ReplayedBlock read in Replay.ReadAsync(store, plan, cancellation))
+        await foreach (ReplayedBlock read in Replay.ReadAsync(store, plan, copyLast: true, cancellation))
         {
             keys?.Take(read);
             edited?.Look(read);

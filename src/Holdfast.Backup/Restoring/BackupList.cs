@@ -6,24 +6,41 @@ namespace Holdfast.Backup.Restoring;
 /// <summary>What backups there are of a cluster.</summary>
 /// <param name="Cluster">The cluster's id.</param>
 /// <param name="Copies">The copies of all pairs, the newest first.</param>
-public sealed record BackupList(string Cluster, IReadOnlyList<BackupCopy> Copies)
+/// <param name="Points">The most recent named restore points, the newest first.</param>
+public sealed record BackupList(string Cluster, IReadOnlyList<BackupCopy> Copies, IReadOnlyList<RestorePoint> Points)
 {
+    private const int MaxPointsPerCause = 20;
+
+    /// <summary>A range can have thousands of parts. Its size comes from the running totals in a few at each end.</summary>
+    private const int MaxPartsPerEnd = 16;
+
+    private static readonly TimeSpan TailLength = TimeSpan.FromMinutes(5);
+
     /// <summary>The backups of each cluster in a place.</summary>
     public static async Task<IReadOnlyList<BackupList>> ReadAsync(IBackupStore store, CancellationToken cancellation)
     {
         var lists = new List<BackupList>();
         foreach (string cluster in await ClustersAsync(store, cancellation))
         {
-            lists.Add(new BackupList(cluster, await DescribeAsync(store, cluster, cancellation)));
+            lists.Add(new BackupList(
+                cluster, await ReadCopiesAsync(store, cluster, cancellation), await ReadPointsAsync(store, cluster, cancellation)));
         }
 
         return lists;
     }
 
-    /// <summary>The one cluster that a place has backups of.</summary>
-    /// <exception cref="NoBackupException">There are several, or none.</exception>
-    internal static async Task<string> FindClusterAsync(IBackupStore store, CancellationToken cancellation)
+    /// <summary>The cluster that an operator named, or else the only one that a place has backups of.</summary>
+    /// <exception cref="NoBackupException">The name is no id, or there are several clusters, or none.</exception>
+    internal static async Task<string> FindClusterAsync(IBackupStore store, string? named, CancellationToken cancellation)
     {
+        if (named is not null)
+        {
+            return named.Length > 0 && named[0] != '.'
+                && named.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_')
+                ? named
+                : throw new NoBackupException($"'{named}' is not the id of a cluster: see holdfast backup list");
+        }
+
         IReadOnlyList<string> clusters = await ClustersAsync(store, cancellation);
         return clusters.Count == 1 ? clusters[0]
             : throw new NoBackupException(clusters.Count == 0
@@ -35,50 +52,110 @@ public sealed record BackupList(string Cluster, IReadOnlyList<BackupCopy> Copies
     {
         var clusters = new List<string>();
         string after = "";
-        while (await FirstAsync(store, after, cancellation) is { } name)
+        while (await store.ListAsync("", after, cancellation).FirstOrDefaultAsync(cancellation) is { } name)
         {
-            string cluster = name.Split('/')[0];
-            if (BackupNames.TimeOf(name) is not null)
+            if (name.Split('/') is not [var folder, _, ..])
             {
-                clusters.Add(cluster);
+                after = name;
+                continue;
             }
 
-            // What follows all names in the cluster's folder.
-            after = cluster + "0";
+            // The first name in the folder proves nothing: other programs leave files there, too.
+            if (await ManifestFiles.EnumerateAsync(store, folder, BackupKind.Pairs, from: null, cancellation).AnyAsync(cancellation))
+            {
+                clusters.Add(folder);
+            }
+
+            // '0' follows '/', so this skips the rest of the folder.
+            after = folder + "0";
         }
 
         return clusters;
     }
 
-    private static async Task<string?> FirstAsync(IBackupStore store, string after, CancellationToken cancellation)
-    {
-        await foreach (string name in store.ListAsync("", after, cancellation))
-        {
-            return name;
-        }
-
-        return null;
-    }
-
-    private static async Task<IReadOnlyList<BackupCopy>> DescribeAsync(IBackupStore store, string cluster, CancellationToken cancellation)
+    private static async Task<IReadOnlyList<BackupCopy>> ReadCopiesAsync(IBackupStore store, string cluster, CancellationToken cancellation)
     {
         HashSet<string?> good = [];
         foreach (NamedPart check in await ManifestFiles.ListAsync(store, cluster, BackupKind.Check, from: null, to: null, cancellation))
         {
-            good.Add((await ManifestFiles.ReadAsync(store, check.Name, cancellation)).Checked);
+            good.Add((await ManifestFiles.TryReadAsync(store, check.Name, cancellation))?.Checked);
         }
 
         var copies = new List<BackupCopy>();
-        DateTimeOffset? until = null;
-        foreach (NamedPart part in (await ManifestFiles.ListAsync(store, cluster, BackupKind.Pairs, from: null, to: null, cancellation)).AsEnumerable().Reverse())
+        DateTimeOffset? next = null;
+        foreach (NamedPart part
+            in Enumerable.Reverse(await ManifestFiles.ListAsync(store, cluster, BackupKind.Pairs, null, null, cancellation)))
         {
-            until ??= (await ManifestFiles.ListAsync(store, cluster, BackupKind.Changes, part.Time, to: null, cancellation)).LastOrDefault()?.Time ?? part.Time;
-            BackupManifest manifest = await ManifestFiles.ReadAsync(store, part.Name, cancellation);
-            copies.Add(new BackupCopy(part.Id, part.Time, until.Value, manifest.Count, manifest.Bytes, good.Contains(part.Id)));
-            until = part.Time;
+            if (await ManifestFiles.TryReadAsync(store, part.Name, cancellation) is not { IsForUndo: false } copy)
+            {
+                continue;
+            }
+
+            (BackupManifest? last, long bytes) = await MeasureAsync(store, cluster, part.Time, next, cancellation);
+            DateTimeOffset until = next
+                ?? (last is null ? part.Time : DateTimeOffset.FromUnixTimeMilliseconds(last.Time.ToUnixTimeMilliseconds()));
+            copies.Add(new BackupCopy(
+                part.Id, part.Time, until, last?.Keys ?? copy.Keys ?? copy.Count, copy.Bytes + bytes, good.Contains(part.Id)));
+            next = part.Time;
         }
 
         return copies;
+    }
+
+    /// <summary>The last part with changes in a range of time, and the bytes of all of them.</summary>
+    private static async Task<(BackupManifest? Last, long Bytes)> MeasureAsync(
+        IBackupStore store, string cluster, DateTimeOffset from, DateTimeOffset? to, CancellationToken cancellation)
+    {
+        DateTimeOffset recently = new[] { from, (to ?? DateTimeOffset.UtcNow) - TailLength }.Max();
+        List<NamedPart> tail = await ManifestFiles.ListAsync(store, cluster, BackupKind.Changes, recently, to, cancellation);
+        tail = tail.Count > 0 || recently == from
+            ? tail : await ManifestFiles.ListAsync(store, cluster, BackupKind.Changes, from, to, cancellation);
+        List<BackupManifest> newest = await ReadUntilTotalAsync(store, Enumerable.Reverse(tail).ToAsyncEnumerable(), cancellation);
+        if (newest is not [.., { TotalBytes: { } total } end])
+        {
+            return (newest.FirstOrDefault(), newest.Sum(static part => part.Bytes));
+        }
+
+        List<BackupManifest> oldest = await ReadUntilTotalAsync(
+            store, ManifestFiles.EnumerateAsync(store, cluster, BackupKind.Changes, from, cancellation), cancellation);
+        long before = oldest is [.., { TotalBytes: { } first } start] ? first - start.Bytes : 0;
+        return (newest[0], Math.Max(total - before, end.Bytes));
+    }
+
+    private static async Task<List<BackupManifest>> ReadUntilTotalAsync(
+        IBackupStore store, IAsyncEnumerable<NamedPart> parts, CancellationToken cancellation)
+    {
+        var read = new List<BackupManifest>();
+        await foreach (NamedPart part in parts.Take(MaxPartsPerEnd))
+        {
+            if (await ManifestFiles.TryReadAsync(store, part.Name, cancellation) is { IsForUndo: false } manifest)
+            {
+                read.Add(manifest);
+                if (manifest.TotalBytes is not null)
+                {
+                    break;
+                }
+            }
+        }
+
+        return read;
+    }
+
+    private static async Task<IReadOnlyList<RestorePoint>> ReadPointsAsync(
+        IBackupStore store, string cluster, CancellationToken cancellation)
+    {
+        IEnumerable<NamedPart> recent =
+            (await ManifestFiles.ListAsync(store, cluster, BackupKind.Points, from: null, to: null, cancellation))
+            .GroupBy(static point => BackupNames.CauseOf(point.Id), StringComparer.Ordinal)
+            .SelectMany(static ofCause => ofCause.TakeLast(MaxPointsPerCause))
+            .OrderByDescending(static point => point.Time);
+        RestorePoint?[] points = await Task.WhenAll(recent.Select(async named =>
+            await ManifestFiles.TryReadAsync(store, named.Name, cancellation) is { Point: { } point } manifest
+                ? new RestorePoint(
+                    BackupNames.PointName(named.Id), BackupNames.CauseOf(named.Id), point.Scope, manifest.Time, manifest.Keys,
+                    point.IsExact)
+                : null));
+        return [.. points.OfType<RestorePoint>()];
     }
 }
 
@@ -86,7 +163,16 @@ public sealed record BackupList(string Cluster, IReadOnlyList<BackupCopy> Copies
 /// <param name="Id">Its id.</param>
 /// <param name="Time">When it began.</param>
 /// <param name="Until">The next copy, or the last moment at which something had changed.</param>
-/// <param name="Pairs">How many pairs it has.</param>
-/// <param name="Bytes">The bytes of its files.</param>
+/// <param name="Pairs">The number of keys at that last moment. For backups of older versions: in the copy.</param>
+/// <param name="Bytes">The bytes of the copy and the changes.</param>
 /// <param name="IsChecked">Whether it was read back, and is whole.</param>
 public sealed record BackupCopy(string Id, DateTimeOffset Time, DateTimeOffset Until, long Pairs, long Bytes, bool IsChecked);
+
+/// <summary>A named restore point.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Cause">What it precedes: <c>flushall</c>, <c>flushdb</c>, <c>clear</c> or <c>restore</c>.</param>
+/// <param name="Scope">The database or prefix that was deleted; else empty.</param>
+/// <param name="Time">The time of the state that it restores.</param>
+/// <param name="Keys">The number of keys in the cluster then; null when it isn't known.</param>
+/// <param name="IsExact">False when it lacks the last writes before the deletion.</param>
+public sealed record RestorePoint(string Name, string Cause, string Scope, DateTimeOffset Time, long? Keys, bool IsExact);

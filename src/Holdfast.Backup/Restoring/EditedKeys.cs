@@ -19,7 +19,7 @@ internal sealed class EditedKeys
         ReadOnlySpan<byte> rest = read.Block.Changes.Span;
         while (!read.IsCopy && ChangeItem.TryRead(ref rest, out ChangeItem change))
         {
-            if (change.Revision.Value <= read.After || (change.Kind != ChangeKind.Edit && _stories.Count == 0))
+            if (!read.Includes(change) || (change.Kind != ChangeKind.Edit && _stories.Count == 0))
             {
                 continue;
             }
@@ -44,7 +44,10 @@ internal sealed class EditedKeys
 
         ulong revision = change.Revision.Value;
         EditScope scope = EditScopes.Of(change);
-        if (scope == EditScope.Untold || revision < story.Begin || (scope == EditScope.Part ? revision != story.Reached : revision <= story.Reached))
+
+        // A collection that was read whole has the revision of its last step, which must not take its place.
+        bool isSuperseded = scope == EditScope.Step ? revision <= story.Begin : revision < story.Begin;
+        if (scope == EditScope.Untold || isSuperseded || (scope == EditScope.Part ? revision != story.Reached : revision <= story.Reached))
         {
             return false;
         }

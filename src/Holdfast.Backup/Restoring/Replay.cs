@@ -8,22 +8,29 @@ namespace Holdfast.Backup.Restoring;
 /// <summary>Some changes on the way to a moment.</summary>
 /// <param name="Block">The changes.</param>
 /// <param name="After">Only those with a later revision count: the others came before, or are of keys that were all deleted later.</param>
+/// <param name="Through">Only those up to this revision count: the restore may end inside a part.</param>
 /// <param name="IsCopy">Whether they are of the copy of all pairs.</param>
 /// <param name="Done">How many files have been read.</param>
-internal readonly record struct ReplayedBlock(DataBlock Block, ulong After, bool IsCopy, int Done);
+internal readonly record struct ReplayedBlock(DataBlock Block, ulong After, ulong Through, bool IsCopy, int Done)
+{
+    /// <summary>Whether a change of the block counts.</summary>
+    public bool Includes(in ChangeItem change) => change.Revision.Value > After && change.Revision.Value <= Through;
+}
 
-/// <summary>Reads what a moment is restored from, in the order in which it is to be carried out.</summary>
+/// <summary>Reads what a moment is restored from.</summary>
 internal static class Replay
 {
-    /// <summary>Reads it.</summary>
+    /// <summary>Reads the copy and the changes, in the order in which they are applied or with the copy last.</summary>
     /// <exception cref="DamagedBackupException">A file isn't whole.</exception>
-    public static async IAsyncEnumerable<ReplayedBlock> ReadAsync(IBackupStore store, RestorePlan plan, [EnumeratorCancellation] CancellationToken cancellation)
+    public static async IAsyncEnumerable<ReplayedBlock> ReadAsync(
+        IBackupStore store, RestorePlan plan, bool copyLast, [EnumeratorCancellation] CancellationToken cancellation)
     {
         ulong[] flushed = plan.Flushed;
         ulong[] reached = new ulong[flushed.Length];
         int done = 0;
-        foreach (ReadPart part in plan.Parts)
+        foreach (ReadPart part in copyLast ? plan.Changes.Append(plan.Copy) : plan.Parts)
         {
+            bool isCopy = part.Manifest.Kind == BackupKind.Pairs;
             long count = 0;
             foreach (BackupFile file in part.Manifest.Files)
             {
@@ -31,7 +38,11 @@ internal static class Replay
                 foreach (DataBlock block in await DataReader.ReadAsync(store, file, cancellation))
                 {
                     count += CountOf(block, file);
-                    yield return new ReplayedBlock(block, Math.Max(flushed[block.Partition], reached[block.Partition]), part.Manifest.Kind == BackupKind.Pairs, done);
+                    int partition = block.Partition;
+                    yield return isCopy
+                        ? new ReplayedBlock(block, flushed[partition], ulong.MaxValue, IsCopy: true, done)
+                        : new ReplayedBlock(
+                            block, Math.Max(flushed[partition], reached[partition]), part.Manifest.To[partition], IsCopy: false, done);
                 }
             }
 
@@ -40,7 +51,7 @@ internal static class Replay
                 throw new DamagedBackupException(part.Part.Name, $"its files hold {count} changes, and it tells of {part.Manifest.Count}");
             }
 
-            reached = part.Manifest.Kind == BackupKind.Changes ? [.. part.Manifest.To] : reached;
+            reached = isCopy ? reached : [.. part.Manifest.To];
         }
     }
 

@@ -9,6 +9,12 @@ public sealed record RestoreOptions
     /// <summary>The newest moment up to this time; null for the newest one of all.</summary>
     public DateTimeOffset? At { get; init; }
 
+    /// <summary>A named restore point, instead of a time.</summary>
+    public string? Point { get; init; }
+
+    /// <summary>Whether to report what would happen, and change nothing.</summary>
+    public bool IsDryRun { get; init; }
+
     /// <summary>The keys that begin with this; empty for all.</summary>
     public ReadOnlyMemory<byte> Prefix { get; init; }
 
@@ -21,10 +27,3 @@ public sealed record RestoreOptions
     /// <summary>Whether the users, and the cluster's name and label, are restored, too.</summary>
     public bool WithSettings { get; init; }
 }
-
-/// <summary>What was restored.</summary>
-/// <param name="Cluster">The cluster that the backup is of.</param>
-/// <param name="Time">The moment: all that was acknowledged before is there.</param>
-/// <param name="Written">How many puts and deletions were made.</param>
-/// <param name="Users">How many users were restored.</param>
-public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Written, int Users);

@@ -1,6 +1,5 @@
 using Holdfast.Api;
 using Holdfast.Backup.Format;
-using Holdfast.Backup.Stores;
 
 namespace Holdfast.Backup.Restoring;
 
@@ -14,12 +13,13 @@ internal sealed record ReadPart(NamedPart Part, BackupManifest Manifest)
 }
 
 /// <summary>What a moment is restored from: a copy of all pairs, and the changes that follow it up to there.</summary>
-internal sealed class RestorePlan
+internal sealed record RestorePlan
 {
-    /// <summary>By so much the clocks of nodes that take backups may differ.</summary>
-    private static readonly TimeSpan ClocksApart = TimeSpan.FromMinutes(1);
-
-    private RestorePlan(ReadPart copy, IReadOnlyList<ReadPart> changes) => (Copy, Changes) = (copy, changes);
+    private RestorePlan(ReadPart copy, IReadOnlyList<ReadPart> changes)
+    {
+        (Copy, Changes) = (copy, changes);
+        Time = Parts.Max(static part => part.Manifest.Time);
+    }
 
     /// <summary>The copy.</summary>
     public ReadPart Copy { get; }
@@ -28,7 +28,13 @@ internal sealed class RestorePlan
     public IReadOnlyList<ReadPart> Changes { get; }
 
     /// <summary>The moment: all that was acknowledged before is restored.</summary>
-    public DateTimeOffset Time => Parts.Max(static part => part.Manifest.Time);
+    public DateTimeOffset Time { get; init; }
+
+    /// <summary>The name of the restore point; null for a plan that was chosen by time.</summary>
+    public string? Point { get; init; }
+
+    /// <summary>See <see cref="BackupPoint.IsExact"/>.</summary>
+    public bool IsExact { get; init; } = true;
 
     /// <summary>The revisions of the cluster at that moment.</summary>
     public IReadOnlyList<ulong> Positions => Parts.Last().Manifest.To;
@@ -45,31 +51,6 @@ internal sealed class RestorePlan
     /// <summary>All of it, in the order in which it is to be read.</summary>
     public IEnumerable<ReadPart> Parts => Changes.Prepend(Copy);
 
-    /// <summary>Finds what the newest moment up to a time can be restored from.</summary>
-    /// <param name="store">The backups.</param>
-    /// <param name="cluster">The cluster that they are of.</param>
-    /// <param name="at">The time; null for the newest moment.</param>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="DamagedBackupException">A manifest that is needed is damaged.</exception>
-    /// <exception cref="NoBackupException">There is nothing to restore.</exception>
-    public static async Task<RestorePlan> FindAsync(IBackupStore store, string cluster, DateTimeOffset? at, CancellationToken cancellation)
-    {
-        List<NamedPart> copies = await ManifestFiles.ListAsync(store, cluster, BackupKind.Pairs, from: null, at, cancellation);
-        foreach (NamedPart copy in copies.AsEnumerable().Reverse())
-        {
-            var read = new ReadPart(copy, await ManifestFiles.ReadAsync(store, copy.Name, cancellation));
-            List<NamedPart> changes = await ManifestFiles.ListAsync(store, cluster, BackupKind.Changes, copy.Time - ClocksApart, at, cancellation);
-            if (Follow(read, await ReadAllAsync(store, changes, cancellation)) is { } plan)
-            {
-                return plan;
-            }
-        }
-
-        throw new NoBackupException(at is { } time
-            ? $"{store.Place} has no whole backup of cluster {cluster} from {time:u} or before"
-            : $"{store.Place} has no whole backup of cluster {cluster}");
-    }
-
     /// <summary>
     /// The changes that go on where the copy or others end, as far as they come; null when that is before the copy's end. Several nodes may have written the same ones,
     /// to other moments.
@@ -78,42 +59,21 @@ internal sealed class RestorePlan
     {
         ulong[] reached = [.. copy.Manifest.From];
         var taken = new List<ReadPart>();
-        int usable = IsUpTo(copy.Manifest.To, reached) ? 0 : -1;
 
         // Moments follow each other, so their revisions rise together, whatever the clocks of the nodes said.
-        foreach (ReadPart next in changes.OrderBy(static part => part.Manifest.To.Aggregate(0UL, static (sum, position) => sum + position)).ThenBy(static part => part.Id, StringComparer.Ordinal))
+        foreach (ReadPart next in changes
+            .OrderBy(static part => part.Manifest.To.Aggregate(0UL, static (sum, position) => sum + position))
+            .ThenBy(static part => part.Manifest.Time))
         {
-            if (IsUpTo(next.Manifest.To, reached) && !IsUpTo(reached, next.Manifest.To))
+            // A part that starts too late isn't the end: a longer one of another writer may bridge the gap.
+            if (reached.AreUpTo(next.Manifest.To) && next.Manifest.From.AreUpTo(reached))
             {
-                // It was before.
-                continue;
+                taken.Add(next);
+                reached = [.. next.Manifest.To];
             }
-
-            if (!IsUpTo(next.Manifest.From, reached))
-            {
-                // Something is missing in between.
-                break;
-            }
-
-            taken.Add(next);
-            reached = [.. next.Manifest.To];
-            usable = IsUpTo(copy.Manifest.To, reached) ? taken.Count : usable;
         }
 
-        return usable >= 0 ? new RestorePlan(copy, taken[..usable]) : null;
-    }
-
-    private static bool IsUpTo(IReadOnlyList<ulong> positions, IReadOnlyList<ulong> others) => positions.Zip(others).All(static pair => pair.First <= pair.Second);
-
-    private static async Task<IReadOnlyList<ReadPart>> ReadAllAsync(IBackupStore store, IEnumerable<NamedPart> parts, CancellationToken cancellation)
-    {
-        var read = new List<ReadPart>();
-        foreach (NamedPart[] some in parts.Chunk(16))
-        {
-            read.AddRange(await Task.WhenAll(some.Select(async part => new ReadPart(part, await ManifestFiles.ReadAsync(store, part.Name, cancellation)))));
-        }
-
-        return read;
+        return copy.Manifest.To.AreUpTo(reached) ? new RestorePlan(copy, taken) : null;
     }
 }
 

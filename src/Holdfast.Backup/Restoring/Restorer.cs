@@ -14,9 +14,13 @@ namespace Holdfast.Backup.Restoring;
 internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeProvider clock, IProgress<BackupProgress> progress)
 {
     private const int SessionKeyBytes = 32;
+    private const int CountStep = 10_000;
 
     private readonly ClusterCalls _calls = new(cluster, clock);
     private readonly EditedKeys _edited = new();
+
+    /// <summary>Runs after all checks and before the first change. It gets the expected result, and may add to it.</summary>
+    public Func<RestoreResult, Task<RestoreResult>> BeforeChange { get; init; } = Task.FromResult;
 
     /// <summary>Restores what the options say.</summary>
     /// <exception cref="DamagedBackupException">A file isn't whole. Nothing was changed.</exception>
@@ -24,11 +28,32 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     /// <exception cref="BackupRefusedException">The cluster can't take it.</exception>
     public async Task<RestoreResult> RunAsync(RestoreOptions options, CancellationToken cancellation)
     {
-        string source = options.Cluster ?? await BackupList.FindClusterAsync(store, cancellation);
-        RestorePlan plan = await SoundPlans.FindAsync(store, source, options.At, keys: null, _edited, progress, cancellation);
+        string source = await BackupList.FindClusterAsync(store, options.Cluster, cancellation);
         var place = new RestoredKeys(options);
-        await MakeRoomAsync(place, options, cancellation);
+        var keys = new KeyCounter(place, clock.GetUtcNow());
+        RestorePlan plan = await SoundPlans.FindAsync(store, source, options, keys, _edited, progress, cancellation);
+        long inTheWay = await SumAsync(partition => CountAsync(partition, place, stopAtFirst: !options.Replaces, cancellation));
+        if (inTheWay > 0 && !options.Replaces)
+        {
+            throw new BackupRefusedException(new Fault(
+                FaultCode.AlreadyExists,
+                Outcome.NotApplied,
+                "there are keys where the restored ones go: restore beside them with --into, or delete them first with --replace"));
+        }
 
+        IReadOnlyList<UserChange> users = (options.WithSettings ? plan.Users?.Users : null) ?? [];
+        var result = new RestoreResult(source, plan.Time, keys.Count, inTheWay, [.. users.Select(static user => user.Name)])
+        {
+            Point = plan.Point,
+            IsExact = plan.IsExact,
+        };
+        if (options.IsDryRun)
+        {
+            return result;
+        }
+
+        result = await BeforeChange(result);
+        long deleted = options.Replaces ? await SumAsync(partition => ClearAsync(partition, place, cancellation)) : 0;
         if (source != cluster.View.Id)
         {
             // Whoever remembers a revision of the old cluster, as a condition or in a cache, must not find it here with another value.
@@ -41,42 +66,43 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             await RestoreLibrariesAsync(libraries, cancellation);
         }
 
-        int users = 0;
         if (options.WithSettings)
         {
             await RestoreNameAsync(plan.Parts.Last().Manifest, cancellation);
-            users = plan.Users is { } known ? await RestoreUsersAsync(known, cancellation) : 0;
+            await RestoreUsersAsync(users, cancellation);
         }
 
-        return new RestoreResult(source, plan.Time, written, users);
+        return result with { Written = written, Deleted = deleted };
     }
+
+    private async Task<long> SumAsync(Func<PartitionId, Task<long>> work) =>
+        (await Task.WhenAll(Enumerable.Range(0, _calls.Partitions).Select(partition => work(new PartitionId((uint)partition))))).Sum();
 
     private Task RaiseRevisionsAsync(ulong revision, CancellationToken cancellation) => _calls.AskAllAsync(
         partition => new Request { Operation = Operation.RaiseRevision, Partition = partition, Revision = new Revision(revision) }, static _ => true, cancellation);
 
-    private async Task MakeRoomAsync(RestoredKeys place, RestoreOptions options, CancellationToken cancellation)
+    /// <summary>Counts the keys of a partition that are where the restored ones go.</summary>
+    private async Task<long> CountAsync(PartitionId partition, RestoredKeys place, bool stopAtFirst, CancellationToken cancellation)
     {
-        for (int partition = 0; partition < _calls.Partitions; partition++)
+        byte[] range = CountedKeys.Write(place.End);
+        byte[] start = place.Start;
+        long count = 0;
+        do
         {
-            var id = new PartitionId((uint)partition);
-            if (options.Replaces)
-            {
-                await ClearAsync(id, place, cancellation);
-                continue;
-            }
-
-            byte[] first = await _calls.AskAsync(
-                new Request { Operation = Operation.List, Flags = RequestFlags.KeysOnly, Partition = id, Key = place.Start, Value = place.End, Argument = 1 }, cancellation);
-            if (ClusterCalls.ReplyOf(first).Number > 0)
-            {
-                throw new BackupRefusedException(new Fault(
-                    FaultCode.AlreadyExists, Outcome.NotApplied, "there are keys where the restored ones go: restore beside them with --into, or delete them first with --replace"));
-            }
+            byte[] answer = await _calls.AskAsync(
+                new Request { Operation = Operation.CountRange, Partition = partition, Key = start, Value = range, Argument = CountStep },
+                cancellation);
+            bool isRead = KeyTally.TryRead(ClusterCalls.ReplyOf(answer).Payload, out KeyTally tally);
+            Invariant.Require(isRead, "a count replies with a tally");
+            (count, start) = (count + tally.Keys, tally.Next);
         }
+        while (start.Length > 0 && !(stopAtFirst && count > 0));
+        return count;
     }
 
-    private async Task ClearAsync(PartitionId partition, RestoredKeys place, CancellationToken cancellation)
+    private async Task<long> ClearAsync(PartitionId partition, RestoredKeys place, CancellationToken cancellation)
     {
+        long deleted = 0;
         byte[] start = place.Start;
         Revision bound = default;
         bool more;
@@ -87,17 +113,19 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             Reply reply = ClusterCalls.ReplyOf(answer);
             more = (reply.Flags & ReplyFlags.More) != ReplyFlags.None;
             (start, bound) = (reply.Payload.ToArray(), reply.Revision);
+            deleted += reply.Number;
         }
         while (more);
+        return deleted;
     }
 
     private async Task<long> WriteAsync(RestorePlan plan, RestoredKeys place, CancellationToken cancellation)
     {
         PartitionWriter[] writers = [.. Enumerable.Range(0, _calls.Partitions).Select(_ => new PartitionWriter(_calls, clock))];
         int all = plan.Parts.Sum(static part => part.Manifest.Files.Count);
-        await foreach (ReplayedBlock read in Replay.ReadAsync(store, plan, cancellation))
+        await foreach (ReplayedBlock read in Replay.ReadAsync(store, plan, copyLast: false, cancellation))
         {
-            await WriteAsync(read.Block.Changes, read.After, place, writers, cancellation);
+            await WriteAsync(read, place, writers, cancellation);
             progress.Report(new BackupProgress("restoring", read.Done, all, "files"));
         }
 
@@ -105,12 +133,13 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         return writers.Sum(static writer => writer.Count);
     }
 
-    private async Task WriteAsync(ReadOnlyMemory<byte> changes, ulong after, RestoredKeys place, PartitionWriter[] writers, CancellationToken cancellation)
+    private async Task WriteAsync(ReplayedBlock read, RestoredKeys place, PartitionWriter[] writers, CancellationToken cancellation)
     {
+        ReadOnlyMemory<byte> changes = read.Block.Changes;
         while (!changes.IsEmpty)
         {
             // Until a writer has to wait for the cluster.
-            changes = changes[^Take(changes.Span, after, place, writers, out PartitionWriter? full)..];
+            changes = changes[^Take(changes.Span, read, place, writers, out PartitionWriter? full)..];
             if (full is not null)
             {
                 await full.SendAsync(cancellation);
@@ -118,12 +147,13 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
     }
 
-    private int Take(ReadOnlySpan<byte> changes, ulong after, RestoredKeys place, PartitionWriter[] writers, out PartitionWriter? full)
+    private int Take(
+        ReadOnlySpan<byte> changes, in ReplayedBlock read, RestoredKeys place, PartitionWriter[] writers, out PartitionWriter? full)
     {
         full = null;
         while (full is null && ChangeItem.TryRead(ref changes, out ChangeItem change))
         {
-            if (change.Revision.Value > after && place.NameOf(change.Key) is { } name && _edited.Counts(ref change))
+            if (read.Includes(change) && place.NameOf(change.Key) is { } name && _edited.Counts(ref change))
             {
                 PartitionWriter writer = writers[cluster.PartitionOf(name)];
                 full = writer.Add(name, change) ? writer : null;
@@ -147,16 +177,14 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         await _calls.AskAsync(new Request { Operation = Operation.SetLibraries, Value = change }, cancellation);
     }
 
-    private async Task<int> RestoreUsersAsync(BackupUsers users, CancellationToken cancellation)
+    private async Task RestoreUsersAsync(IReadOnlyList<UserChange> users, CancellationToken cancellation)
     {
         // The one who may do everything comes first: in a cluster with users somebody must be able to make the next.
-        foreach (UserChange user in users.Users.OrderByDescending(static user => user.Rules.Contains("+@all")))
+        foreach (UserChange user in users.OrderByDescending(static user => user.Rules.Contains("+@all")))
         {
             UserChange asked = user with { AskedMs = clock.GetUtcNow().ToUnixTimeMilliseconds(), SessionKey = RandomNumberGenerator.GetBytes(SessionKeyBytes) };
             byte[] change = JsonSerializer.SerializeToUtf8Bytes(asked, UserJson.Default.UserChange);
             await _calls.AskAsync(new Request { Operation = Operation.SetUser, Value = change }, cancellation);
         }
-
-        return users.Users.Count;
     }
 }

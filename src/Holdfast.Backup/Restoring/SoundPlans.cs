@@ -6,25 +6,29 @@ namespace Holdfast.Backup.Restoring;
 /// <summary>Finds what a moment is restored from, and reads all of it before anything is changed.</summary>
 internal static class SoundPlans
 {
-    /// <summary>The plan for the newest moment up to a time.</summary>
+    /// <summary>The plan for the restore point or the time that the options name.</summary>
     /// <exception cref="DamagedBackupException">A file isn't whole: the message names it, and the newest moment before that is.</exception>
     public static async Task<RestorePlan> FindAsync(
-        IBackupStore store, string cluster, DateTimeOffset? at, LoadedKeys? keys, EditedKeys? edited, IProgress<BackupProgress>? progress, CancellationToken cancellation)
+        IBackupStore store, string cluster, RestoreOptions options, KeyCounter? keys, EditedKeys? edited,
+        IProgress<BackupProgress>? progress, CancellationToken cancellation)
     {
+        var finder = new PlanFinder(store, cluster);
         DamagedBackupException? damage = null;
+        DateTimeOffset? writtenBy = null;
         while (true)
         {
             RestorePlan plan;
             try
             {
-                plan = await RestorePlan.FindAsync(store, cluster, at, cancellation);
+                plan = await (writtenBy is { } bound
+                    ? finder.FindWrittenByAsync(bound, cancellation) : FindAsync(finder, options, cancellation));
                 await BackupCheck.RunAsync(store, plan, keys, edited, stints: null, progress, cancellation);
             }
             catch (DamagedBackupException found) when (BackupNames.TimeOf(found.File) is { } time && !found.IsOffer)
             {
                 // What is older doesn't need it.
                 damage ??= found;
-                at = time.AddMilliseconds(-1);
+                writtenBy = time.AddMilliseconds(-1);
                 continue;
             }
             catch (NoBackupException) when (damage is not null)
@@ -37,4 +41,9 @@ internal static class SoundPlans
                 : throw new DamagedBackupException(damage.File, $"{damage.Why}; the newest moment without it is {plan.Time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}: restore that with --at") { IsOffer = true };
         }
     }
+
+    private static async Task<RestorePlan> FindAsync(PlanFinder finder, RestoreOptions options, CancellationToken cancellation) =>
+        options.Point is { } name ? await finder.FindPointAsync(name, cancellation)
+        : (options.At is { } at ? await finder.FindPointAtAsync(at, cancellation) : null)
+            ?? await finder.FindAsync(options.At, cancellation);
 }

@@ -14,13 +14,13 @@ public static class BackupStores
         {
             string[] parts = place[S3.Length..].Split('/', 2);
             return parts[0].Length > 0
-                ? new S3Store(parts[0], parts.Length > 1 ? parts[1].Trim('/') : "")
+                ? new S3Store(parts[0], parts.Length > 1 ? parts[1].Trim('/') : "", StoreTimeouts.Default)
                 : throw new BackupStoreException($"'{place}' names no bucket: write s3://BUCKET/FOLDER");
         }
 
         string folder = place.StartsWith(File, StringComparison.OrdinalIgnoreCase) ? Uri.UnescapeDataString(place[File.Length..]) : place;
         return folder.Contains("://", StringComparison.Ordinal) ? throw new BackupStoreException($"backups go to a folder or to s3://BUCKET/FOLDER, not to '{place}'")
-            : Path.IsPathFullyQualified(folder) ? new FolderStore(folder)
+            : Path.IsPathFullyQualified(folder) ? new FolderStore(folder, StoreTimeouts.Default)
             : throw new BackupStoreException($"'{place}' depends on where the program was started: name the folder from the root on");
     }
 }

@@ -2,56 +2,59 @@ using System.Runtime.CompilerServices;
 
 namespace Holdfast.Backup.Stores;
 
-/// <summary>Backups in a folder, which is best on another machine or disk.</summary>
-internal sealed class FolderStore(string root) : IBackupStore
+/// <summary>Backups in a folder, which is best on another machine or disk. Only the node's user can read what it creates there.</summary>
+internal sealed class FolderStore(string root, StoreTimeouts timeouts) : IBackupStore
 {
     private const string Unfinished = ".tmp";
+    private const int ClusterIdLength = 32;
+    private const int PageLength = 1_000;
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <inheritdoc/>
     public string Place => root;
 
     /// <inheritdoc/>
-    public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation) => TryAsync(async () =>
+    public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation) => RunAsync(deadline =>
     {
+        deadline.AllowFor(content.Length);
         string path = PathOf(name);
-        CreateFolder(Path.GetDirectoryName(path)!);
-        string unfinished = path + Unfinished;
-        await using (var file = new FileStream(unfinished, FileMode.Create, FileAccess.Write, FileShare.None, bufferSize: 0))
-        {
-            await file.WriteAsync(content, cancellation);
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(unfinished, path);
+        string folder = Path.GetDirectoryName(path)!;
+        CreateFolder(folder);
+        WriteAndRename(path, content.Span);
+        DirectorySync.Run(folder);
         return true;
-    });
+    }, cancellation);
 
     /// <inheritdoc/>
-    public Task<byte[]?> ReadAsync(string name, CancellationToken cancellation) => TryAsync(async () =>
+    public Task<byte[]?> ReadAsync(string name, CancellationToken cancellation) => RunAsync(deadline =>
     {
         try
         {
-            return await File.ReadAllBytesAsync(PathOf(name), cancellation);
+            deadline.AllowFor(new FileInfo(PathOf(name)).Length);
+            return File.ReadAllBytes(PathOf(name));
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
             return null;
         }
-    });
+    }, cancellation);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<string> ListAsync(string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        string[] names = await TryAsync(() => Task.FromResult(NamesBelow(folder)));
-        foreach (string name in names.Where(name => string.CompareOrdinal(name, after) > 0))
+        // In pages, so that a caller that stops early doesn't pay for the whole tree.
+        IEnumerator<string[]> pages = Walk(folder, after).Chunk(PageLength).GetEnumerator();
+        while (await RunAsync(_ => pages.MoveNext(), cancellation))
         {
-            cancellation.ThrowIfCancellationRequested();
-            yield return name;
+            foreach (string name in pages.Current)
+            {
+                yield return name;
+            }
         }
     }
 
     /// <inheritdoc/>
-    public Task DeleteAsync(string name, CancellationToken cancellation) => TryAsync(() =>
+    public Task DeleteAsync(string name, CancellationToken cancellation) => RunAsync(_ =>
     {
         string path = PathOf(name);
         if (File.Exists(path))
@@ -59,67 +62,127 @@ internal sealed class FolderStore(string root) : IBackupStore
             File.Delete(path);
         }
 
-        // A folder in the store is no more than a part of names: it goes with its last file.
-        for (string? folder = Path.GetDirectoryName(path); folder is not null && folder.Length > root.Length && Directory.Exists(folder); folder = Path.GetDirectoryName(folder))
+        // The folder of a part's data files goes with its last file. Folders above it stay: other writers may be using them.
+        if (name.Split('/').Length > 3)
         {
-            if (Directory.EnumerateFileSystemEntries(folder).Any())
-            {
-                break;
-            }
-
-            Directory.Delete(folder);
+            DeleteIfEmpty(Path.GetDirectoryName(path)!);
         }
 
-        return Task.FromResult(true);
-    });
+        return true;
+    }, cancellation);
 
-    /// <summary>What is new is for the program's own user alone: backups hold all keys.</summary>
+    private static void WriteAndRename(string path, ReadOnlySpan<byte> content)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 0 };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = OwnerOnly;
+        }
+
+        string unfinished = path + Unfinished;
+        try
+        {
+            using (var file = new FileStream(unfinished, options))
+            {
+                file.Write(content);
+                file.Flush(flushToDisk: true);
+            }
+
+            File.Move(unfinished, path);
+        }
+        catch (IOException) when (File.Exists(unfinished))
+        {
+            // On a full disk each retry would leave another one behind.
+            File.Delete(unfinished);
+            throw;
+        }
+    }
+
     private static void CreateFolder(string path)
     {
-        if (Directory.Exists(path))
+        if (Directory.Exists(path) || Path.GetDirectoryName(path) is not { } parent)
         {
             return;
         }
 
-        if (Path.GetDirectoryName(path) is { } parent)
-        {
-            CreateFolder(parent);
-        }
-
+        CreateFolder(parent);
         if (OperatingSystem.IsWindows())
         {
             Directory.CreateDirectory(path);
         }
         else
         {
-            Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
+        }
+
+        DirectorySync.Run(parent);
+    }
+
+    private static void DeleteIfEmpty(string folder)
+    {
+        try
+        {
+            Directory.Delete(folder);
+        }
+        catch (IOException)
+        {
+            // It has more files, or a concurrent deletion removed it.
         }
     }
 
-    private string[] NamesBelow(string folder)
+    /// <summary>Whether a backup could have this name, unlike <c>lost+found</c>, <c>.snapshot</c> or <c>@eaDir</c>.</summary>
+    private static bool IsPlain(string name) =>
+        name[0] != '.' && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-');
+
+    /// <summary>Whether a folder is that of a cluster, or inside one.</summary>
+    private static bool IsInCluster(string folder) =>
+        folder.IndexOf('/', StringComparison.Ordinal) == ClusterIdLength && folder[..ClusterIdLength].All(char.IsAsciiHexDigitLower);
+
+    private IEnumerable<string> Walk(string folder, string after)
     {
-        string path = PathOf(folder);
-        if (!Directory.Exists(path))
+        foreach (string name in EntriesOf(folder, after))
+        {
+            foreach (string file in name.EndsWith('/') ? Walk(name, after) : [name])
+            {
+                yield return file;
+            }
+        }
+    }
+
+    /// <summary>
+    /// The sorted entries of a folder that are or may contain names after <paramref name="after"/>. Folders end in a slash.
+    /// </summary>
+    private string[] EntriesOf(string folder, string after)
+    {
+        try
+        {
+            return [.. new DirectoryInfo(PathOf(folder)).EnumerateFileSystemInfos()
+                .Where(static entry => IsPlain(entry.Name) && !entry.Name.EndsWith(Unfinished, StringComparison.Ordinal))
+                .Select(entry => folder + entry.Name + (entry is DirectoryInfo ? "/" : ""))
+                .Where(name => string.CompareOrdinal(name, after) > 0
+                    || (name.EndsWith('/') && after.StartsWith(name, StringComparison.Ordinal)))
+                .Order(StringComparer.Ordinal)];
+        }
+        catch (DirectoryNotFoundException)
         {
             return [];
         }
-
-        string[] names = [.. Directory.EnumerateFiles(path, "*", SearchOption.AllDirectories)
-            .Where(file => !file.EndsWith(Unfinished, StringComparison.Ordinal))
-            .Select(file => Path.GetRelativePath(root, file).Replace(Path.DirectorySeparatorChar, '/'))];
-        Array.Sort(names, StringComparer.Ordinal);
-        return names;
+        catch (UnauthorizedAccessException) when (folder.Length > 0 && !IsInCluster(folder))
+        {
+            // Another program's folder. One of a cluster is reported, or its backups would seem to be missing.
+            return [];
+        }
     }
 
     private string PathOf(string name) => Path.Combine(root, name.Replace('/', Path.DirectorySeparatorChar));
 
-    private async Task<T> TryAsync<T>(Func<Task<T>> work)
+    private async Task<T> RunAsync<T>(Func<StoreDeadline, T> request, CancellationToken cancellation)
     {
         try
         {
-            return await work();
+            return await timeouts.RunAsync(deadline => Task.FromResult(request(deadline)), cancellation);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or TimeoutException)
         {
             throw new BackupStoreException($"can't use {root}: {failure.Message}", failure);
         }

@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -6,42 +8,55 @@ using Amazon.S3.Model;
 namespace Holdfast.Backup.Stores;
 
 /// <summary>
-/// Backups in an S3-compatible store. Who may write there, the region and the address of a store other than Amazon's come from where AWS' own tools take them, such
-/// as <c>AWS_ACCESS_KEY_ID</c>, <c>AWS_REGION</c> and <c>AWS_ENDPOINT_URL_S3</c>.
+/// Backups in an S3-compatible store. Credentials, the region and the address of a store other than Amazon's come from where AWS' own tools
+/// take them, such as <c>AWS_ACCESS_KEY_ID</c>, <c>AWS_REGION</c> and <c>AWS_ENDPOINT_URL_S3</c>.
 /// </summary>
-internal sealed class S3Store : IBackupStore
+internal sealed class S3Store(string bucket, string prefix, StoreTimeouts timeouts) : IBackupStore
 {
-    private readonly Lazy<AmazonS3Client> _client;
-    private readonly string _bucket;
-    private readonly string _before;
+    /// <summary>All requests are idempotent, and one lost reply shouldn't end a copy that has run for hours.</summary>
+    private const int MaxAttempts = 2;
 
-    public S3Store(string bucket, string prefix)
+    private readonly string _before = prefix.Length == 0 ? "" : prefix + "/";
+    private volatile AmazonS3Client? _client;
+
+    /// <inheritdoc/>
+    public string Place { get; } = $"s3://{bucket}/{prefix}".TrimEnd('/');
+
+    /// <inheritdoc/>
+    [SuppressMessage("Security", "CA5351", Justification = "S3 defines the header; manifests use SHA-256.")]
+    public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
     {
-        _bucket = bucket;
-        _before = prefix.Length == 0 ? "" : prefix + "/";
-        Place = $"s3://{bucket}/{prefix}".TrimEnd('/');
-        _client = new Lazy<AmazonS3Client>(Connect);
+        // An abandoned attempt may outlive the caller's buffer.
+        byte[] bytes = content.ToArray();
+
+        // Buckets with Object Lock require a checksum, and this is the one that all stores know.
+        string md5 = Convert.ToBase64String(MD5.HashData(bytes));
+        return RunAsync(async (client, deadline) =>
+        {
+            deadline.AllowFor(bytes.Length);
+            using var stream = new MemoryStream(bytes, writable: false);
+            var request = new PutObjectRequest
+            {
+                BucketName = bucket,
+                Key = _before + name,
+                InputStream = stream,
+                MD5Digest = md5,
+                UseChunkEncoding = false,
+            };
+            return await client.PutObjectAsync(request, deadline.Token);
+        }, cancellation);
     }
 
     /// <inheritdoc/>
-    public string Place { get; }
-
-    /// <inheritdoc/>
-    public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation) => TryAsync(async client =>
-    {
-        using var stream = new MemoryStream(content.ToArray(), writable: false);
-        await client.PutObjectAsync(new PutObjectRequest { BucketName = _bucket, Key = _before + name, InputStream = stream, UseChunkEncoding = false }, cancellation);
-        return true;
-    }, cancellation);
-
-    /// <inheritdoc/>
-    public Task<byte[]?> ReadAsync(string name, CancellationToken cancellation) => TryAsync(async client =>
+    public Task<byte[]?> ReadAsync(string name, CancellationToken cancellation) => RunAsync(async (client, deadline) =>
     {
         try
         {
-            using GetObjectResponse found = await client.GetObjectAsync(_bucket, _before + name, cancellation);
-            using var content = new MemoryStream((int)found.ContentLength);
-            await found.ResponseStream.CopyToAsync(content, cancellation);
+            using GetObjectResponse found = await client.GetObjectAsync(bucket, _before + name, deadline.Token);
+            int length = (int)Math.Max(0, found.ContentLength);
+            deadline.AllowFor(length);
+            using var content = new MemoryStream(length);
+            await found.ResponseStream.CopyToAsync(content, deadline.Token);
             return content.ToArray();
         }
         catch (AmazonS3Exception missing) when (missing.ErrorCode == "NoSuchKey")
@@ -53,12 +68,16 @@ internal sealed class S3Store : IBackupStore
     /// <inheritdoc/>
     public async IAsyncEnumerable<string> ListAsync(string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = _before + folder, StartAfter = after.Length == 0 ? null : _before + after };
+        string? start = after.Length == 0 ? null : _before + after;
+        var request = new ListObjectsV2Request { BucketName = bucket, Prefix = _before + folder, StartAfter = start };
         bool more;
         do
         {
-            ListObjectsV2Response page = await TryAsync(client => client.ListObjectsV2Async(request, cancellation), cancellation);
-            foreach (S3Object found in page.S3Objects ?? [])
+            ListObjectsV2Response page =
+                await RunAsync((client, deadline) => client.ListObjectsV2Async(request, deadline.Token), cancellation);
+
+            // Web consoles and sync tools mark folders with empty objects whose names end in a slash.
+            foreach (S3Object found in (page.S3Objects ?? []).Where(static found => !found.Key.EndsWith('/')))
             {
                 yield return found.Key[_before.Length..];
             }
@@ -71,29 +90,35 @@ internal sealed class S3Store : IBackupStore
 
     /// <inheritdoc/>
     public Task DeleteAsync(string name, CancellationToken cancellation) =>
-        TryAsync(client => client.DeleteObjectAsync(_bucket, _before + name, cancellation), cancellation);
+        RunAsync((client, deadline) => client.DeleteObjectAsync(bucket, _before + name, deadline.Token), cancellation);
 
     private static AmazonS3Client Connect() => new(new AmazonS3Config
     {
-        // Stores other than Amazon's don't know the newer checksums, nor buckets as parts of a host's name. Each file's own checksum is in its manifest.
+        // Stores other than Amazon's know neither the newer checksums nor buckets as parts of a host name.
         RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
         ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         ForcePathStyle = true,
     });
 
-    private async Task<T> TryAsync<T>(Func<AmazonS3Client, Task<T>> work, CancellationToken cancellation)
+    private async Task<T> RunAsync<T>(Func<AmazonS3Client, StoreDeadline, Task<T>> request, CancellationToken cancellation)
     {
-        try
+        for (int attempt = 1; ; attempt++)
         {
-            return await work(_client.Value);
-        }
-        catch (Exception failure) when (failure is AmazonClientException or AmazonServiceException or HttpRequestException or IOException)
-        {
-            throw new BackupStoreException($"can't use {Place}: {failure.Message}", failure);
-        }
-        catch (OperationCanceledException late) when (!cancellation.IsCancellationRequested)
-        {
-            throw new BackupStoreException($"can't use {Place}: it doesn't answer", late);
+            try
+            {
+                return await timeouts.RunAsync(deadline => request(_client ??= Connect(), deadline), cancellation);
+            }
+            catch (TimeoutException) when (attempt < MaxAttempts)
+            {
+                // The SDK retries errors, but not a request that gets no reply.
+            }
+            catch (Exception failure) when (!cancellation.IsCancellationRequested)
+            {
+                // Each credential source fails with its own exception types. A new client reads the settings again, which may be fixed by
+                // then.
+                _client = null;
+                throw new BackupStoreException($"can't use {Place}: {failure.Message}", failure);
+            }
         }
     }
 }

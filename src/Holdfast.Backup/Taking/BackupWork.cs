@@ -11,11 +11,20 @@ namespace Holdfast.Backup.Taking;
 /// </summary>
 internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, TimeProvider clock) : IAsyncDisposable
 {
+    private static readonly TimeSpan StepEvery = TimeSpan.FromSeconds(5);
+
     private readonly ClusterCalls _calls = new(cluster, clock);
+    private readonly PointWriter _points = new(cluster, store);
     private ChangeStream? _changes;
     private PairCopy? _copy;
     private Task<(string Id, BackupManifest Manifest)>? _copying;
     private CancellationTokenSource? _copyEnds;
+
+    /// <summary>Supplies the moments between steps; null outside the schedule.</summary>
+    public MomentSampler? Sampler { get; init; }
+
+    /// <summary>See <see cref="BackupManifest.IsForUndo"/>.</summary>
+    public bool IsForUndo { get; init; }
 
     /// <summary>The last copy of all pairs; null before there is one that the changes follow.</summary>
     public BackupManifest? Copy { get; private set; }
@@ -27,55 +36,62 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
     public long ChangedBytes { get; private set; }
 
     /// <summary>All that was acknowledged before is written, though it can be restored only if there is a copy.</summary>
-    public DateTimeOffset? Until => _changes?.Time;
+    public DateTimeOffset? Until => _changes?.Reached.Time;
+
+    /// <summary>The number of keys at that time, if it is known.</summary>
+    public long? Keys => _changes?.Reached.Keys;
 
     /// <summary>Whether a copy is being made.</summary>
     public bool IsCopying => _copying is not null;
+
+    /// <summary>Whether that copy has ended, so that <see cref="FinishCopyAsync"/> returns or throws at once.</summary>
+    public bool HasCopyEnded => _copying is { IsCompleted: true };
 
     /// <summary>How many pairs and bytes the copy that is being made has.</summary>
     public (long Pairs, long Bytes) Progress => _copy?.Progress ?? default;
 
     /// <summary>Whether the last copy can be restored with the changes until now.</summary>
-    public bool IsRestorable => Copy is { } copy && _changes is { } changes && copy.To.Zip(changes.Positions).All(static pair => pair.First <= pair.Second);
+    public bool IsRestorable => Copy is { } copy && _changes is { } changes && copy.To.AreUpTo(changes.Reached.Positions);
 
-    /// <summary>Goes on where the newest backups of this cluster end, whoever made them.</summary>
+    /// <summary>Continues where the newest backups of this cluster end. If their manifests are damaged, a new copy is needed.</summary>
     public async Task ResumeAsync(CancellationToken cancellation)
     {
-        string id = cluster.View.Id!;
-        if ((await ManifestFiles.ListAsync(store, id, BackupKind.Pairs, from: null, to: null, cancellation)).LastOrDefault() is not { } copy
-            || (await ManifestFiles.ListAsync(store, id, BackupKind.Changes, copy.Time, to: null, cancellation)).LastOrDefault() is not { } newest)
+        try
         {
-            return;
-        }
+            if (await FindNewestAsync(BackupKind.Pairs, from: null, cancellation) is not { } copy)
+            {
+                return;
+            }
 
-        _changes = new ChangeStream(_calls, store, clock);
-        _changes.Resume(await ManifestFiles.ReadAsync(store, newest.Name, cancellation));
-        (Copy, CopyId) = (await ManifestFiles.ReadAsync(store, copy.Name, cancellation), copy.Id);
+            BackupManifest? last = (await FindNewestAsync(BackupKind.Changes, copy.Part.Time, cancellation))?.Manifest;
+            BackupManifest newest = last ?? copy.Manifest;
+            Start(new Moment(newest.Time, [.. last?.To ?? copy.Manifest.From], ClusterMs: 0) { Keys = newest.Keys });
+            _changes!.TotalBytes = last?.TotalBytes ?? 0;
+            (Copy, CopyId) = (copy.Manifest, copy.Id);
+        }
+        catch (DamagedBackupException)
+        {
+            // Changes that follow a damaged part could never be restored.
+        }
     }
 
     /// <summary>Begins to copy all pairs, beside the steps that follow.</summary>
     public async Task BeginCopyAsync(CancellationToken cancellation)
     {
-        Moment moment = await _calls.TakeMomentAsync(cancellation);
+        Moment moment = await _calls.TakeMomentAsync(countKeys: true, cancellation);
         if (_changes is null)
         {
-            _changes = new ChangeStream(_calls, store, clock);
-            _changes.Begin(moment);
+            Start(moment);
         }
 
-        _copy = new PairCopy(_calls, store, clock);
+        _copy = new PairCopy(_calls, store, clock, IsForUndo);
         _copyEnds = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         _copying = _copy.RunAsync(moment, _copyEnds.Token);
     }
 
-    /// <summary>Writes what has changed until now, and takes over a copy that is done. Without a copy to go on from, or one that is being made, it does nothing.</summary>
-    public async Task StepAsync(CancellationToken cancellation)
+    /// <summary>Takes over a copy that has ended, or throws what it failed with.</summary>
+    public async Task FinishCopyAsync()
     {
-        if (_changes is null)
-        {
-            return;
-        }
-
         if (_copying is { IsCompleted: true } copied)
         {
             _copying = null;
@@ -83,18 +99,66 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
             (CopyId, Copy) = await copied;
             ChangedBytes = 0;
         }
+    }
 
+    /// <summary>
+    /// Writes what has changed until now. Without a copy to continue from, or one that is being made, there are no changes to write.
+    /// </summary>
+    public async Task StepAsync(CancellationToken cancellation)
+    {
         try
         {
-            ChangedBytes += (await _changes.AdvanceAsync(cancellation))?.Bytes ?? 0;
+            ChangedBytes += _changes is null ? 0 : (await _changes.AdvanceAsync(cancellation))?.Bytes ?? 0;
         }
         catch (ChangesLostException)
         {
             // What was copied meanwhile lacks changes, too.
             (_changes, Copy, CopyId) = (null, null, null);
             await DisposeAsync();
+            await _points.WriteAsync(cancellation);
             throw;
         }
+
+        await _points.WriteAsync(cancellation);
+    }
+
+    /// <summary>Copies all pairs, and writes changes until that copy can be restored.</summary>
+    public async Task CopyAsync(IProgress<BackupProgress>? progress, CancellationToken cancellation)
+    {
+        await BeginCopyAsync(cancellation);
+        while (IsCopying || !IsRestorable)
+        {
+            await WaitAsync(StepEvery, cancellation);
+            progress?.Report(new BackupProgress("copying", Progress.Pairs, null, "pairs"));
+            await StepAsync(cancellation);
+        }
+    }
+
+    /// <summary>
+    /// Backs up the present state as a restore point before a restore, and returns its name. Requires <see cref="IsForUndo"/>.
+    /// </summary>
+    public async Task<string> SaveUndoPointAsync(IProgress<BackupProgress> progress, CancellationToken cancellation)
+    {
+        try
+        {
+            await ResumeAsync(cancellation);
+            await StepAsync(cancellation);
+        }
+        catch (ChangesLostException)
+        {
+            // The schedule was paused for too long: it takes a new copy.
+        }
+
+        if (!IsRestorable)
+        {
+            await CopyAsync(progress, cancellation);
+        }
+
+        Moment now = _changes!.Reached;
+        string id = BackupNames.PointId(now.Time, "restore");
+        _points.Add(new NamedPoint(id, "", now.Time, now.Positions, now.Keys, IsExact: true), _changes.LastId, flushed: []);
+        await _points.WriteAsync(cancellation);
+        return BackupNames.PointName(id);
     }
 
     /// <summary>Reads the last copy back, with the changes that it needs, and notes that it is good.</summary>
@@ -102,15 +166,19 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
     public async Task CheckAsync(CancellationToken cancellation)
     {
         DateTimeOffset time = clock.GetUtcNow();
-        RestorePlan plan = await RestorePlan.FindAsync(store, cluster.View.Id!, _changes!.Time, cancellation);
+        RestorePlan plan = await new PlanFinder(store, cluster.View.Id!).FindAsync(Until, cancellation);
         await BackupCheck.RunAsync(store, plan, keys: null, edited: null, new Stints(clock), progress: null, cancellation);
         BackupManifest manifest = ManifestFiles.New(cluster, BackupKind.Check, time) with { Checked = plan.Copy.Id };
         await ManifestFiles.WriteAsync(store, manifest, BackupNames.NewId(time), cancellation);
     }
 
-    /// <summary>Waits until the copy that is being made is done, but no longer than so long.</summary>
-    public Task WaitAsync(TimeSpan most, CancellationToken cancellation) =>
-        Task.WhenAny(_copying ?? Task.CompletedTask, Task.Delay(most, clock, cancellation));
+    /// <summary>Waits until the copy that is being made has ended, up to a timeout, and takes it over if it has.</summary>
+    public async Task WaitAsync(TimeSpan timeout, CancellationToken cancellation)
+    {
+        await Task.WhenAny(_copying ?? Task.CompletedTask, Task.Delay(timeout, clock, cancellation));
+        cancellation.ThrowIfCancellationRequested();
+        await FinishCopyAsync();
+    }
 
     /// <summary>The last copy is damaged: another one is needed.</summary>
     public void GiveUpCopy() => (Copy, CopyId) = (null, null);
@@ -125,5 +193,22 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
             await Task.WhenAny(copying);
             _copyEnds.Dispose();
         }
+    }
+
+    private void Start(Moment moment) =>
+        _changes = new ChangeStream(_calls, store, clock, moment, _points) { Sampler = Sampler, IsForUndo = IsForUndo };
+
+    private async Task<ReadPart?> FindNewestAsync(BackupKind kind, DateTimeOffset? from, CancellationToken cancellation)
+    {
+        foreach (NamedPart part
+            in Enumerable.Reverse(await ManifestFiles.ListAsync(store, cluster.View.Id!, kind, from, to: null, cancellation)))
+        {
+            if (await ManifestFiles.ReadAsync(store, part.Name, cancellation) is { IsForUndo: false } manifest)
+            {
+                return new ReadPart(part, manifest);
+            }
+        }
+
+        return null;
     }
 }

@@ -6,48 +6,63 @@ using Holdfast.Backup.Stores;
 namespace Holdfast.Backup.Taking;
 
 /// <summary>
-/// Writes what changes in a cluster from one moment to the next. Others may do the same at the same time: a restore takes of each part what it doesn't have yet.
-/// One caller.
+/// Writes what changes in a cluster from one moment to the next. Others may do the same at the same time: a restore takes of each part what
+/// it doesn't have yet. One caller.
 /// </summary>
-internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeProvider clock)
+/// <param name="calls">The cluster.</param>
+/// <param name="store">Where backups go.</param>
+/// <param name="clock">The time.</param>
+/// <param name="start">The moment up to which the changes are written already, or not needed.</param>
+/// <param name="points">Writes the named restore points.</param>
+internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeProvider clock, Moment start, PointWriter points)
 {
-    private const int HeldBytes = 32 << 20;
-    private const int MostAttempts = 10;
+    private const int MaxAttempts = 10;
 
     private long _usersVersion = -1;
     private ulong _librariesVersion;
 
-    /// <summary>For each partition the revision up to which all is written.</summary>
-    public ulong[] Positions { get; private set; } = [];
+    /// <summary>The moment up to which everything is written.</summary>
+    public Moment Reached { get; private set; } = start;
 
-    /// <summary>The moment up to which all is written.</summary>
-    public DateTimeOffset Time { get; private set; }
+    /// <summary>The id of the last part that this stream wrote.</summary>
+    public string? LastId { get; private set; }
 
-    /// <summary>Begins at a moment: what was before is another's.</summary>
-    public void Begin(Moment moment) => (Positions, Time, _usersVersion, _librariesVersion) = (moment.Positions, moment.Time, -1, 0);
+    /// <summary>Supplies the moments between steps; null outside the schedule.</summary>
+    public MomentSampler? Sampler { get; init; }
 
-    /// <summary>Goes on from where somebody came to.</summary>
-    public void Resume(BackupManifest last) => (Positions, Time) = ([.. last.To], last.Time);
+    /// <summary>See <see cref="BackupManifest.IsForUndo"/>. Such a stream writes a part even if nothing has changed.</summary>
+    public bool IsForUndo { get; init; }
+
+    /// <summary>See <see cref="BackupManifest.TotalBytes"/>.</summary>
+    public long TotalBytes { get; set; }
 
     /// <summary>Writes what has changed until now. Null when nothing has.</summary>
-    /// <exception cref="ChangesLostException">The cluster doesn't have all of it any more.</exception>
+    /// <exception cref="ChangesLostException">The cluster no longer has all of it.</exception>
     public async Task<BackupManifest?> AdvanceAsync(CancellationToken cancellation)
     {
-        // Looking costs nothing; a moment costs all partitions an entry.
+        // Reading the revisions writes nothing; a moment costs each partition log entries.
         DateTimeOffset before = clock.GetUtcNow();
         ulong[] now = await calls.ReadPositionsAsync(cancellation);
         BackupUsers? users = calls.Cluster.Users is { } known && known.Version != _usersVersion ? known : null;
         FunctionLibraries? libraries = calls.Cluster.Libraries is { } loaded && loaded.Version != _librariesVersion ? loaded : null;
-        if (now.AsSpan().SequenceEqual(Positions) && users is null && libraries is null)
+        if (now.AsSpan().SequenceEqual(Reached.Positions) && users is null && libraries is null && !IsForUndo)
         {
-            Time = before;
+            Reached = Reached with { Time = before };
             return null;
+        }
+
+        if (!Reached.Positions.AreUpTo(now))
+        {
+            // The cluster went back, as after the recovery from a lost majority.
+            throw new ChangesLostException(
+                Enumerable.Range(0, now.Length).First(partition => now[partition] < Reached.Positions[partition]));
         }
 
         for (int attempt = 1; ; attempt++)
         {
             // A moment that is kept takes memory, and hardly any backup needs it.
-            Moment moment = await (attempt == 1 ? calls.TakeMomentAsync(cancellation) : calls.KeepMomentAsync(cancellation));
+            Moment moment =
+                await (attempt == 1 ? calls.TakeMomentAsync(countKeys: true, cancellation) : calls.KeepMomentAsync(cancellation));
             try
             {
                 if (await WriteAsync(moment, users, libraries, cancellation) is { } manifest)
@@ -55,7 +70,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
                     return manifest;
                 }
             }
-            catch (BackupRefusedException lost) when (lost.Fault.Code == FaultCode.SnapshotGone && attempt < MostAttempts)
+            catch (BackupRefusedException lost) when (lost.Fault.Code == FaultCode.SnapshotGone && attempt < MaxAttempts)
             {
                 // So much was written meanwhile that it isn't kept any more.
             }
@@ -69,78 +84,73 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     /// <summary>Writes what has changed until a moment; null when collections have to be read for that, and the moment isn't kept.</summary>
     private async Task<BackupManifest?> WriteAsync(Moment moment, BackupUsers? users, FunctionLibraries? libraries, CancellationToken cancellation)
     {
-        string cluster = calls.Cluster.View.Id!;
+        IReadOnlyList<Sample> samples = Sampler?.Between(Reached, moment) ?? [];
+        Moment[] moments = [Reached, .. samples.Select(static sample => new Moment(sample.Time, sample.Positions, ClusterMs: 0)), moment];
+        List<NamedPoint> named = await DeletionPoints.FindAsync(calls, moments, cancellation);
         string id = BackupNames.NewId(moment.Time);
-        ulong[] flushed = new ulong[moment.Positions.Length];
-        long count = 0;
-        await using var writer = new DataWriter(store, cluster, id);
-        for (int partition = 0; partition < flushed.Length; partition++)
+        await using var writer = new DataWriter(store, calls.Cluster.View.Id!, id);
+        var part = new ChangePart(
+            calls, writer, Reached.Positions, moment,
+            [.. samples.Select(static one => one.Positions), .. named.Select(static one => one.Positions)]);
+        try
         {
-            var changes = new LastChanges();
-            count += await WriteAsync(writer, changes, partition, moment.Positions[partition], cancellation);
-            flushed[partition] = changes.Flushed;
-            if (changes.Untold.Count > 0 && moment.Kept.IsNone)
+            if (!await part.TryWriteAsync(cancellation))
             {
                 return null;
             }
-
-            var block = new PairBlock(writer, partition);
-            foreach ((byte[] key, ulong deadlineMs) in changes.Untold)
-            {
-                await block.AddAsync(calls, moment.Kept, key, _ => deadlineMs, cancellation);
-            }
-
-            await block.WriteAsync(isLast: true, cancellation);
-            count += block.Count;
+        }
+        catch (ChangesLostException)
+        {
+            // A large deletion can overflow the history itself. The last backup is then the closest moment before it.
+            named.ForEach(point => points.Add(point.MoveTo(Reached), part: null, flushed: []));
+            throw;
         }
 
         BackupManifest manifest = ManifestFiles.New(calls.Cluster, BackupKind.Changes, moment.Time) with
         {
-            From = Positions,
+            From = Reached.Positions,
             To = moment.Positions,
-            Flushed = flushed,
-            Count = count,
+            Flushed = part.FlushedBy(moment.Positions),
+            Count = part.Count,
+            Keys = moment.Keys,
             Users = users,
             Libraries = libraries,
+            Moments = samples.Count == 0 ? null : Describe(samples, part),
+            IsForUndo = IsForUndo,
             Files = await writer.CompleteAsync(cancellation),
             Format = writer.Format,
         };
+        manifest = manifest with { TotalBytes = Sampler is null ? null : TotalBytes + manifest.Bytes };
         await ManifestFiles.WriteAsync(store, manifest, id, cancellation);
-        (Positions, Time, _usersVersion, _librariesVersion) = (moment.Positions, moment.Time, users?.Version ?? _usersVersion, libraries?.Version ?? _librariesVersion);
+        foreach (NamedPoint point in named)
+        {
+            NamedPoint usable = part.CanRestore(point.Positions) ? point
+                : point.MoveTo(moments.Last(earlier => earlier.Positions.AreUpTo(point.Positions) && part.CanRestore(earlier.Positions)));
+            points.Add(usable, id, part.FlushedBy(usable.Positions));
+        }
+
+        (Reached, LastId, TotalBytes) = (moment, id, TotalBytes + manifest.Bytes);
+        (_usersVersion, _librariesVersion) = (users?.Version ?? _usersVersion, libraries?.Version ?? _librariesVersion);
         return manifest;
     }
 
-    private async Task<long> WriteAsync(DataWriter writer, LastChanges changes, int partition, ulong end, CancellationToken cancellation)
+    private List<BackupMoment> Describe(IReadOnlyList<Sample> samples, ChangePart part)
     {
-        ulong position = Positions[partition];
-        long count = 0;
-        while (position < end)
+        var moments = new List<BackupMoment>();
+        (long usersVersion, ulong librariesVersion) = (_usersVersion, _librariesVersion);
+        foreach (Sample sample in samples.Where(sample => part.CanRestore(sample.Positions)))
         {
-            position = Take(await calls.ReadChangesAsync(partition, position, cancellation), changes, partition, end);
-            if (!changes.IsEmpty && (position >= end || changes.HeldBytes >= HeldBytes))
+            ulong[] flushed = part.FlushedBy(sample.Positions);
+            moments.Add(new BackupMoment(sample.Time, sample.Positions)
             {
-                (ReadOnlyMemory<byte> last, long some) = changes.Drain();
-                await writer.AddAsync(partition, last, cancellation);
-                count += some;
-            }
+                Flushed = flushed.Any(static revision => revision > 0) ? flushed : null,
+                Users = sample.Users?.Version > usersVersion ? sample.Users : null,
+                Libraries = sample.Libraries.Version > librariesVersion ? sample.Libraries : null,
+            });
+            usersVersion = Math.Max(usersVersion, sample.Users?.Version ?? -1);
+            librariesVersion = Math.Max(librariesVersion, sample.Libraries.Version);
         }
 
-        return count;
-    }
-
-    private static ulong Take(byte[] answer, LastChanges changes, int partition, ulong end)
-    {
-        Reply reply = ClusterCalls.ReplyOf(answer);
-        if ((reply.Flags & ReplyFlags.Gap) != ReplyFlags.None)
-        {
-            throw new ChangesLostException(partition);
-        }
-
-        changes.Take(reply.Payload, end);
-        return (ulong)reply.Number;
+        return moments;
     }
 }
-
-/// <summary>The cluster doesn't keep changes any more that weren't written: a new copy of all pairs is needed.</summary>
-public sealed class ChangesLostException(int partition)
-    : Exception($"partition {partition} keeps its changes for a shorter time than the backup needed to ask for them (--watch-history)");

@@ -21,7 +21,9 @@ internal sealed class LastChanges : IEqualityComparer<int>
     private readonly Dictionary<int, int> _before = [];
 
     // Names as Latin-1, whose order is that of the bytes.
-    private readonly SortedDictionary<string, ulong> _untold = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, UntoldKey> _untold = new(StringComparer.Ordinal);
+    private readonly List<(ulong From, ulong Until)> _replacedGaps = [];
+    private readonly List<ulong> _flushes = [];
 
     public LastChanges() => _last = new HashSet<int>(this);
 
@@ -31,22 +33,34 @@ internal sealed class LastChanges : IEqualityComparer<int>
     /// <summary>The bytes that are held, those of changes that others have followed too.</summary>
     public int HeldBytes => _changes.WrittenCount;
 
-    /// <summary>The revision at which all keys were deleted; zero when they weren't.</summary>
-    public ulong Flushed { get; private set; }
+    /// <summary>The revisions at which all keys were deleted.</summary>
+    public IReadOnlyList<ulong> Flushes => _flushes;
 
     /// <summary>The collections to which more was done than the changes tell, in the order of their keys, each with its deadline.</summary>
-    public IReadOnlyList<(byte[] Key, ulong DeadlineMs)> Untold => [.. _untold.Select(static key => (Encoding.Latin1.GetBytes(key.Key), key.Value))];
+    public IReadOnlyList<(byte[] Key, ulong DeadlineMs)> Untold =>
+        [.. _untold.Select(static key => (Encoding.Latin1.GetBytes(key.Key), key.Value.DeadlineMs))];
 
-    /// <summary>Takes the changes of a page up to a revision.</summary>
-    public void Take(ReadOnlySpan<byte> page, ulong upTo)
+    /// <summary>
+    /// The revisions that can't be restored, each range without its end: a collection had content then that the history lacks, and it
+    /// changed again before it could be read.
+    /// </summary>
+    public IReadOnlyList<(ulong From, ulong Until)> Gaps =>
+        [.. _replacedGaps, .. _untold.Values.Select(static key => (key.Since, key.Last))];
+
+    /// <summary>Takes the changes of a page up to a revision. Returns the number of bytes that are left of the page.</summary>
+    public int Take(ReadOnlySpan<byte> page, ulong upTo)
     {
-        while (ChangeItem.TryRead(ref page, out ChangeItem change) && change.Revision.Value <= upTo)
+        ReadOnlySpan<byte> rest = page;
+        while (ChangeItem.TryRead(ref rest, out ChangeItem change) && change.Revision.Value <= upTo)
         {
+            page = rest;
             if (change.Kind == ChangeKind.Flush)
             {
+                ulong revision = change.Revision.Value;
                 Clear();
+                _replacedGaps.AddRange(_untold.Values.Select(key => (key.Since, revision)));
                 _untold.Clear();
-                Flushed = change.Revision.Value;
+                _flushes.Add(revision);
                 continue;
             }
 
@@ -63,6 +77,8 @@ internal sealed class LastChanges : IEqualityComparer<int>
             _last.Add(place);
             NoteUntold(change, scope);
         }
+
+        return page.Length;
     }
 
     /// <summary>Gives the changes and their number, and begins anew.</summary>
@@ -111,13 +127,16 @@ internal sealed class LastChanges : IEqualityComparer<int>
         }
 
         string key = Encoding.Latin1.GetString(change.Key);
-        if (scope == EditScope.Whole)
+        ulong revision = change.Revision.Value;
+        bool isKnown = _untold.TryGetValue(key, out UntoldKey known);
+        if (scope == EditScope.Whole && isKnown)
         {
             _untold.Remove(key);
+            _replacedGaps.Add((known.Since, revision));
         }
-        else if (scope == EditScope.Untold || _untold.ContainsKey(key))
+        else if (scope == EditScope.Untold || isKnown)
         {
-            _untold[key] = change.DeadlineMs;
+            _untold[key] = new UntoldKey(isKnown ? known.Since : revision, revision, change.DeadlineMs);
         }
     }
 
@@ -133,4 +152,6 @@ internal sealed class LastChanges : IEqualityComparer<int>
         _before.Clear();
         _changes.ResetWrittenCount();
     }
+
+    private readonly record struct UntoldKey(ulong Since, ulong Last, ulong DeadlineMs);
 }

@@ -6,7 +6,7 @@ using Holdfast.Backup.Stores;
 namespace Holdfast.Backup.Taking;
 
 /// <summary>Copies all pairs while others write. What changes meanwhile is in the changes since the copy began, whatever the copy has of it.</summary>
-internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvider clock)
+internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvider clock, bool isForUndo)
 {
     private const int MostAttempts = 10;
 
@@ -37,6 +37,8 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
             From = began.Positions,
             To = await calls.ReadPositionsAsync(cancellation),
             Count = _count,
+            Keys = began.Keys,
+            IsForUndo = isForUndo,
             Users = calls.Cluster.Users,
             Libraries = calls.Cluster.Libraries is { Version: > 0 } libraries ? libraries : null,
             Files = await writer.CompleteAsync(cancellation),

@@ -28,8 +28,13 @@ internal sealed class BackupApi(HoldfastClientOptions options) : IDisposable
 
     public Task<TakenBackup> TakeAsync(Action<string> show, CancellationToken cancellationToken) => WorkAsync(Path, [], BackupJson.Default.TakenBackup, show, cancellationToken);
 
-    public Task<RestoredInfo> RestoreAsync(RestoreInfo what, Action<string> show, CancellationToken cancellationToken) =>
-        WorkAsync("/v1/restore", JsonSerializer.SerializeToUtf8Bytes(what, BackupJson.Default.RestoreInfo), BackupJson.Default.RestoredInfo, show, cancellationToken);
+    public Task<RestoredInfo> RestoreAsync(
+        RestoreInfo what, bool isDryRun, Action<string> show, CancellationToken cancellationToken) => WorkAsync(
+        isDryRun ? "/v1/restore?dry_run=true" : "/v1/restore",
+        JsonSerializer.SerializeToUtf8Bytes(what, BackupJson.Default.RestoreInfo),
+        BackupJson.Default.RestoredInfo,
+        show,
+        cancellationToken);
 
     public void Dispose() => _http.Dispose();
 

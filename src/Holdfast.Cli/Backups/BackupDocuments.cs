@@ -12,16 +12,22 @@ internal sealed record BackupScheduleInfo(string? Every = null, string? CopyEver
 internal sealed record BackupStatusInfo(DateTimeOffset? Until, DateTimeOffset? Checked, string? Problem);
 
 /// <summary>The backups of one cluster.</summary>
-internal sealed record BackedUpCluster(string Id, IReadOnlyList<TakenBackup> Backups);
+internal sealed record BackedUpCluster(string Id, IReadOnlyList<TakenBackup> Backups, IReadOnlyList<RestorePointInfo>? Points);
+
+/// <summary>A named restore point. Older nodes list none.</summary>
+internal sealed record RestorePointInfo(string Name, string Cause, string Scope, DateTimeOffset Time, long? Keys, bool Exact);
 
 /// <summary>Any moment between the two times can be restored.</summary>
 internal sealed record TakenBackup(string Id, DateTimeOffset From, DateTimeOffset? Until, long Pairs, long Bytes, bool Checked);
 
 /// <summary>What is to be restored.</summary>
-internal sealed record RestoreInfo(string? Cluster, DateTimeOffset? At, string? Prefix, string? Into, bool Replace, bool Users);
+internal sealed record RestoreInfo(
+    string? Cluster, DateTimeOffset? At, string? Prefix, string? Into, bool Replace, bool Users, string? Point);
 
-/// <summary>What was restored.</summary>
-internal sealed record RestoredInfo(string Cluster, DateTimeOffset Time, long Written, int Users);
+/// <summary>What was restored, or would be. Older nodes send only the first four fields.</summary>
+internal sealed record RestoredInfo(
+    string Cluster, DateTimeOffset Time, long Written, int Users, long? Keys, long? Deleted, IReadOnlyList<string>? UserNames, bool DryRun,
+    string? Point, bool? Exact, string? UndoPoint, string? UndoProblem);
 
 /// <summary>A line of long work: how far it is, or why it ended.</summary>
 internal sealed record WorkLine(string? Doing, long Done, long? Of, string? Unit, WorkFailure? Error);

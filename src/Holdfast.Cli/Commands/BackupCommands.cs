@@ -69,6 +69,7 @@ internal sealed class BackupListCommand : BackupCommand
         }
 
         Write(ConsoleOf(call.Host.Out, call.Host.OutputIsTerminal), call.Host.Out, table);
+        WritePoints(call, all.Clusters);
         return ExitStatus.Done;
     }
 
@@ -76,6 +77,31 @@ internal sealed class BackupListCommand : BackupCommand
     public static string Describe(BackupScheduleInfo schedule) => schedule.Paused == true
         ? "paused"
         : $"changes every {schedule.Every}, all keys every {schedule.CopyEvery}, kept for {schedule.Keep}";
+
+    private static void WritePoints(Invocation call, IReadOnlyList<BackedUpCluster> clusters)
+    {
+        foreach (BackedUpCluster cluster in clusters.Where(static cluster => cluster.Points is { Count: > 0 }))
+        {
+            Table table = TableOf("restore point (--point)", "time (UTC)", "keys", "exact", "deleted after it");
+            foreach (RestorePointInfo point in cluster.Points!)
+            {
+                string deleted = point.Cause switch
+                {
+                    "flushdb" => $"database {point.Scope}",
+                    "clear" when point.Scope.Length > 0 => $"prefix {point.Scope}",
+                    "restore" => "-",
+                    _ => "all keys",
+                };
+                string[] cells =
+                    [point.Name, TextOf(point.Time), point.Keys is { } keys ? Number(keys) : "-", point.Exact ? "yes" : "no", deleted];
+                table.AddRow([.. cells.Select(static text => Cell(text, null))]);
+            }
+
+            call.Say("");
+            call.Say($"named restore points of cluster {cluster.Id}:");
+            Write(ConsoleOf(call.Host.Out, call.Host.OutputIsTerminal), call.Host.Out, table);
+        }
+    }
 }
 
 /// <summary><c>backup schedule</c></summary>

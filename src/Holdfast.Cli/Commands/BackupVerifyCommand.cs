@@ -22,6 +22,8 @@ internal sealed class BackupVerifyCommand : Command
         Options.Add(ServerSettings.Backups.CreateFlag());
         Options.Add(RestoreCommand.Cluster);
         Options.Add(RestoreCommand.At);
+        Options.Add(RestoreCommand.Point);
+        Validators.Add(RestoreCommand.RefuseTimeWithPoint);
         SetAction(RunAsync);
     }
 
@@ -32,8 +34,14 @@ internal sealed class BackupVerifyCommand : Command
         var line = new ProgressLine(_host.Error, _host.ErrorIsTerminal, _host.Clock);
         try
         {
-            (string cluster, DateTimeOffset time, long keys) = await BackupService.VerifyAsync(
-                BackupStores.Open(place), flags.GetValue(RestoreCommand.Cluster), flags.GetValue(RestoreCommand.At), new Shown(line), cancellationToken);
+            var options = new RestoreOptions
+            {
+                Cluster = flags.GetValue(RestoreCommand.Cluster),
+                At = flags.GetValue(RestoreCommand.At),
+                Point = flags.GetValue(RestoreCommand.Point),
+            };
+            (string cluster, DateTimeOffset time, long keys) =
+                await BackupService.VerifyAsync(BackupStores.Open(place), options, new Shown(line), cancellationToken);
             line.Clear();
             await _host.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"the backup of cluster {cluster} is whole: {keys} keys as of {time.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}"));
             return ExitStatus.Done;

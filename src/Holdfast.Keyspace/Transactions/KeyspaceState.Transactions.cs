@@ -215,15 +215,7 @@ public sealed partial class KeyspaceState
         BeginTransaction(body.Id);
         if (body.Is(TransactionFlags.Flushes) && use != BatchUse.Trial)
         {
-            if (body.Is(TransactionFlags.OfDatabase))
-            {
-                Flush(body.Database, ref result);
-            }
-            else
-            {
-                Flush(ref result);
-            }
-
+            Flush(body.Is(TransactionFlags.OfDatabase) ? body.Database : null, body.Id, ref result);
             (use, output) = (BatchUse.Flushed, null);
         }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Backup;
 using Holdfast.Backup.Keeping;
@@ -11,8 +12,10 @@ using Holdfast.Rest.Problems;
 namespace Holdfast.Rest.Backups;
 
 /// <summary>Shows, takes and restores backups. Thread-safe.</summary>
-internal sealed class BackupCalls(BackupService backups, PlacementChanges changes)
+internal sealed class BackupCalls(BackupService backups, PlacementChanges changes, AccessControl access)
 {
+    private const string DryRun = "dry_run";
+
     /// <summary><c>GET /v1/backups</c>: what there is, and how the schedule goes.</summary>
     public async ValueTask<Problem?> ListAsync(RestCall call)
     {
@@ -76,16 +79,37 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
         (Problem? malformed, RestoreBody? body) = await JsonBody.ReadAsync(call, RestJson.Default.RestoreBody);
         byte[] prefix = [];
         byte[] into = [];
-        if ((malformed ?? call.Query.Check() ?? ReadKey("prefix", body!.Prefix, body.Encoding, ref prefix) ?? ReadKey("into", body.Into, body.Encoding, ref into)) is { } refusal)
+        bool isDryRun = false;
+        if ((malformed ?? call.Query.Check(DryRun) ?? call.Query.ReadFlag(DryRun, out isDryRun)
+            ?? ReadKey("prefix", body!.Prefix, body.Encoding, ref prefix)
+            ?? ReadKey("into", body.Into, body.Encoding, ref into)) is { } refusal)
         {
             return refusal;
         }
 
-        var options = new RestoreOptions { Cluster = body!.Cluster, At = body.At, Prefix = prefix, Into = into, Replaces = body.Replace, WithSettings = body.Users };
+        if (body is { At: not null, Point: not null })
+        {
+            return Problem.Of(FaultCode.BadRequest, "Give either 'at' or 'point', not both.");
+        }
+
+        var options = new RestoreOptions
+        {
+            Cluster = body!.Cluster,
+            At = body.At,
+            Point = body.Point,
+            Prefix = prefix,
+            Into = into,
+            Replaces = body.Replace,
+            WithSettings = body.Users,
+            IsDryRun = isDryRun,
+        };
+        var audit = new RestoreAudit(access, call.Login, options);
         return await LongWork.AnswerAsync(call, RestJson.Default.RestoredBody, async (progress, cancellation) =>
         {
-            RestoreResult result = await backups.RestoreAsync(options, progress, cancellation);
-            return new RestoredBody(result.Cluster, result.Time, result.Written, result.Users);
+            RestoreResult done = await audit.RecordAsync(backups.RestoreAsync(options, progress, audit.RecordStart, cancellation));
+            return new RestoredBody(
+                done.Cluster, done.Time, done.Written, done.Users.Count, done.Keys, done.Deleted, done.Users, isDryRun, done.Point,
+                done.IsExact, done.UndoPoint, done.UndoProblem);
         });
     }
 
@@ -122,9 +146,14 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
     private static BackupScheduleBody Describe(BackupSchedule schedule) =>
         new(Durations.Write(schedule.Every), Durations.Write(schedule.CopyEvery), Durations.Write(schedule.Keep), schedule.IsPaused);
 
-    private static BackupStatusBody? Describe(BackupStatus? status) => status is null ? null : new(status.Until, status.Checked, status.Problem);
+    private static BackupStatusBody? Describe(BackupView? status) =>
+        status is null ? null : new(status.Until, status.Checked, status.Problem);
 
-    private static BackedUpClusterBody Describe(BackupList list) => new(list.Cluster, [.. list.Copies.Select(Describe)]);
+    private static BackedUpClusterBody Describe(BackupList list) =>
+        new(list.Cluster, [.. list.Copies.Select(Describe)], [.. list.Points.Select(Describe)]);
+
+    private static RestorePointBody Describe(RestorePoint point) =>
+        new(point.Name, point.Cause, point.Scope, point.Time, point.Keys, point.IsExact);
 
     private static BackupBody Describe(BackupCopy copy) => new(copy.Id, copy.Time, copy.Until, copy.Pairs, copy.Bytes, copy.IsChecked);
 }

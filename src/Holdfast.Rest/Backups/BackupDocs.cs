@@ -28,7 +28,11 @@ internal static class BackupDocs
     };
 
     /// <summary><c>POST /v1/restore</c>.</summary>
-    public static readonly CallDoc Restore = Work("Brings a backup into this cluster") with { Body = [ContentDoc.Json(Shape.Read(RestJson.Default.RestoreBody))] };
+    public static readonly CallDoc Restore = Work("Brings a backup into this cluster") with
+    {
+        Parameters = [Parameters.DryRun],
+        Body = [ContentDoc.Json(Shape.Read(RestJson.Default.RestoreBody))],
+    };
 
     private static CallDoc Work(string summary) => new(summary)
     {

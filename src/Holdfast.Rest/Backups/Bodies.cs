@@ -23,7 +23,10 @@ internal sealed record BackupScheduleBody(string? Every, string? CopyEvery, stri
 internal sealed record BackupStatusBody(DateTimeOffset? Until, DateTimeOffset? Checked, string? Problem);
 
 /// <summary>The backups of one cluster.</summary>
-internal sealed record BackedUpClusterBody(string Id, IReadOnlyList<BackupBody> Backups);
+internal sealed record BackedUpClusterBody(string Id, IReadOnlyList<BackupBody> Backups, IReadOnlyList<RestorePointBody> Points);
+
+/// <summary>A named restore point, as <see cref="Backup.Restoring.RestorePoint"/> describes it.</summary>
+internal sealed record RestorePointBody(string Name, string Cause, string Scope, DateTimeOffset Time, long? Keys, bool Exact);
 
 /// <summary>A copy of all pairs with the changes after it: any moment between the two times can be restored.</summary>
 internal sealed record BackupBody(string Id, DateTimeOffset From, DateTimeOffset? Until, long Pairs, long Bytes, bool Checked);
@@ -36,10 +39,15 @@ internal sealed record BackupBody(string Id, DateTimeOffset From, DateTimeOffset
 /// <param name="Encoding">Of the prefix and what goes in front: <c>utf8</c> or <c>base64</c>.</param>
 /// <param name="Replace">Whether keys that are there are deleted first.</param>
 /// <param name="Users">Whether the users, and the cluster's name and label, are restored, too.</param>
-internal sealed record RestoreBody(string? Cluster, DateTimeOffset? At, string? Prefix, string? Into, string? Encoding, bool Replace = false, bool Users = false);
+/// <param name="Point">A named restore point, instead of a time.</param>
+internal sealed record RestoreBody(
+    string? Cluster, DateTimeOffset? At, string? Prefix, string? Into, string? Encoding, bool Replace = false, bool Users = false,
+    string? Point = null);
 
 /// <summary>A line of long work that goes on.</summary>
 internal sealed record ProgressBody(string Doing, long Done, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? Of, string Unit);
 
-/// <summary>The last line of a restore.</summary>
-internal sealed record RestoredBody(string Cluster, DateTimeOffset Time, long Written, int Users);
+/// <summary>The last line of a restore, as <see cref="Backup.Restoring.RestoreResult"/> describes it.</summary>
+internal sealed record RestoredBody(
+    string Cluster, DateTimeOffset Time, long Written, int Users, long Keys, long Deleted, IReadOnlyList<string> UserNames, bool DryRun,
+    string? Point, bool Exact, string? UndoPoint, string? UndoProblem);

@@ -6,7 +6,6 @@ using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
 using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Stores;
-using Holdfast.Backup.Taking;
 using Holdfast.Rest.Calls;
 using Holdfast.Rest.Json;
 using Holdfast.Rest.Listing;

@@ -1,6 +1,7 @@
 using Holdfast.Runtime.Forming;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Placing;
+using Holdfast.Runtime.Views;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime;
@@ -48,14 +49,9 @@ public sealed partial class Engine
             });
         }
 
-        if (Backup is { Problem: { } why })
+        if (NodeReports.ProblemOf(Backup, _options.Self) is { } backup)
         {
-            _ownProblems.Add(new NodeProblem
-            {
-                Code = "backup-failing",
-                What = $"node {_options.Self} can't back the cluster up: {why}",
-                Remedy = "mend that; backups go on by themselves then",
-            });
+            _ownProblems.Add(backup);
         }
 
         if (_options.FailsOnPurpose is { } flag)

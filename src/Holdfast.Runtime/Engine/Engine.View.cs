@@ -28,7 +28,7 @@ public sealed partial class Engine
         {
             Placement = DescribePlacement(),
             Events = _events,
-            Backup = Backup ?? view.Backup,
+            Backup = Backup is { IsStandby: false } own ? own : view.Backup,
             ClockSkewMs = _wallClock.SkewMs,
             LeadershipsBegun = _leadershipsBegun + _siblings.Sum(static word => word.LeadershipsBegun),
         };

@@ -35,12 +35,18 @@ internal sealed partial class PartitionMachine
         _wasWatched = true;
         reply.Revision = State.Revision;
         reply.Number = (long)State.Revision.Value;
+        _page.ResetWrittenCount();
         if ((request.Flags & RequestFlags.FromNow) != RequestFlags.None)
         {
+            foreach (BulkDeletion deletion in request.Value.SequenceEqual(BulkDeletion.Query) ? State.Deletions.Since(after.Value) : [])
+            {
+                deletion.Write(_page);
+            }
+
+            reply.Payload = _page.WrittenSpan;
             return;
         }
 
-        _page.ResetWrittenCount();
         var query = new ChangeQuery
         {
             After = after < _skipped ? _skipped : after,

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Views;
@@ -9,10 +10,28 @@ namespace Holdfast.Runtime.Views;
 internal static class NodeReports
 {
     /// <summary>How backups stand, for a report; null where there is nothing to tell.</summary>
-    public static BackupReport? Tell(BackupView? backup) => backup is null ? null : new BackupReport
+    public static BackupReport? Tell(BackupView? backup) => backup is not { IsStandby: false } ? null : new BackupReport
     {
         UntilMs = backup.Until?.ToUnixTimeMilliseconds() ?? 0,
         CheckedMs = backup.Checked?.ToUnixTimeMilliseconds() ?? 0,
+    };
+
+    /// <summary>The problem that a node reports about backups; null when there is none.</summary>
+    public static NodeProblem? ProblemOf(BackupView? backup, NodeId self) => backup switch
+    {
+        { IsPaused: true } => new NodeProblem
+        {
+            Code = "backup-paused",
+            What = "backups are paused, so what is written now would be lost with the cluster",
+            Remedy = "holdfast backup schedule --resume",
+        },
+        { Problem: { } why } => new NodeProblem
+        {
+            Code = "backup-failing",
+            What = $"node {self} can't back the cluster up: {why}",
+            Remedy = "fix the cause; backups then resume automatically",
+        },
+        _ => null,
     };
 
     /// <summary>How the backups stand that any of these nodes takes; null when none does.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security;
+using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -8,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Backup.Tests.Fakes;
 
-/// <summary>As much of S3 as backups use, for one bucket, on this machine. It lists two names a page.</summary>
+/// <summary>As much of S3 as backups use, for one bucket with Object Lock, on this machine. It lists two names a page.</summary>
 internal sealed class S3Server : IAsyncDisposable
 {
     private const int PageLength = 2;
@@ -22,6 +23,12 @@ internal sealed class S3Server : IAsyncDisposable
 
     /// <summary>Whether it answers everything with a refusal.</summary>
     public bool Refuses { get; set; }
+
+    /// <summary>The number of coming requests that get no reply.</summary>
+    public int Hangs { get; set; }
+
+    /// <summary>Adds an empty object, as other programs do to mark a folder.</summary>
+    public void Add(string key) => _objects[key] = [];
 
     public static async Task<S3Server> StartAsync()
     {
@@ -39,7 +46,13 @@ internal sealed class S3Server : IAsyncDisposable
     private async Task AnswerAsync(HttpContext http)
     {
         string key = http.Request.Path.Value!["/bucket".Length..].TrimStart('/');
-        if (Refuses || !http.Request.Headers.Authorization.ToString().StartsWith("AWS4-HMAC-SHA256 Credential=reader/", StringComparison.Ordinal))
+        if (Hangs > 0)
+        {
+            Hangs--;
+            await Task.WhenAny(Task.Delay(Timeout.Infinite, http.RequestAborted));
+        }
+        else if (Refuses
+            || !http.Request.Headers.Authorization.ToString().StartsWith("AWS4-HMAC-SHA256 Credential=reader/", StringComparison.Ordinal))
         {
             await FailAsync(http, 403, "AccessDenied");
         }
@@ -47,6 +60,14 @@ internal sealed class S3Server : IAsyncDisposable
         {
             using var content = new MemoryStream();
             await http.Request.Body.CopyToAsync(content);
+#pragma warning disable CA5351 // S3 defines the header.
+            if (http.Request.Headers.ContentMD5 != Convert.ToBase64String(MD5.HashData(content.ToArray())))
+#pragma warning restore CA5351
+            {
+                await FailAsync(http, 400, "InvalidRequest");
+                return;
+            }
+
             _objects[key] = content.ToArray();
         }
         else if (HttpMethods.IsDelete(http.Request.Method))

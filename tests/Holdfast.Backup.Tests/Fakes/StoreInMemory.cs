@@ -15,14 +15,36 @@ internal sealed class StoreInMemory : IBackupStore
     /// <summary>Is told of each file that is about to be read, and may throw.</summary>
     public Action<string>? WhenRead { get; set; }
 
-    public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
+    /// <summary>Runs before each write, and may throw or hang.</summary>
+    public Func<string, Task>? BeforeWrite { get; set; }
+
+    /// <summary>Runs before each deletion, and may throw or hang.</summary>
+    public Func<string, Task>? BeforeDelete { get; set; }
+
+    /// <summary>The number of files in folders of a name, while others write.</summary>
+    public int CountIn(string folder)
     {
+        lock (_lock)
+        {
+            return Files.Keys.Count(name => name.Contains($"/{folder}/", StringComparison.Ordinal));
+        }
+    }
+
+    public void Clear()
+    {
+        lock (_lock)
+        {
+            Files.Clear();
+        }
+    }
+
+    public async Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)
+    {
+        await (BeforeWrite?.Invoke(name) ?? Task.CompletedTask).WaitAsync(cancellation);
         lock (_lock)
         {
             Files.Add(name, content.ToArray());
         }
-
-        return Task.CompletedTask;
     }
 
     public Task<byte[]?> ReadAsync(string name, CancellationToken cancellation)
@@ -50,13 +72,12 @@ internal sealed class StoreInMemory : IBackupStore
         await Task.CompletedTask;
     }
 
-    public Task DeleteAsync(string name, CancellationToken cancellation)
+    public async Task DeleteAsync(string name, CancellationToken cancellation)
     {
+        await (BeforeDelete?.Invoke(name) ?? Task.CompletedTask).WaitAsync(cancellation);
         lock (_lock)
         {
             Files.Remove(name);
         }
-
-        return Task.CompletedTask;
     }
 }

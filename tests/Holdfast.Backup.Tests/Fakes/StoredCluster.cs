@@ -27,7 +27,10 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         }
     }
 
-    public ClusterView View => _store.View with { Id = _id };
+    public ClusterView View => ChangeView(_store.View with { Id = _id });
+
+    /// <summary>Changes what the node knows of its cluster.</summary>
+    public Func<ClusterView, ClusterView> ChangeView { get; set; } = static view => view;
 
     public BackupUsers? Users { get; set; }
 
@@ -116,6 +119,49 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
             Done(new Request { Operation = Operation.Flush, Partition = new PartitionId((uint)partition) });
         }
     }
+
+    /// <summary>Runs FLUSHALL, or FLUSHDB of a database, as one transaction.</summary>
+    public void FlushAtomically(int? database = null)
+    {
+        var batch = new BatchBuilder();
+        batch.Add(new Request { Operation = Operation.Flush, Argument = database + 1 ?? 0 });
+        Done(batch.ToRequest(default));
+    }
+
+    /// <summary>Deletes the keys with a prefix, in some partitions or in all.</summary>
+    public void Clear(string prefix, params int[] partitions)
+    {
+        byte[] start = Encoding.UTF8.GetBytes(prefix);
+        foreach (int partition in partitions.Length > 0 ? partitions : Enumerable.Range(0, View.Partitions.Count))
+        {
+            var id = new PartitionId((uint)partition);
+            Done(new Request { Operation = Operation.Clear, Partition = id, Key = start, Value = KeyRange.EndOfPrefix(start) });
+        }
+    }
+
+    /// <summary>Gives several keys a value in one transaction.</summary>
+    public void PutAll(string value, params string[] keys)
+    {
+        var batch = new BatchBuilder();
+        foreach (string key in keys)
+        {
+            batch.Add(new Request { Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(key), Value = Encoding.UTF8.GetBytes(value) });
+        }
+
+        Done(batch.ToRequest(Encoding.UTF8.GetBytes(keys[0]), anySlot: true));
+    }
+
+    /// <summary>Puts a key into a numbered database.</summary>
+    public void PutIn(int database, string key) => Done(new Request
+    {
+        Operation = Operation.Put,
+        Key = (byte[])[.. KeyDatabase.Prefix(database), .. Encoding.UTF8.GetBytes(key)],
+        Value = "1"u8,
+    });
+
+    /// <summary>A key with a prefix that is in a given partition.</summary>
+    public string KeyIn(int partition, string prefix) =>
+        Enumerable.Range(0, 1_000).Select(i => $"{prefix}{i}").First(key => PartitionOf(Encoding.UTF8.GetBytes(key)) == partition);
 
     /// <summary>What changed until now isn't told any more.</summary>
     public void LoseHistory()

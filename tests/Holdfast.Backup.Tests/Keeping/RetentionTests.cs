@@ -31,11 +31,11 @@ public sealed class RetentionTests : IDisposable
         Assert.Equal(3, _store.Files.Keys.Count(static name => name.Contains("/pairs/", StringComparison.Ordinal)));
         foreach (DateTimeOffset time in moments[1..])
         {
-            RestorePlan plan = await RestorePlan.FindAsync(_store, _cluster.View.Id!, time, default);
+            RestorePlan plan = await new PlanFinder(_store, _cluster.View.Id!).FindAsync(time, default);
             await BackupCheck.RunAsync(_store, plan, keys: null, edited: null, stints: null, progress: null, default);
         }
 
-        await Assert.ThrowsAsync<NoBackupException>(() => RestorePlan.FindAsync(_store, _cluster.View.Id!, moments[0], default));
+        await Assert.ThrowsAsync<NoBackupException>(() => new PlanFinder(_store, _cluster.View.Id!).FindAsync(moments[0], default));
     }
 
     [Fact]

@@ -1,26 +1,44 @@
+using System.Collections.Concurrent;
+using Holdfast.Api;
 using Holdfast.Backup.Format;
 using Holdfast.Backup.Keeping;
+using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Stores;
 using Holdfast.Backup.Tests.Fakes;
 
 namespace Holdfast.Backup.Tests.Keeping;
 
-public sealed class BackupKeeperTests : IDisposable
+/// <summary>Scheduled backups keep running, or the node reports a problem.</summary>
+public sealed class ScheduledBackupTests : IAsyncLifetime, IDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private readonly StoredCluster _cluster = new(2);
     private readonly StoreInMemory _store = new();
+    private readonly FastClock _clock = new();
+    private readonly ConcurrentQueue<BackupView?> _published = new();
+    private readonly BackupService _service;
+
+    public ScheduledBackupTests()
+    {
+        _service = new BackupService(_cluster, _store, _clock, static _ => { }, _published.Enqueue);
+        _cluster.Put("a", "1");
+    }
+
+    private BackupView? Latest => _published.LastOrDefault();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _service.DisposeAsync();
 
     public void Dispose() => _cluster.Dispose();
 
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 2)]
-    public async Task Backups_are_well_again_after_a_check_that_failed(bool isDamaged, int copies)
+    public async Task Backups_recover_after_a_check_that_failed(bool isDamaged, int copies)
     {
-        _cluster.Put("a", "1");
         int reads = 0;
         _store.WhenRead = name =>
         {
@@ -29,17 +47,122 @@ public sealed class BackupKeeperTests : IDisposable
                 throw isDamaged ? new DamagedBackupException(name, "it is damaged") : new BackupStoreException("the store is away for a moment");
             }
         };
-        using var ending = new CancellationTokenSource();
-        var keeper = new BackupKeeper(_cluster, _store, static () => new BackupSchedule { Every = TimeSpan.FromSeconds(1) }, TimeProvider.System, static _ => { });
-        Task keeping = keeper.RunAsync(ending.Token);
-        using var patience = new CancellationTokenSource(Patience);
-        while (keeper.Status is not { Checked: not null, Until: not null, Problem: null })
-        {
-            await Task.Delay(Pause, patience.Token);
-        }
-
-        await ending.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => keeping);
-        Assert.Equal(copies, _store.Files.Keys.Count(static name => name.Contains("/pairs/", StringComparison.Ordinal)));
+        _service.Start();
+        await UntilHealthyAsync();
+        Assert.Equal(copies, _store.CountIn("pairs"));
     }
+
+    [Theory]
+    [InlineData("/data/")]
+    [InlineData("/pairs/")]
+    [InlineData("/check/")]
+    public async Task An_unexpected_exception_is_a_problem_without_a_break_until_its_cause_is_gone(string folder)
+    {
+        int failures = 0;
+        _store.BeforeWrite = name => name.Contains(folder, StringComparison.Ordinal)
+            ? throw new InvalidOperationException($"failure {Interlocked.Increment(ref failures)}")
+            : Task.CompletedTask;
+        _service.Start();
+        await UntilAsync(() => failures > 6 && Latest?.Problem?.Contains("InvalidOperationException", StringComparison.Ordinal) == true);
+        Assert.All(_published.SkipWhile(static view => view?.Problem?.Contains("failure", StringComparison.Ordinal) != true),
+            static view => Assert.NotNull(view?.Problem));
+        _store.BeforeWrite = null;
+        await UntilHealthyAsync();
+    }
+
+    [Fact]
+    public async Task A_hang_before_the_first_backup_is_a_problem()
+    {
+        var release = new TaskCompletionSource();
+        _store.BeforeWrite = _ => release.Task;
+        _service.Start();
+        await UntilAsync(() => Latest?.Problem?.StartsWith("nothing was backed up since", StringComparison.Ordinal) == true);
+        release.SetResult();
+        await UntilHealthyAsync();
+    }
+
+    [Fact]
+    public async Task A_leader_without_a_place_for_backups_is_reported_by_the_other_nodes()
+    {
+        _cluster.ChangeView = static view => view with { System = view.System with { Leader = 7 } };
+        _service.Start();
+        await UntilAsync(() => Latest is not null);
+        Assert.True(Latest!.IsStandby);
+        Assert.Contains("node 7 leads the system group and takes no backups", Latest.Problem, StringComparison.Ordinal);
+        _cluster.ChangeView = static view => view with { System = view.System with { Leader = 7 }, Backup = new BackupView(null, null) };
+        await UntilAsync(() => Latest is null);
+    }
+
+    [Fact]
+    public async Task A_paused_schedule_is_reported_even_before_the_first_backup()
+    {
+        _cluster.ChangeView = static view => view with { Backups = new BackupSchedule { IsPaused = true }.ToString() };
+        _service.Start();
+        await UntilAsync(() => Latest is { IsPaused: true, Until: null });
+    }
+
+    [Theory]
+    [InlineData("x y z")]
+    [InlineData("10 86400 900000000000")]
+    public async Task An_unusable_schedule_does_not_stop_the_backups(string schedule)
+    {
+        _cluster.ChangeView = view => view with { Backups = schedule };
+        _service.Start();
+        await UntilHealthyAsync();
+        Assert.Equal(1, _store.CountIn("pairs"));
+    }
+
+    [Fact]
+    public async Task All_keys_are_copied_again_when_the_place_was_emptied()
+    {
+        _service.Start();
+        await UntilHealthyAsync();
+        _store.Clear();
+        await UntilAsync(() => _store.CountIn("check") == 1);
+        Assert.Equal(1, (await BackupService.VerifyAsync(_store, new RestoreOptions(), new Progress<BackupProgress>(), default)).Keys);
+    }
+
+    [Fact]
+    public async Task Changes_are_written_while_old_backups_are_deleted()
+    {
+        await _service.TakeAsync(new Progress<BackupProgress>(), default);
+        await _store.WriteAsync($"{_cluster.View.Id}/changes/20200101T000000.000Z-0000", new byte[1], default);
+        _cluster.ChangeView = static view => view with { Backups = "10 86400 0" };
+        var deleting = new TaskCompletionSource();
+        _store.BeforeDelete = _ =>
+        {
+            deleting.TrySetResult();
+            return new TaskCompletionSource().Task;
+        };
+        _service.Start();
+        await deleting.Task.WaitAsync(Timeout);
+        int parts = _store.CountIn("changes");
+        _cluster.Put("b", "2");
+        await UntilAsync(() => _store.CountIn("changes") > parts);
+    }
+
+    [Fact]
+    public async Task A_restore_of_a_time_that_is_not_written_yet_has_it_written_first()
+    {
+        _cluster.ChangeView = static view => view with { Backups = "86400 864000 8640000" };
+        _service.Start();
+        await UntilHealthyAsync();
+        _cluster.Put("b", "2");
+        DateTimeOffset at = _clock.GetUtcNow();
+        await _service.RestoreAsync(
+            new RestoreOptions { At = at, IsDryRun = true, Replaces = true }, new Progress<BackupProgress>(), static _ => { }, default);
+        await UntilAsync(() => Latest?.Until >= at);
+        Assert.Equal(1, _store.CountIn("changes"));
+    }
+
+    private static async Task UntilAsync(Func<bool> condition)
+    {
+        using var timeout = new CancellationTokenSource(Timeout);
+        while (!condition())
+        {
+            await Task.Delay(Poll, timeout.Token);
+        }
+    }
+
+    private Task UntilHealthyAsync() => UntilAsync(() => Latest is { Checked: not null, Until: not null, Problem: null });
 }

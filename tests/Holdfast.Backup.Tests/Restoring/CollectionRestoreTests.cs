@@ -63,8 +63,9 @@ public sealed class CollectionRestoreTests : IDisposable
         foreach ((DateTimeOffset time, IReadOnlyList<string> pairs) in moments)
         {
             using var other = new StoredCluster(1 + random.Next(4));
-            await RestoreAsync(other, new RestoreOptions { Cluster = Id, At = time });
+            RestoreResult result = await RestoreAsync(other, new RestoreOptions { Cluster = Id, At = time });
             Assert.Equal(pairs, other.All());
+            Assert.Equal(pairs.Count, result.Keys);
         }
     }
 

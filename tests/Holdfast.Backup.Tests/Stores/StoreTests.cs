@@ -1,4 +1,6 @@
+using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Stores;
+using Holdfast.Backup.Taking;
 using Holdfast.Backup.Tests.Fakes;
 
 namespace Holdfast.Backup.Tests.Stores;
@@ -73,6 +75,61 @@ public sealed class StoreTests : IAsyncLifetime
     {
         await BackupStores.Open(Path.Combine(_folder, "new")).WriteAsync("a/b", new byte[1], default);
         Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(Path.Combine(_folder, "new")) == (UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute));
+        Assert.True(OperatingSystem.IsWindows()
+            || File.GetUnixFileMode(Path.Combine(_folder, "new/a/b")) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
+    }
+
+    [Fact]
+    public async Task A_request_without_a_reply_is_retried_and_then_reported()
+    {
+        var store = new S3Store("bucket", "", new StoreTimeouts(TimeSpan.FromSeconds(3)));
+        await BackupStores.Open("s3://bucket").WriteAsync("warm/up", new byte[1], default);
+        _server.Hangs = 1;
+        await store.WriteAsync("a/b", new byte[1], default);
+        Assert.NotNull(await store.ReadAsync("a/b", default));
+
+        _server.Hangs = int.MaxValue;
+        var impatient = new S3Store("bucket", "", new StoreTimeouts(TimeSpan.FromMilliseconds(100)));
+        BackupStoreException failure = await Assert.ThrowsAsync<BackupStoreException>(() => impatient.ReadAsync("a/b", default));
+        Assert.Contains("did not respond", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_request_that_blocks_its_thread_is_abandoned()
+    {
+        using var release = new ManualResetEventSlim();
+        var timeouts = new StoreTimeouts(TimeSpan.FromMilliseconds(50));
+        await Assert.ThrowsAsync<TimeoutException>(
+            () => timeouts.RunAsync(_ => Task.FromResult(release.Wait(Timeout.Infinite)), default));
+        release.Set();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Files_of_other_programs_hide_no_backups(bool isFolder)
+    {
+        using var cluster = new StoredCluster(2);
+        string id = cluster.View.Id!;
+        cluster.Put("a", "1");
+        IBackupStore store = BackupStores.Open(isFolder ? _folder : "s3://bucket");
+        await using var work = new BackupWork(cluster, store, TimeProvider.System);
+        await work.CopyAsync(progress: null, default);
+        string[] files =
+        [
+            "0", "lost+found/#12", "notes/a/b", $"{id}/.DS_Store", $"{id}/README", $"{id}/changes_$folder$",
+            $"{id}/pairs/{work.CopyId}.tmp",
+            $"{id}/pairs/99990101T000000.000Z-0000_$folder$",
+        ];
+        foreach (string name in files)
+        {
+            await store.WriteAsync(name, new byte[1], default);
+        }
+
+        Array.ForEach([$"{id}/", $"{id}/changes/", $"{id}/pairs/", $"{id}/pairs/99990101T000000.000Z-0000/"], _server.Add);
+        BackupList list = Assert.Single(await BackupList.ReadAsync(store, default));
+        Assert.Equal((id, work.CopyId), (list.Cluster, Assert.Single(list.Copies).Id));
+        Assert.Equal(1, (await BackupService.VerifyAsync(store, new RestoreOptions(), new Progress<BackupProgress>(), default)).Keys);
     }
 
     private static async Task<IReadOnlyList<string>> ListAsync(IBackupStore store, string folder, string after)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Holdfast.EndToEnd.Harness;
 using Xunit.Abstractions;
 
@@ -75,6 +76,55 @@ public sealed class BackupTests(ITestOutputHelper output)
         (await cluster.HoldfastAsync(1, ["backup", "schedule", "--every", "1s"])).Succeeded();
         await BackedUpAfterAsync(cluster, 0, DateTimeOffset.UtcNow);
         await cluster.UntilAsync("nothing is wrong any more", async () => !(await cluster.HoldfastAsync(2, ["status"])).Out.Contains("backup-failing", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_flush_at_any_node_is_undone_exactly_and_the_restore_is_recorded()
+    {
+        using var folder = new TemporaryFolder();
+        await using Cluster cluster = await Cluster.StartAsync(
+            output, 3, "--backups", folder["backups"], "--cluster-secret-file", folder["secret"], "--audit-log", "-");
+        (await cluster.HoldfastAsync(0, ["user", "add", "fired", "--role", "writer"])).Succeeded();
+        await BackedUpAfterAsync(cluster, 0, DateTimeOffset.UnixEpoch);
+        await cluster.Clients[1].CommandAsync("""["MSET","a","1","b","2"]""");
+        await cluster.Clients[2].CommandAsync("""["FLUSHALL"]""");
+        await cluster.PutAsync(0, "after", "3");
+        await cluster.UntilAsync("the restore point is listed", async () =>
+            (await cluster.Clients[1].JsonAsync("/v1/backups")).GetProperty("clusters")[0].GetProperty("points").GetArrayLength() == 1);
+        (await cluster.HoldfastAsync(0, ["backup", "schedule", "--pause"])).Succeeded();
+
+        Ended restored = (await cluster.HoldfastAsync(1, ["restore", "--point", "before-flushall", "--replace", "--users"])).Succeeded();
+        Assert.Contains("1 key deleted, 2 keys restored", restored.Lines);
+        Assert.Equal(["a", "b"], (await cluster.ExportAsync(2)).Keys);
+        await cluster.UntilAsync("the events have the restore and its users", async () =>
+            (await cluster.Clients[2].JsonAsync("/v1/events")).ToString() is var events
+            && events.Contains("was restored: 2 keys restored, 1 deleted", StringComparison.Ordinal)
+            && Regex.IsMatch(events, "Users were restored[^}]*fired", RegexOptions.None, Patience.Bound));
+        await cluster.UntilAsync("the node's log and the audit log have it", () => Task.FromResult(
+            Regex.IsMatch(cluster[1].Log, "restore finished: .*users: .*fired", RegexOptions.None, Patience.Bound)
+            && Regex.IsMatch(cluster[1].Log, "\"event\":\"restore\".*users: .*fired", RegexOptions.None, Patience.Bound)));
+        await cluster.UntilAsync("the pause is a problem", async () =>
+            (await cluster.Clients[2].JsonAsync("/v1/cluster")).ToString().Contains("backup-paused", StringComparison.Ordinal));
+
+        (await cluster.HoldfastAsync(2, ["restore", "--point", "before-restore", "--replace"])).Succeeded();
+        Assert.Equal(["after"], (await cluster.ExportAsync(0)).Keys);
+    }
+
+    [FactNeeding(Needs.Tracing)]
+    public async Task Each_folder_that_gets_a_new_name_is_synced()
+    {
+        using var folder = new TemporaryFolder();
+        await using var cluster = new Cluster(output, 1, "--backups", folder["backups"]);
+        cluster.Start(0, ["strace", "-f", "--seccomp-bpf", "-y", "-e", "trace=fsync", "-o", folder["trace"]]);
+        await cluster.ReadyAsync(0);
+        await cluster.PutAsync(0, "a", "1");
+        (await cluster.HoldfastAsync(0, ["backup", "now"])).Succeeded();
+        await cluster.UntilAsync("all folders were synced", async () =>
+        {
+            string trace = await File.ReadAllTextAsync(folder["trace"]);
+            return Directory.EnumerateDirectories(folder["backups"], "*", SearchOption.AllDirectories).Append(folder["backups"])
+                .All(path => trace.Contains($"<{path}>", StringComparison.Ordinal));
+        });
     }
 
     private static async Task<DateTimeOffset> BackedUpAfterAsync(Cluster cluster, int node, DateTimeOffset time)

@@ -81,7 +81,8 @@ public sealed partial class ChartTests : IAsyncLifetime, IDisposable
     [FactNeeding("helm")]
     public async Task The_service_monitor_scrapes_the_partitions_as_a_job_of_their_own()
     {
-        string manifests = (await RenderAsync("serviceMonitor.enabled=true,serviceMonitor.authorization.credentials.name=reader")).Succeeded().Out;
+        string manifests =
+            (await RenderAsync("serviceMonitor.enabled=true,serviceMonitor.authorization.credentials.name=reader")).Succeeded().Out;
         string partitions = manifests.Split("- path: /metrics/partitions\n")[1];
         Assert.Contains("name: reader", partitions, StringComparison.Ordinal);
         Assert.Contains("targetLabel: job, replacement: \"kv-partitions\"", partitions, StringComparison.Ordinal);
@@ -91,7 +92,8 @@ public sealed partial class ChartTests : IAsyncLifetime, IDisposable
     public async Task Values_that_cannot_work_together_are_refused()
     {
         Assert.Contains("requires clusterSecret.secretName", (await RenderAsync("admin.secretName=a")).Error, StringComparison.Ordinal);
-        Assert.Contains("set backups to a path", (await RenderAsync("backups=s3://b,backupVolume.nfs.server=n")).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "set backups to a path", (await RenderAsync("backups=s3://b,backupVolume.nfs.server=n")).Error, StringComparison.Ordinal);
         (await RenderAsync("admin.secretName=a,clusterSecret.secretName=c")).Succeeded();
     }
 

@@ -44,11 +44,21 @@ public sealed class BackupsTests(Browser browser, ITestOutputHelper output)
         await dialog.GetByLabel("Replace").CheckAsync();
         await Button(dialog, "Restore…").ClickAsync();
         ILocator last = page.GetByRole(AriaRole.Dialog, new() { Name = "Replace these keys?" });
+        await Expect(last.GetByText("1 key will be deleted and 2 keys restored")).ToBeVisibleAsync();
         await Expect(Button(last, "Delete and restore")).ToBeDisabledAsync();
         await last.GetByRole(AriaRole.Textbox).FillAsync("shop/");
         await Button(last, "Delete and restore").ClickAsync();
         await Expect(dialog.GetByText("Restored what this cluster had at")).ToBeVisibleAsync();
         Assert.Equal("bright", await cluster.Clients[0].GetAsync("shop/lamp"));
+
+        // The newest restore point is the one before the last restore.
+        await page.ReloadAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Restore… before-restore" }).First.ClickAsync();
+        await dialog.GetByLabel("Put in front of each key").FillAsync("undone/");
+        await Button(dialog, "Restore").ClickAsync();
+        await Expect(dialog.GetByText("3 keys restored")).ToBeVisibleAsync();
+        Assert.Equal((null, "round"),
+            (await cluster.Clients[0].GetAsync("undone/shop/lamp"), await cluster.Clients[0].GetAsync("undone/shop/table")));
     }
 
     private static async Task<ILocator> AskToRestoreAsync(IPage page)

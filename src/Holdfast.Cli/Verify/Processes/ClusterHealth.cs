@@ -9,7 +9,8 @@ internal sealed class ClusterHealth(IReadOnlyList<ClientLease> nodes) : IAsyncDi
 {
     /// <summary>These are no trouble, or take long to go once all is well.</summary>
     private static readonly HashSet<string> Mild =
-        new(["fails-on-purpose", "disk-slow", "disk-full-soon", "memory-full-soon", "memory-nearly-full", "setting-ignored", "backup-failing"], StringComparer.Ordinal);
+        new(["fails-on-purpose", "disk-slow", "disk-full-soon", "memory-full-soon", "memory-nearly-full", "setting-ignored",
+            "backup-failing", "backup-paused"], StringComparer.Ordinal);
 
     /// <summary>What keeps the cluster from being healthy; null when nothing does.</summary>
     public async Task<string?> FindTroubleAsync(CancellationToken cancellationToken)

@@ -24,17 +24,31 @@ export interface Copy {
   readonly checked: boolean;
 }
 
+/** The state just before a flush, a deletion by prefix or a restore. */
+export interface Point {
+  readonly name: string;
+  readonly cause: string;
+  /** The database or prefix that was deleted. */
+  readonly scope: string;
+  readonly time: string;
+  readonly keys: number | null;
+  /** False when it lacks the last writes before the deletion. */
+  readonly exact: boolean;
+}
+
 export interface BackupsBody {
   readonly place: string;
   readonly schedule: Schedule;
   /** The copies of each cluster that has some in this place, the newest first. */
-  readonly clusters: readonly { readonly id: string; readonly backups: readonly Copy[] }[];
+  readonly clusters: readonly { readonly id: string; readonly backups: readonly Copy[]; readonly points?: readonly Point[] }[];
 }
 
 export interface Wish {
   readonly cluster: string;
   /** The newest moment up to this time; the newest of all when left out. */
   readonly at?: string;
+  /** A named restore point, instead of a time. */
+  readonly point?: string;
   readonly prefix: string;
   /** What the restored keys get in front. */
   readonly into: string;
@@ -45,9 +59,12 @@ export interface Wish {
 export interface Restored {
   readonly cluster: string;
   readonly time: string;
-  /** How many puts and deletions were made. */
-  readonly written: number;
   readonly users: number;
+  readonly keys: number;
+  readonly deleted: number;
+  /** The restore point with the state from before, or why there is none. */
+  readonly undo_point: string | null;
+  readonly undo_problem: string | null;
 }
 
 /** How far long work is. */
@@ -71,8 +88,9 @@ const PATIENCE_MS = 30_000;
 export const readBackups = (question: Question = {}): Promise<BackupsBody> => askJson(PATH, { patienceMs: PATIENCE_MS, ...question });
 export const changeSchedule = (change: Partial<Schedule>): Promise<Schedule> => sendJson('PATCH', PATH, change);
 export const backUp = (following: Following): Promise<Copy> => work(PATH, {}, following);
-export const restore = (wish: Wish, following: Following): Promise<Restored> =>
-  work('v1/restore', { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(wish) }, following);
+export const restore = (wish: Wish, following: Following, { isDryRun = false } = {}): Promise<Restored> =>
+  work(`v1/restore${isDryRun ? '?dry_run=true' : ''}`, { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(wish) },
+    following);
 
 type Line<T> = Progress | { readonly error: ProblemFields & { readonly status: number } } | T;
 

@@ -142,6 +142,7 @@ const TELL: Readonly<Record<string, Tell>> = {
     effect: `What was written ${backup?.until ? `after ${clock(new Date(backup.until))}` : 'so far'} would be lost with the cluster. ${sentence(what)}`,
     acts: [['Show the backups', '#/backups']],
   }),
+  'backup-paused': () => ({ title: 'Backups have been paused', acts: [['Show the backups', '#/backups']] }),
   'other-secret': () => ({ title: 'A node has had another cluster secret', itself: 'They refuse each other’s messages until both have the same one.' }),
   'no-secret': () => ({ title: 'A node has lacked the cluster’s secret', itself: 'They refuse each other’s messages until both have the same one.' }),
   'tls-mode': () => ({ title: 'Two nodes have not been able to talk, as only one of them speaks TLS,' }),

@@ -1,15 +1,17 @@
 // Which moments can be restored: from each copy of all keys on, until the next one.
-import type { BackupsBody, Copy } from '../../api/backups.js';
+import type { BackupsBody, Copy, Point } from '../../api/backups.js';
+import { keyOf } from '../../api/key.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { button } from '../../parts/buttons.js';
+import { brief } from '../../parts/keynames.js';
 import { ACTIONS, badge, blank, panel, table, type Column } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
 import { bytes, clock, num } from '../../view/text.js';
 import { isRunning } from './work.js';
 
-/** A copy, and what one can go back to with it. */
+/** A range of time that can be restored, or one named point. */
 export interface Moments {
-  readonly copy: Copy;
+  readonly point?: Point;
   readonly cluster: string;
   readonly isOwn: boolean;
   readonly isNewest: boolean;
@@ -18,24 +20,33 @@ export interface Moments {
 }
 
 const COLUMNS: readonly Column[] = ['Any moment from', 'Until', ['Keys', 'r desk'], ['Size', 'r desk'], ['Read back', 'desk'], ACTIONS];
+const POINT_COLUMNS: readonly Column[] = ['Just before', 'Time', ['Keys', 'r desk'], ACTIONS];
 
-export function momentPanels(cluster: Cluster, { clusters }: BackupsBody, restore: (moments: Moments) => void): Child {
+type Range = Moments & { readonly copy: Copy };
+type Restore = (moments: Moments) => void;
+
+export function momentPanels(cluster: Cluster, { clusters }: BackupsBody, restore: Restore): Child {
   const { id, backup } = cluster.about;
-  const momentsOf = (source: string, copies: readonly Copy[]): readonly Moments[] => copies.map((copy, at) => {
+  const momentsOf = (source: string, copies: readonly Copy[]): readonly Range[] => copies.map((copy, at) => {
     const isOwn = source === id;
     // While nothing changes nothing is written, and yet later moments can be restored.
     const times = [copy.from, copy.until, isOwn && at === 0 ? backup?.until : null].flatMap((time) => (time ? [new Date(time).getTime()] : []));
     return { copy, cluster: source, isOwn, isNewest: at === 0, from: new Date(copy.from), until: new Date(Math.max(...times)) };
   });
   const own = momentsOf(id ?? '', clusters.find((one) => one.id === id)?.backups ?? []);
+  const points = clusters.find((one) => one.id === id)?.points ?? [];
   return [
     panel('What can be restored', {}, own.length > 0 ? rows(own, restore) : blank('wait', 'Nothing yet', 'The first copy of all keys is here as soon as it is whole.')),
-    clusters.filter((one) => one.id !== id && one.backups.length > 0).map((one) =>
-      panel('Of another cluster', { text: h('code', one.id) }, rows(momentsOf(one.id, one.backups), restore))),
+    points.length > 0 && panel('Restore points', {}, pointRows(id ?? '', true, points, restore)),
+    clusters.filter((one) => one.id !== id && one.backups.length > 0).map((one) => [
+      panel('Of another cluster', { text: h('code', one.id) }, rows(momentsOf(one.id, one.backups), restore)),
+      one.points && one.points.length > 0
+        && panel('Restore points of that cluster', { text: h('code', one.id) }, pointRows(one.id, false, one.points, restore)),
+    ]),
   ];
 }
 
-const rows = (moments: readonly Moments[], restore: (moments: Moments) => void): HTMLElement => table(COLUMNS, moments.map((one) => {
+const rows = (moments: readonly Range[], restore: Restore): HTMLElement => table(COLUMNS, moments.map((one) => {
   const { copy, from, until } = one;
   return h('tr', { key: copy.id },
     h('td.num', clock(from)), h('td.num', clock(until)),
@@ -43,3 +54,19 @@ const rows = (moments: readonly Moments[], restore: (moments: Moments) => void):
     h('td.desk', copy.checked ? badge('whole', 'ok', 'ok') : h('span.dim', 'not yet')),
     h('td.r', button('Restore…', { kind: 'small', 'data-row': true, 'aria-label': `Restore… until ${clock(until)}`, disabled: isRunning('restore'), onclick: () => restore(one) })));
 }));
+
+const pointRows = (cluster: string, isOwn: boolean, points: readonly Point[], restore: Restore): HTMLElement =>
+  table(POINT_COLUMNS, points.map((point) => {
+    const time = new Date(point.time);
+    const onclick = (): void => restore({ point, cluster, isOwn, isNewest: false, from: time, until: time });
+    return h('tr', { key: point.name },
+      h('td', causeOf(point)), h('td.num', clock(time), !point.exact && h('span.dim', ' (lacks the last writes)')),
+      h('td.r.desk', point.keys === null ? '–' : num(point.keys)),
+      h('td.r', button(
+        'Restore…', { kind: 'small', 'data-row': true, 'aria-label': `Restore… ${point.name}`, disabled: isRunning('restore'), onclick })));
+  }));
+
+function causeOf({ cause, scope }: Point): Child {
+  if (cause === 'clear') return scope ? ['Deletion of ', h('code', brief(keyOf(scope)))] : 'Deletion of all keys';
+  return cause === 'restore' ? 'A restore' : `${cause.toUpperCase()}${scope && ` of database ${scope}`}`;
+}

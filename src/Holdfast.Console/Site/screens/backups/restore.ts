@@ -9,7 +9,7 @@ import { explain } from '../../parts/failures.js';
 import { field, plainInput } from '../../parts/fields.js';
 import { brief, keysLink } from '../../parts/keynames.js';
 import { h, type Child } from '../../view/elements.js';
-import { clock, plural } from '../../view/text.js';
+import { clock, num, plural } from '../../view/text.js';
 import type { Moments } from './moments.js';
 import { fromField, toField } from './times.js';
 import { forget, isRunning, run, showWork } from './work.js';
@@ -21,7 +21,7 @@ const ALL = 'all keys';
 const BEFORE = ['already-exists', 'bad-request', 'damaged-backup', 'forbidden', 'not-found'];
 
 export function askToRestore(page: Page, moments: Moments, changed: () => void): void {
-  const { cluster, isOwn, isNewest, from, until } = moments;
+  const { cluster, point, isOwn, isNewest, from, until } = moments;
   let mode: 'newest' | 'time' = 'newest';
   let time = toField(until);
   let prefix = '';
@@ -31,31 +31,49 @@ export function askToRestore(page: Page, moments: Moments, changed: () => void):
   let fault: string | null = null;
   let isDone = false;
 
-  const start = async (at: Date | null): Promise<void> => {
-    const wish: Wish = { cluster, ...(at && { at: at.toISOString() }), prefix, into, replace: replaces, users: withUsers };
+  const redraw = (): void => {
+    opened.draw();
+    changed();
+  };
+  const start = async (wish: Wish): Promise<void> => {
     isDone = await run('restore', {
       start: (following) => restore(wish, following),
-      changed: () => {
-        opened.draw();
-        changed();
-      },
+      changed: redraw,
       tell: (result) => tell(result, wish, isOwn),
       explain: tellFailure,
     });
     opened.draw();
   };
+  const preview = (wish: Wish): Promise<boolean> => run('preview', {
+    start: async (following) => {
+      const expected = await restore(wish, following, { isDryRun: true });
+      // Newer backups may be written while the question is open.
+      confirm(wish.into + wish.prefix, expected, () => void start(wish.point || wish.at ? wish : { ...wish, at: expected.time }));
+    },
+    changed: redraw,
+    tell: () => null,
+    explain: (failure) => ['Nothing was restored.', explain(failure)],
+  });
   const submit = (): void => {
-    if (isRunning('restore') || isDone) return;
+    if (isRunning('restore') || isRunning('preview') || isDone) return;
     const at = mode === 'time' ? fromField(time, from, until) : isNewest ? null : until;
     fault = mode === 'time' && at === null ? `A time from ${clock(from)} until ${clock(until)}.` : null;
     opened.draw();
     if (fault !== null) return;
-    if (replaces) confirm(into + prefix, () => void start(at));
-    else void start(at);
+    const moment = point ? { point: point.name } : at && { at: at.toISOString() };
+    const wish: Wish = { cluster, ...moment, prefix, into, replace: replaces, users: withUsers };
+    forget('restore');
+    forget('preview');
+    if (!replaces) return void start(wish);
+    void preview(wish).then((isShown) => {
+      if (isShown) forget('preview');
+      opened.draw();
+    });
   };
 
   const form = (): Child => [
-    showWork('restore'),
+    showWork('restore'), showWork('preview'),
+    point ? h('p', 'Restore point ', h('code', point.name)) :
     choice('Moment', [['newest', `The newest, ${clock(until)}`], ['time', 'Another time']], mode, (next) => { mode = next; opened.draw(); }),
     mode === 'time' && field('Time', h('input', {
       id: 'restore-time', type: 'datetime-local', step: 1, value: time, oninput: (event: Event) => { time = (event.target as HTMLInputElement).value; },
@@ -73,6 +91,7 @@ export function askToRestore(page: Page, moments: Moments, changed: () => void):
     : [showWork('restore'), acts(go('Show the keys', keysLink({ prefix: keyOf(into + prefix) }), { onclick: () => opened.close() }), button('Close', { kind: 'primary', onclick: () => opened.close() }))]);
 
   forget('restore');
+  forget('preview');
   const opened = liveDialog(isOwn ? 'Restore' : 'Restore from another cluster', () => content, {
     submit,
     closed: () => {
@@ -87,18 +106,24 @@ const check = (id: string, label: string, checked: boolean, choose: (next: boole
   h('input', { id, type: 'checkbox', checked, 'aria-describedby': `${id}-about`, onchange: (event: Event) => choose((event.target as HTMLInputElement).checked) }),
   h('label', { for: id }, label), h('span', { id: `${id}-about` }, hint));
 
-function confirm(place: string, done: () => void): void {
+function confirm(place: string, { time, keys, deleted }: Restored, done: () => void): void {
   dialog('Replace these keys?', (close) => [
-    h('p', place ? ['All keys that begin with ', h('code', brief(keyOf(place))), ' are deleted'] : 'All keys of this cluster are deleted', ' before the restored ones are written. This can’t be undone.'),
+    h('p', place ? ['All keys that begin with ', h('code', brief(keyOf(place))), ' are deleted'] : 'All keys of this cluster are deleted',
+      ' before the restored ones are written.'),
+    h('p', h('b', `${plural(deleted, 'key')} will be deleted and ${plural(keys, 'key')} restored`), `, as of ${clock(new Date(time))}.`),
     typed(place || ALL, 'Delete and restore', done, close),
   ]);
 }
 
-function tell({ cluster, time, written, users }: Restored, { prefix, into }: Wish, isOwn: boolean): Child {
+function tell({ cluster, time, keys, deleted, users, undo_point, undo_problem }: Restored, { prefix, into }: Wish, isOwn: boolean): Child {
   const place = into + prefix;
   return [
-    h('b', 'Restored '), `what ${isOwn ? 'this cluster' : `cluster ${cluster}`} had at ${clock(new Date(time))}`, users > 0 && `, with ${plural(users, 'user')}`, '. ',
-    written === 0 ? 'There were no such keys.' : place && ['The keys begin with ', h('code', brief(keyOf(place))), '.'],
+    h('b', 'Restored '), `what ${isOwn ? 'this cluster' : `cluster ${cluster}`} had at ${clock(new Date(time))}`,
+    users > 0 && `, with ${plural(users, 'user')}`, ': ',
+    `${plural(keys, 'key')} restored, ${num(deleted)} deleted. `,
+    keys > 0 && place && ['The keys begin with ', h('code', brief(keyOf(place))), '. '],
+    undo_point && ['The previous state is the restore point ', h('code', undo_point), '.'],
+    undo_problem && `The previous state could not be saved: ${undo_problem}`,
   ];
 }
 

@@ -5,7 +5,7 @@ import { h, type Child } from '../../view/elements.js';
 import { icon } from '../../view/icons.js';
 import { num, rich, sentence } from '../../view/text.js';
 
-export type WorkKind = 'backup' | 'restore';
+export type WorkKind = 'backup' | 'preview' | 'restore';
 
 interface Work {
   /** How far it is; null before the first word of that. */
@@ -15,7 +15,7 @@ interface Work {
   readonly stopping: AbortController;
 }
 
-const TITLES: Readonly<Record<WorkKind, string>> = { backup: 'Backing up.', restore: 'Restoring.' };
+const TITLES: Readonly<Record<WorkKind, string>> = { backup: 'Backing up.', preview: 'Counting the keys.', restore: 'Restoring.' };
 const WORDS: Readonly<Record<string, string>> = { copying: 'Copied', checking: 'Reading it back', restoring: 'Writing the keys' };
 
 const works = new Map<WorkKind, Work>();

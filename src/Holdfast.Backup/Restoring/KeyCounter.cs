@@ -1,0 +1,47 @@
+using Holdfast.Api;
+
+namespace Holdfast.Backup.Restoring;
+
+/// <summary>
+/// Counts the keys that a restore brings back. It takes the changes before the copy, so it has to remember only the keys that changed.
+/// </summary>
+/// <param name="wanted">Which keys are restored.</param>
+/// <param name="now">Keys that expire by this time don't count.</param>
+internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now)
+{
+    private readonly ulong _nowMs = (ulong)Math.Max(0, now.ToUnixTimeMilliseconds());
+    private readonly Dictionary<UInt128, bool> _changed = [];
+    private byte[] _lastCopied = [];
+    private bool _isLastCounted;
+
+    /// <summary>The number of keys.</summary>
+    public long Count { get; private set; }
+
+    /// <summary>Takes the next block.</summary>
+    /// <exception cref="Cluster.BackupRefusedException">A key would be too long under its new name.</exception>
+    public void Take(in ReplayedBlock read)
+    {
+        ReadOnlySpan<byte> rest = read.Block.Changes.Span;
+        while (ChangeItem.TryRead(ref rest, out ChangeItem change))
+        {
+            if (!read.Includes(change) || wanted.NameOf(change.Key) is not { } name)
+            {
+                continue;
+            }
+
+            bool exists = change.Kind is ChangeKind.Put or ChangeKind.Edit && (change.DeadlineMs == 0 || change.DeadlineMs > _nowMs);
+            if (!read.IsCopy)
+            {
+                UInt128 key = EditedKeys.HashOf(name);
+                Count += (exists ? 1 : 0) - (_changed.GetValueOrDefault(key) ? 1 : 0);
+                _changed[key] = exists;
+            }
+            else if (_changed.Count == 0 || !_changed.ContainsKey(EditedKeys.HashOf(name)))
+            {
+                // The parts of a large collection are adjacent, and the last one has the deadline.
+                Count += (exists ? 1 : 0) - (_isLastCounted && name.AsSpan().SequenceEqual(_lastCopied) ? 1 : 0);
+                (_lastCopied, _isLastCounted) = (name, exists);
+            }
+        }
+    }
+}

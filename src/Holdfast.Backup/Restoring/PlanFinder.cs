@@ -1,0 +1,157 @@
+using Holdfast.Backup.Format;
+using Holdfast.Backup.Stores;
+
+namespace Holdfast.Backup.Restoring;
+
+/// <summary>Finds the copy and the changes that a time or a named restore point is restored from.</summary>
+/// <param name="store">The backups.</param>
+/// <param name="cluster">The cluster that they are of.</param>
+internal sealed class PlanFinder(IBackupStore store, string cluster)
+{
+    /// <summary>A moment is in a part that was written after it. Parts of a concurrent <c>backup now</c> may come first.</summary>
+    private const int MaxLaterParts = 32;
+    private const int MaxInFlight = 16;
+
+    /// <summary>The maximum difference between the clocks of nodes that take backups.</summary>
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(1);
+
+    /// <summary>The plan for the newest moment up to a time, or for the newest of all.</summary>
+    /// <exception cref="DamagedBackupException">A manifest that is needed is damaged.</exception>
+    /// <exception cref="NoBackupException">There is nothing to restore.</exception>
+    public async Task<RestorePlan> FindAsync(DateTimeOffset? at, CancellationToken cancellation) =>
+        await FollowAsync(
+            at, static part => !part.IsForUndo, at is { } time ? await ReadLaterAsync(time, cancellation) : [], null, cancellation)
+        ?? throw NoneUpTo(at);
+
+    /// <summary>As <see cref="FindAsync"/>, without any part that was written after the time.</summary>
+    public async Task<RestorePlan> FindWrittenByAsync(DateTimeOffset at, CancellationToken cancellation) =>
+        await FollowAsync(at, static part => !part.IsForUndo, [], null, cancellation) ?? throw NoneUpTo(at);
+
+    /// <summary>
+    /// The plan for a named restore point. A name without its time, such as <c>before-flushall</c>, means the newest one.
+    /// </summary>
+    public async Task<RestorePlan> FindPointAsync(string name, CancellationToken cancellation)
+    {
+        NamedPart found = await ManifestFiles.EnumerateAsync(store, cluster, BackupKind.Points, from: null, cancellation)
+            .LastOrDefaultAsync(
+                point => name == BackupNames.PointName(point.Id) || name == $"before-{BackupNames.CauseOf(point.Id)}", cancellation)
+            ?? throw new NoBackupException($"cluster {cluster} has no restore point '{name}': see holdfast backup list");
+        return await PlanOfAsync(found, cancellation)
+            ?? throw new NoBackupException($"{store.Place} has no whole backup from before the restore point '{name}'");
+    }
+
+    /// <summary>The plan for the named restore point of exactly this time, as copied from the list; null when there is none.</summary>
+    public async Task<RestorePlan?> FindPointAtAsync(DateTimeOffset time, CancellationToken cancellation) =>
+        await ManifestFiles.ListAsync(store, cluster, BackupKind.Points, time, time, cancellation) is [var point, ..] && point.Time == time
+        && await ManifestFiles.TryReadAsync(store, point.Name, cancellation) is { Point.IsExact: true }
+            ? await PlanOfAsync(point, cancellation)
+            : null;
+
+    /// <summary>The changes of a part up to an earlier moment. Users and libraries are those of the last of the given moments.</summary>
+    private static ReadPart Truncate(ReadPart part, BackupMoment end, IReadOnlyList<BackupMoment> moments) => part with
+    {
+        Manifest = part.Manifest with
+        {
+            Time = end.Time,
+            To = end.To,
+            Flushed = end.Flushed ?? new ulong[end.To.Count],
+            Users = moments.LastOrDefault(static moment => moment.Users is not null)?.Users,
+            Libraries = moments.LastOrDefault(static moment => moment.Libraries is not null)?.Libraries,
+        },
+    };
+
+    private NoBackupException NoneUpTo(DateTimeOffset? at) => new(at is { } time
+        ? $"{store.Place} has no whole backup of cluster {cluster} from {time:u} or before"
+        : $"{store.Place} has no whole backup of cluster {cluster}");
+
+    private async Task<RestorePlan?> PlanOfAsync(NamedPart named, CancellationToken cancellation)
+    {
+        BackupManifest point = await ManifestFiles.ReadAsync(store, named.Name, cancellation);
+        DateTimeOffset writtenBy = point.Time;
+        ReadPart[] last = [];
+        if (point.Point?.Part is { } id)
+        {
+            string name = BackupNames.Manifest(cluster, id, BackupKind.Changes);
+            BackupManifest changes = await ManifestFiles.ReadAsync(store, name, cancellation);
+            writtenBy = changes.Time;
+
+            // A point at the very end of its part needs all of it, which is read like the parts before.
+            last = changes.To.AreUpTo(point.To) ? [] :
+            [
+                Truncate(
+                    new ReadPart(new NamedPart(name, id, changes.Time), changes),
+                    new BackupMoment(point.Time, point.To) { Flushed = point.Flushed },
+                    [.. (changes.Moments ?? []).Where(moment => moment.To.AreUpTo(point.To))]),
+            ];
+        }
+
+        RestorePlan? plan = await FollowAsync(writtenBy, part => part.To.AreUpTo(point.To), last, point.To, cancellation);
+        return plan is null
+            ? null : plan with { Time = point.Time, Point = BackupNames.PointName(named.Id), IsExact = point.Point is { IsExact: true } };
+    }
+
+    /// <summary>Tries the copies from the newest on, each with the usable parts up to a time and the truncated ones.</summary>
+    private async Task<RestorePlan?> FollowAsync(
+        DateTimeOffset? writtenBy, Func<BackupManifest, bool> isUsable, IReadOnlyList<ReadPart> truncated, IReadOnlyList<ulong>? goal,
+        CancellationToken cancellation)
+    {
+        var changes = new Dictionary<string, ReadPart>(StringComparer.Ordinal);
+        foreach (NamedPart named
+            in Enumerable.Reverse(await ManifestFiles.ListAsync(store, cluster, BackupKind.Pairs, null, writtenBy, cancellation)))
+        {
+            var copy = new ReadPart(named, await ManifestFiles.ReadAsync(store, named.Name, cancellation));
+            if (!isUsable(copy.Manifest))
+            {
+                continue;
+            }
+
+            List<NamedPart> names =
+                await ManifestFiles.ListAsync(store, cluster, BackupKind.Changes, named.Time - MaxClockSkew, writtenBy, cancellation);
+            foreach (NamedPart[] some in names.Where(part => !changes.ContainsKey(part.Id)).Chunk(MaxInFlight))
+            {
+                // The moments inside whole parts aren't needed, and a day has over 100,000.
+                foreach (ReadPart read in await Task.WhenAll(some.Select(async part =>
+                    new ReadPart(part, await ManifestFiles.ReadAsync(store, part.Name, cancellation) with { Moments = null }))))
+                {
+                    changes[read.Id] = read;
+                }
+            }
+
+            if (RestorePlan.Follow(copy, changes.Values.Where(part => isUsable(part.Manifest)).Concat(truncated)) is { } plan
+                && (goal is null || goal.AreUpTo(plan.Positions)))
+            {
+                return plan;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The parts that were written after a time but start before it, each truncated to its last moment up to that time.</summary>
+    private async Task<List<ReadPart>> ReadLaterAsync(DateTimeOffset at, CancellationToken cancellation)
+    {
+        var truncated = new List<ReadPart>();
+        await foreach (NamedPart part in ManifestFiles.EnumerateAsync(store, cluster, BackupKind.Changes, at, cancellation)
+            .Where(part => part.Time > at).Take(MaxLaterParts))
+        {
+            // Without a damaged part the restore ends at an earlier moment, and prints that.
+            if (await ManifestFiles.TryReadAsync(store, part.Name, cancellation) is not { Moments: { } moments } manifest)
+            {
+                continue;
+            }
+
+            BackupMoment[] earlier = [.. moments.Where(moment => moment.Time <= at)];
+            if (earlier.Length > 0)
+            {
+                truncated.Add(Truncate(new ReadPart(part, manifest), earlier[^1], earlier));
+            }
+
+            if (earlier.Length < moments.Count)
+            {
+                break;
+            }
+        }
+
+        return truncated;
+    }
+}

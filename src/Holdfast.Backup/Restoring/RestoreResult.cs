@@ -1,0 +1,48 @@
+using System.Globalization;
+using System.Text;
+
+namespace Holdfast.Backup.Restoring;
+
+/// <summary>What was restored, or would be.</summary>
+/// <param name="Cluster">The cluster that the backup is of.</param>
+/// <param name="Time">The moment: all that was acknowledged before is there.</param>
+/// <param name="Keys">The number of keys restored.</param>
+/// <param name="Deleted">The number of keys deleted to make room.</param>
+/// <param name="Users">The names of the users restored.</param>
+public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Keys, long Deleted, IReadOnlyList<string> Users)
+{
+    /// <summary>The number of puts and deletions that were replayed.</summary>
+    public long Written { get; init; }
+
+    /// <summary>The named restore point that was restored, if any.</summary>
+    public string? Point { get; init; }
+
+    /// <summary>False when that point lacks the last writes before its deletion.</summary>
+    public bool IsExact { get; init; } = true;
+
+    /// <summary>The restore point that has the state from before this restore.</summary>
+    public string? UndoPoint { get; init; }
+
+    /// <summary>Why that point could not be saved.</summary>
+    public string? UndoProblem { get; init; }
+
+    /// <summary>The restored moment, for people.</summary>
+    public string Source =>
+        string.Create(CultureInfo.InvariantCulture, $"cluster {Cluster} as of {Time.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}");
+
+    /// <summary>All details in one line, for the node's log and the audit log.</summary>
+    public string Describe(RestoreOptions options)
+    {
+        string?[] details =
+        [
+            Source,
+            Point is null ? null : $"point {Point}",
+            options.Prefix.IsEmpty ? null : $"prefix '{Encoding.UTF8.GetString(options.Prefix.Span)}'",
+            options.Into.IsEmpty ? null : $"into '{Encoding.UTF8.GetString(options.Into.Span)}'",
+            string.Create(CultureInfo.InvariantCulture, $"keys restored: {Keys}, deleted: {Deleted}"),
+            Users.Count == 0 ? null : $"users: {string.Join(", ", Users)}",
+            UndoPoint is null ? $"no restore point to undo it: {UndoProblem}" : $"undo with {UndoPoint}",
+        ];
+        return string.Join("; ", details.OfType<string>());
+    }
+}

@@ -1,0 +1,173 @@
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Backup.Cluster;
+using Holdfast.Backup.Format;
+
+namespace Holdfast.Backup.Taking;
+
+/// <summary>A named restore point that is still to be written.</summary>
+/// <param name="Id">Its id (<see cref="BackupNames.PointId"/>).</param>
+/// <param name="Scope">The prefix or database that was deleted.</param>
+/// <param name="Time">The time of the state that it restores.</param>
+/// <param name="Positions">The revision of each partition.</param>
+/// <param name="Keys">The number of keys; null when it isn't known.</param>
+/// <param name="IsExact">Whether it is immediately before the deletion in all partitions.</param>
+internal sealed record NamedPoint(string Id, string Scope, DateTimeOffset Time, ulong[] Positions, long? Keys, bool IsExact)
+{
+    /// <summary>The same point at an earlier moment, for when its own can't be restored.</summary>
+    public NamedPoint MoveTo(Moment earlier) => earlier.Positions.AsSpan().SequenceEqual(Positions)
+        ? this
+        : this with { Time = earlier.Time, Positions = earlier.Positions, Keys = earlier.Keys, IsExact = false };
+}
+
+/// <summary>
+/// Finds the restore points before flushes and deletions by prefix. Each partition reports where a deletion reached it; this matches the
+/// reports of all partitions. It keeps no state, so another node finds the same points.
+/// </summary>
+internal static class DeletionPoints
+{
+    /// <summary>Per command and step: each point is a file, and some applications delete by prefix all the time.</summary>
+    private const int MaxPoints = 16;
+
+    /// <summary>Reports without a transaction belong to one deletion if they have the same scope and are at most this far apart.</summary>
+    private const ulong MaxSpreadMs = 2_000;
+
+    /// <summary>The points of the deletions that started between the first and the last of some consistent moments.</summary>
+    public static async Task<List<NamedPoint>> FindAsync(ClusterCalls calls, IReadOnlyList<Moment> moments, CancellationToken cancellation)
+    {
+        IReadOnlyList<BulkDeletion>[] reports =
+            [.. (await calls.ReadDeletionsAsync(since: null, cancellation)).Select(static one => one.Deletions)];
+        IEnumerable<Deletion> started = Match(reports)
+            .Where(deletion => !deletion.HasStartedBy(moments[0].Positions) && deletion.HasStartedBy(moments[^1].Positions))
+            .GroupBy(static deletion => deletion.First.Kind)
+            .SelectMany(static ofKind => ofKind.Take(MaxPoints));
+        var points = new List<NamedPoint>();
+        foreach (Deletion deletion in started)
+        {
+            Moment before = moments.Last(moment => !deletion.HasStartedBy(moment.Positions));
+            Moment after = moments.First(moment => deletion.HasStartedBy(moment.Positions));
+            NamedPoint point = Place(deletion, before, after, points);
+            bool isAtomic = point.IsExact && !deletion.First.Transaction.IsNone;
+            points.Add(isAtomic ? point : await KeepTransactionsWholeAsync(calls, point, before, after, cancellation));
+        }
+
+        return points;
+    }
+
+    private static List<Deletion> Match(IReadOnlyList<BulkDeletion>[] reports)
+    {
+        var all = new List<Deletion>();
+        var open = new Dictionary<(BulkDeletionKind, string, TransactionId), List<Deletion>>();
+        foreach ((BulkDeletion report, int partition) in reports
+            .SelectMany(static (ofPartition, partition) => ofPartition.Select(report => (Report: report, Partition: partition)))
+            .OrderBy(static one => one.Report.TimeMs))
+        {
+            (BulkDeletionKind, string, TransactionId) key = (report.Kind, Encoding.Latin1.GetString(report.Scope), report.Transaction);
+            List<Deletion> alike = open.TryGetValue(key, out List<Deletion>? known) ? known : open[key] = [];
+            alike.RemoveAll(earlier => report.Transaction.IsNone && report.TimeMs - earlier.First.TimeMs > MaxSpreadMs);
+            if (alike.Find(earlier => earlier.Reports[partition] is null) is not { } deletion)
+            {
+                deletion = new Deletion(report, new BulkDeletion?[reports.Length]);
+                alike.Add(deletion);
+                all.Add(deletion);
+            }
+
+            deletion.Reports[partition] = report;
+        }
+
+        return all;
+    }
+
+    private static NamedPoint Place(Deletion deletion, Moment before, Moment after, List<NamedPoint> others)
+    {
+        // A partition without a report runs an older version, restarted, or wasn't part of the deletion. The moment before is safe there.
+        ulong[] positions = [.. deletion.Reports.Select((report, partition) =>
+            Math.Clamp(report?.Before ?? 0, before.Positions[partition], after.Positions[partition]))];
+        bool isComplete = deletion.Reports.All(static report => report is not null);
+        string cause = deletion.First.Kind switch
+        {
+            BulkDeletionKind.FlushAll => "flushall",
+            BulkDeletionKind.FlushDatabase => "flushdb",
+            _ => "clear",
+        };
+        var time = DateTimeOffset.FromUnixTimeMilliseconds((long)deletion.First.TimeMs);
+        while (others.Exists(other => other.Id == BackupNames.PointId(time, cause)))
+        {
+            time = time.AddMilliseconds(1);
+        }
+
+        long? keys = isComplete ? deletion.Reports.Sum(static report => report!.Keys) : null;
+        return new NamedPoint(
+            BackupNames.PointId(time, cause), Encoding.UTF8.GetString(deletion.First.Scope), time, positions, keys, isComplete);
+    }
+
+    /// <summary>
+    /// A deletion by prefix reaches the partitions one by one, so a transaction can be before it in one and after it in another. This moves
+    /// the point back before each such transaction.
+    /// </summary>
+    private static async Task<NamedPoint> KeepTransactionsWholeAsync(
+        ClusterCalls calls, NamedPoint point, Moment before, Moment after, CancellationToken cancellation)
+    {
+        var starts = new Dictionary<TransactionId, List<(int Partition, ulong Revision)>>();
+        try
+        {
+            for (int partition = 0; partition < after.Positions.Length; partition++)
+            {
+                for (ulong position = before.Positions[partition]; position < after.Positions[partition];)
+                {
+                    (ReadOnlyMemory<byte> page, position) = await calls.ReadChangesAsync(partition, position, cancellation);
+                    AddStarts(page.Span, partition, after.Positions[partition], starts);
+                }
+            }
+        }
+        catch (ChangesLostException)
+        {
+            return point.MoveTo(before);
+        }
+
+        ulong[] positions = [.. point.Positions];
+        bool IsIncluded((int Partition, ulong Revision) start) => start.Revision <= positions[start.Partition];
+        for (bool hasMoved = true; hasMoved;)
+        {
+            hasMoved = false;
+            foreach (List<(int Partition, ulong Revision)> parts
+                in starts.Values.Where(parts => parts.Exists(IsIncluded) && !parts.TrueForAll(IsIncluded)))
+            {
+                parts.ForEach(start => positions[start.Partition] = Math.Min(positions[start.Partition], start.Revision - 1));
+                hasMoved = true;
+            }
+        }
+
+        return point with { Positions = positions };
+    }
+
+    private static void AddStarts(
+        ReadOnlySpan<byte> page, int partition, ulong end, Dictionary<TransactionId, List<(int Partition, ulong Revision)>> starts)
+    {
+        while (ChangeItem.TryRead(ref page, out ChangeItem change) && change.Revision.Value <= end)
+        {
+            // A batch within one partition has that partition's number in its id, and no point can be inside it.
+            if (change.Transaction.IsNone || change.Transaction.High == (ulong)partition)
+            {
+                continue;
+            }
+
+            if (!starts.TryGetValue(change.Transaction, out List<(int Partition, ulong Revision)>? parts))
+            {
+                starts[change.Transaction] = parts = [];
+            }
+
+            if (parts.Count == 0 || parts[^1].Partition != partition)
+            {
+                parts.Add((partition, change.Revision.Value));
+            }
+        }
+    }
+
+    /// <summary>One deletion, with the report of each partition that has one.</summary>
+    private sealed record Deletion(BulkDeletion First, BulkDeletion?[] Reports)
+    {
+        public bool HasStartedBy(ulong[] positions) =>
+            Reports.Where((report, partition) => report is { HasDeleted: true } && report.Before < positions[partition]).Any();
+    }
+}

@@ -1,0 +1,107 @@
+using Holdfast.Api;
+using Holdfast.Backup.Cluster;
+using Holdfast.Backup.Format;
+
+namespace Holdfast.Backup.Taking;
+
+/// <summary>A consistent moment of all partitions, with the users and libraries of that time.</summary>
+internal sealed record Sample(DateTimeOffset Time, ulong[] Positions, BackupUsers? Users, FunctionLibraries Libraries);
+
+/// <summary>
+/// Records consistent moments between the steps of a backup, so that a restore can stop at each of them. It never touches the store, so a
+/// slow store costs no precision. One task samples; other members are thread-safe.
+/// </summary>
+internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
+{
+    /// <summary>An hour's worth, for when no step succeeds. By default the partitions keep their changes for less than that.</summary>
+    private const int MaxSamples = 4_800;
+
+    /// <summary>Leaves a quarter of the promised second for taking the moment.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(750);
+
+    /// <summary>A moment that took longer may contain writes from well after its time.</summary>
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly Queue<Sample> _samples = new();
+    private Sample? _last;
+    private int _hasSeenDeletion;
+
+    /// <summary>Samples until it is cancelled.</summary>
+    public async Task RunAsync(Func<bool> isPaused, CancellationToken cancellation)
+    {
+        using var timer = new PeriodicTimer(Interval, clock);
+        while (await timer.WaitForNextTickAsync(cancellation))
+        {
+            try
+            {
+                await (isPaused() ? Task.CompletedTask : SampleAsync(cancellation));
+            }
+            catch (BackupRefusedException)
+            {
+                // The next step makes the same requests, and reports it if the cluster still refuses.
+            }
+        }
+    }
+
+    /// <summary>Records the present moment, unless nothing has changed since the last one.</summary>
+    public async Task SampleAsync(CancellationToken cancellation)
+    {
+        // Reading the revisions writes nothing; a moment costs each partition log entries.
+        (ulong Position, IReadOnlyList<BulkDeletion> Deletions)[] now = await calls.ReadDeletionsAsync(_last?.Positions, cancellation);
+        (BackupUsers? users, FunctionLibraries libraries) = (calls.Cluster.Users, calls.Cluster.Libraries);
+        users = users?.Version == _last?.Users?.Version ? _last?.Users : users;
+        if (_last is { } last && ReferenceEquals(users, last.Users) && libraries.Version == last.Libraries.Version
+            && now.Select(static partition => partition.Position).SequenceEqual(last.Positions))
+        {
+            return;
+        }
+
+        if (now.Any(static partition => partition.Deletions.Any(static deletion => deletion.HasDeleted)))
+        {
+            Volatile.Write(ref _hasSeenDeletion, 1);
+        }
+
+        Moment moment = await calls.TakeMomentAsync(countKeys: false, cancellation);
+        if (clock.GetUtcNow() - moment.Time <= MaxDuration)
+        {
+            var sample = new Sample(
+                DateTimeOffset.FromUnixTimeMilliseconds(moment.Time.ToUnixTimeMilliseconds()), moment.Positions, users, libraries);
+            Add(sample);
+
+            // The earlier positions, so that a deletion that started between the two requests is seen next time.
+            _last = sample with { Positions = [.. now.Select(static partition => partition.Position)] };
+        }
+    }
+
+    /// <summary>Whether a flush or a deletion by prefix was seen since the last call.</summary>
+    public bool TakeHasSeenDeletion() => Interlocked.Exchange(ref _hasSeenDeletion, 0) != 0;
+
+    /// <summary>The samples between two moments, in order. Forgets earlier ones.</summary>
+    public IReadOnlyList<Sample> Between(Moment from, Moment to)
+    {
+        lock (_lock)
+        {
+            while (_samples.TryPeek(out Sample? first) && !from.Positions.AreUpTo(first.Positions))
+            {
+                _samples.Dequeue();
+            }
+
+            return [.. _samples.Where(sample => sample.Time < to.Time && sample.Positions.AreUpTo(to.Positions)
+                && (sample.Time > from.Time || !sample.Positions.AreUpTo(from.Positions)))];
+        }
+    }
+
+    private void Add(Sample sample)
+    {
+        lock (_lock)
+        {
+            if (_samples.Count == MaxSamples)
+            {
+                _samples.Dequeue();
+            }
+
+            _samples.Enqueue(sample);
+        }
+    }
+}

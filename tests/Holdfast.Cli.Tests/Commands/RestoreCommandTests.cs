@@ -1,0 +1,73 @@
+using Holdfast.Cli.Tests.Support;
+
+namespace Holdfast.Cli.Tests.Commands;
+
+public sealed class RestoreCommandTests : IDisposable
+{
+    private const string Preview = "POST /v1/restore?dry_run=true";
+    private const string Restore = "POST /v1/restore";
+    private const string Result = """{"cluster":"ab","time":"2030-01-02T03:04:05.678Z","written":0,"users":0""";
+
+    private readonly UserServer _server = new();
+
+    public RestoreCommandTests() => _server.Answer(Preview, Result + ""","keys":0,"deleted":2,"dry_run":true}""");
+
+    public void Dispose() => _server.Dispose();
+
+    [Fact]
+    public async Task A_dry_run_prints_the_counts_and_warns_when_nothing_would_come_back()
+    {
+        CliRun cli = await RunAsync(0, terminal: null, "--dry-run");
+        Assert.Equal("would restore what cluster ab had at 2030-01-02T03:04:05.678Z\n2 keys would be deleted, 0 keys would be restored\n",
+            cli.Output);
+        Assert.Contains("the backup has no such keys", cli.Error, StringComparison.Ordinal);
+        Assert.Equal([Preview], Calls());
+    }
+
+    [Fact]
+    public async Task A_terminal_is_asked_and_gets_the_moment_that_it_was_shown()
+    {
+        _server.Answer(Restore, Result + ""","keys":0,"deleted":2}""");
+        await RunAsync(1, new FakeTerminal("n"));
+        Assert.Equal([Preview], Calls());
+        await RunAsync(0, new FakeTerminal("y"));
+        Assert.Equal([Preview, Preview, Restore], Calls());
+        Assert.Contains("""{"cluster":"ab","at":"2030-01-02T03:04:05.678+00:00",""", _server.Changes.Last(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Scripts_and_yes_are_not_asked()
+    {
+        _server.Answer(Restore, Result + ""","keys":1,"deleted":2,"undo_point":"before-restore-x"}""");
+        await RunAsync(0, new FakeTerminal(), "--yes");
+        CliRun cli = await RunAsync(0, terminal: null);
+        Assert.EndsWith("2 keys deleted, 1 key restored\nthe previous state is the restore point before-restore-x\n", cli.Output,
+            StringComparison.Ordinal);
+        Assert.Equal([Restore, Restore], Calls());
+    }
+
+    [Fact]
+    public async Task An_older_node_gets_only_fields_that_it_knows_and_no_counts_are_invented()
+    {
+        _server.Answer(Restore, Result + "}");
+        CliRun cli = await RunAsync(0, terminal: null);
+        Assert.Equal("restored what cluster ab had at 2030-01-02T03:04:05.678Z\n", cli.Output);
+        Assert.Equal($$"""{{Restore}} {"replace":true,"users":false}""", Assert.Single(_server.Changes));
+    }
+
+    [Fact]
+    public async Task A_time_and_a_point_exclude_each_other()
+    {
+        await RunAsync(2, terminal: null, "--at", "2030-01-02", "--point", "before-clear");
+        Assert.Empty(Calls());
+    }
+
+    private string[] Calls() => [.. _server.Changes.Select(static call => call.Split(" {")[0])];
+
+    private async Task<CliRun> RunAsync(int status, FakeTerminal? terminal, params string[] flags)
+    {
+        var cli = new CliRun { Terminal = terminal };
+        Assert.Equal(status, await cli.RunAsync(["restore", "--replace", .. flags, "--endpoint", _server.Address]));
+        return cli;
+    }
+}
