@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using Holdfast.Primitives;
 
@@ -7,6 +8,10 @@ namespace Holdfast.Keyspace;
 /// Memory from the operating system in blocks that it is asked to back with one huge page each: a keyspace is read at random places, and
 /// a miss of the address cache costs a walk through the page tables, in a virtual machine twice. Constants are those of Linux.
 /// </summary>
+/// <remarks>
+/// A process may have only <c>vm.max_map_count</c> mappings, 65,530 by default. So blocks are cut from large regions that stay mapped: a
+/// returned block gives up its pages but keeps its addresses, since each hole would cost a mapping. Thread-safe.
+/// </remarks>
 internal static unsafe partial class HugeMemory
 {
     /// <summary>The size of a block, in bytes; its address is a multiple of it.</summary>
@@ -14,40 +19,50 @@ internal static unsafe partial class HugeMemory
 
     private const int ReadWrite = 1 | 2;
     private const int PrivateAnonymous = 0x02 | 0x20;
+    private const int AdviseDontNeed = 4;
     private const int AdviseHugePage = 14;
+
+    /// <summary>64 MiB: enough for 4 TiB even if the kernel merges no two regions.</summary>
+    private const int BlocksPerRegion = 32;
+
+    private static readonly ConcurrentQueue<nint> Free = new();
 
     /// <summary>Takes a block, all zero.</summary>
     /// <exception cref="OutOfMemoryException">The system has none.</exception>
-    public static byte* Take()
+    public static byte* Take() => (byte*)(Free.TryDequeue(out nint block) ? block : MapRegion());
+
+    /// <summary>Gives a block's memory back to the system. It reads as zero afterwards.</summary>
+    public static void Return(byte* block)
     {
-        nint mapped = Map(0, 2 * BlockSize, ReadWrite, PrivateAnonymous, -1, 0);
+        Invariant.Require(Advise((nint)block, BlockSize, AdviseDontNeed) == 0, "memory that was mapped can be released");
+        Free.Enqueue((nint)block);
+    }
+
+    /// <summary>Returns the first block of a new region, and adds the others to the free ones.</summary>
+    private static nint MapRegion()
+    {
+        // The extra block is room for alignment. It is never touched, and stays mapped so that adjacent regions merge.
+        const int size = (BlocksPerRegion + 1) * BlockSize;
+        nint mapped = Map(0, size, ReadWrite, PrivateAnonymous, -1, 0);
         if (mapped == -1)
         {
             throw new OutOfMemoryException("the system has no memory for the keyspace: " + Marshal.GetLastPInvokeErrorMessage());
         }
 
-        nint block = (mapped + BlockSize - 1) & ~(nint)(BlockSize - 1);
-        Return(mapped, block - mapped);
-        Return(block + BlockSize, mapped + BlockSize - block);
-
         // Where the system offers no huge pages, small ones do.
-        _ = Advise(block, BlockSize, AdviseHugePage);
-        return (byte*)block;
+        _ = Advise(mapped, size, AdviseHugePage);
+        nint first = (mapped + BlockSize - 1) & ~(nint)(BlockSize - 1);
+        for (int i = 1; i < BlocksPerRegion; i++)
+        {
+            Free.Enqueue(first + (i * BlockSize));
+        }
+
+        return first;
     }
-
-    /// <summary>Gives a block back.</summary>
-    public static void Return(byte* block) => Return((nint)block, BlockSize);
-
-    private static void Return(nint from, nint size) =>
-        Invariant.Require(size == 0 || Unmap(from, size) == 0, "memory that was mapped can be unmapped");
 
     [LibraryImport("libc", EntryPoint = "mmap", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial nint Map(nint address, nint length, int protection, int flags, int file, nint offset);
-
-    [LibraryImport("libc", EntryPoint = "munmap", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int Unmap(nint address, nint length);
 
     [LibraryImport("libc", EntryPoint = "madvise")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
