@@ -22,9 +22,6 @@ internal static unsafe partial class NativeMethods
     public const int LockExclusive = 2;
     public const int LockWithoutWaiting = 4;
 
-    /// <summary>Read and write for all, of which the process's mask takes away: rw-rw-rw-.</summary>
-    public const int NewFileMode = 0x1B6;
-
     /// <summary>The flag whose number differs between processors.</summary>
     public static int Direct { get; } = RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm ? 0x10000 : 0x4000;
 

@@ -32,7 +32,7 @@ public sealed class RealDisk : IDisk, IDisposable
     {
         string path = PathOf(name);
         EnsureFolder(Path.GetDirectoryName(path)!);
-        RealFile file = Guard("create", path, () => new RealFile(File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete), path, _sync));
+        RealFile file = Guard("create", path, () => new RealFile(PrivateFiles.CreateFile(path), path, _sync));
         if (allocate > 0)
         {
             try
@@ -118,7 +118,7 @@ public sealed class RealDisk : IDisk, IDisposable
         if (Path.GetDirectoryName(path) is { } parent)
         {
             EnsureFolder(parent);
-            Guard("create folder", path, () => Directory.CreateDirectory(path));
+            Guard("create folder", path, () => PrivateFiles.CreateFolder(path));
             if (_sync)
             {
                 SyncFolderAt(parent);

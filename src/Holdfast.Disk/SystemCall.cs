@@ -26,7 +26,7 @@ internal static class SystemCall
     {
         while (true)
         {
-            file = NativeMethods.Open(path, flags | NativeMethods.CloseOnExec, NativeMethods.NewFileMode);
+            file = NativeMethods.Open(path, flags | NativeMethods.CloseOnExec, (int)PrivateFiles.Mode);
             int error = file.IsInvalid ? Marshal.GetLastPInvokeError() : 0;
             if (error != NativeMethods.InterruptedCall)
             {

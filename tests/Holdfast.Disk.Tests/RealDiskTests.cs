@@ -19,6 +19,20 @@ public sealed class RealDiskTests : IDisposable
     public void The_directory_is_made_when_it_is_not_there() => Assert.True(Directory.Exists(Path.Combine(_directory.Path, "data", "node")));
 
     [Fact]
+    [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
+    public void New_folders_and_files_are_closed_to_everybody_but_their_owner()
+    {
+        _disk.Create("log/0/a").Dispose();
+        _disk.Rename("log/0/a", "damaged/a");
+        string[] paths = Directory.GetFileSystemEntries(_directory.Path, "*", SearchOption.AllDirectories);
+
+        const UnixFileMode readWrite = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        Assert.Equal(7, paths.Length);
+        Assert.All(paths, path => Assert.Equal(
+            File.Exists(path) ? readWrite : readWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(path)));
+    }
+
+    [Fact]
     public void What_was_written_is_read_at_any_offset()
     {
         using IDiskFile file = _disk.Create("log/0/a");

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using Holdfast.Client;
+using Holdfast.Disk;
 using Holdfast.Net.Listening;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
@@ -17,7 +18,7 @@ public static class DevProgram
     /// <summary>Runs the nodes until told to stop. Gives the exit status: 0 stopped as asked, 1 failed.</summary>
     public static async Task<int> RunAsync(DevOptions options, CancellationToken cancellationToken)
     {
-        Directory.CreateDirectory(options.Data);
+        PrivateFiles.CreateFolder(options.Data);
         string? authority = options.Tls.AuthorityFile;
         if (options.Tls is { Mode: not TlsMode.Off, CertificateFile: null })
         {

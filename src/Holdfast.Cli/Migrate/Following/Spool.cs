@@ -14,9 +14,10 @@ internal sealed class Spool(TimeProvider clock) : Stream
     private static readonly TimeSpan ArrivalPace = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lock = new();
+
+    // The file holds the source's data. GetTempFileName creates it for this user alone.
     private readonly SafeFileHandle _file = File.OpenHandle(
-        Path.Combine(Path.GetTempPath(), $"holdfast-follow-{Path.GetRandomFileName()}"), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None,
-        FileOptions.DeleteOnClose | FileOptions.Asynchronous);
+        Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, FileOptions.DeleteOnClose | FileOptions.Asynchronous);
 
     /// <summary>When bytes came, for some of them: how many there were by then.</summary>
     private readonly Queue<(long Total, long At)> _arrivals = new();
