@@ -9,6 +9,7 @@ namespace Holdfast.Net.Tls;
 public sealed class TlsIdentity
 {
     private const SslProtocols Versions = SslProtocols.Tls12 | SslProtocols.Tls13;
+    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
     /// <summary>
     /// What nodes name as their protocol (ALPN, RFC 7301), which stands in their first message as it is. It gives them no rights, only an earlier turn.
@@ -59,7 +60,23 @@ public sealed class TlsIdentity
     internal bool HasAuthorities { get; }
 
     /// <summary>Whether this side's own authorities confirm its certificate as that of a client: then other nodes, which have the same, are shown it.</summary>
-    private bool IsConfirmedByOwn { get; }
+    public bool IsConfirmedByOwn { get; }
+
+    /// <summary>Whether the certificate's extended key usage, if it has one, allows a server to use it.</summary>
+    public bool IsForServers => Certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>()
+        .All(static extension => extension.EnhancedKeyUsages.Cast<Oid>().Any(static usage => usage.Value == ServerAuthentication));
+
+    /// <summary>Why no client could complete a handshake with this identity; null if one can.</summary>
+    public string? FindHandshakeProblem() => TrialHandshake.FindProblem(
+        new SslServerAuthenticationOptions { ServerCertificateContext = _shown, EnabledSslProtocols = Versions, AllowTlsResume = false },
+        new SslClientAuthenticationOptions
+        {
+            TargetHost = "",
+            CertificateChainPolicy = _authorities,
+            RemoteCertificateValidationCallback = (_, shown, _, _) => Certificate.Equals(shown),
+            EnabledSslProtocols = Versions,
+            AllowTlsResume = false,
+        });
 
     /// <param name="hello">What has come.</param>
     internal TlsChannel Accept(ReadOnlySpan<byte> hello) => new(this, isAccepting: true, isUrgent: hello.IndexOf(PeerProtocol) >= 0, ssl => ssl.AuthenticateAsServerAsync(_server));

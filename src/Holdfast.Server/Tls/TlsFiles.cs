@@ -28,6 +28,27 @@ internal sealed class TlsFiles(TlsOptions options, string certificates, string k
     /// <exception cref="TlsFileException">It doesn't; the message says why.</exception>
     public TlsIdentity ToIdentity()
     {
+        string? problem;
+        try
+        {
+            TlsIdentity identity = Load();
+            problem = identity.FindHandshakeProblem();
+            if (problem is null)
+            {
+                return identity;
+            }
+        }
+        catch (Exception failure) when (failure is not TlsFileException)
+        {
+            // .NET reports certificates that it can't use with many types of exceptions, and none of them may stop a running node.
+            problem = failure.Message;
+        }
+
+        throw new TlsFileException($"no TLS handshake is possible with the certificate in {options.CertificateFile}: {problem}");
+    }
+
+    private TlsIdentity Load()
+    {
         X509Certificate2Collection chain = Parse(certificates, options.CertificateFile!);
         X509Certificate2 certificate = WithKey();
         chain.RemoveAt(0);

@@ -112,12 +112,25 @@ internal sealed class TlsKeeper : IDisposable
             return;
         }
 
+        if (FindRegression(Settings.Identity, identity) is { } problem)
+        {
+            Refuse(files.Fingerprint, $"the certificate in {_options.CertificateFile} {problem}");
+            return;
+        }
+
         Settings.Identity = identity;
         _current = files.Fingerprint;
         _unfit = _saidUnfit = null;
         _warned = default;
         _say($"TLS: took the new certificate {certificate.Subject}, valid to {Day(end)}, for new connections");
     }
+
+    /// <summary>Why clients or other nodes would reject the next certificate although they accept the current one.</summary>
+    private string? FindRegression(TlsIdentity current, TlsIdentity next) =>
+        current.IsForServers && !next.IsForServers ? "is not for servers: its extended key usage lacks serverAuth"
+        : _options.PeerCertificate is not null && current.IsConfirmedByOwn && !next.IsConfirmedByOwn
+            ? $"is not confirmed for clients by {_options.AuthorityFile}, so the other nodes would refuse this one"
+        : null;
 
     /// <summary>Keeps what there is. It is said once, and only of files that were unfit twice: one may be replaced a moment before the other.</summary>
     private void Refuse(string state, string why)
