@@ -12,7 +12,11 @@ internal static class ProblemText
     /// <summary>The code of a node that hears too few others.</summary>
     public const string NoMajority = "no-majority";
 
-    private static readonly string[] Mild = ["disk-slow", "disk-full-soon", "memory-full-soon", "memory-nearly-full", "policies-differ", "replica-rebuilt", "setting-ignored"];
+    private static readonly string[] Mild =
+    [
+        "disk-slow", "disk-full-soon", "memory-full-soon", "memory-nearly-full", "policies-differ", "replica-rebuilt", "replicas-missing",
+        "setting-ignored",
+    ];
 
     /// <summary>The code in a matter.</summary>
     public static string CodeOf(string matter) => matter.Split('/')[0];
@@ -52,6 +56,7 @@ internal static class ProblemText
             NodeDown => $"Node {node} answers again",
             NoMajority => $"Node {node} hears from a majority of the nodes again",
             "no-leader" => "All partitions have a leader again",
+            "replicas-missing" => "All partitions have all their replicas again",
             "disk-full" => $"The disk of node {node} has room again",
             "disk-slow" => $"The disk of node {node} is as fast as before again",
             "memory-full" => $"The keys and values of node {node} take less than its --max-memory again",

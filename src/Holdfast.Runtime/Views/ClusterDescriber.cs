@@ -44,11 +44,16 @@ internal sealed class ClusterDescriber(
             nodes.AddRange(_records.Where(node => node.Standing != NodeStanding.Left).Select(DescribeNode));
         }
 
+        var missing = new MissingReplicas(Partitions: 0, EffectiveReplicas(), ClusterMaps.NewestOf(manifest())?.IsPaused ?? false);
         if (ClusterMaps.NewestOf(manifest()) is { } map && table.Ranges is { } ranges)
         {
             for (int i = 0; i < map.Partitions.Count; i++)
             {
                 partitions.Add(DescribePartition(new PartitionId((uint)i), map.Partitions[i], ranges));
+                if (CountCopies(new PartitionId((uint)i), map.Partitions[i]) < missing.Wanted)
+                {
+                    missing = missing with { Partitions = missing.Partitions + 1 };
+                }
             }
         }
 
@@ -64,12 +69,13 @@ internal sealed class ClusterDescriber(
             Epoch = ClusterMaps.EpochOf(ClusterMaps.NewestOf(manifest())),
             Version = options.Version,
             Self = options.Self.Value,
-            Replicas = EffectiveReplicas(),
+            Replicas = missing.Wanted,
             PartitionBy = manifest().Formation?.Settings.PartitionByFirstLevel ?? options.PartitionBy == PartitionBy.FirstLevel ? "first-level" : "key",
             WaitingFor = waitingFor,
             FeatureLevel = level,
             System = system,
-            Problems = _problems.Find(nodes, partitions, system.Leader is not null, startProblems, load, (clock.Micros / 1000) + options.UnixOffsetMs),
+            Problems = _problems.Find(
+                nodes, partitions, missing, system.Leader is not null, startProblems, load, (clock.Micros / 1000) + options.UnixOffsetMs),
             Nodes = nodes,
             Partitions = partitions,
             Load = load,
@@ -200,6 +206,16 @@ internal sealed class ClusterDescriber(
                 : Array.TrueForAll(replicas, replica => replica.State == ReplicaState.Ok) ? PartitionState.Ok : PartitionState.UnderReplicated,
             Replicas = replicas,
         };
+    }
+
+    /// <summary>The voting replicas whose data still exists. Those on nodes that are down count: that is another problem.</summary>
+    private int CountCopies(PartitionId partition, PartitionPlacement placement)
+    {
+        IEnumerable<ulong> voters = FindReport(partition) is { Replicas.Count: > 0 } report
+            ? report.Replicas.Where(static member => !member.IsLearner).Select(static member => member.Replica)
+            : placement.Replicas;
+        return voters.Select(static voter => new ReplicaId(voter)).Count(replica => !_records.Any(node =>
+            node.Member.Id == replica.Node.Value && (node.Standing == NodeStanding.Left || node.FirstGeneration > replica.Generation)));
     }
 
     /// <summary>Who holds it, and who is to.</summary>

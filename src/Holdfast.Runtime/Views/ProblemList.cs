@@ -5,6 +5,9 @@ using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime;
 
+/// <summary>How many partitions have fewer replicas than wanted, and whether the moves that would copy them are paused.</summary>
+internal readonly record struct MissingReplicas(int Partitions, int Wanted, bool AreMovesPaused);
+
 /// <summary>What is wrong in a cluster as one of its nodes sees it, with what to do, and since when.</summary>
 internal sealed class ProblemList
 {
@@ -19,6 +22,7 @@ internal sealed class ProblemList
     /// <summary>Looks for all that is wrong.</summary>
     /// <param name="nodes">The nodes of the cluster.</param>
     /// <param name="partitions">Its partitions.</param>
+    /// <param name="missing">The replicas that they lack.</param>
     /// <param name="hasSystemLeader">Whether the system group has a leader.</param>
     /// <param name="startProblems">What is wrong with how nodes were started.</param>
     /// <param name="load">What the cluster had to do lately.</param>
@@ -26,6 +30,7 @@ internal sealed class ProblemList
     public IReadOnlyList<ProblemView> Find(
         IReadOnlyList<NodeView> nodes,
         IReadOnlyList<PartitionView> partitions,
+        MissingReplicas missing,
         bool hasSystemLeader,
         IEnumerable<(uint Node, NodeProblem Problem)> startProblems,
         IReadOnlyList<LoadSpan> load,
@@ -40,6 +45,7 @@ internal sealed class ProblemList
             FindInNode(node);
         }
 
+        FindMissingReplicas(missing);
         FindOtherPolicies(nodes);
         FindAhead(load, isCache: nodes.Any(static node => node.MakesRoom));
         foreach ((uint node, NodeProblem problem) in startProblems)
@@ -115,6 +121,19 @@ internal sealed class ProblemList
                 $"the keys and values of node {node.Id} take more than {NearlyFullPercent} % of the memory that its --max-memory allows",
                 "delete keys, or raise it, before writes are refused",
                 node.Id);
+        }
+    }
+
+    private void FindMissingReplicas(MissingReplicas missing)
+    {
+        if (missing.Partitions > 0)
+        {
+            Add(
+                "replicas-missing",
+                string.Create(CultureInfo.InvariantCulture, $"{missing.Partitions} partitions have fewer than {missing.Wanted} replicas"),
+                missing.AreMovesPaused
+                    ? "moves are paused: resume them, so that the replicas are copied"
+                    : "stop no other node until they are copied; holdfast partition moves shows the progress");
         }
     }
 

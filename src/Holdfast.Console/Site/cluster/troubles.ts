@@ -107,6 +107,11 @@ const TELL: Readonly<Record<string, Tell>> = {
     acts: [[`Show node ${node}`, `#/nodes?node=${node}`], ['Add a node…', '#/nodes?plan=add']],
   }),
   'policies-differ': () => ({ title: 'The nodes have had different eviction policies', acts: [['Show the nodes', '#/nodes']] }),
+  'replicas-missing': () => ({
+    title: 'Replicas have been missing',
+    itself: 'They are copied from the remaining ones, unless moves are paused.',
+    acts: [['Show the partitions', '#/partitions']],
+  }),
   'writes-slowed': () => ({
     title: 'Writes to a partition have been slowed, so that its new replica can catch up,',
     itself: 'They get faster when the move ends. Reads and other partitions aren’t slowed.',
