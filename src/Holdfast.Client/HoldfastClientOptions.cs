@@ -67,6 +67,9 @@ public sealed record HoldfastClientOptions
         : ConnectTimeout == System.Threading.Timeout.InfiniteTimeSpan || AttemptTimeout == System.Threading.Timeout.InfiniteTimeSpan ? System.Threading.Timeout.InfiniteTimeSpan
         : ConnectTimeout + AttemptTimeout;
 
+    /// <summary>How long a login, or a request that may have to connect first, waits for one endpoint.</summary>
+    internal TimeSpan FirstReplyTimeout => ConnectTimeout > AttemptTimeout ? ConnectTimeout : AttemptTimeout;
+
     /// <summary>How long a connection to one address is waited for before the next is tried beside it; RFC 8305 recommends this.</summary>
     internal TimeSpan HeadStart { get; init; } = TimeSpan.FromMilliseconds(250);
 

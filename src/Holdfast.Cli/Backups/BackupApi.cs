@@ -81,6 +81,7 @@ internal sealed class BackupApi(HoldfastClientOptions options) : IDisposable
         HttpResponseMessage? response = await FirstNode.SendAsync(_http, options, method, path, body, failures, cancellationToken);
         if (response is null)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             throw failures.ToException(new Fault(FaultCode.Timeout, Outcome.NotApplied, ""), unreachable: true);
         }
 

@@ -5,31 +5,65 @@ using Holdfast.Client.Connections;
 
 namespace Holdfast.Cli.Http;
 
-/// <summary>Asks the first of a client's endpoints that takes a connection.</summary>
+/// <summary>
+/// Sends a request to the first endpoint that answers a health check within the timeout. A paused node still accepts connections, and the
+/// request itself can't tell: it may take long, and must not be sent twice.
+/// </summary>
 internal static class FirstNode
 {
-    /// <summary>What it answers, of which only the headers may have come; null when none takes a connection.</summary>
+    /// <summary>The response, of which only the headers may have arrived; null if nothing was sent.</summary>
     public static async Task<HttpResponseMessage?> SendAsync(
         HttpClient http, HoldfastClientOptions options, HttpMethod method, string path, byte[] body, FailureLog failures, CancellationToken cancellationToken)
     {
-        foreach (Endpoint endpoint in options.Endpoints)
+        if (await FindAsync(http, options, failures, cancellationToken) is not { } endpoint)
         {
-            using var request = new HttpRequestMessage(method, new Uri($"http://{endpoint}{path}"));
-            if (body.Length > 0)
-            {
-                request.Content = new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue(MediaTypeNames.Application.Json) } };
-            }
+            return null;
+        }
 
+        using var request = new HttpRequestMessage(method, new Uri($"http://{endpoint}{path}"));
+        if (body.Length > 0)
+        {
+            request.Content = new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue(MediaTypeNames.Application.Json) } };
+        }
+
+        try
+        {
+            return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+        }
+        catch (HttpRequestException failure) when (failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError)
+        {
+            failures.Note(endpoint, (failure.InnerException ?? failure).Message);
+            return null;
+        }
+    }
+
+    private static async Task<Endpoint?> FindAsync(
+        HttpClient http, HoldfastClientOptions options, FailureLog failures, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(options.ConnectTimeout, options.Clock);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+
+        async Task<Endpoint?> ProbeAsync(Endpoint endpoint)
+        {
             try
             {
-                return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+                using HttpResponseMessage response = await http.GetAsync(new Uri($"http://{endpoint}/health/live"), over.Token);
+                return endpoint;
             }
-            catch (HttpRequestException failure) when (failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError)
+            catch (HttpRequestException failure)
             {
                 failures.Note(endpoint, (failure.InnerException ?? failure).Message);
             }
+            catch (OperationCanceledException)
+            {
+                failures.Note(endpoint, $"no answer within {options.ConnectTimeout.TotalMilliseconds:0} ms");
+            }
+
+            return null;
         }
 
-        return null;
+        Endpoint? found = await Race.FirstAsync(options.Endpoints, ProbeAsync, options.HeadStart, options.Clock, CancellationToken.None);
+        await over.CancelAsync();
+        return found;
     }
 }

@@ -10,7 +10,8 @@ internal static class ClientSettings
         Parsers.Endpoints, "a list of HOST:PORT");
 
     public static Setting<TimeSpan> Timeout { get; } = new(
-        "timeout", "How long a call may take: 500ms, 5s (5s)", TimeSpan.FromSeconds(5), Parsers.Duration, "a time such as 500ms, 5s or 1m");
+        "timeout", "How long a call may take, connecting included: 500ms, 5s (5s)", TimeSpan.FromSeconds(5), Parsers.Duration,
+        "a time such as 500ms, 5s or 1m");
 
     public static Setting<TimeSpan> RetryFor { get; } = new(
         "retry-for", "How long to go on trying for each pair (60s)", TimeSpan.FromSeconds(60), Parsers.Duration,
@@ -27,6 +28,18 @@ internal static class ClientSettings
             Timeout = Timeout.In(sources),
             RetryUnreachable = patient,
         };
+
+        // Endpoints are connected to in parallel, so each gets the whole timeout. Attempts follow one another, so each gets its share.
+        // The limit keeps their sum, which a TLS handshake may take, within what timers accept.
+        TimeSpan whole = Min(options.Timeout, TimeSpan.FromDays(1));
+        TimeSpan share = whole / options.Endpoints.Count;
+        options = options with
+        {
+            ConnectTimeout = whole,
+            AttemptTimeout = share > options.AttemptTimeout ? share : Min(whole, options.AttemptTimeout),
+        };
         return ClientTls.Add(ClientLogin.Add(options, sources), sources);
     }
+
+    private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
 }

@@ -31,7 +31,7 @@ internal sealed class ClusterApi : IDisposable
 
         async Task<T?> TryAsync(Endpoint endpoint)
         {
-            using var timeout = new CancellationTokenSource(_options.AttemptTimeout, _options.Clock);
+            using var timeout = new CancellationTokenSource(_options.FirstReplyTimeout, _options.Clock);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, over.Token);
             try
             {
@@ -56,7 +56,7 @@ internal sealed class ClusterApi : IDisposable
             catch (OperationCanceledException)
             {
                 failures.Note(endpoint, timeout.IsCancellationRequested
-                    ? $"no answer within {_options.AttemptTimeout.TotalMilliseconds:0} ms"
+                    ? $"no answer within {_options.FirstReplyTimeout.TotalMilliseconds:0} ms"
                     : $"no connection within {_options.ConnectPatience.TotalMilliseconds:0} ms");
             }
             catch (Exception exception) when (exception is HttpRequestException or JsonException)

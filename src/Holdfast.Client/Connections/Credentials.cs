@@ -39,7 +39,8 @@ internal static class Credentials
             Key = Encoding.UTF8.GetBytes(options.User ?? string.Empty),
             Value = Encoding.UTF8.GetBytes(options.Secret),
         };
-        Attempt attempt = await connection.AttemptAsync(call, options.AttemptTimeout, options.Clock, cancellationToken).ConfigureAwait(false);
+        Attempt attempt = await connection.AttemptAsync(call, options.FirstReplyTimeout, options.Clock, cancellationToken)
+            .ConfigureAwait(false);
         switch (attempt.Answer)
         {
             case null: throw new LoginException(new Fault(FaultCode.Timeout, Outcome.NotApplied, attempt.Detail));
