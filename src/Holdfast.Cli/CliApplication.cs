@@ -38,7 +38,7 @@ internal static class CliApplication
 
             var invocation = new InvocationConfiguration
             {
-                Output = host.Out,
+                Output = SafeWriter.Unwrap(host.Out), // The help has no user text, but several lines in one write.
                 Error = host.Error,
                 EnableDefaultExceptionHandler = false,
                 ProcessTerminationTimeout = null,

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Access;
 
@@ -74,7 +75,7 @@ internal sealed class RefusalSums
             _event ??= new SeenEvent(EventKind.Access, EventLevel.Warn)
             {
                 What = "",
-                User = first is null or { User: "?" } ? null : first.User,
+                User = first is null or { User: "?" } ? null : SafeText.Escape(first.User),
                 From = first is null ? null : AccessStory.AddressOf(first),
                 AgoMs = toldMs - nowMs,
             };

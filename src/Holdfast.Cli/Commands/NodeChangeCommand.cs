@@ -49,7 +49,7 @@ internal sealed class NodeChangeCommand : ClientCommand
 
         if (!call.Json && operation.State != Done)
         {
-            call.Say(NodeCommands.DescribeStart(change, operation.Node, nodes, joining));
+            Array.ForEach(NodeCommands.DescribeStart(change, operation.Node, nodes, joining).Split('\n'), call.Say);
             SayCopies(call, change);
         }
 

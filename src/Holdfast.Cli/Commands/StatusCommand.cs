@@ -60,7 +60,7 @@ internal sealed class StatusCommand : ClientCommand
             failure = FailureText.Of(exception);
         }
 
-        await call.Host.Out.WriteAsync(call.Host.OutputIsTerminal ? HomeAndClear : string.Empty);
+        await SafeWriter.Unwrap(call.Host.Out).WriteAsync(call.Host.OutputIsTerminal ? HomeAndClear : string.Empty);
         if (report is not null)
         {
             Print(call, report);

@@ -1,3 +1,4 @@
+using Holdfast.Cli.Output;
 using Holdfast.Cli.Shell;
 using Holdfast.Client;
 
@@ -9,14 +10,14 @@ internal sealed record CliHost
     /// <summary>Standard input, as bytes.</summary>
     public required Stream Input { get; init; }
 
-    /// <summary>Standard output, as bytes. Whoever writes to it flushes <see cref="Out"/> first.</summary>
-    public required Stream Output { get; init; }
+    /// <summary>Standard output, as bytes: exact, except on a terminal. Flush <see cref="Out"/> before writing to it.</summary>
+    public required Stream Output { get => OutputIsTerminal ? new TerminalStream(field) : field; init; }
 
-    /// <summary>Standard output, as text.</summary>
-    public required TextWriter Out { get; init; }
+    /// <summary>Standard output, as escaped text.</summary>
+    public required TextWriter Out { get; init => field = SafeWriter.Wrap(value); }
 
-    /// <summary>Standard error.</summary>
-    public required TextWriter Error { get; init; }
+    /// <summary>Standard error, as escaped text.</summary>
+    public required TextWriter Error { get; init => field = SafeWriter.Wrap(value); }
 
     /// <summary>An environment variable; null when unset.</summary>
     public required Func<string, string?> Variable { get; init; }

@@ -1,20 +1,24 @@
 using System.Globalization;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Cli.Output;
 
 /// <summary>Bytes as one line of text: UTF-8 as it is, except for what would break the line or the terminal.</summary>
 internal static class PlainText
 {
-    /// <summary>Control characters, backslashes and what is not UTF-8 are written as <c>\t \n \r \\ \xNN</c>.</summary>
-    public static string Of(ReadOnlySpan<byte> bytes)
+    /// <summary>Unsafe characters, backslashes and what is not UTF-8 are written as <c>\t \n \r \\ \xNN</c>.</summary>
+    public static string Of(ReadOnlySpan<byte> bytes) => Of(bytes, keep: "");
+
+    /// <summary>The same, except for the ASCII characters in <paramref name="keep"/>.</summary>
+    public static string Of(ReadOnlySpan<byte> bytes, string keep)
     {
         var text = new StringBuilder(bytes.Length);
         while (!bytes.IsEmpty)
         {
             bool valid = Rune.DecodeFromUtf8(bytes, out Rune rune, out int length) == System.Buffers.OperationStatus.Done;
-            if (valid && !Rune.IsControl(rune) && rune.Value != '\\')
+            if (valid && ((!SafeText.IsUnsafe(rune.Value) && rune.Value != '\\') || (rune.IsAscii && keep.Contains((char)rune.Value))))
             {
                 text.Append(rune.ToString());
             }

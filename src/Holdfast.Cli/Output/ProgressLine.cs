@@ -1,3 +1,5 @@
+using Holdfast.Primitives;
+
 namespace Holdfast.Cli.Output;
 
 /// <summary>One line on a terminal that says how far long work has come; nothing when it isn't a terminal. Used by one thread.</summary>
@@ -35,7 +37,7 @@ internal sealed class ProgressLine(TextWriter output, bool isTerminal, TimeProvi
     {
         if (_shown)
         {
-            output.Write("\r\u001b[K");
+            SafeWriter.Unwrap(output).Write("\r\u001b[K");
             output.Flush();
             _shown = false;
         }
@@ -52,7 +54,7 @@ internal sealed class ProgressLine(TextWriter output, bool isTerminal, TimeProvi
     private void Write(string text)
     {
         _shown = true;
-        output.Write($"\r{text}\u001b[K");
+        SafeWriter.Unwrap(output).Write($"\r{SafeText.Escape(text)}\u001b[K");
         output.Flush();
     }
 }

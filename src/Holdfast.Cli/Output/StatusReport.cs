@@ -39,31 +39,31 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
         string leader = Cluster.System?.Leader is { } id ? $", system leader {id}" : ", no system leader";
         console.Write(Cell($"cluster {DescribeName()}{Cluster.Id ?? "(not formed)"}: ", null));
         console.Write(Cell(Cluster.Health ?? "unknown", Colour(Cluster.Health)));
-        console.WriteLine($", {Nodes.Count} nodes, {Cluster.Partitions} partitions, {Cluster.Replicas} replicas{leader}{DescribeLevel()}");
+        output.WriteLine($", {Nodes.Count} nodes, {Cluster.Partitions} partitions, {Cluster.Replicas} replicas{leader}{DescribeLevel()}");
         foreach (LevelHoldInfo hold in Cluster.FeatureLevel?.HeldBackBy ?? [])
         {
-            console.WriteLine($"feature level {Cluster.FeatureLevel!.Newest} waits for node {hold.Node}, which {hold.Why}");
+            output.WriteLine($"feature level {Cluster.FeatureLevel!.Newest} waits for node {hold.Node}, which {hold.Why}");
         }
 
         if (Cluster.Backup is { } backup)
         {
-            console.WriteLine(backup.Until is { } until
+            output.WriteLine(backup.Until is { } until
                 ? $"backed up until {until.UtcDateTime:u}{(backup.Checked is { } good ? $"; a backup was last read back at {good.UtcDateTime:u}" : "")}"
                 : "the first backup is being taken");
         }
 
         if (Nodes.Select(static node => node.MaxmemoryPolicy).OfType<string>().Distinct().ToArray() is { Length: > 0 } policies)
         {
-            console.WriteLine($"maxmemory-policy {string.Join(", ", policies)}; keys evicted since the nodes started: {Number(Nodes.Sum(static node => node.EvictedKeys))}");
+            output.WriteLine($"maxmemory-policy {string.Join(", ", policies)}; keys evicted since the nodes started: {Number(Nodes.Sum(static node => node.EvictedKeys))}");
         }
 
-        console.WriteLine();
+        output.WriteLine();
         Write(console, output, NodeTable());
         Print(console, output, Partitions, Moves);
         foreach (ProblemInfo problem in Cluster.Problems)
         {
             console.Write(Cell(problem.Code, Color.Red));
-            console.WriteLine($": {problem.What}{(problem.Do is null ? string.Empty : "; " + problem.Do)}");
+            output.WriteLine($": {problem.What}{(problem.Do is null ? string.Empty : "; " + problem.Do)}");
         }
     }
 
@@ -76,7 +76,7 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
         Write(console, output, PartitionTable(partitions, moves?.Moves ?? []));
         if (moves is { Moves.Count: > 0 } or { Paused: true } or { Stopped: not null })
         {
-            console.WriteLine($"{DescribeMoves(moves)}; '{ProgramName.Typed} partition moves' shows how far that is");
+            output.WriteLine($"{DescribeMoves(moves)}; '{ProgramName.Typed} partition moves' shows how far that is");
         }
     }
 

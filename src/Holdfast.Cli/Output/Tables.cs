@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Client;
+using Holdfast.Primitives;
 using Spectre.Console;
 
 namespace Holdfast.Cli.Output;
@@ -7,6 +8,7 @@ namespace Holdfast.Cli.Output;
 /// <summary>How commands print tables: in colour and within its width on a terminal, plain elsewhere.</summary>
 internal static class Tables
 {
+    /// <summary>Bypasses the escaping of <paramref name="output"/> to write colors: give it only text from <see cref="Cell"/>.</summary>
     public static IAnsiConsole ConsoleOf(TextWriter output, bool isTerminal)
     {
         IAnsiConsole console = AnsiConsole.Create(new AnsiConsoleSettings
@@ -14,7 +16,7 @@ internal static class Tables
             Ansi = isTerminal ? AnsiSupport.Detect : AnsiSupport.No,
             ColorSystem = isTerminal ? ColorSystemSupport.Detect : ColorSystemSupport.NoColors,
             Interactive = InteractionSupport.No,
-            Out = new AnsiConsoleOutput(output),
+            Out = new AnsiConsoleOutput(SafeWriter.Unwrap(output)),
         });
         if (!isTerminal)
         {
@@ -55,7 +57,8 @@ internal static class Tables
         output.WriteLine();
     }
 
-    public static Text Cell(string text, Color? colour) => new(text, colour is { } known ? new Style(known) : Style.Plain);
+    public static Text Cell(string text, Color? colour) =>
+        new(SafeText.Escape(text), colour is { } known ? new Style(known) : Style.Plain);
 
     public static Color? Colour(string? state) => state switch
     {

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Cli.Output;
 using Holdfast.Server;
 
 namespace Holdfast.Cli;
@@ -22,6 +23,9 @@ internal sealed class ServerPrograms : IServerPrograms
     /// <summary>Nodes also stop cleanly when their terminal is closed; other commands have nothing to hand over, and just end.</summary>
     private static async Task<int> UntilClosedAsync(Func<CancellationToken, Task<int>> run, CancellationToken cancellationToken)
     {
+        // Nodes, and the libraries in them, log to the console.
+        Console.SetOut(SafeWriter.Wrap(Console.Out));
+        Console.SetError(SafeWriter.Wrap(Console.Error));
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using PosixSignalRegistration closed = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context =>
         {

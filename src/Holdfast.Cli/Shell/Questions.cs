@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Cli.Hosting;
+using Holdfast.Primitives;
 
 namespace Holdfast.Cli.Shell;
 
@@ -9,7 +10,7 @@ internal static class Questions
     /// <summary>Whether the answer is yes; anything else is no.</summary>
     public static bool Confirm(this ITerminal terminal, string question)
     {
-        terminal.Write($"{question} [y/N] ");
+        terminal.Write($"{SafeText.Escape(question)} [y/N] ");
         bool yes = terminal.ReadKey().KeyChar is 'y' or 'Y';
         terminal.Write("\n");
         return yes;
@@ -19,7 +20,7 @@ internal static class Questions
     /// <exception cref="CommandFailedException">Ctrl-C or Ctrl-D ended it.</exception>
     public static string ReadHidden(this ITerminal terminal, string prompt)
     {
-        terminal.Write(prompt);
+        terminal.Write(SafeText.Escape(prompt));
         var typed = new StringBuilder();
         while (true)
         {

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Unicode;
 using Holdfast.Client;
+using Holdfast.Primitives;
 
 namespace Holdfast.Cli.Shell;
 
@@ -39,7 +40,8 @@ internal sealed class StoreCompleter(IHoldfastClient client, IReadOnlyList<strin
         {
             await foreach (ListItem item in client.ListAsync(Quick with { Prefix = Encoding.UTF8.GetBytes(prefix) }, cancellationToken))
             {
-                if (Utf8.IsValid(item.Key) && Encoding.UTF8.GetString(item.Key) is var key && ShellWords.Quote(key) == key)
+                if (Utf8.IsValid(item.Key) && Encoding.UTF8.GetString(item.Key) is var key
+                    && ShellWords.Quote(key) == key && SafeText.Escape(key) == key)
                 {
                     keys.Add(key);
                 }

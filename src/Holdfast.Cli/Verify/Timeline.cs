@@ -19,7 +19,7 @@ internal sealed class Timeline(TextWriter output, TimeProvider clock, Func<TimeS
         lock (_lock)
         {
             TimeSpan now = clock.GetElapsedTime(Began);
-            output.WriteLine($"{now.TotalSeconds,6:0.0} s  {what,-48}  {SinceLast(now)}".TrimEnd());
+            Array.ForEach($"{now.TotalSeconds,6:0.0} s  {what,-48}  {SinceLast(now)}".TrimEnd().Split('\n'), output.WriteLine);
             output.Flush();
         }
     }

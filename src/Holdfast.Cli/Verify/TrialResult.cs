@@ -49,7 +49,7 @@ internal sealed record TrialResult(Finding? Found, KeyNames Keys, Tally Clients,
         if (Found is { } found)
         {
             output.WriteLine($"BROKEN: {found.Meaning} ({found.Rule}{(found.Round is { } round ? $"; the keys begin with {Keys}{round}:" : "")})");
-            output.WriteLine(found.Broken);
+            Array.ForEach(found.Broken.Split('\n'), output.WriteLine);
             throw new CommandFailedException($"the cluster broke a rule: {found.Meaning}; {hint}", ExitStatus.Broken);
         }
 

@@ -1,7 +1,10 @@
+using System.Buffers;
 using System.Collections.Concurrent;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Holdfast.Access;
+using Holdfast.Primitives;
 using Holdfast.Runtime;
 
 namespace Holdfast.Server.Auditing;
@@ -124,7 +127,8 @@ internal sealed class AuditLog : IAccessLog, IDisposable
             _file = OpenFile();
         }
 
-        using var json = new Utf8JsonWriter(_file, Plain);
+        var line = new ArrayBufferWriter<byte>();
+        using var json = new Utf8JsonWriter(line, Plain);
         json.WriteStartObject();
         json.WriteString("time", time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffZ", System.Globalization.CultureInfo.InvariantCulture));
         json.WriteString("event", happened.Event);
@@ -142,6 +146,8 @@ internal sealed class AuditLog : IAccessLog, IDisposable
 
         json.WriteEndObject();
         json.Flush();
-        _file.WriteByte((byte)'\n');
+
+        // JSON itself leaves bidirectional overrides as they are.
+        _file.Write(Encoding.UTF8.GetBytes(SafeText.Escape(Encoding.UTF8.GetString(line.WrittenSpan)) + "\n"));
     }
 }

@@ -20,6 +20,8 @@ internal sealed class CliRun : IServerPrograms
 
     public ITerminal? Terminal { get; init; }
 
+    public bool OutputIsTerminal { get; init; }
+
     public bool RunsNodes { get; init; } = true;
 
     /// <summary>Whether it speaks to the nodes that its flags name, and not to <see cref="Client"/>.</summary>
@@ -69,6 +71,7 @@ internal sealed class CliRun : IServerPrograms
             RunsNodes = RunsNodes,
             Clock = Clock,
             Terminal = Terminal,
+            OutputIsTerminal = OutputIsTerminal,
         };
         int status = await CliApplication.RunAsync(arguments, host, Interrupt);
         OutputBytes = [.. OutputBytes, .. output.ToArray()];

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Cli.Bench.Measuring;
 using Holdfast.Cli.Bench.Running;
+using Holdfast.Cli.Output;
 
 namespace Holdfast.Cli.Bench.Reporting;
 
@@ -28,7 +29,7 @@ internal sealed class LiveLine(BenchRun run, TextWriter output, bool isTerminal,
 
         if (isTerminal)
         {
-            await output.WriteAsync("\r\u001b[K");
+            await SafeWriter.Unwrap(output).WriteAsync("\r\u001b[K");
         }
 
         await output.FlushAsync(CancellationToken.None);
@@ -44,7 +45,7 @@ internal sealed class LiveLine(BenchRun run, TextWriter output, bool isTerminal,
             : string.Create(
                 CultureInfo.InvariantCulture,
                 $"{atNs / 1e9,6:0} s {latencies.Count / seconds,11:N0}/s   p50 {Ms(latencies, 0.5)} ms   p99 {Ms(latencies, 0.99)} ms   {failed:N0} errors");
-        await (isTerminal ? output.WriteAsync($"\r{line}\u001b[K") : output.WriteLineAsync(line));
+        await (isTerminal ? SafeWriter.Unwrap(output).WriteAsync($"\r{line}\u001b[K") : output.WriteLineAsync(line));
         await output.FlushAsync(CancellationToken.None);
     }
 
