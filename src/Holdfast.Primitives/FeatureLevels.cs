@@ -30,6 +30,9 @@ public static class FeatureLevels
     /// <summary>The first level at which there may be libraries of functions for scripts.</summary>
     public const uint Libraries = 9;
 
+    /// <summary>The first level at which the key that signs browser sessions may be replaced.</summary>
+    public const uint SessionKeyRotation = 12;
+
     /// <summary>The first level at which keys may hold streams.</summary>
     public const uint Streams = 10;
 

@@ -21,7 +21,7 @@ public static class RequestAudit
     };
 
     /// <summary>A change of a user. Nothing of it is secret but what is not said here.</summary>
-    public static Deed Describe(UserChange change) => new("user", $"{change.Kind} {change.Name}", SentenceOf(change));
+    public static Deed Describe(UserChange change) => new("user", $"{change.Kind} {change.Name}".TrimEnd(), SentenceOf(change));
 
     /// <summary>A change of the libraries of functions.</summary>
     public static Deed Describe(LibraryChange change)
@@ -82,6 +82,8 @@ public static class RequestAudit
         string user = $"User {Deed.Quote(change.Name)}";
         return change switch
         {
+            { Kind: UserChangeKind.RotateSessionKey } => "The key that signs console sessions was rotated",
+            { Kind: UserChangeKind.EndSessions } => "All console sessions were ended, and the key that signs them was replaced",
             { Kind: UserChangeKind.Add } => $"{user} was added",
             { Kind: UserChangeKind.Remove } => $"{user} was removed",
             { AddSecrets.Count: > 0, Rules.Count: 0 } => $"{user} was given another secret",

@@ -94,11 +94,21 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
     }
 
     /// <summary>Goes on with the session of a browser, whose signature was checked; null when it holds no more.</summary>
-    public Login? LogIn(BrowserSession session, Caller caller)
+    /// <param name="session">The session.</param>
+    /// <param name="caller">Where the browser is.</param>
+    /// <param name="signedBy">The cluster's key that signed it; empty if the node's own did.</param>
+    public Login? LogIn(BrowserSession session, Caller caller, ReadOnlyMemory<byte> signedBy = default)
     {
         UserDirectory directory = Users;
-        return directory.Find(session.User) is { IsOn: true } user && session.BeganMs >= user.SessionsFromMs && clock.UnixMs < session.EndsMs
-            ? new Login(directory, user, caller, LoginKind.Session) { BeganMs = session.BeganMs, EndsMs = session.EndsMs, Meter = MeterOf(user) }
+        long endsMs = Math.Min(session.EndsMs, directory.SessionKeys.AcceptedUntilMs(signedBy.Span));
+        return directory.Find(session.User) is { IsOn: true } user && session.BeganMs >= user.SessionsFromMs && clock.UnixMs < endsMs
+            ? new Login(directory, user, caller, LoginKind.Session)
+            {
+                BeganMs = session.BeganMs,
+                EndsMs = endsMs,
+                SignedBy = signedBy,
+                Meter = MeterOf(user),
+            }
             : null;
     }
 
@@ -121,18 +131,18 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
             return Begin(login.Caller);
         }
 
-        bool holds = directory.Find(login.User.Name) is { IsOn: true } user && (login.EndsMs == 0 || clock.UnixMs < login.EndsMs) && login.Kind switch
+        if (login.Kind == LoginKind.Session)
         {
-            LoginKind.Secret => directory.Find(login.Secret) is { } found && found.User == user,
-            LoginKind.Certificate => user.TakesCertificate,
-            _ => login.BeganMs >= user.SessionsFromMs,
-        };
+            return LogIn(new BrowserSession(login.User.Name, login.BeganMs, login.EndsMs), login.Caller, login.SignedBy);
+        }
+
+        bool holds = directory.Find(login.User.Name) is { IsOn: true } user && (login.EndsMs == 0 || clock.UnixMs < login.EndsMs)
+            && (login.Kind == LoginKind.Secret ? directory.Find(login.Secret) is { } found && found.User == user : user.TakesCertificate);
         return holds
             ? new Login(directory, directory.Find(login.User.Name)!, login.Caller, login.Kind)
             {
                 Secret = login.Secret,
                 EndsMs = login.EndsMs,
-                BeganMs = login.BeganMs,
                 Meter = MeterOf(directory.Find(login.User.Name)!),
             }
             : null;

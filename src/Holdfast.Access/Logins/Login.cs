@@ -59,4 +59,7 @@ public sealed class Login
 
     /// <summary>When a session of a browser began, in ms since the Unix epoch.</summary>
     internal long BeganMs { get; init; }
+
+    /// <summary>The cluster's key that signed the session of a browser; empty if the node's own did.</summary>
+    internal ReadOnlyMemory<byte> SignedBy { get; init; }
 }

@@ -18,6 +18,13 @@ public static class UserChanges
     /// </summary>
     public static (User? User, Fault? Fault) Apply(UserDirectory users, UserChange change)
     {
+        (User? user, Fault? fault) = Change(users, change);
+        bool isSafe = fault is not null || change.Force || (user is not null && Administrators.Includes(user, change.AskedMs));
+        return !isSafe && Administrators.RefuseLoss(users, [change.Name], change.AskedMs) is { } lockout ? (null, lockout) : (user, fault);
+    }
+
+    private static (User? User, Fault? Fault) Change(UserDirectory users, UserChange change)
+    {
         User? before = users.Find(change.Name);
         if (RefuseKind(users, change, before) is { } refusal)
         {

@@ -9,10 +9,10 @@ public sealed class UserDirectory
     private readonly Dictionary<SecretHash, (User User, Secret Secret)> _secrets = [];
 
     /// <summary>The users of a version. The default one is there in any case.</summary>
-    public UserDirectory(ulong version, IEnumerable<User> users, ReadOnlyMemory<byte> sessionKey)
+    public UserDirectory(ulong version, IEnumerable<User> users, SessionKeys sessionKeys)
     {
         Version = version;
-        SessionKey = sessionKey;
+        SessionKeys = sessionKeys;
         _users = users.ToDictionary(user => user.Name, StringComparer.Ordinal);
         _users.TryAdd(User.DefaultName, User.Open);
         Default = _users[User.DefaultName];
@@ -27,13 +27,13 @@ public sealed class UserDirectory
     }
 
     /// <summary>The users of a cluster in which nobody has made any.</summary>
-    public static UserDirectory Open { get; } = new(0, [], ReadOnlyMemory<byte>.Empty);
+    public static UserDirectory Open { get; } = new(0, [], default);
 
     /// <summary>Grows with each change; 0 until the first.</summary>
     public ulong Version { get; }
 
-    /// <summary>What sessions of browsers are signed with; empty until the first change.</summary>
-    public ReadOnlyMemory<byte> SessionKey { get; }
+    /// <summary>What sessions of browsers are signed with.</summary>
+    public SessionKeys SessionKeys { get; }
 
     /// <summary>Who connections are for until they log in.</summary>
     public User Default { get; }

@@ -16,11 +16,20 @@ public enum UserChangeKind
 
     /// <summary>The user goes.</summary>
     Remove,
+
+    /// <summary>The key that signs browser sessions is replaced if it is due. Open sessions go on. Names no user.</summary>
+    RotateSessionKey,
+
+    /// <summary>The key that signs browser sessions is replaced, and all sessions end. Names no user.</summary>
+    EndSessions,
 }
 
 /// <summary>A change of a user: the value of <see cref="Operation.SetUser"/>, as JSON. No part of it is secret.</summary>
 public sealed record UserChange
 {
+    /// <summary>Marks the refusal that <see cref="Force"/> overrides.</summary>
+    public const string LockoutWarning = "nobody could manage users and nodes any more";
+
     /// <summary>What is to be done.</summary>
     public required UserChangeKind Kind { get; init; }
 
@@ -48,8 +57,12 @@ public sealed record UserChange
     /// <summary>When this was asked, in ms since the Unix epoch. Sessions of a browser that are older end, where the change is about who may log in.</summary>
     public long AskedMs { get; init; }
 
-    /// <summary>Random bytes by which sessions of browsers are signed, if this is the cluster's first change.</summary>
+    /// <summary>Random bytes that sign browser sessions, if this is the cluster's first change or replaces that key.</summary>
     public ReadOnlyMemory<byte> SessionKey { get; init; }
+
+    /// <summary>Whether to make the change even if it leaves no administrator.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Force { get; init; }
 }
 
 /// <summary>A secret of a user, as the cluster keeps it.</summary>

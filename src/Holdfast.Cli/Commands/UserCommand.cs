@@ -9,6 +9,9 @@ namespace Holdfast.Cli.Commands;
 /// <summary>A command about the users of a cluster.</summary>
 internal abstract class UserCommand(CliHost host, string name, string description) : ClientCommand(host, name, description)
 {
+    /// <summary>The call whose lockout was confirmed, so that the question is asked once.</summary>
+    private Invocation? _confirmed;
+
     /// <summary>The user that a command is about.</summary>
     protected static Argument<string> User { get; } = new("name") { Description = "The user's name" };
 
@@ -19,16 +22,16 @@ internal abstract class UserCommand(CliHost host, string name, string descriptio
 
     protected sealed override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
     {
-        using var users = new UserApi(ClientSettings.Options(call.Settings, patient: false));
+        using var users = new UserApi(ClientSettings.Options(call.Settings, patient: false), () => ConfirmLockout(call));
         return await RunAsync(call, users, cancellationToken);
     }
 
-    /// <summary>Asks before a change by which the last user goes that can manage users.</summary>
+    /// <summary>Asks before a change that removes the last administrator. Nodes refuse that themselves, but older ones don't.</summary>
     /// <param name="call">The call.</param>
     /// <param name="users">The users.</param>
     /// <param name="change">The user that is to change as it will be then; null when it goes.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    protected static async Task ConfirmAsync(Invocation call, UserApi users, Func<UserInfo, UserInfo?> change, CancellationToken cancellationToken)
+    protected async Task ConfirmAsync(Invocation call, UserApi users, Func<UserInfo, UserInfo?> change, CancellationToken cancellationToken)
     {
         if (call.Flags.GetValue(Yes))
         {
@@ -39,20 +42,25 @@ internal abstract class UserCommand(CliHost host, string name, string descriptio
         DateTimeOffset now = call.Host.Clock.GetUtcNow();
         IReadOnlyList<UserInfo> before = await users.ListAsync(cancellationToken);
         IEnumerable<UserInfo> after = before.Select(user => user.Name == name ? change(user) : user).OfType<UserInfo>();
-        if (!before.Any(user => user.CanAdminister(now)) || after.Any(user => user.CanAdminister(now)))
+        if (before.Any(user => user.CanAdminister(now)) && !after.Any(user => user.CanAdminister(now)))
+        {
+            ConfirmLockout(call);
+        }
+    }
+
+    private void ConfirmLockout(Invocation call)
+    {
+        if (call.Flags.GetValue(Yes) || ReferenceEquals(_confirmed, call))
         {
             return;
         }
 
-        string loss = $"'{name}' is the last user that can manage users and nodes";
+        string loss = $"'{call.Flags.GetValue(User)}' is the last user that can manage users and nodes";
         if (call.Host.Terminal is not { } terminal)
         {
             throw new UsageException($"{loss}: add --yes if nobody is to be able to any more");
         }
 
-        if (!terminal.Confirm($"{loss}. Go on?"))
-        {
-            throw new CommandFailedException("nothing was changed");
-        }
+        _confirmed = terminal.Confirm($"{loss}. Go on?") ? call : throw new CommandFailedException("nothing was changed");
     }
 }

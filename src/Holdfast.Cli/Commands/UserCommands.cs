@@ -48,6 +48,7 @@ internal static class UserCommands
             new UserSecretRemoveCommand(host),
         },
         new UserPasswordCommand(host),
+        new UserLogoutAllCommand(host),
         new UserResetCommand(host),
     };
 

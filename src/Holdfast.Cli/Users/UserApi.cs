@@ -15,18 +15,22 @@ namespace Holdfast.Cli.Users;
 /// The users of a cluster, over HTTP. The first endpoint that takes a connection is asked, and asked again while it says that nothing was done and that this may pass. Every
 /// call fails with <see cref="HoldfastException"/>.
 /// </summary>
-internal sealed class UserApi(HoldfastClientOptions options) : IDisposable
+/// <param name="options">How to reach the cluster.</param>
+/// <param name="confirmLockout">Called before a change is forced that leaves no administrator; throws to prevent it.</param>
+internal sealed class UserApi(HoldfastClientOptions options, Action confirmLockout) : IDisposable
 {
+    private const string Users = "/v1/users";
+
     private readonly HttpClient _http = NodeHttp.Open(options);
 
     public async Task<IReadOnlyList<UserInfo>> ListAsync(CancellationToken cancellationToken) =>
-        (await CallAsync(HttpMethod.Get, "", [], UserAnswerJson.Default.UserList, cancellationToken)).Users;
+        (await CallAsync(HttpMethod.Get, Users, [], UserAnswerJson.Default.UserList, cancellationToken)).Users;
 
     public Task<UserInfo> GetAsync(string name, CancellationToken cancellationToken) =>
         CallAsync(HttpMethod.Get, PathOf(name), [], UserAnswerJson.Default.UserInfo, cancellationToken);
 
     public Task<MadeUser> AddAsync(NewUser user, CancellationToken cancellationToken) => CallAsync(
-        HttpMethod.Post, "", JsonSerializer.SerializeToUtf8Bytes(user, UserRequestJson.Default.NewUser), UserAnswerJson.Default.MadeUser, cancellationToken);
+        HttpMethod.Post, Users, JsonSerializer.SerializeToUtf8Bytes(user, UserRequestJson.Default.NewUser), UserAnswerJson.Default.MadeUser, cancellationToken);
 
     public Task<UserInfo> ChangeAsync(string name, UserChanges changes, CancellationToken cancellationToken) => CallAsync(
         HttpMethod.Patch, PathOf(name), JsonSerializer.SerializeToUtf8Bytes(changes, UserRequestJson.Default.UserChanges), UserAnswerJson.Default.UserInfo, cancellationToken);
@@ -38,13 +42,34 @@ internal sealed class UserApi(HoldfastClientOptions options) : IDisposable
         HttpMethod.Post, PathOf(name) + "/secrets", JsonSerializer.SerializeToUtf8Bytes(secret, UserRequestJson.Default.NewSecret), UserAnswerJson.Default.MadeSecret, cancellationToken);
 
     public Task RemoveSecretAsync(string name, string secret, CancellationToken cancellationToken) =>
-        CallAsync(HttpMethod.Delete, PathOf(name) + "/secrets" + PathOf(secret), [], UserAnswerJson.Default.Removed, cancellationToken);
+        CallAsync(
+            HttpMethod.Delete, $"{PathOf(name)}/secrets/{Uri.EscapeDataString(secret)}", [], UserAnswerJson.Default.Removed,
+            cancellationToken);
+
+    public Task EndSessionsAsync(CancellationToken cancellationToken) =>
+        CallAsync(HttpMethod.Delete, "/v1/sessions", [], UserAnswerJson.Default.EndedSessions, cancellationToken);
 
     public void Dispose() => _http.Dispose();
 
-    private static string PathOf(string name) => "/" + Uri.EscapeDataString(name);
+    private static string PathOf(string name) => $"{Users}/{Uri.EscapeDataString(name)}";
 
     private async Task<T> CallAsync<T>(HttpMethod method, string path, byte[] body, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+        where T : class
+    {
+        try
+        {
+            return await SendAsync(method, path, body, type, cancellationToken);
+        }
+        catch (HoldfastException refusal) when (refusal.Fault.Detail.Contains(UserChange.LockoutWarning, StringComparison.Ordinal))
+        {
+            // The parameter is sent only now, because older nodes reject it.
+            confirmLockout();
+            return await SendAsync(method, path + "?force=true", body, type, cancellationToken);
+        }
+    }
+
+    private async Task<T> SendAsync<T>(
+        HttpMethod method, string path, byte[] body, JsonTypeInfo<T> type, CancellationToken cancellationToken)
         where T : class
     {
         var deadline = new Deadline(options.Clock, options.Timeout);
@@ -58,12 +83,13 @@ internal sealed class UserApi(HoldfastClientOptions options) : IDisposable
             RetryDecision decision;
             try
             {
-                using HttpResponseMessage? response = await FirstNode.SendAsync(_http, options, method, "/v1/users" + path, body, failures, either.Token);
+                using HttpResponseMessage? response = await FirstNode.SendAsync(_http, options, method, path, body, failures, either.Token);
                 if (response is { IsSuccessStatusCode: true })
                 {
                     return await response.Content.ReadFromJsonAsync(type, either.Token) ?? throw new JsonException("the document is null");
                 }
 
+                cancellationToken.ThrowIfCancellationRequested();
                 decision = response is null
                     ? policy.AfterUnreachable("", deadline.NowMs)
                     : policy.AfterFault(await NodeHttp.FaultOfAsync(response, either.Token), deadline.NowMs);

@@ -61,12 +61,16 @@ internal sealed record MadeSecret(string Name, string Secret, DateTimeOffset? En
 /// <summary>How many things went.</summary>
 internal sealed record Removed(int Deleted);
 
+/// <summary>The reply when all sessions were ended.</summary>
+internal sealed record EndedSessions(bool Ended);
+
 /// <summary>What the cluster answers, and what is printed of it.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(UserList))]
 [JsonSerializable(typeof(MadeUser))]
 [JsonSerializable(typeof(MadeSecret))]
 [JsonSerializable(typeof(Removed))]
+[JsonSerializable(typeof(EndedSessions))]
 internal sealed partial class UserAnswerJson : JsonSerializerContext
 {
     /// <summary>Rules are full of signs that need no escape but in web pages.</summary>

@@ -134,6 +134,14 @@ internal static class AclCommands
             return;
         }
 
+        // Users are removed one after another, so check now that the command won't be refused halfway.
+        HashSet<string> names = [.. changes.Select(change => change.Name)];
+        if (Administrators.RefuseLoss(session.Server.Access.Users, names, session.Server.Access.Clock.UnixMs) is { } lockout)
+        {
+            session.Writer.Error($"ERR {lockout.Detail}");
+            return;
+        }
+
         var removal = new UserChangesReply(changes, countsUsers: true) { Number = session.NextNumber, IsWrite = true };
         session.Gather(removal, exclusive: true);
         removal.Start(session);
@@ -191,11 +199,11 @@ internal static class AclCommands
         session.Writer.Array(newest.Length);
         foreach (Refusal refusal in newest)
         {
-            Write(session.Writer, refusal, session.Server.Clock.UnixTimeMicroseconds / 1000);
+            Write(session.Writer, refusal, session.Login.User, session.Server.Clock.UnixTimeMicroseconds / 1000);
         }
     }
 
-    private static void Write(RespWriter writer, Refusal refusal, long nowMs)
+    private static void Write(RespWriter writer, Refusal refusal, User reader, long nowMs)
     {
         writer.Map(10);
         writer.Bulk("count"u8);
@@ -205,7 +213,7 @@ internal static class AclCommands
         writer.Bulk("context"u8);
         writer.Bulk("toplevel"u8);
         writer.Bulk("object"u8);
-        writer.Bulk(refusal.What);
+        writer.Bulk(KeyNames.Show(refusal, reader));
         writer.Bulk("username"u8);
         writer.Bulk(refusal.User);
         writer.Bulk("age-seconds"u8);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Holdfast.Access;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Server;
 
@@ -30,7 +31,7 @@ internal static class SlowLogCommands
         session.Writer.Array(slow.Length);
         foreach (SlowCommand entry in slow)
         {
-            Write(session.Writer, entry);
+            Write(session, entry);
         }
     }
 
@@ -44,8 +45,9 @@ internal static class SlowLogCommands
         session.Writer.Ok();
     }
 
-    private static void Write(RespWriter writer, in SlowCommand entry)
+    private static void Write(RespSession session, in SlowCommand entry)
     {
+        RespWriter writer = session.Writer;
         writer.Array(6);
         writer.Integer(entry.Id);
         writer.Integer(entry.UnixSeconds);
@@ -61,8 +63,7 @@ internal static class SlowLogCommands
 
         if (start.Arguments > 0)
         {
-            byte[] first = start.ToArray();
-            writer.Bulk(first.Length == start.Length ? first : [.. first, .. Text($"... ({start.Length - first.Length} more bytes)")]);
+            writer.Bulk(ShowFirstArgument(session, start));
         }
 
         if (start.Arguments > 1)
@@ -78,6 +79,17 @@ internal static class SlowLogCommands
 
         writer.Bulk(entry.Client.RemoteAddress);
         writer.Bulk(entry.Client.Name);
+    }
+
+    /// <summary>The first argument is usually a key, so it is shown only to users who may read a key of that name.</summary>
+    private static byte[] ShowFirstArgument(RespSession session, in CommandStart start)
+    {
+        byte[] first = start.ToArray();
+        bool isWhole = first.Length == start.Length;
+        bool maySee = isWhole ? session.MayRead(first) : KeyNames.MaySeePrefix(session.Login.User, first);
+        return !maySee ? Text($"{KeyNames.Hidden}")
+            : isWhole ? first
+            : [.. first, .. Text($"... ({start.Length - first.Length} more bytes)")];
     }
 
     private static byte[] Text(FormattableString text) => Encoding.ASCII.GetBytes(text.ToString(CultureInfo.InvariantCulture));

@@ -49,13 +49,13 @@ internal sealed class KeyEvents(ChangeFeed feed) : IChangeReader
             byte[] name = Encoding.ASCII.GetBytes(told.Name);
             if (Classes == KeyEventClasses.None || (Classes & told.Class) != KeyEventClasses.None)
             {
-                Tell(KeyEventClasses.Keyspace, $"__keyspace@{database}__:", key, name);
-                Tell(KeyEventClasses.Keyevent, $"__keyevent@{database}__:", name, key);
+                Tell(KeyEventClasses.Keyspace, $"__keyspace@{database}__:", key, name, key);
+                Tell(KeyEventClasses.Keyevent, $"__keyevent@{database}__:", name, key, key);
             }
         }
     }
 
-    private void Tell(KeyEventClasses kind, string prefix, ReadOnlySpan<byte> of, ReadOnlySpan<byte> text)
+    private void Tell(KeyEventClasses kind, string prefix, ReadOnlySpan<byte> of, ReadOnlySpan<byte> text, ReadOnlySpan<byte> key)
     {
         if (Classes != KeyEventClasses.None && (Classes & kind) == KeyEventClasses.None)
         {
@@ -67,7 +67,7 @@ internal sealed class KeyEvents(ChangeFeed feed) : IChangeReader
         _channel.Write(of);
         foreach (RespSession session in _listeners.ToArray())
         {
-            session.OnKeyEvent(_channel.WrittenSpan, text, toAll: Classes != KeyEventClasses.None);
+            session.OnKeyEvent(key, _channel.WrittenSpan, text, toAll: Classes != KeyEventClasses.None);
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
@@ -53,7 +54,10 @@ internal sealed class ListenersReply(ListenersShape shape, byte[][] asked) : Gat
         var names = new ResultReader(reply.Payload);
         while (names.TryRead(out ResultNode name) && names.TryRead(out ResultNode count))
         {
-            _counts[name.Bytes.ToArray()] = count.Number;
+            if (shape == ListenersShape.NumberOfNames || KeyNames.MaySeeChannel(session.Login.User, name.Bytes))
+            {
+                _counts[name.Bytes.ToArray()] = count.Number;
+            }
         }
 
         return false;

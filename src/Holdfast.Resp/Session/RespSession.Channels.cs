@@ -52,12 +52,18 @@ public sealed partial class RespSession : IMessageSink
         }
     }
 
-    /// <summary>Something happened to a key.</summary>
+    /// <summary>Something happened to a key. Only clients that may read the key are notified.</summary>
+    /// <param name="key">The key's name.</param>
     /// <param name="channel">The channel for that.</param>
     /// <param name="text">What is said in it.</param>
     /// <param name="toAll">Whether patterns that match other channels too are told.</param>
-    internal void OnKeyEvent(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> text, bool toAll)
+    internal void OnKeyEvent(ReadOnlySpan<byte> key, ReadOnlySpan<byte> channel, ReadOnlySpan<byte> text, bool toAll)
     {
+        if (!MayStillListen() || !MayRead(key))
+        {
+            return;
+        }
+
         IMessageSink sink = this;
         if (_channels.Has(ChannelKind.Channel, channel))
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Rest.Calls;
 using Holdfast.Rest.Json;
@@ -53,14 +54,15 @@ internal sealed class EventCalls(IClusterViewSource source)
                 .Take(limit + 1),
         ];
         string? next = page.Length > limit ? Text(page[limit - 1].Id) : null;
-        await call.Response.WriteJsonAsync(200, new EventsBody([.. page.Take(limit).Select(Describe)], next), RestJson.Readable.EventsBody);
+        var body = new EventsBody([.. page.Take(limit).Select(happened => Describe(happened, call.Login.User))], next);
+        await call.Response.WriteJsonAsync(200, body, RestJson.Readable.EventsBody);
         return null;
     }
 
     private static Problem Bad(string detail) => Problem.Of(FaultCode.BadRequest, detail);
 
-    private static EventBody Describe(ClusterEvent happened) =>
-        new(Text(happened.Id), happened.Time, happened.Kind, happened.Level, happened.What, happened.User, happened.From);
+    private static EventBody Describe(ClusterEvent happened, User reader) =>
+        new(Text(happened.Id), happened.Time, happened.Kind, happened.Level, KeyNames.Show(happened, reader), happened.User, happened.From);
 
     private static string Text(ulong id) => id.ToString(CultureInfo.InvariantCulture);
 }

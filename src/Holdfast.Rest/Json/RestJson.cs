@@ -62,6 +62,7 @@ namespace Holdfast.Rest.Json;
 [JsonSerializable(typeof(MadeUserBody))]
 [JsonSerializable(typeof(NewSecretBody))]
 [JsonSerializable(typeof(MadeSecretBody))]
+[JsonSerializable(typeof(EndedSessionsBody))]
 [JsonSerializable(typeof(BackupsBody))]
 [JsonSerializable(typeof(BackupScheduleBody))]
 [JsonSerializable(typeof(BackupBody))]

@@ -27,7 +27,8 @@ internal sealed class Admission(IRequestGate gate, AccessControl access, Browser
     /// Until somebody makes users, each node signs sessions by a key of its own, and browsers bring them to all nodes of a machine, also after a restart. Nobody could
     /// log in then, so those of others count for nothing.
     /// </summary>
-    private bool IsOfAnotherNode(HttpContext http) => access.Users.SessionKey.IsEmpty && http.Request.Headers.Authorization.Count == 0;
+    private bool IsOfAnotherNode(HttpContext http) =>
+        access.Users.SessionKeys.Current.IsEmpty && http.Request.Headers.Authorization.Count == 0;
 
     /// <summary>A browser would bring a session that is over with each call, and could not even ask as the default user.</summary>
     private static Problem RefuseCredentials(HttpContext http)

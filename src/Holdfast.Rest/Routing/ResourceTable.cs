@@ -213,6 +213,8 @@ internal sealed partial class ResourceTable
             new Verb(Get, Right.OfEveryUser, sessions.ShowAsync, SessionDocs.Show),
             new Verb(Post, Right.OfAnybody, Serving(sessions.BeginAsync), SessionDocs.Begin),
             new Verb(Delete, Right.OfAnybody, sessions.EndAsync, SessionDocs.End));
+        _fixed["/v1/sessions"] = new Resource(
+            new Verb(Delete, change, Serving(users.EndSessionsAsync), UserDocs.EndSessions, IsWrite: true));
         _fixed["/v1/session/token"] = new Resource(new Verb(Post, Right.OfEveryUser, Serving(sessions.PassAsync), SessionDocs.Pass));
     }
 

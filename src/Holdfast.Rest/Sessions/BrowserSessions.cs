@@ -8,7 +8,6 @@ namespace Holdfast.Rest.Sessions;
 internal sealed class BrowserSessions(AccessControl access)
 {
     private const string CookieName = "holdfast_session";
-    private const long LastsMs = 12 * 3_600_000;
     private const long TokenLastsMs = 600_000;
     private const string TokenPrefix = "hf_session_";
 
@@ -24,9 +23,16 @@ internal sealed class BrowserSessions(AccessControl access)
     /// <summary>For whom a call with a cookie asks; null when its session is over, or none.</summary>
     public Login? Find(string cookie, Caller caller)
     {
-        ReadOnlyMemory<byte> key = access.Users.SessionKey;
-        BrowserSession? session = (key.IsEmpty ? null : BrowserSession.Read(cookie, key.Span)) ?? BrowserSession.Read(cookie, _ownKey);
-        return session is null ? null : access.LogIn(session, caller);
+        SessionKeys keys = access.Users.SessionKeys;
+        foreach (ReadOnlyMemory<byte> key in (ReadOnlySpan<ReadOnlyMemory<byte>>)[keys.Current, keys.Previous])
+        {
+            if (!key.IsEmpty && BrowserSession.Read(cookie, key.Span) is { } session)
+            {
+                return access.LogIn(session, caller, key);
+            }
+        }
+
+        return BrowserSession.Read(cookie, _ownKey) is { } own ? access.LogIn(own, caller) : null;
     }
 
     /// <summary>For whom a call with a bearer asks that <see cref="MakeToken"/> made; null when that is over, or it is none.</summary>
@@ -38,8 +44,8 @@ internal sealed class BrowserSessions(AccessControl access)
     /// <summary>A token by which any node knows for ten minutes who asks; null while the cluster has no key for it, since nobody has made users yet.</summary>
     public string? MakeToken(Login login)
     {
-        ReadOnlyMemory<byte> key = access.Users.SessionKey;
         long nowMs = access.Clock.UnixMs;
+        ReadOnlyMemory<byte> key = access.Users.SessionKeys.SigningKey(nowMs);
         long endsMs = login.EndsMs == 0 ? nowMs + TokenLastsMs : Math.Min(login.EndsMs, nowMs + TokenLastsMs);
         return key.IsEmpty ? null : TokenPrefix + new BrowserSession(login.User.Name, Math.Max(nowMs, login.User.SessionsFromMs), endsMs).Sign(key.Span);
     }
@@ -52,14 +58,14 @@ internal sealed class BrowserSessions(AccessControl access)
     public Login? Begin(HttpResponse response, string name, long endsMs, Caller caller)
     {
         long nowMs = access.Clock.UnixMs;
-        long lastMs = endsMs == 0 ? nowMs + LastsMs : Math.Min(endsMs, nowMs + LastsMs);
+        long lastMs = Math.Min(endsMs == 0 ? long.MaxValue : endsMs, nowMs + SessionKeys.SessionMs);
 
         // The node that changed the user may have a clock that is ahead.
         var session = new BrowserSession(name, Math.Max(nowMs, access.Users.Find(name)?.SessionsFromMs ?? 0), lastMs);
-        Login? login = access.LogIn(session, caller);
+        ReadOnlyMemory<byte> key = access.Users.SessionKeys.SigningKey(nowMs);
+        Login? login = access.LogIn(session, caller, key);
         if (login is not null)
         {
-            ReadOnlyMemory<byte> key = access.Users.SessionKey;
             CookieOptions options = OptionsFor(response);
             options.MaxAge = TimeSpan.FromMilliseconds(lastMs - nowMs);
             response.Cookies.Append(CookieName, session.Sign(key.IsEmpty ? _ownKey : key.Span), options);

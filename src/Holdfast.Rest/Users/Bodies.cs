@@ -73,3 +73,6 @@ internal sealed record MadeUserBody(UserBody User, string? Secret);
 
 /// <summary>The answer to a secret that was made. It is shown this once.</summary>
 internal sealed record MadeSecretBody(string Name, string Secret, DateTimeOffset? Ends);
+
+/// <summary>The answer of <c>DELETE /v1/sessions</c>. Nodes keep no sessions, so they can't count them.</summary>
+internal sealed record EndedSessionsBody(bool Ended);

@@ -19,6 +19,7 @@ internal sealed class UserCalls(AccessControl access, GateCallPool calls, Passwo
     private const int NameSegment = 3;
     private const int SecretSegment = 5;
     private const string DryRun = "dry_run";
+    private const string Force = "force";
 
     /// <summary><c>GET /v1/users</c>.</summary>
     public async ValueTask<Problem?> ListAsync(RestCall call)
@@ -126,6 +127,18 @@ internal sealed class UserCalls(AccessControl access, GateCallPool calls, Passwo
         return await SendAsync(call, change) ?? await AnswerRemovedAsync(call);
     }
 
+    /// <summary><c>DELETE /v1/sessions</c>: ends the sessions of all browsers, by replacing the key that signs them.</summary>
+    public async ValueTask<Problem?> EndSessionsAsync(RestCall call)
+    {
+        if ((call.Query.Check() ?? await SendAsync(call, new UserChange { Kind = UserChangeKind.EndSessions, Name = "" })) is { } problem)
+        {
+            return problem;
+        }
+
+        await call.Response.WriteJsonAsync(200, new EndedSessionsBody(Ended: true), RestJson.Default.EndedSessionsBody);
+        return null;
+    }
+
     private static Problem NoUser() => Problem.NotFound("There is no such user.");
 
     /// <summary>A name that stands in the path, where it is percent-encoded; one that can't be read is that of nobody.</summary>
@@ -153,15 +166,17 @@ internal sealed class UserCalls(AccessControl access, GateCallPool calls, Passwo
     private static Problem? Read(RestCall call, UserChangeBody body, ref UserChange change, out bool isDryRun)
     {
         isDryRun = false;
+        bool force = false;
         IReadOnlyList<string> rules = [];
-        Problem? problem = call.Query.Check(DryRun) ?? call.Query.ReadFlag(DryRun, out isDryRun) ?? UserRules.Read(body, out rules);
-        change = change with { Rules = rules, Limits = body.Limits };
+        Problem? problem = call.Query.Check(DryRun, Force) ?? call.Query.ReadFlag(DryRun, out isDryRun)
+            ?? call.Query.ReadFlag(Force, out force) ?? UserRules.Read(body, out rules);
+        change = change with { Rules = rules, Limits = body.Limits, Force = force };
         return problem;
     }
 
     private async ValueTask<Problem?> RehearseAsync(RestCall call, UserChange change)
     {
-        (User? user, Fault? fault) = UserChanges.Apply(access.Users, change);
+        (User? user, Fault? fault) = UserChanges.Apply(access.Users, change with { AskedMs = access.Clock.UnixMs });
         if (user is null)
         {
             return Problem.Of(fault!.Value);
@@ -188,12 +203,20 @@ internal sealed class UserCalls(AccessControl access, GateCallPool calls, Passwo
     private async ValueTask<Problem?> SendAsync(RestCall call, UserChange change, params string[] parameters)
     {
         uint timeoutMs = 0;
-        if ((call.Query.Check(parameters) ?? CallOptions.ReadTimeout(call, out timeoutMs)) is { } malformed)
+        bool force = false;
+        Problem? malformed = call.Query.Check([.. parameters, Force]) ?? call.Query.ReadFlag(Force, out force)
+            ?? CallOptions.ReadTimeout(call, out timeoutMs);
+        if (malformed is not null)
         {
             return malformed;
         }
 
-        change = change with { AskedMs = access.Clock.UnixMs, SessionKey = RandomNumberGenerator.GetBytes(SecretText.RandomBytes) };
+        change = change with
+        {
+            AskedMs = access.Clock.UnixMs,
+            SessionKey = RandomNumberGenerator.GetBytes(SecretText.RandomBytes),
+            Force = force,
+        };
         using GateCall asked = calls.Rent(call.Login);
         await asked.SendAsync(
             new Request { Operation = Operation.SetUser, Value = JsonSerializer.SerializeToUtf8Bytes(change, UserJson.Default.UserChange), TimeoutMs = timeoutMs }, call.Aborted);

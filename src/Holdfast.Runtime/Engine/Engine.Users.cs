@@ -68,9 +68,10 @@ public sealed partial class Engine
         LookAtUserRequests();
     }
 
-    private void LookAtUserRequests() => _usersAsked.Look(_users, UserRequests.RefuseAll(FeatureLevel, _options), _nowMicros);
+    private void LookAtUserRequests() => _usersAsked.Look(_users, FeatureLevel, UserRequests.RefuseAll(FeatureLevel, _options), _nowMicros);
 
-    private void ProposeUser(UserUpdate update, bool isPassedOn) => ProposeChange(new SystemCommand { User = update }, UserRecords.From, ref _proposedUser, isPassedOn);
+    private void ProposeUser(UserUpdate update, bool isPassedOn) =>
+        ProposeChange(new SystemCommand { User = update }, UserRecords.LevelOf(update), ref _proposedUser, isPassedOn);
 
     /// <summary>As with a map, only one can follow on the newest; whoever wants the change asks again.</summary>
     /// <param name="command">The change.</param>

@@ -60,7 +60,7 @@ public sealed partial class ProxyEngine
         }
     }
 
-    private void LookAtUserRequests() => _usersAsked.Look(_users, UserRequests.RefuseAll(_level, _options), _clock.Micros);
+    private void LookAtUserRequests() => _usersAsked.Look(_users, _level, UserRequests.RefuseAll(_level, _options), _clock.Micros);
 
     private void LookAtLibraryRequests() => _librariesAsked.Look(_libraryState, _level, _clock.Micros);
 }

@@ -1,5 +1,7 @@
+using Google.Protobuf;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Users;
@@ -11,8 +13,15 @@ internal static class UserRecords
     public const uint From = 2;
 
     /// <summary>The users of a state of group 0; those of an open cluster while it has none.</summary>
-    public static UserDirectory Read(UserState? state) =>
-        state is null ? UserDirectory.Open : new UserDirectory(state.Version, state.Users.Select(Read), state.SessionKey.Memory);
+    public static UserDirectory Read(UserState? state) => state is null
+        ? UserDirectory.Open
+        : new UserDirectory(
+            state.Version,
+            state.Users.Select(Read),
+            new SessionKeys(state.SessionKey.Memory, state.PreviousSessionKey.Memory, state.RotatedMs));
+
+    /// <summary>The feature level that a change needs.</summary>
+    public static uint LevelOf(UserUpdate update) => update.RotatedMs > 0 ? FeatureLevels.SessionKeyRotation : From;
 
     /// <summary>A user's record.</summary>
     public static UserRecord Write(User user) => new()
@@ -43,6 +52,14 @@ internal static class UserRecords
 
         state.Users ??= new UserState();
         state.Users.Version = update.Version;
+        if (update.RotatedMs > 0)
+        {
+            state.Users.PreviousSessionKey = update.EndsSessions ? ByteString.Empty : state.Users.SessionKey;
+            state.Users.SessionKey = update.SessionKey;
+            state.Users.RotatedMs = update.RotatedMs;
+            return;
+        }
+
         state.Users.SessionKey = state.Users.SessionKey.IsEmpty ? update.SessionKey : state.Users.SessionKey;
         string name = update.User?.Name ?? update.Removed;
         if (state.Users.Users.FirstOrDefault(user => user.Name == name) is { } before)

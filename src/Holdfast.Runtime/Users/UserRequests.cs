@@ -31,13 +31,14 @@ internal sealed class UserRequests(NodeId self, Action<UserUpdate> propose)
 
     /// <summary>Answers what is done, or can't be, and proposes what is not.</summary>
     /// <param name="users">The users as they are here now.</param>
+    /// <param name="level">The cluster's feature level.</param>
     /// <param name="refusal">Why no user can be changed now; null when it can.</param>
     /// <param name="nowMicros">The time.</param>
-    public void Look(UserDirectory users, string? refusal, long nowMicros)
+    public void Look(UserDirectory users, uint level, string? refusal, long nowMicros)
     {
         for (int i = _open.Count - 1; i >= 0; i--)
         {
-            if (IsOver(_open[i], users, refusal, nowMicros))
+            if (IsOver(_open[i], users, level, refusal, nowMicros))
             {
                 _open[i].Request.Release();
                 _open.RemoveAt(i);
@@ -57,7 +58,34 @@ internal sealed class UserRequests(NodeId self, Action<UserUpdate> propose)
         }
     }
 
-    private bool IsOver(Asked asked, UserDirectory users, string? refusal, long nowMicros)
+    private static bool IsDone(UserChange change, UserUpdate? proposed, UserDirectory users) => change.Kind switch
+    {
+        // All nodes ask for the same rotation, and the first one counts.
+        UserChangeKind.RotateSessionKey => !users.SessionKeys.IsDue(change.AskedMs),
+        _ when proposed is null => false,
+        UserChangeKind.EndSessions => users.SessionKeys.Current.Span.SequenceEqual(change.SessionKey.Span),
+        _ => users.Find(change.Name) is { } known ? UserRecords.Write(known).Equals(proposed.User) : proposed.User is null,
+    };
+
+    private static (UserUpdate? Update, Fault? Fault) PlanUser(UserChange change, UserDirectory users)
+    {
+        (User? user, Fault? fault) = UserChanges.Apply(users, change);
+        return fault is not null ? (null, fault)
+            : (user is null ? new UserUpdate { Removed = change.Name } : new UserUpdate { User = UserRecords.Write(user) }, null);
+    }
+
+    private static (UserUpdate? Update, Fault? Fault) PlanRotation(UserChange change, UserDirectory users, uint level)
+    {
+        string? problem = level < FeatureLevels.SessionKeyRotation ? "the session key can be replaced once all nodes are upgraded"
+            : users.Version == 0 ? "the cluster has no users yet, and so no session key"
+            : change.SessionKey.Length < SecretText.RandomBytes || change.AskedMs <= 0 ? "the new session key or its time is missing"
+            : null;
+        return problem is null
+            ? (new UserUpdate { RotatedMs = change.AskedMs, EndsSessions = change.Kind == UserChangeKind.EndSessions }, null)
+            : (null, new Fault(FaultCode.BadRequest, Outcome.NotApplied, problem));
+    }
+
+    private bool IsOver(Asked asked, UserDirectory users, uint level, string? refusal, long nowMicros)
     {
         Request request = asked.Request.Decode();
         if (Read(request) is not { } change)
@@ -65,8 +93,7 @@ internal sealed class UserRequests(NodeId self, Action<UserUpdate> propose)
             return Refuse(asked, new Fault(FaultCode.BadRequest, Outcome.NotApplied, "the change of a user can't be read"));
         }
 
-        User? known = users.Find(change.Name);
-        if (asked.Proposed is { } proposed && (proposed.User is null ? known is null : known is not null && UserRecords.Write(known).Equals(proposed.User)))
+        if (IsDone(change, asked.Proposed, users))
         {
             asked.Request.Session.Reply(new Reply { Id = asked.Request.Id, ServedBy = self, Partition = request.Partition, Outcome = Outcome.Done, Number = (long)users.Version });
             return true;
@@ -89,19 +116,17 @@ internal sealed class UserRequests(NodeId self, Action<UserUpdate> propose)
             return false;
         }
 
-        (User? user, Fault? fault) = UserChanges.Apply(users, change);
-        if (fault is { } problem)
+        (UserUpdate? update, Fault? fault) = change.Kind is UserChangeKind.RotateSessionKey or UserChangeKind.EndSessions
+            ? PlanRotation(change, users, level)
+            : PlanUser(change, users);
+        if (update is null)
         {
-            return Refuse(asked, problem);
+            return Refuse(asked, fault!.Value);
         }
 
-        asked.Proposed = new UserUpdate
-        {
-            Version = users.Version + 1,
-            User = user is null ? null : UserRecords.Write(user),
-            Removed = user is null ? change.Name : "",
-            SessionKey = ByteString.CopyFrom(change.SessionKey.Span),
-        };
+        update.Version = users.Version + 1;
+        update.SessionKey = ByteString.CopyFrom(change.SessionKey.Span);
+        asked.Proposed = update;
         asked.AgainMicros = nowMicros + AgainMicros;
         propose(asked.Proposed);
         return false;

@@ -45,6 +45,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly List<PortListener> _listeners = [];
     private readonly UserKeeper _users;
+    private readonly Action<string> _say;
     private readonly AccessControl _access;
     private readonly BackupService _backups;
     private readonly Endpoint _address;
@@ -112,7 +113,8 @@ internal sealed class FrontEnds : IAsyncDisposable
         _backups = new BackupService(
             new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries), options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, say, shown => engine.Backup = shown);
         _app = HttpHost.Create(_http, gate, _access, engine.View, engine.Routes, engine.Requests, _backups, restOptions);
-        _users = new UserKeeper(options, directory, gate, _access, secret, say);
+        _say = say;
+        _users = new UserKeeper(options, directory, gate, engine.View, _access, secret, say);
         IConnectionHandler? Handle(Protocol protocol) => protocol switch
         {
             Protocol.Resp => new RespConnection(_respOptions, _loops, NextEngine(), address.ToString()),
@@ -151,7 +153,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     {
         _users.Start();
         _loops[0].Resp.Start();
-        _push = MetricsPush.Start(_options.OtlpEndpoint, _address.ToString(), _app.Services.GetRequiredService<NodeMetrics>());
+        _push = MetricsPush.Start(_options.OtlpEndpoint, _address.ToString(), _app.Services.GetRequiredService<NodeMetrics>(), _say);
         _backups.Start();
         return _app.StartAsync();
     }

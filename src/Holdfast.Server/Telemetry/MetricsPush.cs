@@ -6,17 +6,30 @@ namespace Holdfast.Server.Telemetry;
 /// <summary>Sends the node's metrics to a collector that speaks OTLP, where somebody asks for it. Else nothing of OpenTelemetry is loaded.</summary>
 internal static class MetricsPush
 {
-    private static readonly string[] EndpointVariables = ["OTEL_EXPORTER_OTLP_METRICS_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT"];
-
-    /// <summary>Begins to send; null when neither an option nor a standard variable says where to.</summary>
+    /// <summary>Starts exporting; null if no collector is configured, or its settings can't be used.</summary>
     /// <param name="endpoint">The collector, as <c>--otlp-endpoint</c> names it; null leaves it to the variables.</param>
     /// <param name="instance">The node's address, which tells it from others.</param>
     /// <param name="metrics">What is sent.</param>
-    public static IDisposable? Start(Uri? endpoint, string instance, NodeMetrics metrics) =>
-        endpoint is not null || Array.Exists(EndpointVariables, static name => !string.IsNullOrEmpty(Environment.GetEnvironmentVariable(name)))
-            ? Open(endpoint, instance, metrics)
-            : null;
+    /// <param name="warn">Is told of settings that can't be used.</param>
+    public static IDisposable? Start(Uri? endpoint, string instance, NodeMetrics metrics, Action<string> warn)
+    {
+        if (OtlpSettings.Read(endpoint, Environment.GetEnvironmentVariable, warn) is not { } settings)
+        {
+            return null;
+        }
+
+        try
+        {
+            return Open(settings, instance, metrics);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            // The SDK throws many types of exceptions for malformed headers and unreadable certificates.
+            warn($"metrics are not exported, because an OTEL_EXPORTER_OTLP variable can't be used: {failure.Message}");
+            return null;
+        }
+    }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static OtlpMetrics Open(Uri? endpoint, string instance, NodeMetrics metrics) => new(endpoint, instance, metrics);
+    private static OtlpMetrics Open(OtlpSettings settings, string instance, NodeMetrics metrics) => new(settings, instance, metrics);
 }

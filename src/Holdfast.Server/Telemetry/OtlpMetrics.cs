@@ -1,7 +1,8 @@
 using System.Diagnostics.Metrics;
 using Holdfast.Rest.Metrics;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
-using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 
@@ -26,13 +27,15 @@ internal sealed class OtlpMetrics : IDisposable
     private IReadOnlyList<MetricFamily> _latest = [];
 
     /// <summary>Begins to send, as often as <c>OTEL_METRIC_EXPORT_INTERVAL</c> says: each minute without it.</summary>
-    public OtlpMetrics(Uri? endpoint, string instance, NodeMetrics metrics)
+    public OtlpMetrics(OtlpSettings settings, string instance, NodeMetrics metrics)
     {
         _metrics = metrics;
+        IConfiguration variables = new ConfigurationBuilder().AddEnvironmentVariables().AddInMemoryCollection(settings.Overrides).Build();
         _provider = Sdk.CreateMeterProviderBuilder()
+            .ConfigureServices(services => services.AddSingleton(variables))
             .AddMeter(Name)
             .ConfigureResource(resource => resource.AddService("holdfast", serviceInstanceId: instance).AddEnvironmentVariableDetector())
-            .AddOtlpExporter(options => Point(options, endpoint))
+            .AddOtlpExporter(options => options.Endpoint = settings.Endpoint)
             .Build();
         Look();
         _timer = new Timer(static push => ((OtlpMetrics)push!).Look(), this, LookPeriod, LookPeriod);
@@ -47,21 +50,6 @@ internal sealed class OtlpMetrics : IDisposable
         _provider.Shutdown(StopPatienceMs);
         _provider.Dispose();
         _meter.Dispose();
-    }
-
-    /// <summary>The variables' endpoint gets the path of metrics by itself, one that is given here doesn't.</summary>
-    private static void Point(OtlpExporterOptions options, Uri? endpoint)
-    {
-        if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable("OTEL_EXPORTER_OTLP_PROTOCOL")))
-        {
-            options.Protocol = OtlpExportProtocol.HttpProtobuf;
-        }
-
-        if (endpoint is not null)
-        {
-            bool isHttp = options.Protocol == OtlpExportProtocol.HttpProtobuf;
-            options.Endpoint = isHttp && endpoint.AbsolutePath == "/" ? new Uri(endpoint, "/v1/metrics") : endpoint;
-        }
     }
 
     /// <summary>Reads the figures, and makes instruments for what is new. An export takes the latest, so that all of it is of one moment.</summary>

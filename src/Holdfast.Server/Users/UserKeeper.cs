@@ -2,17 +2,22 @@ using System.Text.Json;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Net.Peers;
+using Holdfast.Primitives;
 
 namespace Holdfast.Server.Users;
 
-/// <summary>What a node sees to about users by itself: that there is a first one, that one who was locked out gets in, and that it is on record when secrets were used.</summary>
+/// <summary>What a node sees to about users by itself: that there is a first one, that one who was locked out gets in,
+/// that the session key is rotated, and that it is on record when secrets were used.</summary>
 /// <param name="options">What the node was started with.</param>
 /// <param name="directory">Its data; null where it has none.</param>
 /// <param name="gate">The way to the store.</param>
+/// <param name="views">The cluster.</param>
 /// <param name="access">The users.</param>
 /// <param name="secret">The cluster's secret; null where it has none.</param>
 /// <param name="say">Is told what was done.</param>
-internal sealed class UserKeeper(FrontOptions options, string? directory, IRequestGate gate, AccessControl access, ClusterSecret? secret, Action<string> say) : IAsyncDisposable
+internal sealed class UserKeeper(
+    FrontOptions options, string? directory, IRequestGate gate, IClusterViewSource views, AccessControl access, ClusterSecret? secret,
+    Action<string> say) : IAsyncDisposable
 {
     private const string FirstName = "admin";
 
@@ -53,6 +58,7 @@ internal sealed class UserKeeper(FrontOptions options, string? directory, IReque
 
                 await ResetAsync().WaitAsync(_stopping.Token);
                 await MakeFirstAsync().WaitAsync(_stopping.Token);
+                await RotateSessionKeyAsync().WaitAsync(_stopping.Token);
                 if (Environment.TickCount64 - usesToldMs >= UsesPeriod.TotalMilliseconds)
                 {
                     usesToldMs = Environment.TickCount64;
@@ -120,6 +126,16 @@ internal sealed class UserKeeper(FrontOptions options, string? directory, IReque
         else if (options is { OpenAddress: not null, Insecure: false })
         {
             Say("serves this machine alone until there is a user: make one here with 'holdfast user add NAME --role admin'");
+        }
+    }
+
+    private async Task RotateSessionKeyAsync()
+    {
+        long nowMs = access.Clock.UnixMs;
+        if (access.Users.SessionKeys.IsDue(nowMs) && views.Current.FeatureLevel?.Active >= FeatureLevels.SessionKeyRotation
+            && await UserQuestion.AskAsync(gate, new UserChange { Kind = UserChangeKind.RotateSessionKey, Name = "" }, nowMs) is { } fault)
+        {
+            Say($"can't rotate the key that signs console sessions yet: {fault.Detail}");
         }
     }
 

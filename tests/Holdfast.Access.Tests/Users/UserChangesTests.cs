@@ -39,7 +39,8 @@ public sealed class UserChangesTests
     [InlineData("new", "on")]
     [InlineData(User.DefaultName, "resetpass")]
     public void Sessions_are_not_those_of_a_new_user_with_an_old_name_nor_of_the_default_user_once_it_has_a_secret(string name, string word) =>
-        Assert.Equal(50, Apply(new UserChange { Kind = UserChangeKind.Set, Name = name, Rules = [word], AskedMs = 50 }).User!.SessionsFromMs);
+        Assert.Equal(50, Apply(new UserChange { Kind = UserChangeKind.Set, Name = name, Rules = [word], AskedMs = 50, Force = true })
+            .User!.SessionsFromMs);
 
     [Fact]
     public void That_a_secret_was_used_changes_nothing_else()

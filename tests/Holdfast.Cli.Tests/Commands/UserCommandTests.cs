@@ -169,6 +169,21 @@ public sealed class UserCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_lockout_that_the_node_refuses_is_forced_only_after_one_confirmation()
+    {
+        _server.Answer("PATCH /v1/users/default", $$"""{"code":"bad-request","detail":"{{Api.UserChange.LockoutWarning}}"}""", 400);
+        _server.Answer("PATCH /v1/users/default?force=true", Default);
+        _server.Answer("DELETE /v1/users/ada", $$"""{"code":"bad-request","detail":"{{Api.UserChange.LockoutWarning}}"}""", 400);
+
+        Assert.Equal(2, await RunAsync("remove", "ada"));
+        Assert.DoesNotContain(_server.Changes, change => change.Contains("force", StringComparison.Ordinal));
+
+        var yes = new CliRun { Terminal = new FakeTerminal("y") };
+        Assert.Equal(0, await yes.RunAsync("user", "set", "default", "--off", "--endpoint", _server.Address));
+        Assert.Equal("""PATCH /v1/users/default?force=true {"enabled":false}""", _server.Changes.Last());
+    }
+
+    [Fact]
     public async Task Who_is_not_the_last_that_can_manage_users_goes_unasked()
     {
         string eve = Default.Replace("default", "eve", StringComparison.Ordinal);

@@ -93,6 +93,7 @@ public sealed class ApiDocumentTests
         ("POST /v1/session", "/v1/session", """{"secret":"wrong"}""", 401, null),
         ("DELETE /v1/session", "/v1/session", null, 200, null),
         ("POST /v1/session/token", "/v1/session/token", null, 200, null),
+        ("DELETE /v1/sessions", "/v1/sessions", null, 200, null),
         ("GET /health/live", "/health/live", null, 200, null),
         ("GET /health/ready", "/health/ready", null, 200, null),
         ("GET /metrics", "/metrics", null, 200, null),

@@ -19,6 +19,16 @@ public sealed class AclCommandTests : IDisposable
     public void Dispose() => _client.Dispose();
 
     [Fact]
+    public void A_removal_of_all_administrators_is_refused_before_any_is_removed()
+    {
+        _users.Set(FakeUsers.Named("default", "off"), FakeUsers.Named("ada", "on +@all"), FakeUsers.Named("bob", "on +@all"));
+        _client.Call("AUTH", "ada", FakeUsers.SecretOf("ada"));
+
+        Assert.Contains(UserChange.LockoutWarning, _client.Call("ACL", "DELUSER", "bob", "ada"), StringComparison.Ordinal);
+        Assert.DoesNotContain(_users.Told, told => told.Event == "user");
+    }
+
+    [Fact]
     public void Users_are_shown_in_the_words_that_make_them()
     {
         _users.Set(FakeUsers.Named("ada", "on %R~app/* &news +@read -keys"));

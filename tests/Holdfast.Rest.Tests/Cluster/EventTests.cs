@@ -56,6 +56,18 @@ public sealed class EventTests : HostedTest
         Assert.Contains("refused", (await Host.SendAsync("GET", "/v1/events?kind=access", FakeUsers.As("admin"))).Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_reader_sees_only_the_prefixes_that_it_may_read()
+    {
+        Users.SetRole("shop", "reader", "shop/");
+        Show(
+            new ClusterEvent(2, EventKind.Data, EventLevel.Info, "'hr/' gone"),
+            new ClusterEvent(1, EventKind.Data, EventLevel.Info, "'shop/a' gone"));
+
+        Assert.Matches(@"\(hidden\) gone.*'shop/a' gone", (await Host.SendAsync("GET", "/v1/events", FakeUsers.As("shop"))).Text);
+        Assert.Contains("'hr/' gone", (await Host.SendAsync("GET", "/v1/events")).Text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("limit=0")]
     [InlineData("limit=1001")]

@@ -10,6 +10,7 @@ namespace Holdfast.Rest.Tests.Fakes;
 public sealed class FakeUsers : IAccessClock, IAccessLog
 {
     private UserDirectory _directory = UserDirectory.Open;
+    private SessionKeys _keys = new(SHA256.HashData("session key"u8));
 
     public FakeUsers() => Access = new AccessControl(() => Volatile.Read(ref _directory), this, this);
 
@@ -46,6 +47,13 @@ public sealed class FakeUsers : IAccessClock, IAccessLog
     /// <summary>Carries out a change as the cluster would.</summary>
     public Fault? Change(UserChange change)
     {
+        if (change.Kind is UserChangeKind.RotateSessionKey or UserChangeKind.EndSessions)
+        {
+            _keys = new SessionKeys(change.SessionKey, change.Kind == UserChangeKind.EndSessions ? default : _keys.Current, change.AskedMs);
+            Adopt([.. _directory.All]);
+            return null;
+        }
+
         (User? user, Fault? fault) = UserChanges.Apply(_directory, change);
         if (fault is null)
         {
@@ -59,5 +67,5 @@ public sealed class FakeUsers : IAccessClock, IAccessLog
 
     void IAccessLog.Note(AccessEvent happened) => Told.Enqueue(happened);
 
-    private void Adopt(User[] users) => Volatile.Write(ref _directory, new UserDirectory(_directory.Version + 1, users, SHA256.HashData("session key"u8)));
+    private void Adopt(User[] users) => Volatile.Write(ref _directory, new UserDirectory(_directory.Version + 1, users, _keys));
 }

@@ -92,6 +92,7 @@ public sealed partial class RightsTests : HostedTest
         ("POST /v1/users/*/secrets", "admin", "/v1/users/new/secrets", """{"name":"next"}"""),
         ("DELETE /v1/users/*/secrets/*", "admin", "/v1/users/new/secrets/next", null),
         ("DELETE /v1/users/*", "admin", "/v1/users/new", null),
+        ("DELETE /v1/sessions", "admin", "/v1/sessions", null),
         ("GET /v1/session", "nothing", "/v1/session", null),
         ("POST /v1/session", "anybody", "/v1/session", "{}"),
         ("DELETE /v1/session", "anybody", "/v1/session", null),

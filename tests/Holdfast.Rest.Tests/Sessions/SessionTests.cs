@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Holdfast.Access;
+using Holdfast.Api;
 using Holdfast.Rest.Tests.Fakes;
 using Holdfast.Rest.Tests.Hosting;
 
@@ -63,6 +64,43 @@ public sealed class SessionTests : HostedTest
 
         Assert.Contains("; max-age=60; ", begun.Header("Set-Cookie"));
         await AssertEndsAsync(CookieOf(begun), () => Users.UnixMs += 60_000);
+    }
+
+    [Fact]
+    public async Task A_session_outlives_a_rotation_but_the_old_key_signs_nothing_for_long()
+    {
+        AddAda();
+        string cookie = CookieOf(await BeginAsync($$"""{"secret":"{{FakeUsers.SecretOf("ada")}}"}"""));
+        string forged = "Cookie: holdfast_session="
+            + new BrowserSession("ada", Users.UnixMs, long.MaxValue).Sign(Users.Access.Users.SessionKeys.Current.Span);
+        Users.Change(
+            new UserChange { Kind = UserChangeKind.RotateSessionKey, Name = "", AskedMs = Users.UnixMs, SessionKey = new byte[32] });
+        Users.UnixMs += 11 * 3_600_000;
+        string later = CookieOf(await BeginAsync($$"""{"secret":"{{FakeUsers.SecretOf("ada")}}"}"""));
+
+        Assert.Equal(200, (await Host.SendAsync("GET", "/v1/session", cookie)).Status);
+        await AssertEndsAsync(forged, () => Users.UnixMs += 2 * 3_600_000);
+        Assert.Equal(200, (await Host.SendAsync("GET", "/v1/session", later)).Status);
+    }
+
+    [Fact]
+    public async Task Ending_all_sessions_ends_cookies_tokens_and_links_at_once()
+    {
+        string link = CookieOf(await BeginAsync($$"""{"link":"{{Host.Links.Make()}}"}"""));
+        AddAda();
+        Answer begun = await BeginAsync($$"""{"secret":"{{FakeUsers.SecretOf("ada")}}"}""");
+        Assert.Equal(200, (await Host.SendAsync("GET", "/v1/session", link)).Status);
+
+        // The connection that ends them is itself logged in by the cookie.
+        Users.SetRole("ada", "admin");
+        Assert.Equal("""{"ended":true}""", (await Host.SendAsync("DELETE", "/v1/sessions", CookieOf(begun))).Text);
+        foreach (string login in (string[])[CookieOf(begun), BearerOf(begun), link])
+        {
+            Assert.Equal(401, (await Host.SendAsync("GET", "/v1/session", login)).Status);
+        }
+
+        string again = CookieOf(await BeginAsync($$"""{"secret":"{{FakeUsers.SecretOf("ada")}}"}"""));
+        Assert.Equal(200, (await Host.SendAsync("GET", "/v1/session", again)).Status);
     }
 
     [Fact]

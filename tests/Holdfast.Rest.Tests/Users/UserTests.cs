@@ -180,6 +180,24 @@ public sealed class UserTests : HostedTest
 
     private static IEnumerable<string?> Strings(JsonElement array) => array.EnumerateArray().Select(item => item.GetString());
 
+    [Theory]
+    [InlineData("DELETE", "/ops?", null)]
+    [InlineData("DELETE", "/ops/secrets/main?", null)]
+    [InlineData("PATCH", "/ops?", """{"role":"writer"}""")]
+    [InlineData("PATCH", "/ops?dry_run=true&", """{"enabled":false}""")]
+    public async Task The_last_administrator_is_lost_only_by_force(string method, string path, string? body)
+    {
+        Users.SetRole("ops", "admin");
+        Users.CloseDefault();
+        Task<Answer> TryAsync(string force) =>
+            Host.SendAsync(method, $"/v1/users{path}force={force}", body is null ? null : Bytes(body), Fakes.FakeUsers.As("ops"));
+
+        Answer refused = await TryAsync("false");
+        Assert.Equal(400, refused.Status);
+        Assert.Contains(Api.UserChange.LockoutWarning, refused.Text, StringComparison.Ordinal);
+        Assert.Equal(200, (await TryAsync("true")).Status);
+    }
+
     private Task<Answer> SendAsync(string method, string path, string? body = null) => Host.SendAsync(method, "/v1/users" + path, body is null ? null : Bytes(body));
 
     private async Task<(int Status, string Text)> StatusAndTextAsync(string method, string path)

@@ -77,6 +77,61 @@ public sealed class UserRequestsTests : IDisposable
         Assert.Contains("--cluster-secret-file", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Two_administrators_who_remove_each_other_at_once_leave_one()
+    {
+        Answer(0, Change(UserChangeKind.Add, "ada", "on", "cert", "+@all"));
+        Answer(0, Change(UserChangeKind.Add, "bob", "on", "cert", "+@all"));
+        Answer(0, Change(UserChangeKind.Update, User.DefaultName, "off"));
+        _cluster.Until(() => _cluster.Nodes.All(node => node.Engine.Users.Version == 3));
+        Submit(_cluster[1].Engine.Open(_sink), Change(UserChangeKind.Remove, "ada"));
+        Submit(_cluster[2].Engine.Open(_sink), Change(UserChangeKind.Remove, "bob"));
+
+        _cluster.Until(() => _sink.Replies.Count == 5);
+        KeptReply refused = Assert.Single(_sink.Replies, reply => reply.Fault != FaultCode.None);
+        Assert.Contains(UserChange.LockoutWarning, refused.Payload, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_session_key_is_rotated_once_however_many_nodes_ask_and_survives_a_restart()
+    {
+        const long nowMs = 1_700_000_000_000;
+        Answer(0, Change(UserChangeKind.Add, "ada") with { SessionKey = KeyOf(9) });
+        _cluster.Until(() => _cluster.Nodes.All(node => node.Engine.Users.Version == 1));
+        for (byte node = 0; node < 3; node++)
+        {
+            UserChange rotation = Change(UserChangeKind.RotateSessionKey, "") with { AskedMs = nowMs, SessionKey = KeyOf(node) };
+            Submit(_cluster[node].Engine.Open(_sink), rotation);
+        }
+
+        _cluster.Until(() => _sink.Replies.Count == 4);
+        Assert.All(_sink.Replies, reply => Assert.Equal(FaultCode.None, reply.Fault));
+        _cluster.Crash(0);
+        TestNode restarted = _cluster.Restart(0);
+        _cluster.Until(() => restarted.Engine.PartitionCount > 0);
+        SessionKeys keys = restarted.Engine.Users.SessionKeys;
+        Assert.Equal(2UL, restarted.Engine.Users.Version);
+        Assert.Equal(KeyOf(9), keys.Previous.ToArray());
+        Assert.Equal((false, true), (keys.IsDue(nowMs + 86_399_999), keys.IsDue(nowMs + 86_400_000)));
+
+        Answer(1, Change(UserChangeKind.EndSessions, "") with { AskedMs = nowMs, SessionKey = KeyOf(7) });
+        _cluster.Until(() => _cluster.Nodes.All(node => node.Engine.Users.SessionKeys.EndedSessions));
+        Assert.Equal(KeyOf(7), restarted.Engine.Users.SessionKeys.Current.ToArray());
+    }
+
+    [Fact]
+    public void The_session_key_stays_while_older_nodes_could_not_follow()
+    {
+        using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 11 });
+        old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 11);
+        Submit(old[0].Engine.Open(_sink), Change(UserChangeKind.EndSessions, "") with { AskedMs = 1, SessionKey = KeyOf(1) });
+
+        old.Until(() => _sink.Find(_id) is not null);
+        Assert.Contains("once all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
+    }
+
+    private static byte[] KeyOf(byte fill) => [.. Enumerable.Repeat(fill, SecretText.RandomBytes)];
+
     private static UserChange Change(UserChangeKind kind, string name, params string[] rules) => new() { Kind = kind, Name = name, Rules = rules };
 
     private KeptReply Answer(uint node, UserChange change)

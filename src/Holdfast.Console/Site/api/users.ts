@@ -52,17 +52,22 @@ export interface NewUser extends UserChange {
 }
 
 const PATH = 'v1/users';
-const DRY_RUN: Question = { query: { dry_run: true } };
+// A preview must also show a change that leaves no administrator.
+const DRY_RUN: Question = { query: { dry_run: true, force: true } };
+const forced = (force: boolean): Question => (force ? { query: { force } } : {});
 const pathOf = (name: string): string => `${PATH}/${encodeURIComponent(name)}`;
 
 export const readUsers = async (question?: Question): Promise<readonly User[]> => (await askJson<{ users: readonly User[] }>(PATH, question)).users;
-export const changeUser = (name: string, change: UserChange): Promise<User> => sendJson('PATCH', pathOf(name), change);
-export const removeUser = (name: string): Promise<unknown> => sendJson('DELETE', pathOf(name));
+/** `force` confirms a change that leaves no administrator. */
+export const changeUser = (name: string, change: UserChange, force = false): Promise<User> =>
+  sendJson('PATCH', pathOf(name), change, forced(force));
+export const removeUser = (name: string, force: boolean): Promise<unknown> => sendJson('DELETE', pathOf(name), undefined, forced(force));
 
 /** The secret is shown this once; null when the user was to have none. */
 export const addUser = (user: NewUser): Promise<{ readonly user: User; readonly secret: string | null }> => sendJson('POST', PATH, user);
 export const addSecret = (name: string, secret: NewSecret): Promise<{ readonly secret: string }> => sendJson('POST', `${pathOf(name)}/secrets`, secret);
-export const endSecret = (name: string, secret: string): Promise<unknown> => sendJson('DELETE', `${pathOf(name)}/secrets/${encodeURIComponent(secret)}`);
+export const endSecret = (name: string, secret: string, force: boolean): Promise<unknown> =>
+  sendJson('DELETE', `${pathOf(name)}/secrets/${encodeURIComponent(secret)}`, undefined, forced(force));
 
 /** The user as it would be. Nothing is changed. */
 export const rehearse = (name: string, change: UserChange, isNew: boolean, signal: AbortSignal): Promise<User> =>

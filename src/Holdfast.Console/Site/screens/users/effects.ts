@@ -1,4 +1,4 @@
-// What a change of a user does to whoever makes it, and to all. The cluster does what it is told, so this is said before.
+// What a change of a user does to whoever makes it, and to all. It is shown before the change is made.
 import type { Session } from '../../api/session.js';
 import type { User } from '../../api/users.js';
 

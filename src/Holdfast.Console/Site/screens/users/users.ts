@@ -49,13 +49,13 @@ export function users(page: Page): Screen {
 
   const turn = (user: User, enabled: boolean): void => {
     const effects = effectsOf(known ?? [], user, { ...user, enabled }, page.session);
-    const set = async (next: boolean): Promise<void> => {
-      await changeUser(user.name, { enabled: next });
+    const set = async (next: boolean, force = false): Promise<void> => {
+      await changeUser(user.name, { enabled: next }, force);
       changed();
     };
     const title = `Turn ${user.name} ${enabled ? 'on' : 'off'}`;
-    const run = async (): Promise<void> => {
-      await set(enabled);
+    const run = async (force = false): Promise<void> => {
+      await set(enabled, force);
       toast(`${user.name} is ${enabled ? 'on' : 'off'}`, ['Undo', () => void attempt(`Turn ${user.name} ${enabled ? 'off' : 'on'}`, () => set(!enabled))]);
     };
     if (enabled) void attempt(title, run);
@@ -67,8 +67,8 @@ export function users(page: Page): Screen {
     effects: effectsOf(known ?? [], user, null, page.session),
     word: user.name,
     isFinal: true,
-    run: async () => {
-      await removeUser(user.name);
+    run: async (force) => {
+      await removeUser(user.name, force);
       toast(`${user.name} is removed`);
       changed();
     },

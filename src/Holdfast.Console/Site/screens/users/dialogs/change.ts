@@ -16,8 +16,8 @@ export function changeRights(users: readonly User[], user: User, session: Sessio
   const may = rights({ start: user, name: () => user.name, isNew: false, redraw: () => opened.draw() });
   const effects = (): ReturnType<typeof effectsOf> => (may.preview ? effectsOf(users, user, may.preview, session) : []);
 
-  const run = async (): Promise<void> => {
-    await changeUser(user.name, may.change);
+  const run = async (force: boolean): Promise<void> => {
+    await changeUser(user.name, may.change, force);
     if (user.name === session.user) goOnAs(await whoAsks());
     toast(`${user.name} has other rules`);
     changed();
@@ -33,7 +33,7 @@ export function changeRights(users: readonly User[], user: User, session: Sessio
     }
 
     try {
-      await run();
+      await run(false);
       opened.close();
     } catch (failure) {
       fault = refusal('Nothing was changed.', explain(failure));

@@ -13,17 +13,19 @@ export interface Deed {
   readonly word: string;
   /** Asks for the word in any case. */
   readonly isFinal?: boolean;
-  readonly run: () => Promise<void>;
+  /** `force` is true once a grave effect was confirmed. */
+  readonly run: (force: boolean) => Promise<void>;
 }
 
 export const effectList = (effects: readonly Effect[]): Child => effects.map(({ text, isGrave }) => inset(isGrave ? 'bad' : 'warn', text));
 
 /** Says what comes of something, and does it then. */
 export function confirm({ title, text, effects, word, isFinal, run }: Deed): void {
-  const start = (): void => void attempt(title, run);
+  const isGrave = effects.some((effect) => effect.isGrave);
+  const start = (): void => void attempt(title, () => run(isGrave));
   dialog(`${title}?`, (close) => [
     text && h('p', text), effectList(effects),
-    isFinal || effects.some((effect) => effect.isGrave)
+    isFinal || isGrave
       ? typed(word, title, start, close)
       : acts(button('Cancel', { onclick: close, autofocus: true }), button(title, { kind: 'danger', onclick: () => { close(); start(); } })),
   ]);

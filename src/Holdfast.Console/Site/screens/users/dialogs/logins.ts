@@ -67,8 +67,8 @@ export function showLogins({ users, name, session, changed, closed }: Logins): L
     text: secret.last_used ? `It was last used ${ago(secret.last_used)}. Whoever uses it is refused at once.` : 'No use of it is known. Whoever uses it is refused at once.',
     effects: effectsOf(users(), user, { ...user, secrets: user.secrets.filter((one) => one !== secret) }, session()),
     word: name,
-    run: async () => {
-      await endSecret(name, secret.name);
+    run: async (force) => {
+      await endSecret(name, secret.name, force);
       await changed();
     },
   });
@@ -91,8 +91,8 @@ export function showLogins({ users, name, session, changed, closed }: Logins): L
     text: null,
     effects: effectsOf(users(), user, { ...user, has_password: false }, session()),
     word: name,
-    run: async () => {
-      await changeUser(name, { password: '' });
+    run: async (force) => {
+      await changeUser(name, { password: '' }, force);
       await changed();
     },
   });

@@ -1,0 +1,29 @@
+using Holdfast.Api;
+
+namespace Holdfast.Access;
+
+/// <summary>An administrator is a user who can log in and change users, and so can undo any other mistake.</summary>
+public static class Administrators
+{
+    private static readonly CommandWord SetUser = CommandWord.Of(Operation.SetUser.Row());
+
+    /// <summary>Whether a user is an administrator at a time.</summary>
+    public static bool Includes(User user, long unixMs) =>
+        user.IsOn && user.Commands.Allows(SetUser)
+        && (user.NeedsNoSecret || user.TakesCertificate || user.Password is not null
+            || user.Secrets.Any(secret => !secret.HasEnded(unixMs)));
+
+    /// <summary>The refusal to lose the named users as administrators, if they are the last ones; otherwise null.</summary>
+    public static Fault? RefuseLoss(UserDirectory users, IReadOnlyCollection<string> names, long unixMs)
+    {
+        string[] all = [.. users.All.Where(user => Includes(user, unixMs)).Select(user => user.Name)];
+        if (all.Length == 0 || !all.All(names.Contains))
+        {
+            return null;
+        }
+
+        string detail = $"without {string.Join(" and ", all.Select(Deed.Quote))}, {UserChange.LockoutWarning}: "
+            + "make another administrator first, or confirm with 'holdfast user ... --yes' or over HTTP with ?force=true";
+        return new Fault(FaultCode.BadRequest, Outcome.NotApplied, detail);
+    }
+}
