@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using System.Text.Unicode;
 using Holdfast.Api;
 using Holdfast.Cli.Hosting;
@@ -9,8 +10,8 @@ using Holdfast.Client;
 
 namespace Holdfast.Cli.Pairs;
 
-/// <summary>CSV with a header. Keys and values that are no text are in base64, which a column says.</summary>
-internal sealed class CsvPairWriter : IPairWriter
+/// <summary>CSV with a header. Keys and values that are not text, or that a spreadsheet would run as a formula, are in base64.</summary>
+internal sealed partial class CsvPairWriter : IPairWriter
 {
     private static readonly SearchValues<byte> Special = SearchValues.Create("\",;\t|\r\n"u8);
 
@@ -45,13 +46,26 @@ internal sealed class CsvPairWriter : IPairWriter
     {
     }
 
-    private static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && bytes.IndexOf(NoCharacter) < 0;
+    private static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && bytes.IndexOf(NoCharacter) < 0 && !IsFormula(bytes);
+
+    private static bool IsFormula(ReadOnlySpan<byte> bytes) =>
+        !bytes.IsEmpty && !char.IsAsciiLetterOrDigit((char)bytes[0]) && Encoding.UTF8.GetString(bytes) is var text
+        && FormulaStart().IsMatch(text) && !PlainNumber().IsMatch(text);
+
+    /// <summary>OWASP's list for CSV injection, with the full-width signs. Spreadsheets may trim blanks first.</summary>
+    [GeneratedRegex(@"\A([\t\r\n]|[\s\p{C}]*[-=+@\uFF0D\uFF1D\uFF0B\uFF20])", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture)]
+    private static partial Regex FormulaStart();
+
+    [GeneratedRegex(@"\A *[-+]([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?\z", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture)]
+    private static partial Regex PlainNumber();
 
     private static void WriteField(IBufferWriter<byte> output, ReadOnlySpan<byte> bytes, bool isText)
     {
         if (!isText)
         {
-            Encoding.UTF8.GetBytes(Convert.ToBase64String(bytes), output);
+            // Base64 can begin with a plus sign, too. A blank before it makes the cell text, and decoders skip blanks.
+            string base64 = Convert.ToBase64String(bytes);
+            Encoding.UTF8.GetBytes(base64.StartsWith('+') ? $"\" {base64}\"" : base64, output);
             return;
         }
 

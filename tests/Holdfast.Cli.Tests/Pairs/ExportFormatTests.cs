@@ -38,6 +38,33 @@ public sealed class ExportFormatTests : IDisposable
     });
 
     [Theory]
+    [InlineData("=SUM(1,2)", "PVNVTSgxLDIp,,base64")]
+    [InlineData("@a", "QGE=,,base64")]
+    [InlineData("-1+2", "LTErMg==,,base64")]
+    [InlineData(" +a", "ICth,,base64")]
+    [InlineData("\ta", "CWE=,,base64")]
+    [InlineData("\u00FBa", "\" +2E=\",,base64")]
+    [InlineData("-1.5e-3", "-1.5e-3,,")]
+    [InlineData("+49", "+49,,")]
+    [InlineData("a=b", "a=b,,")]
+    public async Task No_cell_of_a_csv_file_is_a_formula_and_numbers_stay_as_they_are(string text, string cells)
+    {
+        byte[] bytes = Encoding.Latin1.GetBytes(text);
+        using var writer = new CsvPairWriter();
+        var file = new ArrayBufferWriter<byte>();
+        writer.Begin(file);
+        writer.Write(file, new ListItem(bytes, bytes, Revision.None, null));
+        string[] cell = cells.Split(",,");
+        Assert.EndsWith($"\n{cell[0]},{cells},{cell[1]}\n", Encoding.UTF8.GetString(file.WrittenSpan), StringComparison.Ordinal);
+
+        PairContent content =
+            await PairReader.OpenAsync(new MemoryStream(file.WrittenSpan.ToArray()), new PairSource(), new UnknownFields(), default);
+        Pair pair = Assert.Single(await content.Pairs.ToListAsync());
+        Assert.Equal(bytes, pair.Key);
+        Assert.Equal(bytes, pair.Value);
+    }
+
+    [Theory]
     [InlineData("all.csv", "", "key,value,ttl,encoding,key_encoding\na,\"1,\"\"\",,,\nb/c,/w==,,base64,\n")]
     [InlineData("all", "consul", "[\n{\"key\":\"a\",\"flags\":0,\"value\":\"MSwi\"},\n{\"key\":\"b/c\",\"flags\":0,\"value\":\"/w==\"}\n]\n")]
     [InlineData("all.CSV", "json", "{\"key\":\"a\",\"value\":\"1,\\\"\"}\n{\"key\":\"b/c\",\"value\":\"/w==\",\"encoding\":\"base64\"}\n")]
