@@ -297,7 +297,9 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
             Timeout = options.Timeout,
             Repeatable = options.RetryUnknown || options.ExactlyOnce,
             Token = options.ExactlyOnce ? NewToken() : default,
-            Expiry = options.TimeToLive is { } left ? Expiry.After((long)left.TotalMilliseconds) : Expiry.Never,
+            Expiry = options.DeadlineMs > 0 ? Expiry.At(options.DeadlineMs)
+                : options.TimeToLive is { } left ? Expiry.After((long)left.TotalMilliseconds)
+                : Expiry.Never,
         };
     }
 

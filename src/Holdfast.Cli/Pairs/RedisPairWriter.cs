@@ -54,7 +54,7 @@ internal sealed class RedisPairWriter(TimeProvider clock) : IPairWriter
         // A collection must not expire before its last part has come.
         if (item.Next == 0 && item.TimeToLive is { } left)
         {
-            _writer.Add("PEXPIREAT", key, (clock.GetUtcNow() + left).ToUnixTimeMilliseconds());
+            _writer.Add("PEXPIREAT", key, clock.GetUtcNow().ToUnixTimeMilliseconds() + (long)left.TotalMilliseconds);
         }
 
         output.Write(_writer.Written.Span);

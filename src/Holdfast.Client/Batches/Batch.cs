@@ -86,6 +86,22 @@ public sealed class Batch
     public Batch Fence(ReadOnlySpan<byte> key, Revision token) =>
         Add(new Request { Operation = Operation.Query, Key = key, Value = LockCall.Fence(key, token) });
 
+    /// <summary>Sets when a key expires, in ms since the Unix epoch. A time in the past deletes it.</summary>
+    internal Batch ExpireAt(ReadOnlySpan<byte> key, long deadlineMs) =>
+        Add(new Request { Operation = Operation.Expire, Key = key, Expiry = Expiry.At(deadlineMs) });
+
+    /// <summary>Reads when keys expire.</summary>
+    internal static Batch OfDeadlines(byte[][] keys)
+    {
+        var batch = new Batch { _isRepeatable = true };
+        foreach (byte[] key in keys)
+        {
+            batch.Add(new Request { Operation = Operation.Deadline, Key = key });
+        }
+
+        return batch;
+    }
+
     /// <summary>Gives a key a collection, or goes on with one that was given in part: what a listing with <see cref="ListOptions.WithElements"/> has as its value.</summary>
     /// <param name="key">The key.</param>
     /// <param name="log">An <see cref="EditLog"/> that begins with <see cref="EditStep.Clear"/> or <see cref="EditStep.Resume"/>.</param>

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Client.Calls;
 using Holdfast.Primitives;
 
 namespace Holdfast.Client;
@@ -38,7 +39,8 @@ public sealed record BatchOperationResult
         Number = item.Number;
         Length = item.Length;
         Value = item.Flags.HasFlag(BatchItemFlags.HasPayload) ? item.Payload.ToArray() : null;
-        TimeToLive = item.TimeToLiveMs == 0 ? null : TimeSpan.FromMilliseconds(item.TimeToLiveMs);
+        TimeToLive = TimeLeft.Of(item.TimeToLiveMs);
+        DeadlineMs = (long)item.DeadlineMs;
     }
 
     /// <summary>The key's revision from then on, or as it was read; of a deletion its own; <see cref="Revision.None"/> when the key is absent.</summary>
@@ -61,4 +63,7 @@ public sealed record BatchOperationResult
 
     /// <summary>How long until the key that a get read expires; null when it does not.</summary>
     public TimeSpan? TimeToLive { get; }
+
+    /// <summary>When the key expires, in ms since the Unix epoch; zero for never.</summary>
+    internal long DeadlineMs { get; }
 }

@@ -14,7 +14,7 @@ internal sealed record Answer
         Flags = reply.Flags;
         Revision = reply.Revision;
         Number = reply.Number;
-        TimeToLive = reply.TimeToLiveMs == 0 ? null : TimeSpan.FromMilliseconds(reply.TimeToLiveMs);
+        TimeToLive = TimeLeft.Of(reply.TimeToLiveMs);
         RetryAfterMs = reply.RetryAfterMs;
         Payload = reply.Payload.ToArray();
     }

@@ -43,6 +43,9 @@ public sealed record WriteOptions
     /// </summary>
     public TimeSpan? TimeToLive { get; init; }
 
+    /// <summary>When the key of a put expires, in ms since the Unix epoch, in place of a time to live; zero if unset.</summary>
+    internal long DeadlineMs { get; init; }
+
     /// <summary>
     /// Whether to repeat the write when it is unknown whether it was applied. The caller's promise that doing it twice, perhaps
     /// with another client's write in between, is harmless; allowed for puts, deletes and clears without a condition.

@@ -82,7 +82,7 @@ internal sealed class PartitionPages
         ListItem? last = null;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
-            TimeSpan? timeToLive = item.TimeToLiveMs == 0 ? null : TimeSpan.FromMilliseconds(item.TimeToLiveMs);
+            TimeSpan? timeToLive = TimeLeft.Of(item.TimeToLiveMs);
             last = new ListItem(item.Key.ToArray(), item.Value.ToArray(), item.Revision, timeToLive)
             {
                 Type = item.Type,

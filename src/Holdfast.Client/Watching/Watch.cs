@@ -150,7 +150,7 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
                 Log = isEdit && wanted.Whole ? present.Value.ToArray() : default,
                 IsEvicted = present.IsEvicted,
                 DeadlineMs = present.DeadlineMs,
-                TimeToLive = present.TimeToLiveMs == 0 ? null : TimeSpan.FromMilliseconds(present.TimeToLiveMs),
+                TimeToLive = TimeLeft.Of(present.TimeToLiveMs),
                 Transaction = present.Transaction.IsNone ? null : present.Transaction.ToString(),
             });
         }
