@@ -20,6 +20,9 @@ public enum RdbStatus : byte
 
     /// <summary>It is longer than allowed.</summary>
     TooLarge,
+
+    /// <summary>It is a hash whose fields have deadlines. It was read without them.</summary>
+    HasFieldDeadlines,
 }
 
 /// <summary>
@@ -28,7 +31,7 @@ public enum RdbStatus : byte
 /// </summary>
 public static class DumpPayload
 {
-    /// <summary>The version that is written, and the last one that is read: that of Redis 7.0.</summary>
+    /// <summary>The version that is written: that of Redis 7.0.</summary>
     public const int Version = 10;
 
     private const int FooterBytes = sizeof(ushort) + sizeof(ulong);
@@ -60,22 +63,24 @@ public static class DumpPayload
     public static RdbStatus Read(ReadOnlySpan<byte> payload, int maxBytes, out byte[] content)
     {
         content = [];
-        if (!TryTakeEnd(ref payload))
+        if (!TryTakeEnd(ref payload, out int version))
         {
             return RdbStatus.Unsound;
         }
 
         var reader = new RdbReader(payload, maxBytes);
-        var type = (RdbType)reader.Byte();
-        return reader.Failed ? RdbStatus.Broken : RdbValueReader.Read(ref reader, type, maxBytes, out content);
+        RdbType? type = RdbVersions.TypeOf(reader.Byte(), isValkey: version == RdbVersions.Valkey);
+        return reader.Failed ? RdbStatus.Broken
+            : type is null ? RdbStatus.Unknown
+            : RdbValueReader.Read(ref reader, type.Value, maxBytes, out content);
     }
 
     /// <summary>Takes the end off; false when it isn't that of the bytes before it, or of a later version.</summary>
-    internal static bool TryTakeEnd(ref ReadOnlySpan<byte> payload)
+    internal static bool TryTakeEnd(ref ReadOnlySpan<byte> payload, out int version)
     {
         int end = payload.Length - FooterBytes;
-        bool isSound = end >= 0
-            && BinaryPrimitives.ReadUInt16LittleEndian(payload[end..]) <= Version
+        version = end < 0 ? int.MaxValue : BinaryPrimitives.ReadUInt16LittleEndian(payload[end..]);
+        bool isSound = version is <= RdbVersions.NewestOfRedis or RdbVersions.Valkey
             && BinaryPrimitives.ReadUInt64LittleEndian(payload[^sizeof(ulong)..]) == Crc64.Of(payload[..^sizeof(ulong)]);
         payload = isSound ? payload[..end] : payload;
         return isSound;

@@ -26,7 +26,7 @@ public static class FunctionDump
     {
         List<byte[]> read = [];
         texts = read;
-        if (!DumpPayload.TryTakeEnd(ref payload))
+        if (!DumpPayload.TryTakeEnd(ref payload, out _))
         {
             return RdbStatus.Unsound;
         }

@@ -81,6 +81,9 @@ internal enum RdbType : byte
     /// <summary>See <see cref="Stream"/>.</summary>
     Stream5 = 27,
 
+    /// <summary>A sparse array of Redis 8.8.</summary>
+    Array = 28,
+
     /// <summary>A count, and so many fields, each with its value and its deadline behind it. Valkey writes 22, which Redis gave another meaning.</summary>
     ValkeyHashOfFieldsThatExpire = 200,
 }

@@ -4,7 +4,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
-/// <summary>Reads values as RDB files of Redis 2.6 to 7.0 have them: strings, lists, sets, sorted sets, hashes and streams.</summary>
+/// <summary>Reads values as RDB files of Redis and Valkey have them: strings, lists, sets, sorted sets, hashes and streams.</summary>
 internal static class RdbValueReader
 {
     private const int PlainElement = 1;
@@ -29,18 +29,26 @@ internal static class RdbValueReader
             return StatusOf(reader, isSound: true, isTooLarge: value.Length > maxBytes);
         }
 
-        // What came later isn't in dumps of the versions that are read.
-        if (type > RdbType.Stream2 || TypeOf(type) is not { } keyType)
+        if (TypeOf(type) is not { } keyType)
         {
             return RdbStatus.Unknown;
         }
 
         RdbContent collection = new RdbContent(keyType, maxBytes).Begin();
+        if (keyType == KeyType.Hash && type >= RdbType.EarlyHashOfFieldsThatExpire)
+        {
+            var hash = new RdbCollectionReader(new RdbFileItem(RdbItemKind.Key), type);
+            bool isWhole = hash.TryReadAll(ref reader, collection);
+            content = collection.Written.ToArray();
+            RdbStatus status = StatusOf(reader, isWhole && collection.Count > 0, collection.IsTooLarge);
+            return status == RdbStatus.Done && hash.HasFieldDeadlines ? RdbStatus.HasFieldDeadlines : status;
+        }
+
         bool isSound = type switch
         {
             RdbType.ListOfZipLists or RdbType.ListOfListPacks => ReadParts(ref reader, type, collection),
             RdbType.List or RdbType.Set or RdbType.Hash or RdbType.SortedSet or RdbType.SortedSetOfDigits => ReadPlain(ref reader, type, collection),
-            RdbType.Stream or RdbType.Stream2 => ReadStream(ref reader, type, collection),
+            _ when keyType == KeyType.Stream => ReadStream(ref reader, type, collection),
             _ => ReadPacked(reader.String(), type, keyType, collection),
         };
         content = collection.Written.ToArray();

@@ -7,6 +7,7 @@ using Holdfast.Cli.Input;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Pairs;
 using Holdfast.Cli.Pairs.Commands;
+using Holdfast.Cli.Redis.Replay;
 using Holdfast.Cli.Settings;
 using Holdfast.Client;
 
@@ -18,10 +19,14 @@ internal sealed class ImportCommand : ClientCommand
     private static readonly Argument<string> Source = new("file")
     {
         Description = "JSON Lines of {\"key\",\"value\"}, a JSON array or object, CSV with a header key,value, what consul kv export or etcdctl get -w json wrote, "
-            + "a dump of Redis (RDB), or commands of Redis; - is standard input",
+            + "a dump of Redis (RDB), its append-only file or folder, or commands of Redis; - is standard input",
     };
 
-    private static readonly Option<string?> Format = new("--format") { Description = "What the file is, where that isn't clear: json, csv, consul, etcd or redis", HelpName = "name" };
+    private static readonly Option<string?> Format = new("--format")
+    {
+        Description = "What the file is, where that isn't clear: json, csv, consul, etcd, redis or aof",
+        HelpName = "name",
+    };
 
     private static readonly Option<ulong?> FromLine = Switches.Number<ulong>("--from-line", "Pass over what is above this line", "a number from 1 on");
 
@@ -61,7 +66,7 @@ internal sealed class ImportCommand : ClientCommand
         },
     };
 
-    static ImportCommand() => Format.AcceptOnlyFromAmong("json", "csv", "consul", "etcd", "redis");
+    static ImportCommand() => Format.AcceptOnlyFromAmong("json", "csv", "consul", "etcd", "redis", "aof");
 
     public ImportCommand(CliHost host)
         : base(host, "import", "Puts the pairs of a file; goes on through failures of nodes", patient: true)
@@ -77,60 +82,98 @@ internal sealed class ImportCommand : ClientCommand
     protected override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
     {
         string path = call.Flags.GetRequiredValue(Source);
+        string name = path == "-" ? "standard input" : path;
+        var progress = new ProgressLine(call.Host.Error, call.Host.ErrorIsTerminal, call.Host.Clock, "pairs");
+        void Warn(string line)
+        {
+            progress.Clear();
+            call.Host.Error.WriteLine($"holdfast: {line}");
+        }
+
+        (Stream? opened, AppendOnlyRole role) = path == "-" ? default : Open(path);
+        await using Stream? file = opened;
         var source = new PairSource
         {
             Form = call.Flags.GetValue(Format) is { } form ? Enum.Parse<PairForm>(form, ignoreCase: true) : null,
             Columns = call.Flags.GetValue(Columns) is { } names ? Names(names) : null,
             Encoding = call.Flags.GetValue(TextEncoding),
             FromLine = (long)Math.Min(call.Flags.GetValue(FromLine) ?? 1, long.MaxValue),
+            Role = role,
+            LeftOut = new LeftOut(Warn),
         };
-        var unknown = new UnknownFields();
-        var importer = new Importer(call.Client, ClientSettings.RetryFor.In(call.Settings), call.Host.Clock);
-        await using var sender = new CommandSender(ClientSettings.Options(call.Settings, patient: true), ClientSettings.RetryFor.In(call.Settings), call.Host.Clock);
-        var progress = new ProgressLine(call.Host.Error, call.Host.ErrorIsTerminal, call.Host.Clock, "pairs");
-        bool hasCommands = false;
+        TimeSpan retryFor = ClientSettings.RetryFor.In(call.Settings);
+        await using var target = new ImportTarget(ClientSettings.Options(call.Settings, patient: true), retryFor, call.Host.Clock)
+        {
+            HasStartLine = call.Flags.GetValue(FromLine) is not null,
+        };
+        var import = new FileImport(call.Client, target, retryFor, source, progress);
         try
         {
-            await using FileStream? file = path == "-" ? null : InputFile.Open(path);
-            PairContent content = await PairReader.OpenAsync(file ?? call.Host.Input, source, unknown, cancellationToken);
-            long? fromLine = call.Flags.GetValue(FromLine) is null ? null : source.FromLine;
-            if (content.Mark is { } mark)
-            {
-                await sender.CheckAsync(mark, fromLine, cancellationToken);
-            }
-
-            await importer.RunAsync(content.Pairs, progress.Show, cancellationToken);
-            if (content.OpenCommands is { } open)
-            {
-                hasCommands = true;
-                await sender.RunAsync(await open(), fromLine, done => progress.Show($"{done:N0} commands"), cancellationToken);
-            }
+            await import.RunAsync(file ?? call.Host.Input, cancellationToken);
         }
-        catch (Exception exception) when (exception is BadLineException or HoldfastException or FormatException
+        catch (Exception exception) when (exception is BadLineException or HoldfastException or FormatException or ImportStoppedException
             or RdbFormatException or InvalidDataException or DecoderFallbackException or OperationCanceledException)
         {
-            throw Describe(exception, importer, !hasCommands ? null : exception is BadLineException ? sender.SoFar : sender.SoFarAtLeast, path == "-" ? "standard input" : path);
+            bool isKnown = exception is BadLineException or ImportStoppedException { IsInDoubt: false };
+            throw Describe(exception, import.Pairs, isKnown ? import.Commands?.SoFar : import.Commands?.SoFarAtLeast, name);
         }
         finally
         {
             progress.Clear();
+            if (import.HasLaterDeadlines)
+            {
+                Warn("the imported keys don't expire until the rest of the append-only file is imported");
+            }
         }
 
-        if (!unknown.IsEmpty)
+        foreach (string line in Warnings(import, target, source.LeftOut, name))
         {
-            await call.Host.Error.WriteLineAsync($"holdfast: left out what import doesn't know: {unknown}");
-        }
-
-        if (sender.Unanswered > 0)
-        {
-            await call.Host.Error.WriteLineAsync($"holdfast: the answers to {sender.Unanswered} commands were lost with a connection: they were carried out, but some may have failed");
+            Warn(line);
         }
 
         string seconds = progress.Elapsed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
-        call.Say(hasCommands
-            ? $"{(importer.Acknowledged > 0 ? $"{importer.Acknowledged} imported, " : "")}{sender.Done} commands carried out, {sender.Retries} retried, {seconds} s"
-            : $"{importer.Acknowledged} imported, {call.Client.Retries} retried, {seconds} s");
-        return ExitStatus.Done;
+        long pairs = import.Pairs.Acknowledged;
+        call.Say(import.Commands is { } commands
+            ? $"{(pairs > 0 ? $"{pairs} imported, " : "")}{commands.Done} commands carried out, {target.Retries} retried, {seconds} s"
+            : $"{pairs} imported, {call.Client.Retries} retried, {seconds} s");
+        return source.LeftOut.HasKeys || import.CutOffLine is not null ? ExitStatus.Failed : ExitStatus.Done;
+    }
+
+    private static (Stream Input, AppendOnlyRole Role) Open(string path)
+    {
+        try
+        {
+            return AppendOnlyFiles.Open(path);
+        }
+        catch (Exception wrong) when (wrong is FormatException or BadLineException)
+        {
+            throw new CommandFailedException($"{path}: {wrong.Message}");
+        }
+    }
+
+    private static IEnumerable<string> Warnings(FileImport import, ImportTarget target, LeftOut leftOut, string name)
+    {
+        if (!import.Unknown.IsEmpty)
+        {
+            yield return $"left out what import doesn't know: {import.Unknown}";
+        }
+
+        foreach (string line in leftOut.Lines)
+        {
+            yield return line;
+        }
+
+        if (target.Unanswered > 0)
+        {
+            yield return $"the answers to {target.Unanswered} commands were lost with a connection: "
+                + "they were carried out, but some may have failed";
+        }
+
+        if (import.CutOffLine is { } cut)
+        {
+            yield return $"{name}, line {cut}: the file was cut off in this command or transaction, as by a crash; "
+                + "all before it was imported";
+        }
     }
 
     private static string[] Names(string columns) => columns.Split(',', StringSplitOptions.TrimEntries);
@@ -144,6 +187,9 @@ internal sealed class ImportCommand : ClientCommand
         return exception switch
         {
             RdbFormatException damaged => new($"{name}, at byte {damaged.Offset}: {damaged.Message}; {(importer.Acknowledged == 0 ? "nothing was imported" : $"{importer.Acknowledged} keys were imported")}"),
+            ImportStoppedException stopped => new($"{stopped.Message}; {soFar}", stopped.Status),
+            HoldfastException refusal when commands is not null =>
+                new($"{name}: {FailureText.Of(refusal)}; {soFar}", ExitStatus.Of(refusal)),
             HoldfastException refusal when importer.Reached == 0 => new($"{name}: {FailureText.Of(refusal)}; {importer.Acknowledged} keys were imported: run it again to go on", ExitStatus.Of(refusal)),
             BadLineException bad => new($"{name}, line {bad.Line}: {bad.Message}; {soFar}"),
             HoldfastException refusal => new(

@@ -17,7 +17,7 @@ internal sealed class MigrateCheckCommand : ClientCommand
     public MigrateCheckCommand(CliHost host)
         : base(host, "check", "Says what programs use of a Redis that Holdfast lacks, and what will differ; it changes nothing, and needs no cluster")
     {
-        Arguments.Add(OldServer.Argument);
+        OldServer.AddTo(this);
         Options.Add(Sample);
         Options.Add(Switches.Json);
     }

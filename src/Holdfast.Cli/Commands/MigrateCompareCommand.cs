@@ -21,7 +21,7 @@ internal sealed class MigrateCompareCommand : ClientCommand
     public MigrateCompareCommand(CliHost host)
         : base(host, "compare", "Compares the keys of a Redis with the cluster's; both may be written meanwhile")
     {
-        Arguments.Add(OldServer.Argument);
+        OldServer.AddTo(this);
         Options.Add(Sample);
         Options.Add(Limit);
         Options.Add(Switches.Json);

@@ -15,7 +15,7 @@ internal sealed class MigrateFollowCommand : ClientCommand
     public MigrateFollowCommand(CliHost host)
         : base(host, "follow", "Copies all keys of a Redis or of another Holdfast (holdfast://HOST:PORT), and then each change, until 'migrate switch' ends it", patient: true)
     {
-        Arguments.Add(OldServer.Argument);
+        OldServer.AddTo(this);
         Options.Add(Replace);
     }
 

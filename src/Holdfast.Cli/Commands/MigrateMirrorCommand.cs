@@ -10,7 +10,7 @@ internal sealed class MigrateMirrorCommand : ClientCommand
 {
     public MigrateMirrorCommand(CliHost host)
         : base(host, "mirror", "After the switch: writes each change back to the old Redis, so that clients can go back", patient: true) =>
-        Arguments.Add(OldServer.Argument);
+        OldServer.AddTo(this);
 
     protected override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
     {

@@ -1,10 +1,12 @@
 using System.CommandLine;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Migrate;
 using Holdfast.Cli.Migrate.Changes;
 using Holdfast.Cli.Migrate.Following;
 using Holdfast.Cli.Output;
+using Holdfast.Cli.Redis.Replay;
 using Holdfast.Client;
 
 namespace Holdfast.Cli.Commands;
@@ -68,7 +70,24 @@ internal sealed class MigrateSwitchCommand : ClientCommand
         call.Say($"the cluster has taken over: it {record.Note}");
         call.Say(isLost || HoldfastAddress.Is(record.From) ? "change your clients' address now" : $"change your clients' address now: the old server takes no writes for {hold.TotalSeconds:0.#} s");
         await call.Host.Out.FlushAsync(cancellationToken);
+        WarnOfLosses(call, record);
         return record;
+    }
+
+    private static void WarnOfLosses(Invocation call, Migration record)
+    {
+        var leftOut = new LeftOut(line => call.Host.Error.WriteLine($"holdfast: {line}"));
+        leftOut.Missing.Load(record.Missing);
+        foreach (SourceKey key in leftOut.Missing.All)
+        {
+            leftOut.AddKey(key, "only the old server has it");
+        }
+
+        if (record.LeftOut is { } names)
+        {
+            call.Host.Error.WriteLine(
+                $"holdfast: the follower left out commands: {PlainText.Of(Encoding.UTF8.GetBytes(names))}; see its output");
+        }
     }
 
     /// <summary>Ends what was needed only while the cluster followed.</summary>
@@ -80,7 +99,7 @@ internal sealed class MigrateSwitchCommand : ClientCommand
         }
 
         var progress = new ProgressLine(call.Host.Error, call.Host.ErrorIsTerminal, call.Host.Clock, "deadlines set");
-        await new OwnDeadlines(call.Client, since, TimeSpan.FromMilliseconds(record.LaterMs)).RunAsync(progress.Show, cancellationToken);
+        await new OwnDeadlines(call.Client, new LaterDeadlines(record.LaterMs), since).RunAsync(progress.Show, cancellationToken);
         progress.Clear();
         await call.Client.PutAsync(Migration.Key, (record with { LaterMs = 0 }).ToBytes(), new WriteOptions { RetryUnknown = true }, cancellationToken);
         call.Say("all keys have the deadlines that the old server gave them");

@@ -13,10 +13,20 @@ internal static class OldServer
     /// <summary>The variable that redis-cli takes a password from.</summary>
     private const string SecretVariable = "REDISCLI_AUTH";
 
-    public static Argument<string> Argument { get; } = new("server")
+    private static Argument<string> Argument { get; } = new("server")
     {
         Description = "The old server: redis://HOST:PORT, rediss:// for TLS; REDISCLI_AUTH has its password",
     };
+
+    /// <summary>Gives a command the argument and the flags that name it.</summary>
+    public static void AddTo(Command command)
+    {
+        command.Arguments.Add(Argument);
+        foreach (Setting setting in ClientTls.OfSource)
+        {
+            command.Options.Add(setting.CreateFlag());
+        }
+    }
 
     /// <summary>Its address, with the password from the environment unless it has one.</summary>
     /// <exception cref="UsageException">It is no address.</exception>
@@ -25,7 +35,13 @@ internal static class OldServer
         try
         {
             var address = RedisAddress.Parse(call.Flags.GetRequiredValue(Argument));
-            return address with { Secret = address.Secret ?? call.Host.Variable(SecretVariable) };
+            var (authorities, certificates) = address.UseTls ? ClientTls.ForSource(call.Settings) : default;
+            return address with
+            {
+                Secret = address.Secret ?? call.Host.Variable(SecretVariable),
+                AuthorityFile = authorities,
+                ClientCertificates = certificates,
+            };
         }
         catch (FormatException wrong)
         {
@@ -40,6 +56,12 @@ internal static class OldServer
     public static HoldfastClientOptions? HoldfastIn(Invocation call, HoldfastClientOptions options)
     {
         string address = call.Flags.GetRequiredValue(Argument);
+        if (HoldfastAddress.Is(address) && ClientTls.NamesSource(call.Settings))
+        {
+            var (authorities, certificates) = ClientTls.ForSource(call.Settings);
+            options = options with { UseTls = true, AuthorityFile = authorities, ClientCertificates = certificates };
+        }
+
         try
         {
             return HoldfastAddress.Is(address) ? HoldfastAddress.Parse(address, call.Host.Variable(SecretVariable), options) : null;

@@ -5,4 +5,7 @@ internal sealed class BadLineException(long line, string message) : Exception(me
 {
     /// <summary>The line, from 1.</summary>
     public long Line { get; } = line;
+
+    /// <summary>Whether the file ends in the middle of what begins on the line.</summary>
+    public bool IsAtEnd { get; init; }
 }

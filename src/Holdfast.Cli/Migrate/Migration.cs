@@ -44,6 +44,15 @@ internal sealed record Migration(string From, MigrationState State, string Place
     /// <summary>How much later keys expire than they should, in ms: while the cluster follows, the other server tells it what has expired.</summary>
     public long LaterMs { get; init; }
 
+    /// <summary>When the place was stored, in ms since the Unix epoch.</summary>
+    public long AppliedAtMs { get; init; }
+
+    /// <summary>The keys that the cluster couldn't take, as <see cref="Redis.Replay.MissingKeys"/> writes them.</summary>
+    public string? Missing { get; init; }
+
+    /// <summary>The names of commands that were left out, separated by blanks.</summary>
+    public string? LeftOut { get; init; }
+
     /// <summary>Of a cluster that has taken over: the token of a watch that tells all changes since.</summary>
     public string? Since { get; init; }
 

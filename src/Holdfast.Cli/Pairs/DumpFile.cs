@@ -3,31 +3,41 @@ using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Cli.Input;
 using Holdfast.Cli.Pairs.Commands;
+using Holdfast.Cli.Redis.Replay;
 
 namespace Holdfast.Cli.Pairs;
 
 /// <summary>A dump of Redis on disk, perhaps with commands behind it: so an append-only file begins.</summary>
 internal sealed class DumpFile(Stream input, PairSource source, UnknownFields unknown)
 {
-    /// <summary>Where the commands begin; zero without any.</summary>
-    private long _end;
-    private long _endLine;
-
     /// <exception cref="RdbFormatException">It is damaged.</exception>
     public async Task<PairContent> OpenAsync(CancellationToken cancellationToken)
     {
         // A damaged file is to change nothing.
         PipeReader dump = await BeginAsync(cancellationToken);
-        await RdbPairs.CheckAsync(dump.AsStream(), cancellationToken, (end, line) => (_end, _endLine) = (end, line));
-        if (_end == 0)
+        DumpSummary summary = await RdbPairs.CheckAsync(dump.AsStream(), cancellationToken);
+        bool isAppendOnly = summary.Tail is not null || source.Role != AppendOnlyRole.None;
+        bool hasCommands = summary.Tail is not null || source.Role == AppendOnlyRole.Continued;
+        var pairs = new RdbPairs(unknown, source.LeftOut, source.Clock)
         {
-            return new PairContent(PairsAsync(cancellationToken));
+            MayGoOn = true,
+            PassesLibraries = isAppendOnly,
+            Later = hasCommands ? LaterDeadlines.OfImport : null,
+        };
+        var content = new PairContent(PairsAsync(pairs, cancellationToken))
+        {
+            Libraries = isAppendOnly ? summary.Libraries : [],
+            HasLaterDeadlines = hasCommands,
+        };
+        if (summary.Tail is not { } tail)
+        {
+            return content;
         }
 
-        CommandFile commands = await CommandsAsync(new UnknownFields(), cancellationToken);
-        return new PairContent(source.FromLine > _endLine ? AsyncEnumerable.Empty<Pair>() : PairsAsync(cancellationToken))
+        CommandFile commands = await CommandsAsync(tail, new UnknownFields(), cancellationToken);
+        return (source.FromLine > tail.Line ? content with { Pairs = AsyncEnumerable.Empty<Pair>(), Libraries = [] } : content) with
         {
-            OpenCommands = () => CommandsAsync(unknown, cancellationToken),
+            OpenCommands = () => CommandsAsync(tail, unknown, cancellationToken),
             Mark = await commands.FindMarkAsync(cancellationToken),
         };
     }
@@ -38,20 +48,20 @@ internal sealed class DumpFile(Stream input, PairSource source, UnknownFields un
         return (await TextInput.UnpackAsync(input, cancellationToken)).Content;
     }
 
-    private async IAsyncEnumerable<Pair> PairsAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<Pair> PairsAsync(RdbPairs pairs, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         PipeReader dump = await BeginAsync(cancellationToken);
-        await foreach (Pair pair in new RdbPairs(unknown, source.Clock) { MayGoOn = true }.ReadAsync(dump.AsStream(), cancellationToken))
+        await foreach (Pair pair in pairs.ReadAsync(dump.AsStream(), cancellationToken))
         {
             yield return pair;
         }
     }
 
     /// <summary>What follows the dump.</summary>
-    private async Task<CommandFile> CommandsAsync(UnknownFields leftOut, CancellationToken cancellationToken)
+    private async Task<CommandFile> CommandsAsync((long Offset, long Line) tail, UnknownFields leftOut, CancellationToken cancellationToken)
     {
         PipeReader text = await BeginAsync(cancellationToken);
-        for (long left = _end; left > 0;)
+        for (long left = tail.Offset; left > 0;)
         {
             ReadResult result = await text.ReadAsync(cancellationToken);
             long passed = Math.Min(left, result.Buffer.Length);
@@ -61,7 +71,7 @@ internal sealed class DumpFile(Stream input, PairSource source, UnknownFields un
 
         string head = await PairReader.HeadAsync(text, cancellationToken);
         return CommandNames.Begin(head)
-            ? new CommandFile(text, _endLine, head, leftOut)
-            : throw new RdbFormatException(_end, "more follows its end, and that is no append-only file");
+            ? new CommandFile(text, tail.Line, head, leftOut) { Kind = CommandFileKind.AppendOnly }
+            : throw new RdbFormatException(tail.Offset, "more follows its end, and that is no append-only file");
     }
 }

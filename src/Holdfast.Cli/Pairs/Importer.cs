@@ -1,12 +1,17 @@
 using System.Runtime.ExceptionServices;
 using Holdfast.Api;
 using Holdfast.Cli.Input;
+using Holdfast.Cli.Redis.Replay;
 using Holdfast.Client;
+using Holdfast.Primitives;
 
 namespace Holdfast.Cli.Pairs;
 
-/// <summary>Puts pairs, many at a time. Stops at the first that fails, once those on their way are answered.</summary>
-internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, TimeProvider clock)
+/// <summary>
+/// Puts pairs, many at a time. Stops at the first that fails, once those on their way are answered. A dump can't be edited or resumed
+/// at a line, so a key of it that is too large is left out and reported.
+/// </summary>
+internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, LeftOut leftOut)
 {
     /// <summary>Enough to fill the batches of every partition; more only waits longer.</summary>
     private const int PairsInFlight = 512;
@@ -18,6 +23,7 @@ internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, TimePr
 
     private readonly PairWindow _window = new(PairsInFlight, BytesInFlight);
     private readonly Lock _lock = new();
+    private readonly HashSet<byte[]> _oversized = new(BytesComparer.Instance);
     private (long Line, Exception Failure)? _first;
     private long _acknowledged;
 
@@ -26,6 +32,9 @@ internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, TimePr
 
     /// <summary>Once the import has ended: the line before which every pair is acknowledged.</summary>
     public long Reached { get; private set; } = 1;
+
+    /// <summary>Once the import has ended: the keys of a dump that were too large.</summary>
+    public IEnumerable<SourceKey> Oversized => _oversized.Select(SourceKeyOf);
 
     /// <summary>Puts all pairs.</summary>
     /// <param name="pairs">The pairs, in the order of their lines.</param>
@@ -88,24 +97,63 @@ internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, TimePr
         }
     }
 
+    private static SourceKey SourceKeyOf(byte[] key) => new(KeyDatabase.Of(key), KeyDatabase.NameOf(key).ToArray());
+
+    private bool IsOversized(byte[] key)
+    {
+        lock (_lock)
+        {
+            return _oversized.Count > 0 && _oversized.Contains(key);
+        }
+    }
+
+    private async Task WriteAsync(Pair pair, CancellationToken cancellationToken)
+    {
+        if (pair.Type == KeyType.String)
+        {
+            bool expires = pair.TimeToLive is not null || pair.DeadlineMs > 0;
+            WriteOptions options = expires ? _options with { TimeToLive = pair.TimeToLive, DeadlineMs = pair.DeadlineMs } : _options;
+            await client.PutAsync(pair.Key, pair.Value, options, cancellationToken);
+        }
+        else
+        {
+            var batch = Batch.Build(pair.Key, pair.Value, pair.TimeToLive);
+            await client.BatchAsync(
+                pair.DeadlineMs > 0 ? batch.ExpireAt(pair.Key, pair.DeadlineMs) : batch, new WriteOptions { Timeout = retryFor },
+                cancellationToken);
+        }
+
+        // An import that is resumed within a collection counts it, too.
+        Interlocked.Add(ref _acknowledged, pair.IsLaterPart && Acknowledged > 0 ? 0 : 1);
+    }
+
+    private async Task LeaveOutAsync(Pair pair, CancellationToken cancellationToken)
+    {
+        leftOut.AddKey(SourceKeyOf(pair.Key),
+            $"{(pair.Type == KeyType.String ? "its value" : "one of its elements")} is larger than the cluster allows");
+        lock (_lock)
+        {
+            _oversized.Add(pair.Key);
+        }
+
+        // Earlier parts, or an older value, would pass for the source's.
+        await client.DeleteAsync(pair.Key, _options, cancellationToken);
+        Interlocked.Add(ref _acknowledged, pair.IsLaterPart ? -1 : 0);
+    }
+
     /// <summary>Never throws: a failure is kept for the end.</summary>
     private async Task PutAsync(Pair pair, CancellationToken cancellationToken)
     {
         try
         {
-            TimeSpan? timeToLive = pair.DeadlineMs == 0 ? pair.TimeToLive : TimeSpan.FromMilliseconds(Math.Max(1, pair.DeadlineMs - clock.GetUtcNow().ToUnixTimeMilliseconds()));
-            if (pair.Type == KeyType.String)
+            try
             {
-                WriteOptions options = timeToLive is null ? _options : _options with { TimeToLive = timeToLive };
-                await client.PutAsync(pair.Key, pair.Value, options, cancellationToken);
+                await (IsOversized(pair.Key) ? Task.CompletedTask : WriteAsync(pair, cancellationToken));
             }
-            else
+            catch (HoldfastException refusal) when (refusal.Code == FaultCode.ValueTooLarge && pair.Line == 0)
             {
-                await client.BatchAsync(Batch.Build(pair.Key, pair.Value, timeToLive), new WriteOptions { Timeout = retryFor }, cancellationToken);
+                await LeaveOutAsync(pair, cancellationToken);
             }
-
-            // An import that is resumed within a collection counts it, too.
-            Interlocked.Add(ref _acknowledged, pair.IsLaterPart && Acknowledged > 0 ? 0 : 1);
         }
         catch (Exception exception)
         {

@@ -11,4 +11,10 @@ internal sealed record PairContent(IAsyncEnumerable<Pair> Pairs)
 
     /// <summary>The <see cref="CommandFile.Mark"/> of the commands, where pairs come before them.</summary>
     public byte[]? Mark { get; init; }
+
+    /// <summary>The libraries of functions to load before the commands.</summary>
+    public IReadOnlyList<byte[]> Libraries { get; init; } = [];
+
+    /// <summary>Whether the pairs have postponed deadlines.</summary>
+    public bool HasLaterDeadlines { get; init; }
 }

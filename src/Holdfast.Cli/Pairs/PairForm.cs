@@ -16,4 +16,7 @@ internal enum PairForm
 
     /// <summary>Commands of Redis.</summary>
     Redis,
+
+    /// <summary>An append-only file of Redis.</summary>
+    Aof,
 }

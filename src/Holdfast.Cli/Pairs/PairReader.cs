@@ -4,6 +4,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Cli.Input;
 using Holdfast.Cli.Pairs.Commands;
+using Holdfast.Cli.Redis.Replay;
 
 namespace Holdfast.Cli.Pairs;
 
@@ -24,6 +25,12 @@ internal sealed record PairSource
 
     /// <summary>The line to begin at, from 1.</summary>
     public long FromLine { get; init; } = 1;
+
+    /// <summary>What the file's name and its neighbors say about it being an append-only file.</summary>
+    public AppendOnlyRole Role { get; init; }
+
+    /// <summary>Takes the keys and commands of a Redis that a cluster can't have.</summary>
+    public LeftOut LeftOut { get; init; } = new(static _ => { });
 }
 
 /// <summary>Reads JSON, CSV, a dump of Redis or commands of Redis as they come, whichever a file has.</summary>
@@ -46,10 +53,20 @@ internal static class PairReader
         {
             return input.CanSeek
                 ? await new DumpFile(input, source, unknown).OpenAsync(cancellationToken)
-                : new PairContent(new RdbPairs(unknown, source.Clock).ReadAsync(content.AsStream(), cancellationToken));
+                : new PairContent(new RdbPairs(unknown, source.LeftOut, source.Clock).ReadAsync(content.AsStream(), cancellationToken));
         }
 
         PipeReader text = await TextInput.OpenAsync(content, start, source.Encoding, cancellationToken);
+        if (source.Columns is null && source.Form is null or PairForm.Aof or PairForm.Redis
+            && await FirstAsync(text, cancellationToken) is not ('{' or '['))
+        {
+            string beginning = await HeadAsync(text, cancellationToken);
+            if (KindOf(beginning, source) is var kind && kind != CommandFileKind.Script)
+            {
+                return Commands(beginning, kind);
+            }
+        }
+
         bool isCsv = source.Columns is not null || source.Form == PairForm.Csv;
         if (!isCsv && (source.Form is PairForm.Json or PairForm.Consul || await FirstAsync(text, cancellationToken) is null or '{' or '['))
         {
@@ -59,13 +76,29 @@ internal static class PairReader
         string head = await HeadAsync(text, cancellationToken);
         return isCsv ? await CsvAsync()
             : source.Form == PairForm.Etcd || EtcdFields.IsOne(head) ? From(new EtcdFields(unknown).ReadAsync(text, cancellationToken))
-            : source.Form == PairForm.Redis || CommandNames.Begin(head) ? new PairContent(AsyncEnumerable.Empty<Pair>()) { OpenCommands = () => Task.FromResult(new CommandFile(text, firstLine: 1, head, unknown)) }
+            : source.Form == PairForm.Redis || CommandNames.Begin(head) ? Commands(head, CommandFileKind.Script)
             : await CsvAsync();
+
+        PairContent Commands(string beginning, CommandFileKind kind) => new(AsyncEnumerable.Empty<Pair>())
+        {
+            OpenCommands = () => Task.FromResult(new CommandFile(text, firstLine: 1, beginning, unknown) { Kind = kind }),
+        };
 
         PairContent From(IAsyncEnumerable<Pair> pairs) => new(pairs.Where(pair => pair.Line >= source.FromLine));
 
         async Task<PairContent> CsvAsync() => From(new CsvPairs(
             source.Columns is { } names ? await CsvLayout.FindAsync(head, names, source.FromLine) : await CsvLayout.FindAsync(head), unknown).ReadAsync(text, cancellationToken));
+    }
+
+    private static CommandFileKind KindOf(string head, PairSource source)
+    {
+        const string Select = "*2\r\n$6\r\nSELECT\r\n";
+        bool isNamed = source.Role is AppendOnlyRole.Last or AppendOnlyRole.Continued && head is "" or ['*', ..];
+        return source.Form == PairForm.Aof || isNamed || head.StartsWith("#TS:", StringComparison.Ordinal) ? CommandFileKind.AppendOnly
+            : head.StartsWith(Select, StringComparison.Ordinal)
+                || head.StartsWith("*1\r\n$5\r\nMULTI\r\n" + Select, StringComparison.Ordinal)
+                ? CommandFileKind.LikeAppendOnly
+            : CommandFileKind.Script;
     }
 
     /// <summary>The first character of a value; null when there is none as far as is looked. All stays unread.</summary>

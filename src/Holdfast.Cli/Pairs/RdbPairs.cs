@@ -1,48 +1,52 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Api;
+using Holdfast.Cli.Redis.Replay;
 using Holdfast.Primitives;
 
 namespace Holdfast.Cli.Pairs;
 
 /// <summary>The keys of an RDB file, as Redis and Valkey dump them.</summary>
-internal sealed class RdbPairs(UnknownFields unknown, TimeProvider clock)
+internal sealed class RdbPairs(UnknownFields unknown, LeftOut leftOut, TimeProvider clock)
 {
     private const int MinBuffer = 1 << 20;
 
-    /// <summary>What can't be passed over in this much isn't read: the value of a module.</summary>
+    /// <summary>The largest piece that is read or skipped at once. A string of Redis has at most 512 MiB by default.</summary>
     private const int MaxBuffer = 1 << 30;
 
-    /// <summary>How much later keys expire than the file says.</summary>
-    public TimeSpan Later { get; init; }
+    /// <summary>How deadlines are postponed because commands follow; null if none do.</summary>
+    public LaterDeadlines? Later { get; init; }
 
-    /// <summary>Whether libraries of functions come another way.</summary>
+    /// <summary>Whether the caller loads the libraries of functions.</summary>
     public bool PassesLibraries { get; init; }
-
-    /// <summary>Reads a file to its end, so that a damaged one changes nothing.</summary>
-    /// <param name="input">The file.</param>
-    /// <param name="cancellationToken">Ends the wait for it.</param>
-    /// <param name="goesOn">Told at which byte and line something else follows, if so; without it nothing may.</param>
-    /// <exception cref="RdbFormatException">It is damaged.</exception>
-    public static async Task CheckAsync(Stream input, CancellationToken cancellationToken, Action<long, long>? goesOn = null)
-    {
-        await foreach (RdbFileItem _ in ItemsAsync(input, goesOn, cancellationToken))
-        {
-            // What it has is of no interest yet.
-        }
-    }
 
     /// <summary>Whether something else may follow the file's end.</summary>
     public bool MayGoOn { get; init; }
+
+    /// <summary>Reads a file to its end, so that a damaged one changes nothing.</summary>
+    /// <exception cref="RdbFormatException">It is damaged.</exception>
+    public static async Task<DumpSummary> CheckAsync(Stream input, CancellationToken cancellationToken)
+    {
+        var summary = new DumpSummary();
+        await foreach (RdbFileItem item in ItemsAsync(input, nowMs: 0, (end, line) => summary.Tail = (end, line), cancellationToken))
+        {
+            summary.Keys += item is { Kind: RdbItemKind.Key or RdbItemKind.UnknownKey, IsLast: true } ? 1 : 0;
+            summary.Libraries.AddRange(item.Kind == RdbItemKind.Library ? [item.Value] : []);
+            summary.IsAppendOnlyBase |= IsAppendOnlyBase(item);
+            summary.StreamDatabase = (int)(Property(item, "repl-stream-db"u8) ?? summary.StreamDatabase);
+        }
+
+        return summary;
+    }
 
     /// <summary>The keys in their order. Those that have expired are left out.</summary>
     /// <exception cref="RdbFormatException">It is damaged.</exception>
     public async IAsyncEnumerable<Pair> ReadAsync(Stream input, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        bool isFirstPart = true;
-        bool isOver = false;
+        (bool isFirstPart, bool isSkipped, bool isBase) = (true, false, false);
         Action<long, long> ignore = static (_, _) => { };
-        await foreach (RdbFileItem item in ItemsAsync(input, MayGoOn ? ignore : null, cancellationToken))
+        await foreach (RdbFileItem item in ItemsAsync(input, Later is null ? NowMs : 0, MayGoOn ? ignore : null, cancellationToken))
         {
+            isBase |= IsAppendOnlyBase(item);
             if (item.Kind == RdbItemKind.UnknownKey || (item.Kind == RdbItemKind.Library && !PassesLibraries) || item.Left.Length > 0)
             {
                 unknown.Add(item.Kind == RdbItemKind.Library ? "libraries of functions" : item.Kind == RdbItemKind.UnknownKey ? $"keys of the type {item.Left}" : item.Left);
@@ -53,21 +57,49 @@ internal sealed class RdbPairs(UnknownFields unknown, TimeProvider clock)
                 continue;
             }
 
-            long deadlineMs = item.DeadlineMs == 0 ? 0 : item.DeadlineMs + (long)Later.TotalMilliseconds;
-
             // All parts of a key are taken or none, and it must not expire before the last has come.
-            isOver = isFirstPart ? deadlineMs > 0 && deadlineMs <= clock.GetUtcNow().ToUnixTimeMilliseconds() : isOver;
+            long deadlineMs = Later?.Move(item.DeadlineMs) ?? item.DeadlineMs;
+            isSkipped = isFirstPart ? Skips(item, deadlineMs, warnsOfExpiry: isBase && !PassesLibraries) : isSkipped;
             isFirstPart = item.IsLast;
-            if (!isOver)
+            if (!isSkipped)
             {
                 yield return new Pair([.. KeyDatabase.Prefix(item.Database), .. item.Key], item.Value, null, Line: 0) { Type = item.Type, DeadlineMs = item.IsLast ? deadlineMs : 0 };
             }
         }
     }
 
-    private static async IAsyncEnumerable<RdbFileItem> ItemsAsync(Stream input, Action<long, long>? goesOn, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private static bool IsAppendOnlyBase(RdbFileItem item) => (Property(item, "aof-base"u8) ?? Property(item, "aof-preamble"u8)) == 1;
+
+    private static long? Property(RdbFileItem item, ReadOnlySpan<byte> name) =>
+        item.Kind == RdbItemKind.Property && name.SequenceEqual(item.Key) ? CommandWords.Number(item.Value) : null;
+
+    private bool Skips(RdbFileItem item, long deadlineMs, bool warnsOfExpiry)
     {
-        var reader = new RdbFileReader(Limits.DefaultMaxValueBytes);
+        if (deadlineMs > 0 && deadlineMs <= NowMs)
+        {
+            if (warnsOfExpiry)
+            {
+                unknown.Add("expired keys, which .incr.aof may extend");
+            }
+
+            return true;
+        }
+
+        var key = new SourceKey(item.Database, item.Key);
+        if (key.Problem is { } problem)
+        {
+            leftOut.AddKey(key, problem);
+        }
+
+        return key.Problem is not null;
+    }
+
+    private static async IAsyncEnumerable<RdbFileItem> ItemsAsync(
+        Stream input, long nowMs, Action<long, long>? goesOn, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var reader = new RdbFileReader(MaxBuffer, nowMs);
         byte[] buffer = new byte[MinBuffer];
         (int start, int end) = (0, 0);
         long line = 1;

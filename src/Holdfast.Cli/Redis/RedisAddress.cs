@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography.X509Certificates;
 using Holdfast.Client;
 
 namespace Holdfast.Cli.Redis;
@@ -7,6 +8,12 @@ namespace Holdfast.Cli.Redis;
 internal sealed record RedisAddress(Endpoint Endpoint, bool UseTls, string? User, string? Secret, int Database)
 {
     private const int DefaultPort = 6379;
+
+    /// <summary>The file with the authorities of its certificate; null for those that the system trusts.</summary>
+    public string? AuthorityFile { get; init; }
+
+    /// <summary>The client certificate with its chain; null for none.</summary>
+    public X509Certificate2Collection? ClientCertificates { get; init; }
 
     /// <summary>Reads such an address; <c>HOST:PORT</c> is one too.</summary>
     /// <exception cref="FormatException">It is none; the message says why, without the password.</exception>

@@ -22,13 +22,20 @@ internal sealed class RedisLink : IAsyncDisposable
     /// <summary>The other side, for messages.</summary>
     public string Name { get; }
 
-    /// <summary>Connects to a Redis. Of the options it takes the times, and what they say of certificates.</summary>
+    /// <summary>Connects to a Redis. Of the options it takes the timeouts.</summary>
     /// <exception cref="IOException">There is no connection; the message says to whom and why.</exception>
     /// <exception cref="RedisErrorException">The login or the database was refused.</exception>
     public static async Task<RedisLink> OpenAsync(RedisAddress address, HoldfastClientOptions options, CancellationToken cancellationToken)
     {
-        RedisLink link = await OpenAsync(
-            address.Endpoint, options with { UseTls = address.UseTls, User = address.User, Secret = address.Secret }, address.ToString(), cancellationToken);
+        options = options with
+        {
+            UseTls = address.UseTls,
+            User = address.User,
+            Secret = address.Secret,
+            AuthorityFile = address.AuthorityFile,
+            ClientCertificates = address.ClientCertificates,
+        };
+        RedisLink link = await OpenAsync(address.Endpoint, options, address.ToString(), cancellationToken);
         if (address.Database != 0)
         {
             await link.StartAsync(["SELECT", address.Database], cancellationToken);
@@ -76,6 +83,36 @@ internal sealed class RedisLink : IAsyncDisposable
         Add(words);
         await SendAsync(cancellationToken);
         return await ReadAsync(cancellationToken);
+    }
+
+    /// <summary>
+    /// Sends commands for a database, and returns their replies. The connection is in the first database before and after.
+    /// </summary>
+    /// <exception cref="IOException">The connection was lost.</exception>
+    /// <exception cref="RedisErrorException">The database was refused; nothing was sent.</exception>
+    public async Task<IReadOnlyList<RedisReply>> CallInAsync(
+        int database, IReadOnlyList<byte[][]> commands, CancellationToken cancellationToken)
+    {
+        if (database != 0)
+        {
+            (await CallAsync(["SELECT", database], cancellationToken)).OrThrow();
+        }
+
+        foreach (byte[][] words in commands)
+        {
+            Add([.. words.Select(word => (RedisWord)word)]);
+        }
+
+        Add("SELECT", 0);
+        await SendAsync(cancellationToken);
+        var replies = new RedisReply[commands.Count];
+        for (int i = 0; i < replies.Length; i++)
+        {
+            replies[i] = await ReadAsync(cancellationToken);
+        }
+
+        await ReadAsync(cancellationToken);
+        return replies;
     }
 
     /// <inheritdoc/>

@@ -4,5 +4,6 @@ namespace Holdfast.Cli.Settings;
 internal static class AllSettings
 {
     public static IReadOnlyCollection<Setting> Known { get; } =
-        [.. ClientSettings.Common, ClientSettings.RetryFor, .. ServerSettings.OfServer, .. ServerSettings.OfProxy, .. ServerSettings.OfDev, .. BenchSettings.All];
+        [.. ClientSettings.Common, ClientSettings.RetryFor, .. ClientTls.OfSource, .. ServerSettings.OfServer, .. ServerSettings.OfProxy,
+            .. ServerSettings.OfDev, .. BenchSettings.All];
 }

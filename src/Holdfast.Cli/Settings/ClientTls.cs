@@ -22,7 +22,30 @@ internal static class ClientTls
     private static readonly Setting<string?> KeyFile = new(
         "tls-key", "The file with its private key (that of --tls-cert)", null, Parsers.Text!, "a file");
 
+    private static readonly Setting<string?> SourceAuthorityFile = new(
+        "source-tls-ca", "The file with the authorities of the old server's certificate (that of --tls-ca)", null, Parsers.Text!, "a file");
+
+    private static readonly Setting<string?> SourceCertificateFile = new(
+        "source-tls-cert", "The file with the client certificate for the old server (that of --tls-cert)", null, Parsers.Text!, "a file");
+
+    private static readonly Setting<string?> SourceKeyFile = new(
+        "source-tls-key", "The file with its private key (that of --source-tls-cert)", null, Parsers.Text!, "a file");
+
     public static IReadOnlyList<Setting> All { get; } = [Use, AuthorityFile, CertificateFile, KeyFile];
+
+    /// <summary>The settings for the old server of a migration. They don't turn on TLS to the cluster.</summary>
+    public static IReadOnlyList<Setting> OfSource { get; } = [SourceAuthorityFile, SourceCertificateFile, SourceKeyFile];
+
+    /// <summary>Whether a setting for the old server is given.</summary>
+    public static bool NamesSource(SettingSources sources) => OfSource.Any(setting => sources.Find(setting) is not null);
+
+    /// <summary>The files for the old server: its own, or else the cluster's, even if TLS to the cluster is off.</summary>
+    /// <exception cref="UsageException">A setting or a file can't be read.</exception>
+    public static (string? AuthorityFile, X509Certificate2Collection? Certificates) ForSource(SettingSources sources) => (
+        SourceAuthorityFile.In(sources) ?? AuthorityFile.In(sources),
+        SourceCertificateFile.In(sources) is { } own ? Read(own, SourceKeyFile.In(sources))
+        : CertificateFile.In(sources) is { } shared ? Read(shared, KeyFile.In(sources))
+        : null);
 
     /// <summary>Adds to a client's options what the settings say. Who names a file means TLS.</summary>
     /// <exception cref="UsageException">A setting or a file can't be read.</exception>

@@ -45,6 +45,7 @@ internal static class ValueCommands
             {
                 RdbStatus.Unsound => "ERR DUMP payload version or checksum are wrong"u8,
                 RdbStatus.TooLarge => "ERR the value has more than 24 MiB, which one change can't bring"u8,
+                RdbStatus.HasFieldDeadlines => "ERR fields of this hash have deadlines, which Holdfast doesn't support"u8,
                 _ => "ERR Bad data format"u8,
             });
             return;

@@ -70,6 +70,19 @@ internal sealed class ServerKeys : IAsyncDisposable
     /// <summary>The reply to a command, as text.</summary>
     public async Task<string> AskAsync(params string[] words) => Text(await _link.CallAsync([.. words.Select(word => (RedisWord)word)], CancellationToken.None));
 
+    /// <summary>Has a Redis rewrite its append-only file, and waits for the end.</summary>
+    public async Task RewriteLogAsync()
+    {
+        using var timer = new PeriodicTimer(Look);
+        await AskAsync("BGREWRITEAOF");
+        while (await AskAsync("INFO", "persistence") is var info
+            && (info.Contains("aof_rewrite_in_progress:1", StringComparison.Ordinal)
+            || info.Contains("aof_rewrite_scheduled:1", StringComparison.Ordinal)))
+        {
+            await timer.WaitForNextTickAsync();
+        }
+    }
+
     /// <summary>Lets deadlines pass: returns once a key is gone that was given some time.</summary>
     public async Task PassAsync(int ms)
     {

@@ -123,7 +123,7 @@ public sealed class DumpConformanceTests
         using Socket socket = redis.Connect();
         using FakeConnection client = new FakeNode(partitions: 1).Connect();
         string dump = Encoding.Latin1.GetString(OldDumps.Dump(0, [1, (byte)'v']));
-        string newer = Encoding.Latin1.GetString(OldDumps.Dump(0, [1, (byte)'v'], version: 11));
+        string newer = Encoding.Latin1.GetString(OldDumps.Dump(0, [1, (byte)'v'], version: 99));
         string[][] commands =
         [
             ["DUMP", "none"], ["DUMP"], ["RESTORE", "k", "0"], ["RESTORE", "k", "0", dump], ["RESTORE", "k", "0", dump], ["RESTORE", "k", "0", dump, "replace"], ["TTL", "k"],

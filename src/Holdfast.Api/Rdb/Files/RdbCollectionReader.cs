@@ -5,7 +5,8 @@ namespace Holdfast.Api;
 /// <summary>Reads a collection of an RDB file in parts.</summary>
 /// <param name="item">The key.</param>
 /// <param name="type">How it is written.</param>
-internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type)
+/// <param name="nowMs">Hash fields that have expired by this time are skipped; zero keeps all.</param>
+internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long nowMs = 0)
 {
     private const int PartBytes = 1 << 20;
 
@@ -13,7 +14,10 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type)
     private readonly RdbStreamReader? _stream = RdbValueReader.TypeOf(type) == KeyType.Stream ? new RdbStreamReader(type) : null;
     private ulong _left = 1;
     private long _count;
-    private long _expiring;
+    private long _earliestMs;
+
+    /// <summary>Whether a hash field with a deadline was read. The deadline itself is dropped.</summary>
+    public bool HasFieldDeadlines { get; private set; }
 
     /// <summary>The key.</summary>
     public byte[] Key => item.Key;
@@ -33,8 +37,7 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type)
     {
         if (type is RdbType.HashOfFieldsThatExpire or RdbType.HashListPackOfFieldsThatExpire)
         {
-            // The earliest deadline of a field.
-            reader.Int64();
+            _earliestMs = reader.Int64();
         }
 
         _left = IsPacked || _stream is not null ? 1 : reader.Length();
@@ -81,8 +84,22 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type)
             Type = _keyType,
             Value = part.Written.ToArray(),
             IsLast = isLast,
-            Left = !isLast ? "" : _expiring > 0 ? "deadlines of hash fields" : _stream is { HasProducers: true } ? "IDs that XADD IDMP remembers" : "",
+            Left = !isLast
+                ? ""
+                : HasFieldDeadlines ? "deadlines of hash fields" : _stream is { HasProducers: true } ? "IDs that XADD IDMP remembers" : "",
         };
+    }
+
+    /// <summary>Reads all elements at once; false if they are damaged.</summary>
+    public bool TryReadAll(ref RdbReader reader, RdbContent content)
+    {
+        bool isSound = true;
+        for (Begin(ref reader); _left > 0 && isSound && !reader.Failed; _left--)
+        {
+            isSound = TryReadOne(ref reader, content);
+        }
+
+        return isSound;
     }
 
     private bool TryReadOne(ref RdbReader reader, RdbContent part)
@@ -113,13 +130,24 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type)
                 ulong deadline = type is RdbType.HashOfFieldsThatExpire or RdbType.EarlyHashOfFieldsThatExpire ? reader.Length() : 0;
                 ReadOnlySpan<byte> field = reader.String();
                 ReadOnlySpan<byte> value = reader.String();
-                deadline = type == RdbType.ValkeyHashOfFieldsThatExpire ? (ulong)Math.Max(0, reader.Int64()) : deadline;
-                _expiring += reader.Failed || deadline == 0 ? 0 : 1;
-                return reader.Failed || part.AddPair(field, value);
+                long deadlineMs = type switch
+                {
+                    RdbType.ValkeyHashOfFieldsThatExpire => reader.Int64(),
+                    RdbType.HashOfFieldsThatExpire when deadline > 0 => _earliestMs + (long)deadline - 1,
+                    _ => (long)deadline,
+                };
+                return reader.Failed || AddField(part, field, value, deadlineMs);
             default:
                 ReadOnlySpan<byte> element = reader.String();
                 return reader.Failed || part.Add(element);
         }
+    }
+
+    private bool AddField(RdbContent part, ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, long deadlineMs)
+    {
+        bool hasExpired = deadlineMs > 0 && deadlineMs <= nowMs;
+        HasFieldDeadlines |= deadlineMs > 0 && !hasExpired;
+        return hasExpired || part.AddPair(field, value);
     }
 
     // Field, value and deadline.
@@ -128,12 +156,12 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type)
         var pack = new ListPackReader(packed);
         while (pack.TryRead(out RdbElement field))
         {
-            if (!pack.TryRead(out RdbElement value) || !pack.TryRead(out RdbElement deadline) || !part.AddPair(field.Value, value.Value))
+            if (!pack.TryRead(out RdbElement value) || !pack.TryRead(out RdbElement deadline)
+                || !Utf8Parser.TryParse(deadline.Value, out long deadlineMs, out _)
+                || !AddField(part, field.Value, value.Value, deadlineMs))
             {
                 return false;
             }
-
-            _expiring += Utf8Parser.TryParse(deadline.Value, out long at, out _) && at > 0 ? 1 : 0;
         }
 
         return !pack.Failed;

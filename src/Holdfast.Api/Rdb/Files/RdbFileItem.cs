@@ -15,6 +15,9 @@ public enum RdbItemKind : byte
     /// <summary>A library of functions: its text is <see cref="RdbFileItem.Value"/>.</summary>
     Library,
 
+    /// <summary>A property of the file: its name is <see cref="RdbFileItem.Key"/>, its text <see cref="RdbFileItem.Value"/>.</summary>
+    Property,
+
     /// <summary>The end, where the checksum was right.</summary>
     End,
 }
@@ -23,7 +26,7 @@ public enum RdbItemKind : byte
 /// <param name="Kind">What it is.</param>
 public sealed record RdbFileItem(RdbItemKind Kind)
 {
-    /// <summary>The number of the key's database.</summary>
+    /// <summary>The number of the key's database, which may be one that a cluster lacks.</summary>
     public int Database { get; init; }
 
     /// <summary>The key.</summary>

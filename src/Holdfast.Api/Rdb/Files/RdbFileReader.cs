@@ -8,15 +8,9 @@ namespace Holdfast.Api;
 /// come in parts.
 /// </summary>
 /// <param name="maxValueBytes">The longest string that a key may hold, and an element may be.</param>
-public sealed class RdbFileReader(int maxValueBytes)
+/// <param name="nowMs">Hash fields that have expired by this time are skipped; zero keeps all.</param>
+public sealed class RdbFileReader(int maxValueBytes, long nowMs = 0)
 {
-    // Those of Redis 8.8 and Valkey 9.1.
-    private const int NewestOfRedis = 14;
-    private const int NewestOfValkey = 80;
-
-    // What Valkey gave its own meaning.
-    private const byte HashOfValkey = 22;
-
     private const int HeaderBytes = 9;
 
     // From this version on the file ends with its checksum.
@@ -70,7 +64,7 @@ public sealed class RdbFileReader(int maxValueBytes)
         }
 
         _isValkey = header.StartsWith("VALKEY"u8);
-        int newest = _isValkey ? NewestOfValkey : NewestOfRedis;
+        int newest = _isValkey ? RdbVersions.Valkey : RdbVersions.NewestOfRedis;
         if (!IsOne(header) || !int.TryParse(header[(_isValkey ? 6 : 5)..], NumberStyles.None, CultureInfo.InvariantCulture, out _version) || _version == 0)
         {
             throw Refuse("it does not begin as a dump of Redis does");
@@ -88,11 +82,11 @@ public sealed class RdbFileReader(int maxValueBytes)
                 return ReadEnd(ref reader, source);
             case RdbCode.Database:
                 ulong database = reader.Length();
-                _database = reader.Failed ? _database : database < Primitives.KeyDatabase.Count ? (int)database : throw Refuse($"there is no database {database}: they go up to {Primitives.KeyDatabase.Count - 1}");
+                _database = reader.Failed ? _database : (int)Math.Min(database, int.MaxValue);
                 break;
             case RdbCode.DeadlineMs:
                 long deadline = reader.Int64();
-                _deadlineMs = reader.Failed ? _deadlineMs : deadline;
+                _deadlineMs = reader.Failed ? _deadlineMs : Math.Max(1, deadline);
                 break;
             case RdbCode.Deadline:
                 int seconds = reader.Int32();
@@ -114,9 +108,7 @@ public sealed class RdbFileReader(int maxValueBytes)
                 reader.Byte();
                 break;
             case RdbCode.Note:
-                reader.String();
-                reader.String();
-                break;
+                return new RdbFileItem(RdbItemKind.Property) { Key = reader.String().ToArray(), Value = reader.String().ToArray() };
             case RdbCode.ModuleNote:
                 reader.Length();
                 RdbSkips.PassModule(ref reader);
@@ -132,9 +124,9 @@ public sealed class RdbFileReader(int maxValueBytes)
             case RdbCode.Library:
                 return new RdbFileItem(RdbItemKind.Library) { Value = reader.String().ToArray() };
             default:
-                RdbType type = _isValkey && code == HashOfValkey ? RdbType.ValkeyHashOfFieldsThatExpire : (RdbType)code;
-                bool isKnown = type is RdbType.String or RdbType.Module || RdbValueReader.TypeOf(type) is not null;
-                return isKnown && !(_isValkey && code > HashOfValkey) ? ReadKey(ref reader, type) : throw Refuse($"it has something of kind {code}, which this program doesn't know");
+                return RdbVersions.TypeOf(code, _isValkey) is { } type
+                    ? ReadKey(ref reader, type)
+                    : throw Refuse($"it has something of kind {code}, which this program doesn't know");
         }
 
         return new RdbFileItem(RdbItemKind.None);
@@ -152,6 +144,11 @@ public sealed class RdbFileReader(int maxValueBytes)
         {
             key = key with { Type = KeyType.String, Value = reader.String().ToArray() };
         }
+        else if (type == RdbType.Array)
+        {
+            RdbSkips.PassArray(ref reader);
+            key = key with { Kind = RdbItemKind.UnknownKey, Left = "array" };
+        }
         else if (type == RdbType.Module)
         {
             reader.Length();
@@ -160,7 +157,7 @@ public sealed class RdbFileReader(int maxValueBytes)
         }
         else
         {
-            var collection = new RdbCollectionReader(key, type);
+            var collection = new RdbCollectionReader(key, type, nowMs);
             collection.Begin(ref reader);
             _open = reader.Failed ? null : collection;
             return reader.Failed ? null : new RdbFileItem(RdbItemKind.None);

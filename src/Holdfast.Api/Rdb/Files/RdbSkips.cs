@@ -1,6 +1,6 @@
 namespace Holdfast.Api;
 
-/// <summary>Passes over the data of modules.</summary>
+/// <summary>Skips the data of modules, and arrays.</summary>
 internal static class RdbSkips
 {
     private enum ModuleCode : ulong
@@ -11,6 +11,24 @@ internal static class RdbSkips
         Single = 3,
         Double = 4,
         Text = 5,
+    }
+
+    /// <summary>Skips an array: a count, an optional insert position, then each element with its index and a tag.</summary>
+    public static void PassArray(ref RdbReader reader)
+    {
+        const ulong IntegerTag = 1;
+        const ulong DoubleTag = 2;
+        ulong count = reader.Length();
+        if (reader.Length() != 0)
+        {
+            reader.Length();
+        }
+
+        for (; count > 0 && !reader.Failed; count--)
+        {
+            reader.Length();
+            _ = reader.Length() is IntegerTag or DoubleTag ? reader.Bytes(sizeof(long)) : reader.String();
+        }
     }
 
     /// <summary>Passes over what a module has written, behind its number.</summary>

@@ -16,6 +16,8 @@ internal sealed class CopyRun(CliHost host, IHoldfastClient client, FollowerVoic
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(8);
+
     private string? _trouble;
 
     /// <summary>Goes on until it is said to be over.</summary>
@@ -23,6 +25,7 @@ internal sealed class CopyRun(CliHost host, IHoldfastClient client, FollowerVoic
     public async Task RunAsync(Func<ClusterCopy, CancellationToken, Task<bool>> isOver, CancellationToken cancellationToken)
     {
         var lag = new CopyLag(client, host.Clock);
+        var backoff = new Backoff(MaxDelay);
         while (true)
         {
             try
@@ -33,6 +36,7 @@ internal sealed class CopyRun(CliHost host, IHoldfastClient client, FollowerVoic
                 do
                 {
                     await copy.StepAsync(Patience, cancellationToken);
+                    backoff.Reset();
                     wasWhole = Tell(copy, wasWhole, await lag.OfAsync(copy, cancellationToken));
                 }
                 while (!await isOver(copy, cancellationToken));
@@ -47,7 +51,7 @@ internal sealed class CopyRun(CliHost host, IHoldfastClient client, FollowerVoic
                     _trouble = text;
                 }
 
-                await Task.Delay(Patience, host.Clock, cancellationToken);
+                await Task.Delay(backoff.Next(), host.Clock, cancellationToken);
             }
             catch (Exception failure) when (failure is RedisErrorException or CopyTakenException)
             {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Cli.Redis;
+using Holdfast.Cli.Redis.Replay;
 
 namespace Holdfast.Cli.Migrate.Comparing;
 
@@ -22,6 +23,8 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
 
     /// <summary>What an element counts for, since nobody says how long it is.</summary>
     private const long ElementBytes = 200;
+
+    private readonly LaterDeadlines _later = new((long)later.TotalMilliseconds);
 
     /// <summary>Those of the keys that differ.</summary>
     public async Task<IReadOnlyList<Difference>> CompareAsync(int database, IReadOnlyList<byte[]> keys, CancellationToken cancellationToken)
@@ -70,7 +73,9 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
     }
 
     private static string Moment(long deadline) =>
-        deadline < 0 ? "never expires" : $"expires {DateTimeOffset.FromUnixTimeMilliseconds(deadline).UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)}";
+        deadline < 0 ? "never expires"
+        : deadline > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() ? "expires after the year 9999"
+        : string.Create(CultureInfo.InvariantCulture, $"expires {DateTimeOffset.FromUnixTimeMilliseconds(deadline):yyyy-MM-dd HH:mm:ss}");
 
     private static IEnumerable<List<KeyLook>> Batches(List<KeyLook> keys)
     {
@@ -123,7 +128,7 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
             }
             else
             {
-                looks.Add(new KeyLook(key, type.Text!, there.Number < 0 ? there.Number : now + there.Number, here.Number < 0 ? here.Number : here.Number - (long)later.TotalMilliseconds));
+                looks.Add(new KeyLook(key, type.Text!, there.Number < 0 ? there.Number : now + there.Number, _later.MoveBack(here.Number)));
             }
         }
 

@@ -1,97 +1,113 @@
+using Holdfast.Cli.Hosting;
+using Holdfast.Cli.Redis;
+using Holdfast.Cli.Redis.Replay;
+
 namespace Holdfast.Cli.Migrate.Following;
 
 /// <summary>Applies changes to a cluster, and keeps the record of the migration with them.</summary>
-internal sealed class ChangeApplier(FollowedCluster cluster, Migration record)
+internal sealed class ChangeApplier : IReplayTarget
 {
-    /// <summary>Commands that the cluster has none of.</summary>
-    private readonly HashSet<string> _unknown = [];
+    private const int MaxLeftOutNames = 20;
+
+    private readonly FollowedCluster _cluster;
+    private readonly LeftOut _leftOut;
+    private readonly TimeProvider _clock;
+    private readonly Replayer _replayer;
+    private string _history = "";
+
+    /// <summary>The state to return to after a command that takes several transactions.</summary>
+    private MigrationState? _interrupted;
+
+    public ChangeApplier(FollowedCluster cluster, Migration record, LeftOut leftOut, TimeProvider clock)
+    {
+        (_cluster, Record, _leftOut, _clock) = (cluster, record, leftOut, clock);
+        _replayer = new Replayer(this, new LaterDeadlines(record.LaterMs), leftOut, isPropagated: true, clock);
+    }
 
     /// <summary>The record as it is now.</summary>
-    public Migration Record { get; private set; } = record;
+    public Migration Record { get; private set; }
 
     /// <summary>How many changes were applied.</summary>
     public long Applied { get; private set; }
 
     /// <summary>Changes the record alone.</summary>
     /// <exception cref="MigrationChangedException">Somebody else has changed it.</exception>
-    public Task SetAsync(Func<Migration, Migration> change, CancellationToken cancellationToken) => TryApplyAsync([], change, cancellationToken);
+    public Task SetAsync(Func<Migration, Migration> change, CancellationToken cancellationToken) =>
+        WriteAsync([], change, cancellationToken);
 
-    /// <summary>Applies all that the other server did up to a place.</summary>
-    /// <exception cref="MigrationChangedException">Somebody else applies its changes, or has begun anew.</exception>
-    public async Task ApplyAsync(IReadOnlyList<FollowedCommand> commands, ReplicationPlace through, CancellationToken cancellationToken)
+    /// <summary>Deletes all keys for a new copy.</summary>
+    /// <exception cref="MigrationChangedException">Somebody else has changed the record.</exception>
+    public async Task ClearAsync(CancellationToken cancellationToken)
     {
-        List<FollowedCommand> left = [.. commands.Where(IsKnown)];
-        bool isRecorded = false;
-        while (left.Count > 0 || !isRecorded)
+        _interrupted = null;
+        _leftOut.Missing.Load(null);
+        ReplayCommand flush = new([CommandWords.Word("FLUSHALL")], 0);
+        ReplayOutcome outcome =
+            await WriteAsync([flush], record => record with { State = MigrationState.Copying, LeftOut = null }, cancellationToken);
+        if (outcome.Replies is null)
         {
-            int count = CountTogether(left);
-            int refused = left is [{ IsApart: true }, ..] ? 0 : await TryApplyAsync(left, count, through, cancellationToken);
-            if (refused == 0)
-            {
-                // What doesn't go into a transaction goes by itself, in its turn.
-                await RunAsync(left[0], cancellationToken);
-                left.RemoveAt(0);
-                left.RemoveAll(command => !IsKnown(command));
-                isRecorded = false;
-                continue;
-            }
-
-            count = refused > 0 ? refused : count;
-            isRecorded = refused < 0 || await TryApplyAsync(left, count, through, cancellationToken) < 0;
-            left.RemoveRange(0, isRecorded ? count : 0);
+            throw new CommandFailedException($"the cluster refuses FLUSHALL, with which a copy begins: {_cluster.Refusal}");
         }
+    }
 
+    /// <summary>Applies all that the other server did up to a position.</summary>
+    /// <exception cref="MigrationChangedException">Somebody else applies its changes, or has started over.</exception>
+    public async Task ApplyAsync(
+        IReadOnlyList<ReplayCommand> commands, string history, ReplayPosition through, CancellationToken cancellationToken)
+    {
+        _history = history;
+        await _replayer.ApplyAsync(commands, through, cancellationToken);
         Applied += commands.Count;
     }
 
-    /// <summary>Looks whether the record is still this follower's, while there is nothing to apply.</summary>
+    /// <summary>Checks that the record is still this follower's, while there is nothing to apply.</summary>
     /// <exception cref="MigrationChangedException">Somebody else has changed it.</exception>
     public async Task LookAsync(CancellationToken cancellationToken)
     {
-        Migration? now = await cluster.ReadAsync(cancellationToken);
+        Migration? now = await _cluster.ReadAsync(cancellationToken);
         if (now != Record)
         {
             throw new MigrationChangedException(now);
         }
     }
 
-    private bool IsKnown(FollowedCommand command)
+    /// <summary>Without a position the record says that a copy is in progress, so a follower that starts there copies everything.</summary>
+    async Task<ReplayOutcome> IReplayTarget.ApplyAsync(
+        IReadOnlyList<ReplayCommand> commands, ReplayPosition? after, CancellationToken cancellationToken)
     {
-        bool isKnown = !_unknown.Contains(command.Name);
-        if (!isKnown)
-        {
-            cluster.LeftOut.Add(command, "");
-        }
-
-        return isKnown;
+        MigrationState state = _interrupted ?? Record.State;
+        ReplayOutcome outcome = await WriteAsync(
+            commands,
+            record => after is not { } position ? record with { State = MigrationState.Copying } : record with
+            {
+                State = state,
+                Place = new ReplicationPlace(_history, position.Offset, position.Database).ToString(),
+                AppliedAtMs = _clock.GetUtcNow().ToUnixTimeMilliseconds(),
+            },
+            cancellationToken);
+        _interrupted = Record.State == state ? null : state;
+        return outcome;
     }
 
-    /// <summary>How many of the first commands can be one transaction: one that empties a database stands alone.</summary>
-    private static int CountTogether(List<FollowedCommand> commands)
+    Task<IReadOnlyList<RedisReply>> IReplayTarget.CallAsync(int database, IReadOnlyList<byte[][]> commands,
+        CancellationToken cancellationToken) =>
+        _cluster.CallAsync(database, commands, cancellationToken);
+
+    bool IReplayTarget.IsOwn(SourceKey key) => key == new SourceKey(0, Migration.Key) || key == new SourceKey(0, Migration.SwitchKey);
+
+    void IReplayTarget.CheckFailure(ReplayCommand command, string error)
     {
-        int next = commands.FindIndex(command => command.Empties);
-        return next < 0 ? commands.Count : Math.Max(next, 1);
+        // All keys of the cluster are copies, so none is lost by leaving it out.
     }
 
-    private async Task RunAsync(FollowedCommand command, CancellationToken cancellationToken)
+    private async Task<ReplayOutcome> WriteAsync(
+        IReadOnlyList<ReplayCommand> commands, Func<Migration, Migration> change, CancellationToken cancellationToken)
     {
-        if (await cluster.RunAsync(command, cancellationToken) is { } why && why.StartsWith("ERR unknown command", StringComparison.Ordinal))
-        {
-            _unknown.Add(command.Name);
-        }
-    }
-
-    private Task<int> TryApplyAsync(List<FollowedCommand> commands, int count, ReplicationPlace through, CancellationToken cancellationToken)
-    {
-        string place = (count == commands.Count ? through : through with { Offset = commands[count - 1].Through }).ToString();
-        return TryApplyAsync(commands[..count], record => record with { Place = place }, cancellationToken);
-    }
-
-    private async Task<int> TryApplyAsync(IReadOnlyList<FollowedCommand> commands, Func<Migration, Migration> change, CancellationToken cancellationToken)
-    {
-        Migration next = change(Record) with { Step = Record.Step + 1 };
-        int refused = await cluster.ApplyAsync(commands, next, cancellationToken);
-        Record = refused < 0 ? next : Record;
-        return refused;
+        Migration next = change(Record);
+        string names = string.Join(' ', (next.LeftOut?.Split(' ') ?? []).Union(_leftOut.Names).Take(MaxLeftOutNames));
+        next = next with { Step = Record.Step + 1, Missing = _leftOut.Missing.ToText(), LeftOut = names.Length > 0 ? names : null };
+        ReplayOutcome outcome = await _cluster.ApplyAsync(commands, next, cancellationToken);
+        Record = outcome.Replies is null ? Record : next;
+        return outcome;
     }
 }

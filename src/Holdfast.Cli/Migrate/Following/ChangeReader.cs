@@ -1,96 +1,92 @@
-using System.Globalization;
-using System.Text;
 using Holdfast.Cli.Redis;
-using Holdfast.Primitives;
+using Holdfast.Cli.Redis.Replay;
 
 namespace Holdfast.Cli.Migrate.Following;
 
 /// <summary>Reads the changes of a Redis from what it sends its replicas.</summary>
 /// <param name="spool">What it sends.</param>
-/// <param name="begins">Its place at the first byte.</param>
-/// <param name="clock">The time, for deadlines that are told as times to live.</param>
-/// <param name="leftOut">Takes what is no change that a cluster could have.</param>
-internal sealed class ChangeReader(Spool spool, long begins, TimeProvider clock, LeftOut leftOut)
+/// <param name="start">The position of the first byte.</param>
+/// <param name="clock">The time.</param>
+internal sealed class ChangeReader(Spool spool, ReplayPosition start, TimeProvider clock)
 {
-    /// <summary>Half of what a transaction may have, since some commands count for several operations.</summary>
-    private const int MostWords = 5_000;
+    /// <summary>Half of what a transaction may have, since some commands become several.</summary>
+    private const int MaxWords = 5_000;
 
-    private const long MostBytes = 8 * 1024 * 1024;
+    private const long MaxBytes = 8 * 1024 * 1024;
 
     private readonly RedisReader _input = new(spool, Timeout.InfiniteTimeSpan);
+    private readonly long _firstOffset = start.Offset;
     private Task<RedisReply>? _next;
-    private long _takenTo;
-    private int _database;
     private bool _isInTransaction;
-
-    /// <summary>How much later keys expire than the server said.</summary>
-    public required TimeSpan Later { get; init; }
 
     /// <summary>For how long the next change has waited.</summary>
     public TimeSpan Behind => spool.Age;
 
-    /// <summary>The server's place up to which all was given out.</summary>
-    public long Through => begins + _takenTo;
+    /// <summary>The position up to which all changes were returned.</summary>
+    public ReplayPosition Through { get; private set; } = start;
+
+    private bool HasMore => _next is { IsCompletedSuccessfully: true } || _input.HasBuffered || !spool.IsEmpty;
 
     /// <summary>
-    /// The changes that have come, as many as go into one transaction; what the server did as one change stays together as long as it fits. Empty when none
-    /// came for <paramref name="patience"/>.
+    /// The changes that have arrived, as many as fit into one transaction; a transaction of the server stays together if it fits. Empty
+    /// if none arrived within the timeout.
     /// </summary>
-    /// <exception cref="IOException">The server sends no more, and all that it sent was given out.</exception>
-    public async Task<IReadOnlyList<FollowedCommand>> TakeAsync(TimeSpan patience, CancellationToken cancellationToken)
+    /// <exception cref="IOException">The server sends no more, and all whole changes were returned.</exception>
+    public async Task<IReadOnlyList<ReplayCommand>> TakeAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var taken = new List<FollowedCommand>();
-        long words = 0;
-        long bytes = 0;
-        while (words < MostWords && bytes < MostBytes && (taken.Count == 0 || _isInTransaction || HasMore))
+        var taken = new List<ReplayCommand>();
+        (int Count, ReplayPosition Through) whole = (0, Through);
+        for ((long words, long bytes) = (0, 0); words < MaxWords && bytes < MaxBytes && (taken.Count == 0 || _isInTransaction || HasMore);)
         {
             _next ??= _input.ReadAsync(cancellationToken).AsTask();
-            if (taken.Count == 0 && !_next.IsCompleted && await Task.WhenAny(_next, Task.Delay(patience, clock, cancellationToken)) != _next)
+            if (taken.Count == 0 && !_next.IsCompleted && await Task.WhenAny(_next, Task.Delay(timeout, clock, cancellationToken)) != _next)
             {
                 break;
             }
 
-            RedisReply told = await _next;
-            _next = null;
-            _takenTo = _input.Taken;
-            foreach (FollowedCommand command in Read(told))
+            try
             {
-                taken.Add(command);
-                words += command.Words.Length;
-                bytes += command.Bytes;
+                await _next;
             }
+            catch (IOException) when (whole.Count > 0)
+            {
+                // The server may be lost for good, so what it sent whole is kept. The next call throws.
+                Through = whole.Through;
+                return taken[..whole.Count];
+            }
+
+            ReplayCommand? command = Read(await _next);
+            _next = null;
+            taken.AddRange(command is null ? [] : [command]);
+            (words, bytes) = (words + (command?.Words.Length ?? 0), bytes + (command?.Bytes ?? 0));
+            whole = _isInTransaction ? whole : (taken.Count, Through);
         }
 
         return taken;
     }
 
-    private bool HasMore => _next is { IsCompletedSuccessfully: true } || _input.HasBuffered || !spool.IsEmpty;
-
-    /// <summary>The changes that a command makes.</summary>
-    private IEnumerable<FollowedCommand> Read(RedisReply told)
+    /// <summary>Advances over a command; returns it if it is a change.</summary>
+    private ReplayCommand? Read(RedisReply sent)
     {
-        byte[][] words = [.. told.Items.Select(word => word.Bytes!)];
-        string name = words.Length == 0 ? "" : Encoding.ASCII.GetString(words[0]).ToUpperInvariant();
-        switch (name)
+        Through = Through with { Offset = _firstOffset + _input.Taken };
+        if (sent.Items.Count == 0)
         {
-            case "" or "PING" or "REPLCONF":
-                return [];
-            case "MULTI" or "EXEC":
-                _isInTransaction = name == "MULTI";
-                return [];
-            case "SELECT":
-                _database = int.Parse(words[1], CultureInfo.InvariantCulture);
-                return [];
-            default:
-                int database = name == "FLUSHALL" ? 0 : _database;
-                FollowedCommand[] commands = [.. NewerCommands.Split(words).Select(command => new FollowedCommand(LaterDeadlines.In(command, Later, clock.GetUtcNow()), database, Through))];
-                if (database < KeyDatabase.Count)
-                {
-                    return commands;
-                }
+            return null;
+        }
 
-                leftOut.Add(commands[0], $"there are {KeyDatabase.Count} databases");
-                return [];
+        var command = new ReplayCommand([.. sent.Items.Select(word => word.Bytes!)], Through.Database) { After = Through };
+        switch (command.Name)
+        {
+            case "PING" or "REPLCONF":
+                return null;
+            case "MULTI" or "EXEC":
+                _isInTransaction = command.Name == "MULTI";
+                return null;
+            case "SELECT":
+                Through = Through with { Database = (int)sent.Items[1].Number };
+                return null;
+            default:
+                return command;
         }
     }
 }

@@ -1,6 +1,5 @@
-using System.Text;
-using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Redis;
+using Holdfast.Cli.Redis.Replay;
 using Holdfast.Client;
 
 namespace Holdfast.Cli.Migrate.Following;
@@ -22,12 +21,13 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
 
     private RedisLink? _link;
     private byte[]? _watched;
+    private bool _isWatching;
 
     /// <summary>Why the cluster takes nothing at the moment; null while it does.</summary>
     public string? Trouble { get; private set; }
 
-    /// <summary>What the cluster didn't take.</summary>
-    public LeftOut LeftOut { get; } = new();
+    /// <summary>The error of the last transaction that was refused.</summary>
+    public string Refusal { get; private set; } = "";
 
     /// <summary>The record as it is now, which the next <see cref="ApplyAsync"/> expects.</summary>
     /// <exception cref="IOException">No node could be reached.</exception>
@@ -53,9 +53,8 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
     }
 
     /// <summary>Applies commands as one change, and with them the new record; it waits for as long as the cluster takes nothing.</summary>
-    /// <returns>-1; or, when nothing was applied, which command can't be part of a transaction.</returns>
     /// <exception cref="MigrationChangedException">Somebody has changed the record; nothing was applied.</exception>
-    public async Task<int> ApplyAsync(IReadOnlyList<FollowedCommand> commands, Migration next, CancellationToken cancellationToken)
+    public async Task<ReplayOutcome> ApplyAsync(IReadOnlyList<ReplayCommand> commands, Migration next, CancellationToken cancellationToken)
     {
         byte[] record = next.ToBytes();
         byte[]? before = _watched;
@@ -63,12 +62,12 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
         {
             try
             {
-                if (_link is null)
+                if (_link is null || !_isWatching)
                 {
                     await ReadAsync(cancellationToken);
                     if (_watched.AsSpan().SequenceEqual(record))
                     {
-                        return -1;
+                        return new ReplayOutcome([]);
                     }
                 }
 
@@ -77,11 +76,11 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
                     throw new MigrationChangedException(_watched is null ? null : Migration.Parse(_watched));
                 }
 
-                int refused = await TryApplyAsync(_link!, commands, record, cancellationToken);
+                ReplayOutcome outcome = await TryApplyAsync(_link!, commands, record, cancellationToken);
                 Trouble = null;
-                if (refused >= 0 || _watched.AsSpan().SequenceEqual(record))
+                if (outcome.Replies is null || _watched.AsSpan().SequenceEqual(record))
                 {
-                    return refused;
+                    return outcome;
                 }
             }
             catch (Exception failure) when (failure is IOException or RedisErrorException)
@@ -92,30 +91,19 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
         }
     }
 
-    /// <summary>Carries out a command by itself: one that is too large for a transaction, or isn't allowed there.</summary>
-    /// <returns>Why the cluster didn't do it; null when it did.</returns>
-    public async Task<string?> RunAsync(FollowedCommand command, CancellationToken cancellationToken)
+    /// <summary>Runs commands outside a transaction, at least once; it waits for as long as the cluster takes nothing.</summary>
+    public async Task<IReadOnlyList<RedisReply>> CallAsync(
+        int database, IReadOnlyList<byte[][]> commands, CancellationToken cancellationToken)
     {
         while (true)
         {
             try
             {
                 _link ??= await RedisLink.OpenAsync(options, cancellationToken);
-                (await _link.CallAsync(["SELECT", command.Database], cancellationToken)).OrThrow();
-                RedisReply reply = await _link.CallAsync(command.Words, cancellationToken);
-                (await _link.CallAsync(["SELECT", 0], cancellationToken)).OrThrow();
+                IReadOnlyList<RedisReply> replies = await _link.CallInAsync(database, commands, cancellationToken);
+                replies.FirstOrDefault(IsPassing)?.OrThrow();
                 Trouble = null;
-                if (IsPassing(reply))
-                {
-                    throw new RedisErrorException(reply.Text!);
-                }
-
-                if (reply.IsError)
-                {
-                    LeftOut.Add(command, reply.Text!);
-                }
-
-                return reply.IsError ? reply.Text : null;
+                return replies;
             }
             catch (Exception failure) when (failure is IOException or RedisErrorException)
             {
@@ -129,7 +117,7 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
     {
         if (_link is { } link)
         {
-            _link = null;
+            (_link, _isWatching) = (null, false);
             await link.DisposeAsync();
         }
     }
@@ -141,12 +129,13 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
         await Task.Delay(Pause, clock, cancellationToken);
     }
 
-    private async Task<int> TryApplyAsync(RedisLink link, IReadOnlyList<FollowedCommand> commands, byte[] record, CancellationToken cancellationToken)
+    private async Task<ReplayOutcome> TryApplyAsync(
+        RedisLink link, IReadOnlyList<ReplayCommand> commands, byte[] record, CancellationToken cancellationToken)
     {
         var transaction = new RedisTransaction(link);
-        foreach (FollowedCommand command in commands)
+        foreach (ReplayCommand command in commands)
         {
-            transaction.Add(command.Database, command.Words);
+            command.AddTo(transaction);
         }
 
         transaction.Add(0, ["SET", Migration.Key, record]);
@@ -155,27 +144,20 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
         await link.SendAsync(cancellationToken);
         TransactionOutcome outcome = await transaction.ReadAsync(cancellationToken);
         await ReadWatchedAsync(link, cancellationToken);
-        if (outcome.Refused is var (refused, why))
+        if ((outcome.Refused?.Error ?? outcome.Exec) is not { IsError: true } error)
         {
-            // The record alone is refused only for a time.
-            return IsPassing(why) || refused == commands.Count ? throw new RedisErrorException(why.Text!) : refused;
+            return new ReplayOutcome(outcome.Replies);
         }
 
-        outcome.Exec.OrThrow();
-        foreach ((FollowedCommand command, RedisReply reply) in commands.Zip(outcome.Replies))
-        {
-            if (reply.IsError)
-            {
-                LeftOut.Add(command, reply.Text!);
-            }
-        }
-
-        return -1;
+        // The record alone is refused only for a time.
+        Refusal = IsPassing(error) || commands.Count == 0 ? throw new RedisErrorException(error.Text!) : error.Text!;
+        return new ReplayOutcome(null, outcome.Refused is var (index, _) && index < commands.Count ? index : commands.Count / 2);
     }
 
     /// <summary>Whether it may be tried again: what clients of Redis do by themselves, and what the record tells the end of.</summary>
     private static bool IsPassing(RedisReply reply) =>
-        reply.IsError && new RedisErrorException(reply.Text!).Code is "LOADING" or "TRYAGAIN" or "CLUSTERDOWN" or "OOM" or "UNKNOWN" or "EXECABORT";
+        reply.IsError && (reply.Text!.Contains("disk-full", StringComparison.Ordinal)
+            || new RedisErrorException(reply.Text).Code is "LOADING" or "TRYAGAIN" or "CLUSTERDOWN" or "OOM" or "UNKNOWN" or "EXECABORT");
 
     private static void AddWatch(RedisLink link)
     {
@@ -187,5 +169,6 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
     {
         (await link.ReadAsync(cancellationToken)).OrThrow();
         _watched = (await link.ReadAsync(cancellationToken)).OrThrow().Bytes;
+        _isWatching = true;
     }
 }

@@ -1,7 +1,9 @@
 using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Cli.Hosting;
+using Holdfast.Cli.Pairs;
 using Holdfast.Cli.Redis;
+using Holdfast.Cli.Redis.Replay;
 using Holdfast.Client;
 
 namespace Holdfast.Cli.Migrate.Following;
@@ -16,31 +18,39 @@ internal sealed class RedisFollower(CliHost host, IHoldfastClient client, Holdfa
 
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
 
-    /// <summary>A copy says as often that it goes on, and is given up when it said nothing for three times as long.</summary>
-    private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(5);
+    /// <summary>An idle follower stores its place this often, so that it can resume after a break.</summary>
+    private static readonly TimeSpan IdleRefresh = TimeSpan.FromMinutes(10);
+
+    /// <summary>A connection that fails sooner after a copy than this counts as failed, since each copy makes the server fork.</summary>
+    private static readonly TimeSpan Stable = TimeSpan.FromSeconds(10);
 
     private readonly FollowedCluster _cluster = new(options, host.Clock);
     private readonly FollowedServer _server = new(server, options, client);
-    private string? _trouble;
+    private readonly LeftOut _leftOut = new(voice.Say);
+    private readonly Backoff _backoff = new(TimeSpan.FromSeconds(60));
+    private bool _wasHealthy;
     private long _looked;
+
+    private long NowMs => host.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Follows until clients have switched.</summary>
     /// <param name="replace">Whether a cluster that has other keys may lose them.</param>
     /// <param name="cancellationToken">Ends it; it can go on later.</param>
     public async Task RunAsync(bool replace, CancellationToken cancellationToken)
     {
-        var applier = new ChangeApplier(_cluster, await BeginAsync(replace, cancellationToken));
+        var applier = new ChangeApplier(_cluster, await BeginAsync(replace, cancellationToken), _leftOut, host.Clock);
+        _leftOut.Missing.Load(applier.Record.Missing);
         try
         {
             while (applier.Record.State != MigrationState.Switched)
             {
                 try
                 {
-                    await using ReplicationLink link = await _server.FollowAsync(applier.Record, cancellationToken);
-                    _trouble = null;
+                    await using ReplicationLink link = await _server.FollowAsync(applier.Record, NowMs, cancellationToken);
                     await FollowAsync(link, applier, cancellationToken);
                 }
-                catch (Exception lost) when (lost is IOException || (lost is HoldfastException refusal && refusal.Code.Row().IsPassing))
+                catch (Exception lost) when (lost is IOException or RedisErrorException
+                    || (lost is HoldfastException refusal && refusal.Code.Row().IsPassing))
                 {
                     await AwaitServerAsync(applier, lost.Message, cancellationToken);
                 }
@@ -54,7 +64,7 @@ internal sealed class RedisFollower(CliHost host, IHoldfastClient client, Holdfa
         }
         finally
         {
-            foreach (string line in _cluster.LeftOut.Lines)
+            foreach (string line in _leftOut.Lines)
             {
                 voice.Say(line);
             }
@@ -72,7 +82,7 @@ internal sealed class RedisFollower(CliHost host, IHoldfastClient client, Holdfa
         {
             // It is another's while it goes on.
             voice.Say("a copy was begun before: looks whether it goes on");
-            await Task.Delay(Heartbeat * 3, host.Clock, cancellationToken);
+            await Task.Delay(RedisCopy.Heartbeat * 3, host.Clock, cancellationToken);
             if (await _cluster.ReadAsync(cancellationToken) is { } later && later.Step != known.Step)
             {
                 throw new CommandFailedException($"another follower copies {later.From} at the moment");
@@ -113,25 +123,25 @@ internal sealed class RedisFollower(CliHost host, IHoldfastClient client, Holdfa
         Task receiving = link.ReceiveAsync(spool, () => Volatile.Read(ref applied), over.Token);
         try
         {
+            ReplicationPlace start = link.Place;
             if (dump is not null)
             {
-                // What the cluster had is deleted only once all that replaces it is here.
-                dump.Position = 0;
-                await applier.SetAsync(record => record with { State = MigrationState.Copying }, cancellationToken);
-                await applier.ApplyAsync([new FollowedCommand(["FLUSHALL"], 0, 0)], link.Place, cancellationToken);
-                await CopyAsync(dump, applier, link.Place, cancellationToken);
+                start = await CopyAsync(dump, applier, start, cancellationToken);
             }
             else
             {
-                await applier.SetAsync(record => record with { State = MigrationState.Following }, cancellationToken);
+                await applier.SetAsync(
+                    record => record with { State = MigrationState.Following, Place = start.ToString() }, cancellationToken);
                 voice.Say($"follows {server} from where it was");
             }
 
-            var changes = new ChangeReader(spool, link.Place.Offset, host.Clock, _cluster.LeftOut) { Later = Later };
+            var changes = new ChangeReader(spool, start.Position, host.Clock);
+            long began = host.Clock.GetTimestamp();
             while (applier.Record.State != MigrationState.Switched)
             {
-                await StepAsync(changes, applier, link.Place.History, cancellationToken);
-                Volatile.Write(ref applied, changes.Through);
+                await StepAsync(changes, applier, start.History, cancellationToken);
+                _wasHealthy = dump is null || host.Clock.GetElapsedTime(began) > Stable;
+                Volatile.Write(ref applied, changes.Through.Offset);
                 voice.Show(_cluster.Trouble is { } trouble ? $"waits: {trouble}"
                     : string.Create(CultureInfo.InvariantCulture, $"{applier.Applied:N0} changes, {spool.Age.TotalSeconds:0.0} s behind"));
             }
@@ -145,36 +155,39 @@ internal sealed class RedisFollower(CliHost host, IHoldfastClient client, Holdfa
 
     private Switchover SwitchoverOf(ChangeApplier applier) => new(host, client, options, server, applier, voice);
 
-    /// <summary>Waits before it tries again, unless somebody has decided that the server is lost.</summary>
+    /// <summary>Waits before the next attempt, unless somebody decides that the server is lost.</summary>
     private async Task AwaitServerAsync(ChangeApplier applier, string why, CancellationToken cancellationToken)
     {
-        if (why != _trouble)
+        if (_wasHealthy)
         {
-            voice.Say($"{why}; tries again");
-            _trouble = why;
+            _backoff.Reset();
+            _wasHealthy = false;
         }
 
-        await Task.Delay(Look, host.Clock, cancellationToken);
-        if (await SwitchRequest.TakeAsync(client, cancellationToken) is not { } request)
+        TimeSpan delay = _backoff.Next();
+        voice.Say(string.Create(CultureInfo.InvariantCulture, $"{why}; tries again in {delay.TotalSeconds:0} s"));
+        for (; delay > TimeSpan.Zero; delay -= Look)
         {
+            await Task.Delay(Look, host.Clock, cancellationToken);
+            if (await SwitchRequest.TakeAsync(client, cancellationToken) is not { } request)
+            {
+                continue;
+            }
+
+            string note = $"{why}; when that server is lost, --lost goes on with what the cluster has";
+            await (request.Hold == TimeSpan.Zero && applier.Record.State != MigrationState.Copying
+                ? SwitchoverOf(applier).RunAloneAsync(why, cancellationToken)
+                : applier.SetAsync(record => record with { Note = note }, cancellationToken));
             return;
         }
-
-        if (request.Hold == TimeSpan.Zero && applier.Record.State != MigrationState.Copying)
-        {
-            await SwitchoverOf(applier).RunAloneAsync(why, cancellationToken);
-            return;
-        }
-
-        await applier.SetAsync(record => record with { Note = $"{why}; when that server is lost, --lost goes on with what the cluster has" }, cancellationToken);
     }
 
     private async Task StepAsync(ChangeReader changes, ChangeApplier applier, string history, CancellationToken cancellationToken)
     {
-        IReadOnlyList<FollowedCommand> commands = await changes.TakeAsync(Look, cancellationToken);
-        if (commands.Count > 0)
+        IReadOnlyList<ReplayCommand> commands = await changes.TakeAsync(Look, cancellationToken);
+        if (commands.Count > 0 || NowMs - applier.Record.AppliedAtMs > IdleRefresh.TotalMilliseconds)
         {
-            await applier.ApplyAsync(commands, new ReplicationPlace(history, changes.Through), cancellationToken);
+            await applier.ApplyAsync(commands, history, changes.Through, cancellationToken);
         }
         else
         {
@@ -191,49 +204,26 @@ internal sealed class RedisFollower(CliHost host, IHoldfastClient client, Holdfa
         }
     }
 
-    /// <summary>Puts the dump into the cluster, while others can see that somebody is at it.</summary>
-    private async Task CopyAsync(Stream dump, ChangeApplier applier, ReplicationPlace place, CancellationToken cancellationToken)
+    /// <summary>Replaces what the cluster has by the dump. Returns where the changes after it begin.</summary>
+    private async Task<ReplicationPlace> CopyAsync(
+        Stream dump, ChangeApplier applier, ReplicationPlace place, CancellationToken cancellationToken)
     {
-        long began = host.Clock.GetTimestamp();
-        var copy = new RedisCopy(client, host.Clock);
-        using var lost = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task<long> copying = copy.RunAsync(dump, Later, keys => voice.Show(string.Create(CultureInfo.InvariantCulture, $"copies: {keys:N0} keys")), lost.Token);
-        try
-        {
-            while (await Task.WhenAny(copying, Task.Delay(Heartbeat, host.Clock, cancellationToken)) != copying)
-            {
-                await applier.SetAsync(record => record, cancellationToken);
-            }
-        }
-        catch
-        {
-            await lost.CancelAsync();
-            await ((Task)copying).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw;
-        }
-
-        long copied = await copying;
-        await CopyFunctionsAsync(cancellationToken);
-        await applier.SetAsync(record => record with { State = MigrationState.Following, Place = place.ToString() }, cancellationToken);
+        (long began, long beganMs) = (host.Clock.GetTimestamp(), NowMs);
+        DumpSummary summary = await RedisCopy.CheckAsync(dump, cancellationToken);
+        await _server.CheckDumpAsync(applier.Record, place.History, summary.Keys, cancellationToken);
+        var copy = new RedisCopy(client, _cluster, _leftOut, voice, host.Clock);
+        long copied = await copy.RunAsync(dump, summary, applier, cancellationToken);
+        place = place with { Database = summary.StreamDatabase };
+        await applier.SetAsync(
+            record => record with { State = MigrationState.Following, Place = place.ToString(), AppliedAtMs = beganMs }, cancellationToken);
         string seconds = host.Clock.GetElapsedTime(began).TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         voice.Say(string.Create(CultureInfo.InvariantCulture, $"copied {copied:N0} keys in {seconds} s; follows {server}"));
-        if (!copy.LeftOut.IsEmpty)
+        if (!copy.Unknown.IsEmpty)
         {
-            voice.Say($"left out what a cluster doesn't have: {copy.LeftOut}");
+            voice.Say($"left out what a cluster doesn't have: {copy.Unknown}");
         }
-    }
 
-    private async Task CopyFunctionsAsync(CancellationToken cancellationToken)
-    {
-        await using RedisLink link = await RedisLink.OpenAsync(server, options, cancellationToken);
-        RedisReply libraries = await link.CallAsync(["FUNCTION", "LIST", "WITHCODE"], cancellationToken);
-        await _cluster.RunAsync(new FollowedCommand(["FUNCTION", "FLUSH"], 0, 0), cancellationToken);
-        foreach (RedisReply library in libraries.Items)
-        {
-            // A list of names, each with its value.
-            int code = library.Items.Index().First(item => item.Item.Text == "library_code").Index + 1;
-            await _cluster.RunAsync(new FollowedCommand(["FUNCTION", "LOAD", "REPLACE", library.Items[code].Bytes!], 0, 0), cancellationToken);
-        }
+        return place;
     }
 
     private static FileStream TemporaryFile() => new(

@@ -13,6 +13,10 @@ namespace Holdfast.Cli.Migrate.Following;
 internal sealed class ReplicationLink : IAsyncDisposable
 {
     private const int HistoryLength = 40;
+
+    /// <summary>The newest Valkey whose dumps can be read.</summary>
+    private const string ValkeyVersion = "9.1.0";
+
     private const int PieceBytes = 256 * 1024;
 
     /// <summary>A Redis tells its replicas something every ten seconds, unless it was set otherwise.</summary>
@@ -38,21 +42,31 @@ internal sealed class ReplicationLink : IAsyncDisposable
         {
             // Without a port of its own, nobody takes it for a server that could become the master. Old versions know no capabilities.
             await link.CallAsync(["REPLCONF", "capa", "eof", "capa", "psync2"], cancellationToken);
+
+            // Valkey dumps in an older format for a replica of unknown version, and fails if a value doesn't fit it. Redis refuses this.
+            await link.CallAsync(["REPLCONF", "version", ValkeyVersion], cancellationToken);
             link.Add("PSYNC", after.History, after.Offset + 1);
             await link.SendAsync(cancellationToken);
             string[] reply = Encoding.ASCII.GetString(await ReadAnswerAsync(link.Input, cancellationToken)).Split(' ');
             return reply switch
             {
                 ["+FULLRESYNC", { Length: HistoryLength } history, { } offset] when long.TryParse(offset, NumberStyles.None, CultureInfo.InvariantCulture, out long bytes) =>
-                    new ReplicationLink(link, new ReplicationPlace(history, bytes), isWhole: true),
+                    new ReplicationLink(link, new ReplicationPlace(history, bytes, Database: 0), isWhole: true),
 
                 // The history has another name when another server became the master.
                 ["+CONTINUE", { Length: HistoryLength } history] => new ReplicationLink(link, after with { History = history }, isWhole: false),
                 ["+CONTINUE", ..] => new ReplicationLink(link, after, isWhole: false),
-                ["-NOMASTERLINK" or "-LOADING" or "-BUSY", ..] => throw new IOException($"{address} can't serve replicas yet: {string.Join(' ', reply)[1..]}"),
+                ["-NOMASTERLINK" or "-LOADING" or "-BUSY" or "-MASTERDOWN" or "-MISCONF" or "-TRYAGAIN", ..]
+                    or ["-ERR", "BGSAVE" or "max", ..] =>
+                    throw new IOException($"{address} can't serve replicas yet: {string.Join(' ', reply)[1..]}"),
                 _ => throw new CommandFailedException(
                     $"{address} doesn't let it follow (PSYNC): {string.Join(' ', reply).TrimStart('-')}; copy it with 'redis-cli --rdb dump.rdb' and 'holdfast import dump.rdb', or ask for the right to PSYNC"),
             };
+        }
+        catch (EndOfStreamException closed)
+        {
+            await link.DisposeAsync();
+            throw new IOException($"{address} closed the connection in reply to PSYNC; see its log", closed);
         }
         catch
         {
@@ -64,6 +78,18 @@ internal sealed class ReplicationLink : IAsyncDisposable
     /// <summary>Receives the dump that comes first.</summary>
     /// <exception cref="IOException">The connection was lost.</exception>
     public async Task ReceiveDumpAsync(Stream dump, Action<long> progress, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ReadDumpAsync(dump, progress, cancellationToken);
+        }
+        catch (IOException lost)
+        {
+            throw new IOException($"the dump of {_link.Name} broke off after {dump.Position} bytes ({lost.Message}); see its log", lost);
+        }
+    }
+
+    private async Task ReadDumpAsync(Stream dump, Action<long> progress, CancellationToken cancellationToken)
     {
         string head = Encoding.ASCII.GetString(await ReadAnswerAsync(_link.Input, cancellationToken));
         if (head.StartsWith("$EOF:", StringComparison.Ordinal) && head.Length == "$EOF:".Length + HistoryLength)
@@ -105,7 +131,7 @@ internal sealed class ReplicationLink : IAsyncDisposable
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException)
         {
-            spool.End(failure);
+            spool.End(new IOException($"lost the connection to {_link.Name}: {failure.Message}", failure));
         }
         finally
         {

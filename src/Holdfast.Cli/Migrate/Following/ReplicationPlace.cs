@@ -1,20 +1,28 @@
 using System.Globalization;
+using Holdfast.Cli.Redis.Replay;
 
 namespace Holdfast.Cli.Migrate.Following;
 
-/// <summary>Where in a Redis' changes something is.</summary>
-/// <param name="History">The name of the changes' history (<c>master_replid</c>); <c>?</c> for none.</param>
-/// <param name="Offset">How many bytes of it are behind.</param>
-internal readonly record struct ReplicationPlace(string History, long Offset)
+/// <summary>A position in the replication stream of a Redis.</summary>
+/// <param name="History">The replication ID (<c>master_replid</c>); <c>?</c> for none.</param>
+/// <param name="Offset">How many bytes of the stream precede it.</param>
+/// <param name="Database">The selected database, which a Redis doesn't repeat after a reconnect; -1 if it is unknown.</param>
+internal readonly record struct ReplicationPlace(string History, long Offset, int Database)
 {
-    /// <summary>What is asked from when there is nothing to go on with.</summary>
-    public static ReplicationPlace None { get; } = new("?", -2);
+    /// <summary>Requests a full copy.</summary>
+    public static ReplicationPlace None { get; } = new("?", -2, -1);
 
-    /// <summary>Reads what <see cref="ToString"/> gives; <see cref="None"/> when it is something else.</summary>
+    public ReplayPosition Position => new(Offset, Database);
+
+    /// <summary>
+    /// Reads the result of <see cref="ToString"/>, which lacks the database in older versions; otherwise <see cref="None"/>.
+    /// </summary>
     public static ReplicationPlace Parse(string text) =>
-        text.Split(':') is [{ Length: 40 } history, { } offset] && long.TryParse(offset, NumberStyles.None, CultureInfo.InvariantCulture, out long bytes)
-            ? new ReplicationPlace(history, bytes)
+        text.Split(':') is [{ Length: 40 } history, { } offset, .. var rest]
+            && long.TryParse(offset, NumberStyles.None, CultureInfo.InvariantCulture, out long bytes)
+            ? new(history, bytes,
+                rest is [var number] && int.TryParse(number, CultureInfo.InvariantCulture, out int database) ? database : -1)
             : None;
 
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{History}:{Offset}");
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{History}:{Offset}:{Database}");
 }

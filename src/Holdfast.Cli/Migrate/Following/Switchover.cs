@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Migrate.Changes;
 using Holdfast.Cli.Redis;
+using Holdfast.Cli.Redis.Replay;
 using Holdfast.Client;
 
 namespace Holdfast.Cli.Migrate.Following;
@@ -57,7 +58,7 @@ internal sealed class Switchover(CliHost host, IHoldfastClient client, HoldfastC
         long end = await WritePause.BeginAsync(writer, (long)hold.TotalMilliseconds, cancellationToken);
         try
         {
-            while (changes.Through < end)
+            while (changes.Through.Offset < end)
             {
                 if (host.Clock.GetElapsedTime(began) > Patience)
                 {
@@ -67,7 +68,8 @@ internal sealed class Switchover(CliHost host, IHoldfastClient client, HoldfastC
                 await TakeAsync(changes, history, TimeSpan.FromMilliseconds(100), cancellationToken);
             }
 
-            await EndAsync(new ReplicationPlace(history, changes.Through), began, writer.Name, cancellationToken);
+            await EndAsync(
+                new ReplicationPlace(history, changes.Through.Offset, changes.Through.Database), began, writer.Name, cancellationToken);
         }
         catch
         {
@@ -91,10 +93,10 @@ internal sealed class Switchover(CliHost host, IHoldfastClient client, HoldfastC
 
     private async Task<int> TakeAsync(ChangeReader changes, string history, TimeSpan patience, CancellationToken cancellationToken)
     {
-        IReadOnlyList<FollowedCommand> commands = await changes.TakeAsync(patience, cancellationToken);
+        IReadOnlyList<ReplayCommand> commands = await changes.TakeAsync(patience, cancellationToken);
         if (commands.Count > 0)
         {
-            await applier.ApplyAsync(commands, new ReplicationPlace(history, changes.Through), cancellationToken);
+            await applier.ApplyAsync(commands, history, changes.Through, cancellationToken);
         }
 
         return commands.Count;

@@ -2,7 +2,7 @@ using Holdfast.Cli.Input;
 
 namespace Holdfast.Cli.Pairs.Commands;
 
-/// <summary>Commands that are carried out as one change: some, of one database.</summary>
+/// <summary>Commands that are carried out as one change: in a script, those of one database.</summary>
 internal sealed class CommandBatch
 {
     /// <summary>A transaction has at most 10,000 operations, and MSET has several.</summary>
@@ -15,24 +15,21 @@ internal sealed class CommandBatch
 
     public IReadOnlyList<FileCommand> Commands => _commands;
 
-    public int Database => _commands[0].Database;
-
-    /// <summary>The line behind it.</summary>
-    public long Next => _commands[^1].Next;
+    private int Database => _commands[0].Database;
 
     /// <summary>Puts commands into batches. Those above a line that can't be read come before its exception.</summary>
-    public static async IAsyncEnumerable<CommandBatch> AllAsync(IAsyncEnumerable<FileCommand> commands)
+    public static async IAsyncEnumerable<CommandBatch> AllAsync(IAsyncEnumerable<FileCommand> commands, bool mixesDatabases)
     {
         var batch = new CommandBatch();
         BadLineException? bad = null;
         await using IAsyncEnumerator<FileCommand> source = commands.GetAsyncEnumerator();
         while (await HasNextAsync())
         {
-            if (!batch.TryAdd(source.Current))
+            if (!batch.TryAdd(source.Current, mixesDatabases))
             {
                 yield return batch;
                 batch = new CommandBatch();
-                batch.TryAdd(source.Current);
+                batch.TryAdd(source.Current, mixesDatabases);
             }
         }
 
@@ -61,9 +58,10 @@ internal sealed class CommandBatch
     }
 
     /// <summary>Adds a command, if the batch still takes it.</summary>
-    private bool TryAdd(FileCommand command)
+    private bool TryAdd(FileCommand command, bool mixesDatabases)
     {
-        bool fits = _commands.Count == 0 || (_commands.Count < MostCommands && _bytes + command.Bytes <= MostBytes && command.Database == Database);
+        bool fits = _commands.Count == 0
+            || (_commands.Count < MostCommands && _bytes + command.Bytes <= MostBytes && (mixesDatabases || command.Database == Database));
         if (fits)
         {
             _commands.Add(command);
@@ -71,14 +69,5 @@ internal sealed class CommandBatch
         }
 
         return fits;
-    }
-
-    /// <summary>Takes the first commands out, as a batch of their own.</summary>
-    public CommandBatch Split(int count)
-    {
-        var first = new CommandBatch();
-        first._commands.AddRange(_commands.Take(count));
-        _commands.RemoveRange(0, count);
-        return first;
     }
 }

@@ -4,10 +4,23 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Cli.Input;
-using Holdfast.Cli.Redis;
+using Holdfast.Cli.Redis.Replay;
 using Holdfast.Primitives;
 
 namespace Holdfast.Cli.Pairs.Commands;
+
+/// <summary>Who wrote a file of commands.</summary>
+internal enum CommandFileKind
+{
+    /// <summary>A person or a program. The commands run as they are.</summary>
+    Script,
+
+    /// <summary>It begins as an append-only file does, but a program may have written it.</summary>
+    LikeAppendOnly,
+
+    /// <summary>A Redis.</summary>
+    AppendOnly,
+}
 
 /// <summary>
 /// The commands of a file that people keep for <c>redis-cli</c>, or of an append-only file. What a connection would remember is worked out here: the database, and commands
@@ -29,12 +42,24 @@ internal sealed class CommandFile(PipeReader text, long firstLine, string head, 
     /// </summary>
     public byte[] Mark { get; private set; } = [];
 
+    public CommandFileKind Kind { get; init; }
+
+    private bool IsLog => Kind != CommandFileKind.Script;
+
     /// <summary>Reads as far as it takes to know the mark; nothing can be read after that.</summary>
     /// <exception cref="BadLineException">Something is no command.</exception>
     public async Task<byte[]> FindMarkAsync(CancellationToken cancellationToken)
     {
         await using IAsyncEnumerator<FileCommand> commands = ReadAsync(fromLine: 1, cancellationToken).GetAsyncEnumerator(cancellationToken);
-        await commands.MoveNextAsync();
+        try
+        {
+            await commands.MoveNextAsync();
+        }
+        catch (BadLineException cut) when (cut.IsAtEnd)
+        {
+            // What precedes the commands is still imported.
+        }
+
         return Mark;
     }
 
@@ -42,7 +67,7 @@ internal sealed class CommandFile(PipeReader text, long firstLine, string head, 
     /// <exception cref="BadLineException">Something is no command.</exception>
     public async IAsyncEnumerable<FileCommand> ReadAsync(long fromLine, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var reader = new CommandReader(text, firstLine, fromLine);
+        var reader = new CommandReader(text, firstLine, fromLine, IsLog);
         int database = 0;
         long began = 0;
         List<FileCommand>? transaction = null;
@@ -70,12 +95,14 @@ internal sealed class CommandFile(PipeReader text, long firstLine, string head, 
 
                     transaction = null;
                     break;
-                case var name when CommandNames.IsLeftOut(name):
+                case var name when CommandNames.IsLeftOut(name) && !(IsLog && name is "FUNCTION" or "XNACK"):
                     unknown.Add(name);
                     break;
                 default:
                     Mark = Mark.Length > 0 ? Mark : MarkOf(command);
-                    command = ReplicatedStreams.Split(command.Name, command.Words) is [var plain] && plain != command.Words ? new FileCommand([.. plain], command.Line, command.Next) : command;
+                    command = !IsLog && ReplicatedStreams.Split(command.Name, command.Words) is [var plain] && plain != command.Words
+                        ? new FileCommand(plain, command.Line, command.Next)
+                        : command;
                     command = command with { Database = command.Name == "FLUSHALL" ? 0 : database };
                     transaction?.Add(command);
                     if (transaction is null && !isAbove)
@@ -89,12 +116,14 @@ internal sealed class CommandFile(PipeReader text, long firstLine, string head, 
 
         if (transaction is not null)
         {
-            throw new BadLineException(began, "no EXEC follows this MULTI, so what stands behind it was not carried out");
+            throw new BadLineException(began,
+                "no EXEC follows this MULTI, so what stands behind it was not carried out") { IsAtEnd = true };
         }
     }
 
-    private static int? DatabaseOf(FileCommand select) =>
-        select.Words.Length == 2 && int.TryParse(select.Words[1], NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number < KeyDatabase.Count ? number : null;
+    private int? DatabaseOf(FileCommand select) =>
+        select.Words.Length == 2 && int.TryParse(select.Words[1], NumberStyles.None, CultureInfo.InvariantCulture, out int number)
+            && (IsLog || number < KeyDatabase.Count) ? number : null;
 
     private byte[] MarkOf(FileCommand first)
     {

@@ -20,10 +20,14 @@ internal static class CommandNames
     /// <summary>Those that stand alone on a line.</summary>
     private static readonly FrozenSet<string> Alone = Set("MULTI EXEC DISCARD FLUSHALL FLUSHDB PING QUIT");
 
-    /// <summary>They are about the connection that they are sent on, or about what there is none of here: functions, what XADD IDMP remembers, and deadlines of hash fields.</summary>
+    /// <summary>
+    /// They are about the connection that they are sent on, or about what there is none of here: functions, what XADD IDMP remembers,
+    /// deadlines of hash fields, arrays and vector sets.
+    /// </summary>
     private static readonly FrozenSet<string> WithoutUse = Set("""
         AUTH HELLO CLIENT RESET QUIT EXIT PING ECHO WATCH UNWATCH READONLY READWRITE ASKING MONITOR SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE
         FUNCTION SCRIPT XCFGSET XIDMPRECORD XNACK HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HPERSIST
+        ARSET ARMSET ARDEL ARDELRANGE ARINSERT ARRING ARSEEK VADD VREM VSETATTR
         """);
 
     /// <summary>Whether its first word is a key.</summary>

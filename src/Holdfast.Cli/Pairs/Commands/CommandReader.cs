@@ -9,12 +9,13 @@ namespace Holdfast.Cli.Pairs.Commands;
 /// <param name="reader">The text.</param>
 /// <param name="line">The line that it begins on.</param>
 /// <param name="fromLine">The line from which on it matters whether quotes are closed.</param>
-internal sealed class CommandReader(PipeReader reader, long line, long fromLine = 1)
+/// <param name="isLog">Whether it is an append-only file, which may have commands that are too large for a node.</param>
+internal sealed class CommandReader(PipeReader reader, long line, long fromLine = 1, bool isLog = false)
 {
-    /// <summary>More than any command that a node takes.</summary>
-    private const int MaxBytes = 64 * 1024 * 1024;
+    /// <summary>More than any command that a Redis, or else a node, takes.</summary>
+    private readonly int _maxBytes = isLog ? 1 << 30 : 64 << 20;
 
-    private const int MaxWords = 1024 * 1024;
+    private readonly int _maxWords = isLog ? 32 << 20 : 1 << 20;
 
     private readonly TextWindow _text = new(reader);
     private long _line = line;
@@ -32,12 +33,16 @@ internal sealed class CommandReader(PipeReader reader, long line, long fromLine 
 
             if (_text.HasEnded)
             {
-                throw new BadLineException(_line, "the command is not whole: the file was cut off, or its length isn't what the lines with '$' say");
+                throw new BadLineException(
+                    _line, "the command is not whole: the file was cut off, or its length isn't what the lines with '$' say")
+                {
+                    IsAtEnd = true,
+                };
             }
 
-            if (_text.Rest.Length > MaxBytes)
+            if (_text.Rest.Length > _maxBytes)
             {
-                throw new BadLineException(_line, $"it is longer than {MaxBytes} bytes, more than any command");
+                throw new BadLineException(_line, $"it is longer than {_maxBytes} bytes, more than any command");
             }
 
             await _text.MoreAsync(cancellationToken);
@@ -98,7 +103,7 @@ internal sealed class CommandReader(PipeReader reader, long line, long fromLine 
     /// <summary>The words of <c>*2 $3 GET $1 a</c>, each part on a line; null when there is more to come.</summary>
     private byte[][]? ReadProtocol(ref SequenceReader<byte> ahead)
     {
-        if (ReadLength(ref ahead, '*', MaxWords) is not { } count)
+        if (ReadLength(ref ahead, '*', _maxWords) is not { } count)
         {
             return null;
         }
@@ -106,7 +111,7 @@ internal sealed class CommandReader(PipeReader reader, long line, long fromLine 
         byte[][] words = new byte[count][];
         for (int i = 0; i < count; i++)
         {
-            if (ReadLength(ref ahead, '$', MaxBytes) is not { } length || !ahead.TryReadExact(length, out ReadOnlySequence<byte> word))
+            if (ReadLength(ref ahead, '$', _maxBytes) is not { } length || !ahead.TryReadExact(length, out ReadOnlySequence<byte> word))
             {
                 return null;
             }
@@ -126,6 +131,12 @@ internal sealed class CommandReader(PipeReader reader, long line, long fromLine 
     private int? ReadLength(ref SequenceReader<byte> ahead, char mark, int most)
     {
         if (ahead.End || !TryReadLine(ref ahead, out ReadOnlySequence<byte> text))
+        {
+            return null;
+        }
+
+        // A log that is cut off in this line has not been edited.
+        if (isLog && ahead.End && text.Length == 1)
         {
             return null;
         }

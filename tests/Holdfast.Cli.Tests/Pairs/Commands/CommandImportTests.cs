@@ -55,10 +55,11 @@ public sealed class CommandImportTests(ServedNode node) : IClassFixture<ServedNo
             "protocol" => Protocol("\r\n"),
             _ => Protocol("\n"),
         };
-        Assert.True(await ImportAsync(Encoding.GetEncoding(encoding).GetBytes(text)) == 0, _cli.Error);
+        var cli = new CliRun { HasNodes = true };
+        Assert.True(await cli.RunAsync(["import", Written(Encoding.GetEncoding(encoding).GetBytes(text)), .. node.Flags]) == 0, cli.Error);
 
-        Assert.StartsWith("8 commands carried out, 0 retried", _cli.Output, StringComparison.Ordinal);
-        Assert.Equal("holdfast: left out what import doesn't know: \"PING\" (1×), \"HPERSIST\" (1×)\n", _cli.Error);
+        Assert.StartsWith("8 commands carried out, 0 retried", cli.Output, StringComparison.Ordinal);
+        Assert.Equal("holdfast: left out what import doesn't know: \"PING\" (1×), \"HPERSIST\" (1×)\n", cli.Error);
         Assert.Equal("hello \"you\"\n", await node.AskAsync("GET greeting"));
         Assert.Equal("2", await node.AskAsync("GET a"));
         Assert.Equal("w x y", await node.AskAsync("LRANGE list 0 -1"));

@@ -1,12 +1,10 @@
-using Holdfast.Cli.Migrate.Following;
-using Holdfast.Cli.Redis;
+using System.Text;
+using Holdfast.Cli.Redis.Replay;
 
-namespace Holdfast.Cli.Tests.Migrate;
+namespace Holdfast.Cli.Tests.Redis.Replay;
 
 public sealed class LaterDeadlinesTests
 {
-    private static readonly DateTimeOffset Now = DateTimeOffset.FromUnixTimeMilliseconds(1_000_000);
-
     [Theory]
     [InlineData("PEXPIREAT k 2000000", "PEXPIREAT k 2005000")]
     [InlineData("EXPIREAT k 2000", "PEXPIREAT k 2005000")]
@@ -22,9 +20,17 @@ public sealed class LaterDeadlinesTests
     [InlineData("RESTORE k 0 payload", "RESTORE k 0 payload")]
     [InlineData("RESTORE k 100 payload REPLACE", "RESTORE k 1005100 payload REPLACE ABSTTL")]
     [InlineData("RESTORE k 2000000 payload absttl", "RESTORE k 2005000 payload absttl")]
+    [InlineData("PEXPIREAT k 2000000 GT", "PEXPIREAT k 2005000")]
+    [InlineData("PEXPIREAT k 9223372036854775807", "PEXPIREAT k 9223372036854775807")]
+    [InlineData("SET k v EX 9223372036854775807", "SET k v PXAT 9223372036854775807")]
+    [InlineData("EXPIRE k -1", "EXPIRE k -1")]
+    [InlineData("EXPIRE k soon", "EXPIRE k soon")]
     [InlineData("HSET k px 100", "HSET k px 100")]
-    public void A_deadline_is_moved_whatever_the_command_that_sets_it(string told, string applied) =>
-        Assert.Equal(applied, string.Join(' ', LaterDeadlines.In([.. told.Split(' ').Select(System.Text.Encoding.UTF8.GetBytes)], TimeSpan.FromSeconds(5), Now).Select(Text)));
-
-    private static string Text(RedisWord word) => System.Text.Encoding.UTF8.GetString(word.Bytes.Span);
+    public void A_deadline_is_moved_whatever_the_command_that_sets_it(string sent, string applied)
+    {
+        string[] words = sent.Split(' ');
+        byte[][] moved =
+            new LaterDeadlines(5_000).In(words[0].ToUpperInvariant(), [.. words.Select(Encoding.UTF8.GetBytes)], nowMs: 1_000_000);
+        Assert.Equal(applied, string.Join(' ', moved.Select(Encoding.UTF8.GetString)));
+    }
 }

@@ -1,7 +1,7 @@
 using System.Text;
-using Holdfast.Cli.Migrate.Following;
+using Holdfast.Cli.Redis.Replay;
 
-namespace Holdfast.Cli.Tests.Migrate;
+namespace Holdfast.Cli.Tests.Redis.Replay;
 
 public sealed class NewerCommandsTests
 {
@@ -13,19 +13,21 @@ public sealed class NewerCommandsTests
     [InlineData("MSETEX 2 a ex b 2 XX PXAT 5", "SET a ex PXAT 5;SET b 2 PXAT 5")]
     [InlineData("MSETEX 1 a 1", "SET a 1")]
     [InlineData("HSETEX k FNX PXAT 5 FIELDS 2 f v g w", "HSET k f v g w")]
+    [InlineData("HSETEX k FIELDS 1 f v PXAT 5", "HSET k f v")]
     [InlineData("HGETDEL k FIELDS 2 f g", "HDEL k f g")]
     [InlineData("XADD k NOMKSTREAM MINID = 1-1 LIMIT 10 2-0 limit 3", "XADD k MINID = 1-1 NOMKSTREAM 2-0 limit 3")]
     [InlineData("XADD k MAXLEN ~ 5 LIMIT 10 * a 1", "XADD k MAXLEN ~ 5 LIMIT 10 * a 1")]
     [InlineData("XADD k KEEPREF IDMP p i MAXLEN 50 2-0 a 1", "XADD k MAXLEN 50 2-0 a 1")]
-    [InlineData("XADD k ACKED MAXLEN 50 2-0 a 1", "XADD k 2-0 a 1;XTRIM k MAXLEN 50 ACKED")]
-    [InlineData("XTRIM k MAXLEN = 0 LIMIT 5 DELREF", "XTRIM k MAXLEN = 0")]
+    [InlineData("XADD k ACKED MAXLEN 50 2-0 a 1", "XADD k ACKED MAXLEN 50 2-0 a 1")]
+    [InlineData("XTRIM k MAXLEN = 0 LIMIT 5 KEEPREF", "XTRIM k MAXLEN = 0")]
     [InlineData("XTRIM k MAXLEN 0 ACKED", "XTRIM k MAXLEN 0 ACKED")]
     [InlineData("XDELEX k IDS 2 1-1 2-1", "XDEL k 1-1 2-1")]
     [InlineData("XDELEX k ACKED IDS 1 1-1", "XDELEX k ACKED IDS 1 1-1")]
-    [InlineData("XACKDEL k g DELREF IDS 1 1-1", "XACK k g 1-1;XDEL k 1-1")]
-    [InlineData("XACKDEL k g ACKED IDS 1 1-1", "XACK k g 1-1;XACKDEL k g ACKED IDS 1 1-1")]
+    [InlineData("XACKDEL k g KEEPREF IDS 1 1-1", "XACK k g 1-1;XDEL k 1-1")]
+    [InlineData("XACKDEL k g ACKED IDS 1 1-1", "XACKDEL k g ACKED IDS 1 1-1")]
     [InlineData("XCLAIM k g c 0 1-1 TIME 5 RETRYCOUNT 1 FORCE JUSTID LASTID 0-0", "XCLAIM k g c 0 1-1 TIME 5 RETRYCOUNT 1 FORCE JUSTID LASTID 0-0")]
     [InlineData("RPUSH k NX", "RPUSH k NX")]
     public void A_command_of_later_versions_is_told_in_words_of_earlier_ones(string told, string applied) => Assert.Equal(
-        applied, string.Join(';', NewerCommands.Split([.. told.Split(' ').Select(Encoding.UTF8.GetBytes)]).Select(command => string.Join(' ', command.Select(Encoding.UTF8.GetString)))));
+        applied, string.Join(';', NewerCommands.Split(told.Split(' ')[0], [.. told.Split(' ').Select(Encoding.UTF8.GetBytes)])
+            .Select(command => string.Join(' ', command.Select(Encoding.UTF8.GetString)))));
 }
