@@ -31,7 +31,8 @@ public sealed class CheckCommandTests : IDisposable
     {
         Start("--maxmemory", "200mb", "--maxmemory-policy", "allkeys-lru", "--databases", "20", "--notify-keyspace-events", "KEA");
         Give(
-            "XADD events:1 * a 1", "XADD events:2 * a 1", "LOLWUT", "LOLWUT", "SET user:17:name Ada EX 10000", "RPUSH queue a b c", "SWAPDB 3 4", "LASTSAVE", "ROLE",
+            "XADD events:1 * a 1", "XADD events:2 * a 1", "LOLWUT", "LOLWUT", "SET user:17:name Ada EX 10000", "RPUSH queue a b c",
+            "SWAPDB 3 4", "LASTSAVE", "ROLE", "ACL SETUSER shop on",
             "SELECT 17", "SET far 1", "SELECT 5", "HSET near f v", "FUNCTION LOAD \"#!lua name=shop\\nredis.register_function('buy', function() return 1 end)\"");
 
         using Socket shop = _redis!.Connect();
@@ -47,6 +48,7 @@ public sealed class CheckCommandTests : IDisposable
                 "differs maxmemory-policy allkeys-lru no key was evicted so far. Holdfast evicts only if all nodes are started with --maxmemory-policy allkeys-lru and a --max-memory, such as 200MiB",
                 "differs 2 commands for operators ",
                 "differs events of keys they say what became of a key",
+                "differs 1 user shop: they stay behind",
                 "fine 1 library of functions shop: 'migrate follow' takes them along",
                 "fine 1 connection shop at ",
                 "user:*:name 17% string 3 B 3 B - all within 3 hours",

@@ -38,6 +38,38 @@ public sealed class MirrorTests : IDisposable
     }
 
     [RedisFact]
+    public async Task Libraries_of_functions_are_mirrored_or_the_mirror_fails()
+    {
+        static string Library(string name, int result) =>
+            $"#!lua name={name}\nredis.register_function('{name}', function() return {result} end)";
+        await using var node = new HostedNode();
+        await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
+        await using ServerKeys old = await StartRedisAsync();
+        await SwitchAsync(node.Client);
+        await old.AskAsync("FUNCTION", "LOAD", Library("changed", 1));
+        await old.AskAsync("FUNCTION", "LOAD", Library("deleted", 1));
+        await MirrorAsync(node, async () =>
+        {
+            await cluster.AskAsync("FUNCTION", "LOAD", Library("changed", 2));
+            await cluster.GiveAsync("SET a 1");
+            await SameAsync(cluster, old);
+            await cluster.AskAsync("FUNCTION", "LOAD", Library("added", 3));
+        });
+        Assert.Equal(("2", "3"), (await old.AskAsync("FCALL", "changed", "0"), await old.AskAsync("FCALL", "added", "0")));
+        Assert.Equal("ERR Function not found", await old.AskAsync("FCALL", "deleted", "0"));
+
+        await old.GiveAsync("ACL SETUSER default -function");
+        using var interrupt = new CancellationTokenSource();
+        var run = new CliRun { HasNodes = true, Interrupt = interrupt.Token };
+        Task<int> mirror = run.RunAsync("migrate", "mirror", $"redis://127.0.0.1:{_port}", "--endpoint", node.Endpoint.ToString());
+        await cluster.GiveAsync("SET b 1");
+        await SameAsync(cluster, old);
+        await interrupt.CancelAsync();
+        Assert.Equal(1, await mirror);
+        Assert.Contains("not the cluster's libraries of functions: NOPERM", run.Error, StringComparison.Ordinal);
+    }
+
+    [RedisFact]
     public async Task Lost_connections_restarts_and_deadlines_that_pass_meanwhile_change_nothing()
     {
         await using var node = new HostedNode();

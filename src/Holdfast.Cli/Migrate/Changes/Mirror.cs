@@ -11,7 +11,11 @@ internal sealed class Mirror(CliHost host, IHoldfastClient client, HoldfastClien
     /// <summary>How long a last effort takes at most before the program ends.</summary>
     private static readonly TimeSpan LastEffort = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan FunctionInterval = TimeSpan.FromSeconds(2);
+
     private readonly FollowerVoice _voice = new(host);
+    private long? _functionsMirrored;
+    private string? _functionError;
 
     /// <summary>Goes on until it is cancelled. Then it takes what was acknowledged up to there, so that clients can go back.</summary>
     /// <exception cref="CommandFailedException">It can't; the message says why.</exception>
@@ -21,11 +25,18 @@ internal sealed class Mirror(CliHost host, IHoldfastClient client, HoldfastClien
         var run = new CopyRun(host, client, _voice, stop => OpenAsync(migration, stop));
         try
         {
-            await run.RunAsync((_, _) => Task.FromResult(false), cancellationToken);
+            await run.RunAsync(
+                async (_, stop) =>
+                {
+                    bool isDue = _functionsMirrored is not { } last || host.Clock.GetElapsedTime(last) >= FunctionInterval;
+                    await (isDue ? MirrorFunctionsAsync(migration, stop) : Task.CompletedTask);
+                    return false;
+                },
+                cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            await EndAsync(run);
+            await EndAsync(run, migration);
         }
     }
 
@@ -60,14 +71,37 @@ internal sealed class Mirror(CliHost host, IHoldfastClient client, HoldfastClien
         }
     }
 
-    private async Task EndAsync(CopyRun run)
+    private async Task MirrorFunctionsAsync(Migration migration, CancellationToken cancellationToken)
+    {
+        await using RedisLink from = await RedisLink.OpenAsync(options, cancellationToken);
+        await using RedisLink to = await RedisLink.OpenAsync(server, options, cancellationToken);
+        bool tookAll = migration.LeftOut?.Split(' ').Contains("FUNCTION") != true;
+        string? error = await FunctionMirror.RunAsync(from, to, deletes: tookAll, cancellationToken);
+        if (error is not null && error != _functionError)
+        {
+            _voice.Say($"can't write the libraries of functions to {server}: {error}");
+        }
+
+        (_functionError, _functionsMirrored) = (error, host.Clock.GetTimestamp());
+    }
+
+    private async Task EndAsync(CopyRun run, Migration migration)
     {
         using var late = new CancellationTokenSource(LastEffort, host.Clock);
         try
         {
             string end = await WatchPlace.NowAsync(client, late.Token);
-            await run.RunAsync((copy, _) => Task.FromResult(copy.Has(end)), late.Token);
-            _voice.Say($"{server} has all that the cluster had acknowledged");
+            await run.RunAsync(
+                async (copy, stop) =>
+                {
+                    await (copy.Has(end) ? MirrorFunctionsAsync(migration, stop) : Task.CompletedTask);
+                    return copy.Has(end);
+                },
+                late.Token);
+            _voice.Say(_functionError is null
+                ? $"{server} has all that the cluster had acknowledged"
+                : throw new CommandFailedException(
+                    $"{server} has all keys, but not the cluster's libraries of functions: {_functionError}"));
         }
         catch (OperationCanceledException)
         {

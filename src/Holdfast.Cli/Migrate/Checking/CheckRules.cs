@@ -148,6 +148,15 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
             yield return Differs("migrate follow", "the server has no PSYNC, or under another name: take its keys along with a file");
         }
 
+        if (state.Users is not [])
+        {
+            string names = state.Users is null ? "if there are any (ACL LIST is refused), they"
+                : $"{string.Join(", ", state.Users.Take(MostClients))}{(state.Users.Count > MostClients ? ", …" : "")}: they";
+            yield return Differs(
+                state.Users is null ? "users" : Count(state.Users.Count, "user", "users"),
+                $"{names} stay behind with their passwords and ACL rules. Add them with 'holdfast user add' before clients switch");
+        }
+
         if (state.Clients.Count > 0)
         {
             yield return Fine(
@@ -162,7 +171,10 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
 
         if (Info.Number("number_of_libraries") is > 0 and var libraries)
         {
-            yield return Fine(Count(libraries, "library of functions", "libraries of functions"), $"{string.Join(", ", state.Libraries)}: 'migrate follow' takes them along, files don't".TrimStart(' ', ':'));
+            const string How = "'migrate follow' takes them along, append-only files too, dumps don't";
+            yield return Fine(
+                Count(libraries, "library of functions", "libraries of functions"),
+                $"{string.Join(", ", state.Libraries)}: {How}".TrimStart(' ', ':'));
         }
 
         if (Info.Modules.Count > 0)

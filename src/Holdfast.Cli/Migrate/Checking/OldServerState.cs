@@ -20,6 +20,9 @@ internal sealed record OldServerState
     /// <summary>The libraries of functions.</summary>
     public required IReadOnlyList<string> Libraries { get; init; }
 
+    /// <summary>Its users, except a default user without a password; null when it doesn't tell.</summary>
+    public required IReadOnlyList<string>? Users { get; init; }
+
     /// <summary>Who is connected: programs with their machines, and how many connections each has.</summary>
     public required IReadOnlyList<(string Who, int Connections)> Clients { get; init; }
 

@@ -26,6 +26,7 @@ internal sealed class OldServerSurvey(RedisLink server, int database, TimeProvid
             CommandsRefused = all.IsError ? Refusal("INFO", all) : all.Text!.Contains("# Commandstats", StringComparison.OrdinalIgnoreCase) ? null : "INFO has no commandstats",
             ClockAhead = await AskClockAsync(cancellationToken),
             Libraries = info.Number("number_of_libraries") > 0 ? await AskLibrariesAsync(cancellationToken) : [],
+            Users = UsersIn(await server.CallAsync(["ACL", "LIST"], cancellationToken)),
             Clients = ClientsIn(await server.CallAsync(["CLIENT", "LIST"], cancellationToken)),
             CanBeFollowed = await server.CallAsync(["COMMAND", "INFO", "psync"], cancellationToken) is { IsError: true } or { Items: [{ Items.Count: > 0 }] },
             KeyEvents = (await server.CallAsync(["CONFIG", "GET", "notify-keyspace-events"], cancellationToken)).Items is [_, { } events] ? events.Text : null,
@@ -35,6 +36,13 @@ internal sealed class OldServerSurvey(RedisLink server, int database, TimeProvid
     /// <summary>How a refusal is told.</summary>
     public static string Refusal(string command, RedisReply error) =>
         error.Text!.Contains("unknown command", StringComparison.OrdinalIgnoreCase) ? $"{command} was renamed or switched off there" : $"{command} is refused: {error.Text}";
+
+    // user NAME rule...
+    private static string[]? UsersIn(RedisReply list) => list.IsError ? null :
+    [
+        .. list.Items.Select(line => line.Text!.Split(' '))
+            .Where(words => words.Length > 1 && !(words[1] == "default" && words.Contains("nopass"))).Select(words => words[1]),
+    ];
 
     /// <summary>A program is known by the name that it gave itself, or by its library's. Replicas and whoever asks are none.</summary>
     private static IReadOnlyList<(string Who, int Connections)> ClientsIn(RedisReply list)
