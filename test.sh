@@ -23,6 +23,13 @@ install_tools() {
     [ -x "$helm/bin/helm" ] || micromamba create -y -q -p "$helm" -c conda-forge kubernetes-helm >/dev/null 2>&1
     PATH=$PATH:$helm/bin
   fi
+  # Migrations are tested with newer servers than Debian's. Each has its own folder, since both have a redis-server.
+  export REDIS8_SERVER=${REDIS8_SERVER:-$PWD/.build/redis-8.8/bin/redis-server}
+  export VALKEY_SERVER=${VALKEY_SERVER:-$PWD/.build/valkey-9.1/bin/valkey-server}
+  if command -v micromamba >/dev/null; then
+    [ -x "$REDIS8_SERVER" ] || micromamba create -y -q -p "$PWD/.build/redis-8.8" -c conda-forge redis-server=8.8 >/dev/null 2>&1
+    [ -x "$VALKEY_SERVER" ] || micromamba create -y -q -p "$PWD/.build/valkey-9.1" -c conda-forge valkey-server=9.1 >/dev/null 2>&1
+  fi
   command -v redis-cli >/dev/null || missing+=(redis-tools)
   command -v redis-server >/dev/null || missing+=(redis-server)
   command -v strace >/dev/null || missing+=(strace)
