@@ -226,7 +226,8 @@ internal sealed class RedisFollower(CliHost host, IHoldfastClient client, Holdfa
         return place;
     }
 
+    /// <summary>It holds the source's data, and GetTempFileName creates it for this user alone.</summary>
     private static FileStream TemporaryFile() => new(
-        Path.Combine(Path.GetTempPath(), $"holdfast-dump-{Path.GetRandomFileName()}"), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, 1 << 20,
+        Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, 1 << 20,
         FileOptions.DeleteOnClose | FileOptions.Asynchronous | FileOptions.SequentialScan);
 }
