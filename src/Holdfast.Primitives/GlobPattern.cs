@@ -1,14 +1,21 @@
 namespace Holdfast.Primitives;
 
 /// <summary>
-/// Redis' patterns: <c>*</c>, <c>?</c>, <c>[a-c]</c>, <c>[^x]</c> and <c>\</c> before a character that stands for itself. Only
-/// the last star is ever tried again, so the time is bounded by the product of the two lengths.
+/// Redis' patterns: <c>*</c>, <c>?</c>, <c>[a-c]</c>, <c>[^x]</c> and <c>\</c> before a character that stands for itself.
 /// </summary>
 public static class GlobPattern
 {
-    /// <summary>Whether the whole text matches.</summary>
+    // Backtracking takes up to the product of the two lengths, but allocates nothing.
+    private const long MaxBacktracked = 4096;
+
+    /// <summary>Whether the whole text matches. For many texts use one <see cref="GlobMatcher"/>.</summary>
     public static bool Matches(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text)
     {
+        if ((long)pattern.Length * text.Length > MaxBacktracked && pattern[..^1].Contains((byte)'*'))
+        {
+            return new GlobMatcher(pattern, text.Length).Matches(text);
+        }
+
         int p = 0;
         int t = 0;
         int star = -1;
@@ -56,7 +63,7 @@ public static class GlobPattern
                 matches = true;
                 break;
             case (byte)'[':
-                matches = MatchesClass(pattern, ref next, c);
+                matches = ByteSet.Read(pattern, ref next).Has(c);
                 break;
             case (byte)'\\' when next < pattern.Length:
                 matches = pattern[next++] == c;
@@ -68,35 +75,5 @@ public static class GlobPattern
 
         p = matches ? next : p;
         return matches;
-    }
-
-    /// <summary>Matches a class, whose first character after the bracket is at <paramref name="p"/>; one that is not closed ends with the pattern.</summary>
-    private static bool MatchesClass(ReadOnlySpan<byte> pattern, ref int p, byte c)
-    {
-        bool negated = p < pattern.Length && pattern[p] == '^';
-        p += negated ? 1 : 0;
-        bool found = false;
-        while (p < pattern.Length && pattern[p] != ']')
-        {
-            if (pattern[p] == '\\' && p + 1 < pattern.Length)
-            {
-                found |= pattern[p + 1] == c;
-                p += 2;
-            }
-            else if (p + 2 < pattern.Length && pattern[p + 1] == '-')
-            {
-                byte low = Math.Min(pattern[p], pattern[p + 2]);
-                byte high = Math.Max(pattern[p], pattern[p + 2]);
-                found |= c >= low && c <= high;
-                p += 3;
-            }
-            else
-            {
-                found |= pattern[p++] == c;
-            }
-        }
-
-        p = Math.Min(p + 1, pattern.Length);
-        return found != negated;
     }
 }

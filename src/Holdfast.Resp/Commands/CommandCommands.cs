@@ -72,7 +72,8 @@ internal static class CommandCommands
             byte[] value = Encoding.ASCII.GetBytes(Encoding.Latin1.GetString(command[4]).ToLowerInvariant());
             if (Ascii.EqualsIgnoreCase(command[3], "pattern"u8))
             {
-                chosen = chosen.Where(spec => GlobPattern.Matches(value, Encoding.ASCII.GetBytes(spec.FullName)));
+                var matcher = new GlobMatcher(value, Api.Limits.MaxKeyBytes);
+                chosen = chosen.Where(spec => matcher.Matches(Encoding.ASCII.GetBytes(spec.FullName)));
             }
             else if (Ascii.EqualsIgnoreCase(command[3], "aclcat"u8))
             {

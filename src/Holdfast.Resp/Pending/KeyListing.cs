@@ -16,6 +16,7 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
 
     private readonly byte[] _start = [.. KeyDatabase.Prefix(database), .. GlobPattern.LiteralPrefix(pattern)];
     private readonly byte[] _end = KeyRange.EndOfPrefix([.. KeyDatabase.Prefix(database), .. GlobPattern.LiteralPrefix(pattern)]);
+    private readonly GlobMatcher _matcher = new(pattern, Limits.MaxKeyBytes);
     private readonly List<HeldReply> _keys = [];
     private readonly Queue<int> _partitions = new();
     private long _bytes;
@@ -50,7 +51,7 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
         {
             last = item.Key;
             ReadOnlySpan<byte> name = KeyDatabase.NameOf(item.Key);
-            if (KeyDatabase.Of(item.Key) == database && GlobPattern.Matches(pattern, name) && session.MayRead(name) && Moment?.Has(item.Key) != false)
+            if (KeyDatabase.Of(item.Key) == database && _matcher.Matches(name) && session.MayRead(name) && Moment?.Has(item.Key) != false)
             {
                 Keep(session, name);
             }

@@ -17,6 +17,7 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int pa
     // Bounds the time of one call where most partitions are empty.
     private const int MaxSteps = 64;
 
+    private readonly GlobMatcher? _matcher = pattern is null ? null : new(pattern, Limits.MaxKeyBytes);
     private readonly List<HeldReply> _keys = [];
     private long _next;
     private long _bytes;
@@ -57,7 +58,8 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int pa
         {
             _seen++;
             ReadOnlySpan<byte> name = KeyDatabase.NameOf(item.Key);
-            if ((type is null || item.Type == type) && KeyDatabase.Of(item.Key) == database && (pattern is null || GlobPattern.Matches(pattern, name)) && session.MayRead(name) && Moment?.Has(item.Key) != false)
+            if ((type is null || item.Type == type) && KeyDatabase.Of(item.Key) == database && _matcher?.Matches(name) != false
+                && session.MayRead(name) && Moment?.Has(item.Key) != false)
             {
                 _keys.Add(session.Hold(name));
                 _bytes += name.Length;

@@ -82,11 +82,14 @@ internal static class ConfigValues
     }
 
     /// <summary>The settings whose names match any of the patterns, each once, by name.</summary>
-    public static List<(string Name, string Value)> Matching(RespServer server, bool cluster, IReadOnlyCollection<byte[]> patterns) =>
-        [.. from setting in Values
+    public static List<(string Name, string Value)> Matching(RespServer server, bool cluster, IReadOnlyCollection<byte[]> patterns)
+    {
+        GlobMatcher[] matchers = [.. patterns.Select(static pattern => new GlobMatcher(pattern, Limits.MaxKeyBytes))];
+        return [.. from setting in Values
             let name = Encoding.ASCII.GetBytes(setting.Name)
-            where patterns.Any(pattern => GlobPattern.Matches(pattern, name))
+            where matchers.Any(matcher => matcher.Matches(name))
             select (setting.Name, setting.Value(server, cluster))];
+    }
 
     /// <summary>The setting of a name in any letter case; null when there is none.</summary>
     public static (string Name, string Value)? Find(RespServer server, bool cluster, ReadOnlySpan<byte> name)

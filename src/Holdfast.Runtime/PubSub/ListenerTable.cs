@@ -72,9 +72,10 @@ internal sealed class ListenerTable(MessageCounts counts)
                 continue;
             }
 
+            var matcher = new GlobMatcher(name, Limits.MaxKeyBytes);
             foreach ((byte[] match, HashSet<EngineSession> sessions) in known.All)
             {
-                if (GlobPattern.Matches(name, match) && !match.AsSpan().SequenceEqual(ScriptChannel.Name))
+                if (matcher.Matches(match) && !match.AsSpan().SequenceEqual(ScriptChannel.Name))
                 {
                     Add(found, match, sessions.Count);
                 }
