@@ -12,7 +12,9 @@ namespace Holdfast.Api;
 internal sealed class RdbContent(KeyType type, int maxBytes)
 {
     private readonly ArrayBufferWriter<byte> _log = new();
-    private readonly HashSet<byte[]> _names = new(BytesComparer.Instance);
+
+    // Where the names are in the log. An array for each of millions would keep the garbage collector busy for a second.
+    private HashSet<Place>? _names;
     private long _count;
 
     /// <summary>Whether it became longer than allowed.</summary>
@@ -78,8 +80,13 @@ internal sealed class RdbContent(KeyType type, int maxBytes)
         return Utf8Parser.TryParse(digits, out score, out int read) && read == digits.Length;
     }
 
-    private bool Put(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) =>
-        _names.Add(name.ToArray()) && Write(new EditItem { Step = EditStep.Put, Name = name, Value = value });
+    private bool Put(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    {
+        // The step and the length come before the name.
+        var place = new Place(_log.WrittenCount + 1 + ByteWriter.SizeOfVarint((uint)name.Length), name.Length);
+        return Write(new EditItem { Step = EditStep.Put, Name = name, Value = value })
+            && (_names ??= new(new NameComparer(_log))).Add(place);
+    }
 
     private bool Write(in EditItem item)
     {
@@ -91,5 +98,16 @@ internal sealed class RdbContent(KeyType type, int maxBytes)
         }
 
         return !IsTooLarge;
+    }
+
+    private readonly record struct Place(int Start, int Length);
+
+    private sealed class NameComparer(ArrayBufferWriter<byte> log) : IEqualityComparer<Place>
+    {
+        public bool Equals(Place x, Place y) => NameAt(x).SequenceEqual(NameAt(y));
+
+        public int GetHashCode(Place obj) => BytesComparer.Instance.GetHashCode(NameAt(obj));
+
+        private ReadOnlySpan<byte> NameAt(Place place) => log.WrittenSpan.Slice(place.Start, place.Length);
     }
 }

@@ -178,9 +178,13 @@ internal static class BitFunctions
             BitSpan.Combine(operation, combined, combined);
         }
 
-        while (sources.KeysLeft > 0)
+        // AND clears what follows a shorter value. That is done once, and not for each further key.
+        for (Span<byte> open = combined; sources.KeysLeft > 0;)
         {
-            BitSpan.Combine(operation, combined, sources.Get(sources.NextKey(), out _));
+            ReadOnlySpan<byte> source = sources.Get(sources.NextKey(), out _);
+            source = source[..Math.Min(source.Length, open.Length)];
+            BitSpan.Combine(operation, open, source);
+            open = operation == BitOperation.And ? open[..source.Length] : open;
         }
 
         if (length > 0)

@@ -9,6 +9,9 @@ internal static class SortCommands
 {
     private const int FirstOption = 2;
 
+    // Each multiplies the result. Those with a wildcard are limited by the number of lookups.
+    private const int MaxGetsWithoutWildcard = 100;
+
     /// <summary>SORT key [BY pattern] [LIMIT offset count] [GET pattern]... [ASC|DESC] [ALPHA] [STORE destination].</summary>
     public static void Sort(RespSession session, in RespCommand command) => Sort(session, command, mayStore: true);
 
@@ -26,6 +29,12 @@ internal static class SortCommands
         if (SortOptions.Read(arguments, mayStore, out string error) is not { } options)
         {
             session.Writer.Error($"ERR {error}");
+            return;
+        }
+
+        if (options.Gets.Count(static pattern => !pattern.Contains((byte)'*')) > MaxGetsWithoutWildcard)
+        {
+            session.Writer.Error($"ERR SORT takes at most {MaxGetsWithoutWildcard} GET options without a wildcard");
             return;
         }
 

@@ -130,9 +130,12 @@ internal sealed class SortLookup(SortOptions options, int database)
         foreach (int index in _needed)
         {
             List<byte[]?> values = [];
+            byte[]? element = null;
             foreach (byte[] pattern in Patterns())
             {
-                values.Add(pattern.Contains((byte)'*') ? _found[read++] : pattern is [(byte)'#'] ? _elements[index].ToArray() : null);
+                values.Add(pattern.Contains((byte)'*') ? _found[read++]
+                    : pattern is [(byte)'#'] ? element ??= _elements[index].ToArray()
+                    : null);
             }
 
             if (SortsByValues)

@@ -16,6 +16,12 @@ public sealed class SortCommandTests
         _other.Call("MSET", "w_a", "1", "w_b", "2", "w_c", "0");
     }
 
+    [Theory]
+    [InlineData(100, ":200\r\n")]
+    [InlineData(101, "-ERR SORT takes at most 100 GET options without a wildcard\r\n")]
+    public void Options_that_only_multiply_the_result_are_limited(int gets, string reply) =>
+        Assert.Equal(reply, _client.Send($"SORT l ALPHA{string.Concat(Enumerable.Repeat(" GET #", gets))} STORE l\r\n"));
+
     [Fact]
     public void Elements_that_change_meanwhile_are_read_anew()
     {
