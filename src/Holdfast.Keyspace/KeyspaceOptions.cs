@@ -14,6 +14,9 @@ public sealed record KeyspaceOptions
     /// <summary>The longest value that the record format can hold, in bytes.</summary>
     public const int MaxValueBytesLimit = 512 << 20;
 
+    /// <summary>A few milliseconds of work.</summary>
+    public const int DefaultSliceSteps = 250_000;
+
     /// <summary>The cluster-wide seed of key hashes, checksums and so of the order of <see cref="KeyspaceState.Scan"/>.</summary>
     public required ulong HashSeed { get; init; }
 
@@ -30,6 +33,11 @@ public sealed record KeyspaceOptions
 
     /// <summary>How long changes are kept for watches, in ms of group time.</summary>
     public ulong HistoryMs { get; init; } = 600_000;
+
+    /// <summary>
+    /// The steps, about 20 ns each, after which a <see cref="LongCall"/> lets other work run. It changes no result, so replicas may differ.
+    /// </summary>
+    public int SliceSteps { get; init; } = DefaultSliceSteps;
 
     /// <summary>The bits of key hashes that are used: all, but in tests of collisions.</summary>
     internal ulong HashMask { get; init; } = ulong.MaxValue;

@@ -46,6 +46,7 @@ public sealed partial class KeyspaceState
             ApplyOnce(command, ref result, batchResults);
         }
 
+        Lookahead.Clear();
         _history.Trim(TimeMs);
     }
 

@@ -83,6 +83,7 @@ public sealed partial class KeyspaceState
 
     private void Delete(Record record, Revision revision, ref ApplyResult result)
     {
+        Meter.Add(WorkMeter.TreeSteps);
         result.Deleted += IsPast(record) ? 0 : 1;
         NoteRemoval(ChangeKind.Delete, revision, record.Key);
         Remove(_state.PlaceOf(record), record, show: false);
@@ -143,7 +144,7 @@ public sealed partial class KeyspaceState
         result.Revision = Revision;
     }
 
-    // A snapshot walk and cuts go on with the state that a flush took from under them.
+    // A snapshot walk, cuts and long calls go on with the state that a flush took from under them.
     private void LeaveToReaders(RecordTable flushed)
     {
         if (_walk is { Keys.IsDetached: false } walk)
@@ -158,6 +159,7 @@ public sealed partial class KeyspaceState
             flushed.Readers++;
         }
 
+        flushed.Readers += _longCalls.Count(call => call.Table == flushed);
         if (flushed.Readers == 0)
         {
             _history.Chains.KeepAll(flushed.Heap);

@@ -126,7 +126,7 @@ public sealed partial class KeyspaceState
     {
         var count = new KeyTally { Next = [] };
         int left = Math.Max(1, MaxCounted / (1 + counted.PatternCount));
-        CallWork = 0;
+        _frame.Work = 0;
         TreeCursor cursor = _state.Seek(start, afterStart && !start.IsEmpty);
         for (Record record = cursor.Current; IsBefore(record, counted.End); record = cursor.Current)
         {

@@ -41,6 +41,7 @@ public sealed partial class KeyspaceState : IDisposable
         _options = options;
         _hasher = options.Hasher;
         Elements = new ElementHasher(_hasher);
+        Lookahead = new CommandLookahead(this);
         _state = state;
         _sessions = sessions;
         _history = history;
@@ -190,6 +191,8 @@ public sealed partial class KeyspaceState : IDisposable
     /// <summary>Frees everything, in time proportional to the pages held, not the keys. Ends a snapshot that is going on.</summary>
     public void Dispose()
     {
+        Lookahead.Clear();
+        Array.ForEach([.. _longCalls], static call => call.Dispose());
         _walk?.Dispose();
         foreach (TransactionId cut in _cuts.Keys.ToArray())
         {

@@ -130,6 +130,9 @@ internal sealed class RaftLog
         Applied = LogIndex.Max(Applied, index);
     }
 
+    /// <summary>What was given out and not applied will be given out again.</summary>
+    public void TakeBack() => Delivered = Applied;
+
     /// <summary>Goes on from a state machine that begins at <paramref name="index"/>: at a start, or with a snapshot in place of what it was.</summary>
     public void RestoreApplied(LogIndex index)
     {

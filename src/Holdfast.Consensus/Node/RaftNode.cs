@@ -82,7 +82,7 @@ public sealed class RaftNode
         _replica.Role.HasWork
         || !_replica.Effects.IsEmpty
         || _replica.Writes.HasUnwritten(_replica.HardState, _replica.Log.Last.Index)
-        || (_replica.Log.Commit > _replica.Log.Delivered && !_replica.AwaitsState)
+        || (_replica.Log.Commit > _replica.Log.Delivered && !_replica.AwaitsState && !_replica.IsApplyPaused)
         || _shown != Standing;
 
     /// <summary>Whether the state machine awaits a snapshot (<see cref="DiscardState"/>).</summary>
@@ -201,6 +201,19 @@ public sealed class RaftNode
 
     /// <summary>The state machine that <see cref="AwaitsState"/> was rebuilt up to <see cref="Applied"/> by other means than a snapshot, and takes entries again.</summary>
     public void RestoreState() => _replica.RestoreState();
+
+    /// <summary>
+    /// The state machine takes no entries until <see cref="ResumeApply"/>; then it gets those after <see cref="Applied"/> again. All else
+    /// goes on meanwhile.
+    /// </summary>
+    public void PauseApply()
+    {
+        _replica.Log.TakeBack();
+        _replica.IsApplyPaused = true;
+    }
+
+    /// <summary>Ends <see cref="PauseApply"/>.</summary>
+    public void ResumeApply() => _replica.IsApplyPaused = false;
 
     /// <summary>
     /// The state machine of another replica awaits a snapshot, which must reach at least <paramref name="atLeast"/>. That index is applied here.

@@ -87,6 +87,9 @@ internal sealed class RaftReplica
     /// </summary>
     public bool AwaitsState { get; private set; }
 
+    /// <summary>Whether the state machine is busy, and takes no entries for now.</summary>
+    public bool IsApplyPaused { get; set; }
+
     /// <summary>The tick that it is.</summary>
     public long Now => Clock.Ticks;
 
@@ -337,7 +340,7 @@ internal sealed class RaftReplica
         Ready ready = Effects;
         Role.Emit(ready);
         Writes.Give(HardState, Log, ready);
-        ready.Committed = AwaitsState ? default : Log.Deliver(Options.MaxBytesPerApply);
+        ready.Committed = AwaitsState || IsApplyPaused ? default : Log.Deliver(Options.MaxBytesPerApply);
         (Effects, _spare) = (_spare, ready);
         Effects.Clear();
         return ready;

@@ -54,6 +54,28 @@ internal sealed unsafe partial class BlockTree
         Count++;
     }
 
+    /// <summary>Adds a leaf that has items behind all others, and takes over the reference to it.</summary>
+    public void AppendLeaf(Block leaf)
+    {
+        if (Root.IsNone)
+        {
+            Root = leaf;
+        }
+        else
+        {
+            var path = new Path(stackalloc Path.Step[MaxDepth]);
+            path.Descend(this, Count, atEnd: true);
+            for (int depth = 0; depth < path.Depth - 1; depth++)
+            {
+                path[depth].Block.BranchAt(path[depth].Index).Count += leaf.Count;
+            }
+
+            AddChild(path, path.Depth, after: true, leaf);
+        }
+
+        Count += leaf.Count;
+    }
+
     /// <summary>Puts an item in the place of another.</summary>
     public void Replace(long index, scoped ReadOnlySpan<byte> item)
     {

@@ -48,7 +48,7 @@ internal abstract class CollectionEdit
     public bool IsChanged { get; private set; }
 
     /// <summary>Whether the items are a tree, and not a record's value.</summary>
-    public bool IsLarge { get; private set; }
+    public bool IsLarge { get; protected set; }
 
     /// <summary>What was done, as an <see cref="EditLog"/>.</summary>
     public ReadOnlySpan<byte> Log => _log.WrittenSpan;
@@ -58,6 +58,12 @@ internal abstract class CollectionEdit
 
     /// <summary>What the record of a large collection is to have.</summary>
     public virtual unsafe CollectionHead Head => new() { Items = Items.Root.Address, Count = Count, Bytes = Bytes, Sum = Sum };
+
+    /// <summary>Counts the steps of the function that has it open.</summary>
+    public WorkMeter Meter { get; private set; } = null!;
+
+    /// <summary>Whether the log is full, so that further steps need not be added.</summary>
+    protected bool IsUntold => _isUntold;
 
     protected ElementHasher Hasher { get; private set; } = null!;
 
@@ -86,6 +92,7 @@ internal abstract class CollectionEdit
 
         key.Key.CopyTo(_key);
         _keyLength = key.Key.Length;
+        Meter = keyspace.Meter;
         IsChanged = _isUntold = false;
         (IsKept, DeadlineMs) = (true, null);
         IsLarge = !record.IsNone && record.IsTree;
@@ -108,7 +115,7 @@ internal abstract class CollectionEdit
     public void BeginLoading(ElementHasher hasher, BlockHeap blocks, KeyType type)
     {
         (_keyspace, Blocks, Hasher, Type, IsLarge, IsChanged) = (null, blocks, hasher, type, true, true);
-        (Bytes, Sum) = (0, 0);
+        (Bytes, Sum, Meter) = (0, 0, new WorkMeter());
         Items.Open(blocks, Block.None, 0);
         OpenMembers(default);
     }
@@ -143,6 +150,9 @@ internal abstract class CollectionEdit
             Spread();
         }
     }
+
+    /// <summary>Begins to add many items at the end of one of its trees.</summary>
+    public TreeAppender AppendTo(BlockTree tree) => new(tree, Blocks);
 
     /// <summary>Ends the work with it. What is not the key's goes.</summary>
     public virtual void End(bool isStored)
@@ -180,6 +190,7 @@ internal abstract class CollectionEdit
     /// <summary>Notes what was done, for watches and backups.</summary>
     protected void Tell(in EditItem item)
     {
+        Meter.Add(1);
         if (_isUntold)
         {
             return;
@@ -204,9 +215,61 @@ internal abstract class CollectionEdit
     {
         if (IsLarge)
         {
+            Meter.Add(1 + (item.Length / 64));
             ulong sum = Hasher.SumOf(item);
             Sum += isAdded ? sum : 0 - sum;
             Bytes += isAdded ? StoredBytesOf(item) : -StoredBytesOf(item);
+        }
+    }
+
+    /// <summary>Removes a range of items from the tree.</summary>
+    protected void RemoveItems(long index, long count)
+    {
+        const long AtOnce = 16_384;
+        for (long left = count; left > 0; left -= AtOnce)
+        {
+            Items.RemoveRange(index, Math.Min(left, AtOnce));
+            Meter.Add(Math.Min(left, AtOnce) / 2);
+        }
+    }
+
+    /// <summary>
+    /// Removes the items of rising indexes from the tree. Where they are many, it is faster to rebuild it from the others.
+    /// </summary>
+    protected void RemoveItems(ReadOnlySpan<long> indexes)
+    {
+        if (!IsLarge || indexes.Length <= Math.Max(1, Count / WorkMeter.TreeSteps))
+        {
+            for (int i = indexes.Length - 1; i >= 0; i--)
+            {
+                Meter.Add(WorkMeter.TreeSteps);
+                Items.RemoveRange(indexes[i], 1);
+            }
+
+            return;
+        }
+
+        Block old = Items.Root;
+        ItemCursor cursor = Items.From(0);
+        Items.Open(Blocks, Block.None, 0);
+        try
+        {
+            using TreeAppender appender = AppendTo(Items);
+            for (int next = 0; cursor.MoveNext(); Meter.Add(1))
+            {
+                if (next < indexes.Length && indexes[next] == cursor.Index)
+                {
+                    next++;
+                }
+                else
+                {
+                    appender.Add(cursor.Current);
+                }
+            }
+        }
+        finally
+        {
+            Blocks.Release(old);
         }
     }
 

@@ -12,6 +12,9 @@ internal static unsafe class CollectionItems
         ? new ItemCursor(new Block(record.Collection.Items), record.Collection.Count, from, 1)
         : new ItemCursor(new Block(record.ValueAddress), new Block(record.ValueAddress).Count, from, 1);
 
+    /// <summary>How many items there are.</summary>
+    public static long CountOf(Record record) => record.IsTree ? record.Collection.Count : new Block(record.ValueAddress).Count;
+
     /// <summary>The member or field in an item, and the value or list element.</summary>
     public static ReadOnlySpan<byte> Split(KeyType type, ReadOnlySpan<byte> item, out ReadOnlySpan<byte> value)
     {
@@ -37,9 +40,9 @@ internal static unsafe class CollectionItems
     }
 
     /// <summary>Writes an <see cref="EditLog"/> that builds the collection; false where that takes more than so many bytes, which are then not all.</summary>
-    public static bool Describe(Record record, int maxBytes, ArrayBufferWriter<byte> output)
+    public static bool Describe(Record record, int maxBytes, ArrayBufferWriter<byte> output, WorkMeter meter)
     {
-        bool isWhole = Describe(record, 0, maxBytes, atLeastOne: false, output) is null;
+        bool isWhole = Describe(record, 0, maxBytes, atLeastOne: false, output, meter) is null;
         if (!isWhole)
         {
             EditLog.Add(new EditItem { Step = EditStep.Untold }, output);
@@ -50,10 +53,10 @@ internal static unsafe class CollectionItems
 
     /// <summary>Writes the part of such a log that has the elements from one on, about so many bytes of them and at least one; gives the next element, or zero at the end.</summary>
     public static long DescribePart(Record record, long from, int maxBytes, ArrayBufferWriter<byte> output) =>
-        Describe(record, from, maxBytes, atLeastOne: true, output) ?? 0;
+        Describe(record, from, maxBytes, atLeastOne: true, output, meter: null) ?? 0;
 
     // Gives the first element that is left out; null when none is.
-    private static long? Describe(Record record, long from, int maxBytes, bool atLeastOne, ArrayBufferWriter<byte> output)
+    private static long? Describe(Record record, long from, int maxBytes, bool atLeastOne, ArrayBufferWriter<byte> output, WorkMeter? meter)
     {
         EditLog.Begin(record.Type, output);
         EditLog.Add(from == 0 ? new EditItem { Step = EditStep.Clear } : new EditItem { Step = EditStep.Resume, Index = from }, output);
@@ -81,6 +84,7 @@ internal static unsafe class CollectionItems
                 return cursor.Index;
             }
 
+            meter?.Add(2);
             EditStep step = record.Type switch { KeyType.List => EditStep.Insert, KeyType.Stream => EditStep.Add, _ => EditStep.Put };
             EditLog.Add(new EditItem { Step = step, Index = cursor.Index, Name = name, Value = value }, output);
         }

@@ -1,10 +1,19 @@
+using Holdfast.Primitives;
+
 namespace Holdfast.Keyspace;
 
 /// <summary>The collections that a function has open, and others to be used again.</summary>
 internal sealed class EditPool
 {
+    private const int MaxSearched = 8;
+    private const int MaxIdle = 16;
+
     private readonly List<CollectionEdit> _open = [];
     private readonly List<CollectionEdit> _idle = [];
+
+    // For calls with many keys: the first so many open ones by their keys.
+    private Dictionary<byte[], CollectionEdit>? _byKey;
+    private int _indexed;
 
     /// <summary>Those that are open, in the order in which they were opened.</summary>
     public IReadOnlyList<CollectionEdit> Open => _open;
@@ -12,6 +21,11 @@ internal sealed class EditPool
     /// <summary>The open one of a key, unless it is to replace what the key has.</summary>
     public CollectionEdit? Find(in CallKey key)
     {
+        if (_open.Count > MaxSearched)
+        {
+            return FindIndexed(key.Key);
+        }
+
         foreach (CollectionEdit edit in _open)
         {
             if (!edit.Replaces && edit.Slot == key.Slot && edit.Key.SequenceEqual(key.Key))
@@ -41,11 +55,23 @@ internal sealed class EditPool
     /// <summary>Closes all.</summary>
     public void Close()
     {
-        if (_idle.Count < _open.Count)
+        _idle.AddRange(_open);
+        _idle.RemoveRange(0, Math.Max(0, _idle.Count - MaxIdle));
+        _open.Clear();
+        (_byKey, _indexed) = (null, 0);
+    }
+
+    private CollectionEdit? FindIndexed(ReadOnlySpan<byte> key)
+    {
+        var byKey = (_byKey ??= new(BytesComparer.Instance)).GetAlternateLookup<ReadOnlySpan<byte>>();
+        for (; _indexed < _open.Count; _indexed++)
         {
-            _idle.AddRange(_open);
+            if (_open[_indexed] is { Replaces: false } edit)
+            {
+                byKey[edit.Key] = edit;
+            }
         }
 
-        _open.Clear();
+        return byKey.TryGetValue(key, out CollectionEdit? found) ? found : null;
     }
 }

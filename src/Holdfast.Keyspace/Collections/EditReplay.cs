@@ -42,6 +42,11 @@ internal static class EditReplay
     public static void Apply(ReadOnlySpan<byte> log, CollectionEdit edit)
     {
         var reader = new EditReader(log);
+        if (edit.Replaces && log.Length > CollectionEdit.MostEmbedded)
+        {
+            Fill(log, ref reader, edit);
+        }
+
         while (reader.TryRead(out EditItem item))
         {
             if (item.Step == EditStep.Enlarge)
@@ -73,6 +78,35 @@ internal static class EditReplay
                 default:
                     // A collection that is cleared was opened anew.
                     break;
+            }
+        }
+    }
+
+    // Builds a new collection in bulk from the puts that its log begins with, and moves the reader past them.
+    private static unsafe void Fill(ReadOnlySpan<byte> log, ref EditReader reader, CollectionEdit edit)
+    {
+        _ = reader.TryRead(out _);
+        EditReader ahead = reader;
+        if (edit is MapEdit map)
+        {
+            using TreeAppender appender = map.AppendTo(map.Items);
+            for (; ahead.TryRead(out EditItem item) && item.Step == EditStep.Put; reader = ahead)
+            {
+                map.PutInRun(item.Name, item.Value, appender);
+            }
+        }
+        else if (edit is SortedSetEdit set)
+        {
+            // The filler refers to the members in the log.
+            fixed (byte* pinned = log)
+            {
+                using var filler = new SortedSetFiller(set);
+                for (; ahead.TryRead(out EditItem item) && item.Step == EditStep.Put; reader = ahead)
+                {
+                    filler.Add(item.Name, BinaryPrimitives.ReadDoubleLittleEndian(item.Value));
+                }
+
+                filler.Complete();
             }
         }
     }

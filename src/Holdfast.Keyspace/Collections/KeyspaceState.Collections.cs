@@ -16,8 +16,6 @@ public sealed partial class KeyspaceState
     private const int LongestElementOfRedis = 64;
     private const int MostIntegersOfRedis = 512;
 
-    private readonly EditPool _edits = new();
-
     /// <summary>
     /// Is told of each key that has got another collection, or other elements in it, and of each that goes: empty when all do. What is undone again is told, too. No part of the
     /// state.
@@ -30,20 +28,22 @@ public sealed partial class KeyspaceState
     /// <summary>The hashes of elements.</summary>
     internal ElementHasher Elements { get; }
 
+    private BlockHeap BlocksOfCall => (_frame.Owner?.Table ?? _state).Records.Blocks;
+
     /// <summary>Opens the collection of a key for the function that is carried out; an empty one where the key is absent. False when it holds another type.</summary>
     internal bool TryOpen<TEdit>(in CallKey key, KeyType type, out TEdit edit)
         where TEdit : CollectionEdit, new()
     {
-        if (_edits.Find(key) is { } open)
+        if (_frame.Edits.Find(key) is { } open)
         {
             edit = (open as TEdit)!;
             return open.Type == type;
         }
 
-        Record record = new Target(this, key.Slot, key.Key).Record;
+        Record record = FindInCall(key);
         bool isOfType = record.IsNone || record.Type == type;
-        edit = isOfType ? _edits.Take<TEdit>() : null!;
-        edit?.Begin(this, _state.Records.Blocks, type, key, record, replaces: false);
+        edit = isOfType ? _frame.Edits.Take<TEdit>() : null!;
+        edit?.Begin(this, BlocksOfCall, type, key, record, replaces: false);
         return isOfType;
     }
 
@@ -51,8 +51,8 @@ public sealed partial class KeyspaceState
     internal TEdit Replace<TEdit>(in CallKey key, KeyType type)
         where TEdit : CollectionEdit, new()
     {
-        TEdit edit = _edits.Take<TEdit>();
-        edit.Begin(this, _state.Records.Blocks, type, key, Record.None, replaces: true);
+        TEdit edit = _frame.Edits.Take<TEdit>();
+        edit.Begin(this, BlocksOfCall, type, key, Record.None, replaces: true);
         return edit;
     }
 
@@ -69,7 +69,7 @@ public sealed partial class KeyspaceState
     /// <returns>Whether it is whole, in little more than so many bytes; null when the key is absent.</returns>
     internal bool? Describe(in CallKey key, int maxBytes, ArrayBufferWriter<byte> output)
     {
-        Record record = new Target(this, key.Slot, key.Key).Record;
+        Record record = FindInCall(key);
         if (record.IsNone)
         {
             return null;
@@ -77,7 +77,7 @@ public sealed partial class KeyspaceState
 
         if (record.Type != KeyType.String)
         {
-            return CollectionItems.Describe(record, maxBytes, output);
+            return CollectionItems.Describe(record, maxBytes, output, Meter);
         }
 
         EditLog.Begin(KeyType.String, output);
@@ -88,7 +88,7 @@ public sealed partial class KeyspaceState
     /// <summary>The bytes of memory that a key takes; zero when it is absent.</summary>
     internal long MemoryOf(in CallKey key)
     {
-        Record record = new Target(this, key.Slot, key.Key).Record;
+        Record record = FindInCall(key);
         return record.IsNone ? 0 : record.LogicalBytes + KeyOverheadBytes + (record.IsTree ? CollectionHead.Size : 0);
     }
 
@@ -100,7 +100,7 @@ public sealed partial class KeyspaceState
             return type == KeyType.List ? "quicklist"u8 : "stream"u8;
         }
 
-        ItemCursor items = CollectionItems.Of(new Target(this, key.Slot, key.Key).Record);
+        ItemCursor items = CollectionItems.Of(FindInCall(key));
         bool isShort = true;
         bool areNumbers = type == KeyType.Set;
         int count = 0;
@@ -121,6 +121,13 @@ public sealed partial class KeyspaceState
     /// <summary>Called before the first change of a large collection: whoever still needs it as it is keeps it.</summary>
     internal void BeginEdit(CollectionEdit edit)
     {
+        if (_frame.Owner is { } call)
+        {
+            // The edit gets references of its own, so it copies what it changes.
+            RecordHeap.Share(call.Find(edit.Key));
+            return;
+        }
+
         var target = new Target(this, edit.Slot, edit.Key);
         if (IsHeld(target.Place, target.Record))
         {
@@ -128,9 +135,19 @@ public sealed partial class KeyspaceState
         }
     }
 
-    private void EndEdits(ApplyStatus status)
+    // An edit that ran ahead has its own references to the blocks, which take the place of the record's.
+    private void ReleaseTreeFor(CollectionEdit edit)
     {
-        foreach (CollectionEdit edit in _edits.Open)
+        if (new Target(this, edit.Slot, edit.Key).Record is { IsNone: false, IsTree: true })
+        {
+            BeginEdit(edit);
+            _state.Records.ReleaseTree(new Target(this, edit.Slot, edit.Key).Record);
+        }
+    }
+
+    private void EndEdits(EditPool edits, ApplyStatus status)
+    {
+        foreach (CollectionEdit edit in edits.Open)
         {
             bool isStored = status == ApplyStatus.Applied && edit.IsChanged && edit.IsKept;
             Invariant.Require(isStored || !edit.IsChanged || edit.Replaces, "a function that fails has changed nothing");
@@ -142,7 +159,7 @@ public sealed partial class KeyspaceState
             edit.End(isStored);
         }
 
-        _edits.Close();
+        edits.Close();
     }
 
     private void Store(CollectionEdit edit)
@@ -206,7 +223,7 @@ public sealed partial class KeyspaceState
         RecordHeap.Share(original);
         Record copy = Place(destination, original.Type, original.IsTree, original.Value, original.DeadlineMs, showOld: false);
         var log = new ArrayBufferWriter<byte>();
-        CollectionItems.Describe(copy, MostCopyTold, log);
+        CollectionItems.Describe(copy, MostCopyTold, log, Meter);
         _history.AddEdit(copy, log.WrittenSpan, TimeMs);
         KeyChanged?.Invoke(copy.Key);
     }

@@ -12,6 +12,7 @@ internal sealed class ListEdit : CollectionEdit
     public void Insert(long index, ReadOnlySpan<byte> element)
     {
         Touch();
+        Meter.Add(WorkMeter.TreeSteps / 2);
         Tell(new EditItem { Step = EditStep.Insert, Index = index, Value = element });
         if (IsLarge)
         {
@@ -49,14 +50,21 @@ internal sealed class ListEdit : CollectionEdit
 
         Touch();
         Tell(new EditItem { Step = EditStep.Remove, Index = index, Count = count });
-        if (IsLarge)
+        long after = Count - index - count;
+        if (IsLarge && count > index + after)
+        {
+            // Fewer stay than go.
+            Sum = Hasher.Join(SumOf(0, index, out long bytesBefore), SumOf(index + count, after, out long bytesAfter), after);
+            Bytes = bytesBefore + bytesAfter;
+        }
+        else if (IsLarge)
         {
             ulong sum = SumOf(index, count, out long bytes);
             Exchange(index, count, sum, added: 0, addedSum: 0);
             Bytes -= bytes;
         }
 
-        Items.RemoveRange(index, count);
+        RemoveItems(index, count);
     }
 
     /// <summary>Removes the elements of so many indexes, which rise.</summary>
@@ -78,6 +86,7 @@ internal sealed class ListEdit : CollectionEdit
             int next = 0;
             for (ItemCursor cursor = Items.From(first); cursor.Index < indexes[^1] && cursor.MoveNext();)
             {
+                Meter.Add(2 + (cursor.Current.Length / 64));
                 ulong digit = Hasher.DigitOf(cursor.Current);
                 before = Hasher.Join(before, digit, 1);
                 if (indexes[next] == cursor.Index)
@@ -97,8 +106,9 @@ internal sealed class ListEdit : CollectionEdit
         for (int i = indexes.Length - 1; i >= 0; i--)
         {
             Tell(new EditItem { Step = EditStep.Remove, Index = indexes[i], Count = 1 });
-            Items.RemoveRange(indexes[i], 1);
         }
+
+        RemoveItems(indexes);
     }
 
     /// <inheritdoc/>
@@ -146,6 +156,7 @@ internal sealed class ListEdit : CollectionEdit
         {
             sum = Hasher.Join(sum, Hasher.DigitOf(cursor.Current), 1);
             bytes += StoredBytesOf(cursor.Current);
+            Meter.Add(1 + (cursor.Current.Length / 64));
         }
 
         return sum;

@@ -55,32 +55,84 @@ internal sealed class MapEdit : CollectionEdit
         return !found;
     }
 
+    /// <summary>As <see cref="Put"/> on a replacement, but much faster as long as fields come in the order of a large collection.</summary>
+    public void PutInRun(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, TreeAppender appender)
+    {
+        ReadOnlySpan<byte> item = Write(field, value);
+        if (IsLarge && appender.IsAfterLast(item[..^value.Length]))
+        {
+            Append(item, appender);
+        }
+        else
+        {
+            appender.Flush();
+            Put(field, value);
+        }
+    }
+
+    /// <summary>Adds an item to a replacement, after all others in the order of a large collection.</summary>
+    public void Append(ReadOnlySpan<byte> item, TreeAppender appender)
+    {
+        if (!IsLarge || !IsUntold)
+        {
+            Split(item, out ReadOnlySpan<byte> field, out ReadOnlySpan<byte> value);
+            if (!IsLarge)
+            {
+                Put(field, value);
+                return;
+            }
+
+            Tell(new EditItem { Step = EditStep.Put, Name = field, Value = value });
+        }
+
+        Weigh(item, isAdded: true);
+        appender.Add(item);
+    }
+
+    /// <summary>Gives an empty replacement all items of a set that is too long for a record. The two share their blocks.</summary>
+    public void Share(MapEdit other)
+    {
+        for (ItemCursor cursor = other.Items.From(0); !IsUntold && cursor.MoveNext();)
+        {
+            Tell(new EditItem { Step = EditStep.Put, Name = FieldOf(cursor.Current) });
+        }
+
+        BlockHeap.Share(other.Items.Root);
+        Items.Open(Blocks, other.Items.Root, other.Count);
+        (IsLarge, Bytes, Sum) = (true, other.Bytes, other.Sum);
+    }
+
+    /// <summary>Removes the fields or members of rising indexes.</summary>
+    public void RemoveAt(ReadOnlySpan<long> indexes)
+    {
+        for (int i = indexes.Length - 1; i >= 0; i--)
+        {
+            Touch();
+            Meter.Add(WorkMeter.TreeSteps / 4);
+            ReadOnlySpan<byte> item = Items[indexes[i]];
+            Tell(new EditItem { Step = EditStep.Take, Name = FieldOf(item) });
+            Weigh(item, isAdded: false);
+        }
+
+        RemoveItems(indexes);
+    }
+
     /// <summary>Removes a field or member; whether it was there.</summary>
     public bool Remove(ReadOnlySpan<byte> field)
     {
         long index = Find(Write(field, default), out bool found);
         if (found)
         {
-            RemoveAt(index);
+            RemoveAt([index]);
         }
 
         return found;
     }
 
-    /// <summary>Removes the field or member of an index.</summary>
-    public void RemoveAt(long index)
-    {
-        Touch();
-        ReadOnlySpan<byte> item = Items[index];
-        Split(item, out ReadOnlySpan<byte> field, out _);
-        Tell(new EditItem { Step = EditStep.Take, Name = field });
-        Weigh(item, isAdded: false);
-        Items.RemoveRange(index, 1);
-    }
-
     /// <summary>The field and value of an index; good until the next change.</summary>
     public ReadOnlySpan<byte> FieldAt(long index, out ReadOnlySpan<byte> value)
     {
+        Meter.Add(WorkMeter.TreeSteps / 2);
         Split(Items[index], out ReadOnlySpan<byte> field, out value);
         return field;
     }
@@ -99,6 +151,12 @@ internal sealed class MapEdit : CollectionEdit
     /// <summary>The field in an item.</summary>
     public static ReadOnlySpan<byte> FieldOf(ReadOnlySpan<byte> item)
     {
+        // Most lengths take one byte.
+        if (item[sizeof(uint)] is < 0x80 and var length)
+        {
+            return item.Slice(sizeof(uint) + 1, length);
+        }
+
         Split(item, out ReadOnlySpan<byte> field, out _);
         return field;
     }
@@ -134,21 +192,26 @@ internal sealed class MapEdit : CollectionEdit
         long count = Count;
         Items.Open(Blocks, Block.None, 0);
         (Sum, Bytes) = (0, 0);
-        var cursor = new ItemCursor(few, count, 0, 1);
-        while (cursor.MoveNext())
+        try
         {
-            ReadOnlySpan<byte> item = cursor.Current;
-            Split(item, out _, out ReadOnlySpan<byte> value);
-            Items.Insert(Items.Find(item[..^value.Length], isBeginning: true, out _), item);
-            Weigh(item, isAdded: true);
+            for (var cursor = new ItemCursor(few, count, 0, 1); cursor.MoveNext();)
+            {
+                ReadOnlySpan<byte> item = cursor.Current;
+                Split(item, out _, out ReadOnlySpan<byte> value);
+                Items.Insert(Items.Find(item[..^value.Length], isBeginning: true, out _), item);
+                Weigh(item, isAdded: true);
+            }
         }
-
-        Blocks.Release(few);
+        finally
+        {
+            Blocks.Release(few);
+        }
     }
 
     // Where a field is, or is to be.
     private long Find(ReadOnlySpan<byte> beginning, out bool found)
     {
+        Meter.Add(WorkMeter.TreeSteps);
         if (IsLarge)
         {
             return Items.Find(beginning, isBeginning: true, out found);

@@ -24,6 +24,7 @@ internal sealed class SortedSetEdit : CollectionEdit
     /// <summary>Finds a member's score.</summary>
     public bool TryGetScore(ReadOnlySpan<byte> member, out double score)
     {
+        Meter.Add(2 * WorkMeter.TreeSteps);
         if (IsLarge)
         {
             ReadOnlySpan<byte> beginning = WriteMember(member);
@@ -57,9 +58,7 @@ internal sealed class SortedSetEdit : CollectionEdit
         }
 
         Touch();
-        Span<byte> told = stackalloc byte[sizeof(double)];
-        BinaryPrimitives.WriteDoubleLittleEndian(told, score);
-        Tell(new EditItem { Step = EditStep.Put, Name = member, Value = told });
+        TellPut(member, score);
         if (found)
         {
             TakeItem(RankOf(member, old));
@@ -75,6 +74,135 @@ internal sealed class SortedSetEdit : CollectionEdit
 
         Grow();
         return !found;
+    }
+
+    /// <summary>
+    /// Adds a member that comes after all others in the order of hashes, with an appender to <see cref="Members"/>. After the last one
+    /// <see cref="IndexByScore"/> must follow.
+    /// </summary>
+    public void AppendByHash(uint hash, ReadOnlySpan<byte> member, double score, TreeAppender appender)
+    {
+        if (IsLarge)
+        {
+            TellPut(member, score);
+            appender.Add(WithScore(WriteMember(member, hash), score));
+        }
+        else
+        {
+            Put(member, score);
+        }
+    }
+
+    /// <summary>
+    /// Adds an item that comes after all others in the order of scores, with an appender to the items. After the last one
+    /// <see cref="IndexByHash"/> must follow.
+    /// </summary>
+    public void AppendByScore(ReadOnlySpan<byte> item, TreeAppender appender)
+    {
+        ReadOnlySpan<byte> member = Split(item, out double score);
+        if (IsLarge)
+        {
+            TellPut(member, score);
+            Weigh(item, isAdded: true);
+            appender.Add(item);
+        }
+        else
+        {
+            Put(member, score);
+        }
+    }
+
+    /// <summary>Rebuilds the items from <see cref="Members"/>, if only that tree was changed.</summary>
+    public void IndexByScore()
+    {
+        if (!IsLarge || Count == _members.Count)
+        {
+            return;
+        }
+
+        using var sort = new ItemSort(Meter, _members.Count);
+        for (ItemCursor cursor = _members.From(0); cursor.MoveNext();)
+        {
+            ReadOnlySpan<byte> item = cursor.Current;
+            sort.Add(BinaryPrimitives.ReadUInt64BigEndian(item[^ScoreSize..]), MapEdit.FieldOf(item));
+        }
+
+        sort.Sort();
+        Items.Clear();
+        (Sum, Bytes) = (0, 0);
+        using TreeAppender appender = AppendTo(Items);
+        for (long i = 0; i < sort.Count; i++)
+        {
+            ReadOnlySpan<byte> both = sort.BytesAt(i, behind: ScoreSize);
+            ReadOnlySpan<byte> item = Write(both[..^ScoreSize], ReadScore(both[^ScoreSize..]));
+            Weigh(item, isAdded: true);
+            appender.Add(item);
+            Meter.Add(2);
+        }
+    }
+
+    /// <summary>Rebuilds <see cref="Members"/> from the items, if only those were changed.</summary>
+    public void IndexByHash()
+    {
+        if (!IsLarge || Count == _members.Count)
+        {
+            return;
+        }
+
+        using var sort = new ItemSort(Meter, Count);
+        for (ItemCursor cursor = Items.From(0); cursor.MoveNext();)
+        {
+            ReadOnlySpan<byte> member = cursor.Current[ScoreSize..];
+            ulong order = HashOrderOf(member);
+            sort.Add(order, member, tag: (uint)(order >> 32));
+        }
+
+        sort.Sort();
+        _members.Clear();
+        using TreeAppender appender = AppendTo(_members);
+        for (long i = 0; i < sort.Count; i++)
+        {
+            ReadOnlySpan<byte> member = Split(sort.BytesAt(i, before: ScoreSize), out double score);
+            appender.Add(WithScore(WriteMember(member, sort.TagAt(i)), score));
+            Meter.Add(4 + (member.Length / 16));
+        }
+    }
+
+    /// <summary>A number that orders members as <see cref="Members"/> does, with the hash in its high half. Bytes decide ties.</summary>
+    public ulong HashOrderOf(ReadOnlySpan<byte> member)
+    {
+        // No member is so long that its length takes more than four bytes.
+        Span<byte> length = stackalloc byte[sizeof(ulong)];
+        length.Clear();
+        new ByteWriter(length).Varint((uint)member.Length);
+        Meter.Add(1 + (member.Length / 16));
+        return ((ulong)Hasher.OrderOf(member) << 32) | BinaryPrimitives.ReadUInt32BigEndian(length);
+    }
+
+    /// <summary>Removes members from a rank on.</summary>
+    public void RemoveRange(long rank, long count)
+    {
+        // Indexing a member that stays is about so much cheaper than removing one.
+        const int IndexDiscount = 6;
+        if (!IsLarge || count <= Math.Max(1, (Count - count) / IndexDiscount))
+        {
+            for (long i = 0; i < count; i++)
+            {
+                RemoveAt(rank);
+            }
+
+            return;
+        }
+
+        Touch();
+        for (ItemCursor cursor = Items.From(rank); cursor.MoveNext() && cursor.Index < rank + count;)
+        {
+            Tell(new EditItem { Step = EditStep.Take, Name = cursor.Current[ScoreSize..] });
+            Weigh(cursor.Current, isAdded: false);
+        }
+
+        RemoveItems(rank, count);
+        IndexByHash();
     }
 
     /// <summary>Removes a member; whether it was there.</summary>
@@ -93,6 +221,7 @@ internal sealed class SortedSetEdit : CollectionEdit
     public void RemoveAt(long rank)
     {
         Touch();
+        Meter.Add(2 * WorkMeter.TreeSteps);
         Tell(new EditItem { Step = EditStep.Take, Name = Items[rank][ScoreSize..] });
         if (IsLarge)
         {
@@ -106,6 +235,7 @@ internal sealed class SortedSetEdit : CollectionEdit
     /// <summary>The member and score of a rank; good until the next change.</summary>
     public ReadOnlySpan<byte> MemberAt(long rank, out double score)
     {
+        Meter.Add(WorkMeter.TreeSteps / 2);
         ReadOnlySpan<byte> item = Items[rank];
         score = ReadScore(item);
         return item[ScoreSize..];
@@ -193,6 +323,20 @@ internal sealed class SortedSetEdit : CollectionEdit
         return BitConverter.UInt64BitsToDouble((order & (1UL << 63)) == 0 ? ~order : order & ~(1UL << 63));
     }
 
+    private void TellPut(ReadOnlySpan<byte> member, double score)
+    {
+        Span<byte> told = stackalloc byte[sizeof(double)];
+        BinaryPrimitives.WriteDoubleLittleEndian(told, score);
+        Tell(new EditItem { Step = EditStep.Put, Name = member, Value = told });
+    }
+
+    // Completes what WriteMember wrote.
+    private ReadOnlySpan<byte> WithScore(ReadOnlySpan<byte> beginning, double score)
+    {
+        BinaryPrimitives.WriteUInt64BigEndian(_item.AsSpan(beginning.Length), OrderOf(score));
+        return _item.AsSpan(0, beginning.Length + ScoreSize);
+    }
+
     private void TakeItem(long rank)
     {
         if (IsLarge)
@@ -207,8 +351,7 @@ internal sealed class SortedSetEdit : CollectionEdit
     {
         ReadOnlySpan<byte> beginning = WriteMember(member);
         long at = _members.Find(beginning, isBeginning: true, out _);
-        BinaryPrimitives.WriteUInt64BigEndian(_item.AsSpan(beginning.Length), OrderOf(score));
-        ReadOnlySpan<byte> item = _item.AsSpan(0, beginning.Length + ScoreSize);
+        ReadOnlySpan<byte> item = WithScore(beginning, score);
         if (isThere)
         {
             _members.Replace(at, item);
@@ -228,10 +371,10 @@ internal sealed class SortedSetEdit : CollectionEdit
     }
 
     // With room for a score behind it.
-    private ReadOnlySpan<byte> WriteMember(ReadOnlySpan<byte> member)
+    private ReadOnlySpan<byte> WriteMember(ReadOnlySpan<byte> member, uint? hash = null)
     {
         Reserve(member);
-        BinaryPrimitives.WriteUInt32BigEndian(_item, Hasher.OrderOf(member));
+        BinaryPrimitives.WriteUInt32BigEndian(_item, hash ?? Hasher.OrderOf(member));
         var writer = new ByteWriter(_item.AsSpan(sizeof(uint)));
         writer.Varint((uint)member.Length);
         writer.Bytes(member);

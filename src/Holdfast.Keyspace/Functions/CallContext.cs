@@ -47,6 +47,9 @@ internal ref struct CallContext
     /// <summary>What time it is for the call, in ms since the Unix epoch. A write needs <see cref="OperationRow.NeedsTime"/> for it.</summary>
     public readonly ulong NowMs => _keyspace.CallTimeMs;
 
+    /// <summary>Counts the steps of the function. Every loop that may be long adds to it, directly or through what it calls.</summary>
+    public readonly WorkMeter Meter => _keyspace.Meter;
+
     /// <summary>The result, for the function to write once it is sure to succeed.</summary>
     public readonly ResultWriter Result => new(_result);
 
@@ -83,9 +86,14 @@ internal ref struct CallContext
     /// <summary>As <see cref="Get"/>, for functions that read only part of the value. Unless that is a few bytes, they report it to <see cref="CountWork"/>.</summary>
     public readonly ReadOnlySpan<byte> Peek(in CallKey key, out bool found)
     {
-        found = _keyspace.TryGet(key.Slot, key.Key, out ValueView value);
-        return value.Value;
+        Record record = _keyspace.FindInCall(key);
+        found = !record.IsNone;
+        return found ? record.View.Value : default;
     }
+
+    /// <summary>How many items a key's collection has; zero for a string or an absent key.</summary>
+    public readonly long ItemsOf(in CallKey key) =>
+        _keyspace.FindInCall(key) is { IsNone: false, Type: not KeyType.String } record ? CollectionItems.CountOf(record) : 0;
 
     /// <summary>The bytes of memory that a key takes; zero when it is absent.</summary>
     public readonly long MemoryOf(in CallKey key) => _keyspace.MemoryOf(key);
@@ -94,7 +102,11 @@ internal ref struct CallContext
     public readonly ReadOnlySpan<byte> EncodingOf(in CallKey key, KeyType type) => _keyspace.EncodingOf(key, type);
 
     /// <summary>Reports work besides <see cref="Get"/>, <see cref="Copy"/> and <see cref="Scratch"/>: bytes read, or other steps that take a few nanoseconds.</summary>
-    public readonly void CountWork(long steps) => _keyspace.CountCallWork(steps);
+    public readonly void CountWork(long steps)
+    {
+        _keyspace.CountCallWork(steps);
+        Meter.Add(1);
+    }
 
     /// <summary>A buffer for a new value, whose content is anything; good until the function ends.</summary>
     public readonly Span<byte> Scratch(int length) => _keyspace.CallScratch(length);
@@ -135,7 +147,7 @@ internal ref struct CallContext
     public readonly bool? Describe(in CallKey key, int maxBytes, ArrayBufferWriter<byte> output) => _keyspace.Describe(key, maxBytes, output);
 
     /// <summary>What a key holds; null when it is absent.</summary>
-    public readonly KeyType? TypeOf(in CallKey key) => _keyspace.TryGet(key.Slot, key.Key, out ValueView value) ? value.Type : null;
+    public readonly KeyType? TypeOf(in CallKey key) => _keyspace.FindInCall(key) is { IsNone: false } record ? record.Type : null;
 
     /// <summary>Random numbers of the seed that is the next argument: the same on all replicas.</summary>
     public SeededRandom NextRandom()
@@ -145,7 +157,15 @@ internal ref struct CallContext
     }
 
     /// <summary>Whether the result is longer than a reply may be, so that there is no use in going on.</summary>
-    public readonly bool HasLongResult => _result.WrittenCount > Limits.MaxReplyBytes;
+    public readonly bool HasLongResult
+    {
+        get
+        {
+            // Every loop that writes a result asks this for each element.
+            Meter.Add(1);
+            return _result.WrittenCount > Limits.MaxReplyBytes;
+        }
+    }
 
     /// <summary>Ends a function whose result is longer than a reply may be; it must not have changed anything.</summary>
     public readonly ApplyStatus RefuseLength() => Refuse("the result would be longer than 32 MiB: ask for parts of it"u8);

@@ -62,6 +62,8 @@ internal static class CollectionScan
             }
         }
 
+        WorkMeter meter = call.Meter;
+        GlobMatcher? matcher = pattern is [(byte)'*'] ? null : new GlobMatcher(pattern, progress: steps => meter.Add(steps / 16));
         var found = new ArrayBufferWriter<byte>();
         int members = 0;
         uint next = 0;
@@ -82,7 +84,8 @@ internal static class CollectionScan
             last = hash;
             ReadOnlySpan<byte> member = memberOf(item);
             call.CountWork(item.Length);
-            if (GlobPattern.Matches(pattern, member))
+            call.Meter.Add(member.Length / 8);
+            if (matcher?.Matches(member) != false)
             {
                 members++;
                 new ResultWriter(found).Bytes(member);

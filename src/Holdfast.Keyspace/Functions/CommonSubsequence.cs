@@ -10,7 +10,7 @@ namespace Holdfast.Keyspace;
 /// </summary>
 internal static class CommonSubsequence
 {
-    /// <summary>The most steps, one for each pair of bytes: some tens of milliseconds, in which nobody else is served.</summary>
+    /// <summary>The most steps, one for each pair of bytes: some tens of milliseconds.</summary>
     private const long MaxSteps = 16 << 20;
 
     public static ApplyStatus Lcs(ref CallContext call)
@@ -39,7 +39,7 @@ internal static class CommonSubsequence
         }
 
         call.CountWork((long)first.Length * second.Length);
-        BitArray upwards = Compare(first, second, out int length);
+        BitArray upwards = Compare(first, second, call.Meter, out int length);
         if (options.GivesLength)
         {
             call.Result.Integer(length);
@@ -53,12 +53,13 @@ internal static class CommonSubsequence
     }
 
     // Whether the way back from a pair of bytes that differ goes to the byte before in the first string, for each pair.
-    private static BitArray Compare(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, out int length)
+    private static BitArray Compare(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, WorkMeter meter, out int length)
     {
         var upwards = new BitArray(first.Length * second.Length);
         int[] row = new int[second.Length + 1];
         for (int i = 0; i < first.Length; i++)
         {
+            meter.Add(1 + (second.Length / 4));
             int diagonal = 0;
             for (int j = 0; j < second.Length; j++)
             {

@@ -81,6 +81,7 @@ internal sealed class GeoSearch
             call.CountWork((end - rank) * 100);
             for (ItemCursor cursor = set.Items.From(rank); rank < end && cursor.MoveNext() && !HasEnough(places); rank++)
             {
+                call.Meter.Add(WorkMeter.TreeSteps / 2);
                 SortedSetEdit.Split(cursor.Current, out double score);
                 if (shape.Has(GeoPoint.OfScore(score), out double distance))
                 {
@@ -89,7 +90,7 @@ internal sealed class GeoSearch
             }
         }
 
-        Sort(places);
+        places = _isSorted || (_count > 0 && !_takesAny) ? Sorted(places, call.Meter) : places;
         if (_count > 0 && places.Count > _count)
         {
             places.RemoveRange((int)_count, places.Count - (int)_count);
@@ -101,14 +102,24 @@ internal sealed class GeoSearch
     private bool HasEnough(List<FoundPlace> places) => _takesAny && places.Count >= _count;
 
     // The nearest are asked for where a number is but no order. Of equal ones that which was found first comes first.
-    private void Sort(List<FoundPlace> places)
+    private List<FoundPlace> Sorted(List<FoundPlace> places, WorkMeter meter)
     {
-        if (_isSorted || (_count > 0 && !_takesAny))
+        using var sort = new ItemSort(meter, places.Count);
+        foreach (FoundPlace place in places)
         {
-            FoundPlace[] sorted = _isFarthestFirst ? [.. places.OrderByDescending(place => place.Distance)] : [.. places.OrderBy(place => place.Distance)];
-            places.Clear();
-            places.AddRange(sorted);
+            // Distances are not negative, so their bits rise with them. What is no number comes first.
+            ulong order = double.IsNaN(place.Distance) ? 0 : BitConverter.DoubleToUInt64Bits(Math.Abs(place.Distance)) + 1;
+            sort.Add(_isFarthestFirst ? ~order : order, default, (uint)sort.Count);
         }
+
+        sort.Sort();
+        var sorted = new List<FoundPlace>((int)Math.Min(places.Count, _count > 0 ? _count : int.MaxValue));
+        for (; sorted.Count < sorted.Capacity; meter.Add(2))
+        {
+            sorted.Add(places[(int)sort.TagAt(sorted.Count)]);
+        }
+
+        return sorted;
     }
 
     private ApplyStatus ReadBeginning(ref CallContext call)

@@ -45,11 +45,13 @@ internal static class GeoSearchFunctions
         }
 
         SortedSetEdit result = call.Replace<SortedSetEdit>(destination, KeyType.SortedSet);
+        using var filler = new SortedSetFiller(result);
         foreach (FoundPlace place in places)
         {
-            result.Put(set.MemberAt(place.Rank, out double score), search.StoresDistance ? place.Distance / search.UnitMeters : score);
+            filler.Add(set.MemberAt(place.Rank, out double score), search.StoresDistance ? place.Distance / search.UnitMeters : score);
         }
 
+        filler.Complete();
         call.Result.Integer(places.Count);
         return ApplyStatus.Applied;
     }
@@ -60,6 +62,7 @@ internal static class GeoSearchFunctions
         call.Result.Array(places.Count);
         foreach (FoundPlace place in places)
         {
+            call.Meter.Add(parts * WorkMeter.TreeSteps);
             if (parts > 1)
             {
                 call.Result.Array(parts);

@@ -132,6 +132,7 @@ internal static class HyperLogLogFunctions
     {
         value = call.Get(key, out bool found);
         call.CountWork(HyperLogLogFormat.Registers);
+        call.Meter.Add(value.Length / 4);
         status = !found ? ApplyStatus.Applied
             : !HyperLogLogFormat.IsOne(value) ? call.Refuse("WRONGTYPE Key is not a valid HyperLogLog string value."u8)
             : !(onlySparse && !HyperLogLogFormat.IsSparse(value)) && !HyperLogLogFormat.TryMerge(value, registers) ? call.Refuse("INVALIDOBJ Corrupted HLL object detected"u8)

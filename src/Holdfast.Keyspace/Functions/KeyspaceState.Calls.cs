@@ -14,18 +14,31 @@ public sealed partial class KeyspaceState
     /// <summary>What a key takes beside its bytes and the value's: the record's head, and its share of the indexes (docs/operating.md).</summary>
     internal const int KeyOverheadBytes = 62;
 
-    private ArrayBufferWriter<byte> _callResult = new();
+    private readonly List<LongCall> _longCalls = [];
+    private CallFrame _frame = new();
     private byte[] _callScratch = [];
-    private ulong _queryMs;
+
+    /// <summary>Runs the long calls of the next command ahead of it.</summary>
+    public CommandLookahead Lookahead { get; }
+
+    /// <summary>
+    /// The steps that commands and queries have taken so far, without those of long calls (<see cref="KeyspaceOptions.SliceSteps"/>).
+    /// </summary>
+    public long Steps => Meter.Steps;
+
+    /// <summary>Counts the steps of the call that is running.</summary>
+    internal WorkMeter Meter => _frame.Meter;
+
+    internal int SliceSteps => _options.SliceSteps;
 
     /// <summary>What time it is for the call that is carried out.</summary>
-    internal ulong CallTimeMs => Math.Max(_actingMs, _queryMs);
+    internal ulong CallTimeMs => Math.Max(_actingMs, _frame.QueryMs);
 
     /// <summary>The longest value, in bytes.</summary>
     internal int MaxValueBytes => _options.MaxValueBytes;
 
     /// <summary>The work of the last call or count, mostly bytes of values that it read and copied. Batches are refused by it, so replicas must agree on it.</summary>
-    public long CallWork { get; private set; }
+    public long CallWork => _frame.Work;
 
     /// <summary>
     /// Answers a call that changes nothing from the state as it is. What it gives is a result (<see cref="ResultReader"/>), or says in words why
@@ -38,11 +51,58 @@ public sealed partial class KeyspaceState
     public ApplyStatus Query(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, out ReadOnlySpan<byte> result, ulong nowMs = 0)
     {
         Invariant.Require(!CallBody.FunctionOf(body).Row().IsWrite, "a query changes nothing");
-        _queryMs = nowMs;
+        _frame.QueryMs = nowMs;
         ApplyStatus status = Run(Command.Call(body, slots));
-        _queryMs = 0;
-        result = _callResult.WrittenSpan;
+        _frame.QueryMs = 0;
+        result = _frame.Result.WrittenSpan;
         return status;
+    }
+
+    /// <summary>As <see cref="Query"/>, but gives up after two slices of work: then <see cref="BeginQuery"/> is to be used.</summary>
+    public bool TryQuery(
+        ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, ulong nowMs, out ApplyStatus status, out ReadOnlySpan<byte> result)
+    {
+        try
+        {
+            Meter.Allow(2L * SliceSteps);
+            status = Query(body, slots, out result, nowMs);
+            return true;
+        }
+        catch (CallAbortedException)
+        {
+            _frame.QueryMs = 0;
+            status = ApplyStatus.InvalidArgument;
+            result = default;
+            EndEdits(_frame.Edits, status);
+            return false;
+        }
+        finally
+        {
+            Meter.RemoveLimit();
+        }
+    }
+
+    /// <summary>
+    /// Starts a query that <see cref="TryQuery"/> has just given up. It shows the state as it is now, whatever is applied meanwhile.
+    /// </summary>
+    public LongCall BeginQuery(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, ulong nowMs)
+    {
+        LongCall call = BeginLongCall(body, slots, _actingMs);
+        call.Frame.QueryMs = nowMs;
+        return call;
+    }
+
+    /// <summary>
+    /// Suspends a coroutine after each slice of work, in the middle of commands. Only for a keyspace that it has to itself.
+    /// </summary>
+    public void YieldAfterEachSlice(Coroutine coroutine)
+    {
+        Meter.Allow(SliceSteps);
+        Meter.AtLimit = () =>
+        {
+            coroutine.Yield();
+            Meter.Allow(SliceSteps);
+        };
     }
 
     /// <summary>About how many bytes a call that changes keys would copy now.</summary>
@@ -58,7 +118,9 @@ public sealed partial class KeyspaceState
             return 0;
         }
 
-        long reach = ArgumentCounts.Suffice(call) ? FunctionBodies.ReachOf(call.Function, new CallContext(this, call, slots, _callResult)) : 0;
+        long reach = ArgumentCounts.Suffice(call)
+            ? FunctionBodies.ReachOf(call.Function, new CallContext(this, call, slots, _frame.Result))
+            : 0;
         return Math.Max(ValueBytesOf(call, slots), reach <= MaxValueBytes ? reach : 0);
     }
 
@@ -75,7 +137,53 @@ public sealed partial class KeyspaceState
     }
 
     /// <summary>Adds to <see cref="CallWork"/>.</summary>
-    internal void CountCallWork(long steps) => CallWork += steps;
+    internal void CountCallWork(long steps) => _frame.Work += steps;
+
+    /// <summary>What a key holds for the call that is running; none if it is absent.</summary>
+    internal Record FindInCall(in CallKey key) =>
+        _frame.Owner is { } call ? call.Find(key.Key) : new Target(this, key.Slot, key.Key).Record;
+
+    /// <summary>Whether a write is valid and, by an estimate, may take more than a slice.</summary>
+    internal bool MayTakeLong(in Command write, WriteEffort.Estimate estimate)
+    {
+        _ = CallBody.TryRead(write.Value, out CallBody body);
+        long elements = ArgumentCounts.Suffice(body) ? estimate(new CallContext(this, body, write.Slots, _frame.Result)) : 0;
+        EndEdits(_frame.Edits, ApplyStatus.Applied);
+        return elements > SliceSteps / WorkMeter.TreeSteps && ValuesFit(body, write.Slots);
+    }
+
+    /// <summary>Starts a call on its keys as they are at a group time.</summary>
+    internal LongCall BeginLongCall(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, ulong actingMs)
+    {
+        var call = new LongCall(this, _state, body, slots, actingMs);
+        _longCalls.Add(call);
+        return call;
+    }
+
+    /// <summary>Runs something with a long call as the call that is running.</summary>
+    internal void RunIn(LongCall call, Action slice)
+    {
+        (CallFrame frame, ulong actingMs) = (_frame, _actingMs);
+        (_frame, _actingMs) = (call.Frame, call.ActingMs);
+        try
+        {
+            slice();
+        }
+        finally
+        {
+            (_frame, _actingMs) = (frame, actingMs);
+        }
+    }
+
+    /// <summary>Called by a long call that is disposed.</summary>
+    internal void EndLongCall(LongCall call)
+    {
+        _longCalls.Remove(call);
+        if (call.Table != _state)
+        {
+            EndReading(call.Table);
+        }
+    }
 
     /// <summary>Sets a key as a call asks; its deadline stays, unless it is to last.</summary>
     internal void PutInCall(Slot slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool lasting)
@@ -87,8 +195,11 @@ public sealed partial class KeyspaceState
     /// <summary>Sets a key as a call asks, with a deadline; zero for none.</summary>
     internal void PutInCall(Slot slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong deadlineMs)
     {
-        ApplyResult unused = default;
-        Store(new Target(this, slot, key), value, deadlineMs, showOld: false, ref unused);
+        if (MayChangeKeys())
+        {
+            ApplyResult unused = default;
+            Store(new Target(this, slot, key), value, deadlineMs, showOld: false, ref unused);
+        }
     }
 
     /// <summary>The revision that a key would get if it were set now: where the one before has expired and is still stored, that it went is a change of its own.</summary>
@@ -109,43 +220,69 @@ public sealed partial class KeyspaceState
     internal void RemoveInCall(Slot slot, ReadOnlySpan<byte> key)
     {
         var target = new Target(this, slot, key);
-        if (!target.Record.IsNone)
+        if (MayChangeKeys() && !target.Record.IsNone)
         {
             ApplyResult unused = default;
             RemoveTarget(target, show: false, ref unused);
         }
     }
 
+    private bool MayChangeKeys()
+    {
+        _frame.Owner?.NeedsKeyspace = true;
+        return _frame.Owner is null;
+    }
+
     private ApplyStatus Call(in Command command, ref ApplyResult result)
     {
         ApplyStatus status = Run(command);
-        result.Payload = _callResult.WrittenSpan;
+        result.Payload = _frame.Result.WrittenSpan;
         return status;
     }
 
     private ApplyStatus Run(in Command command)
     {
-        if (_callResult.Capacity > KeptCallBytes)
+        if (_frame.Result.Capacity > KeptCallBytes)
         {
-            _callResult = new ArrayBufferWriter<byte>();
+            _frame.Result = new ArrayBufferWriter<byte>();
         }
 
-        _callResult.ResetWrittenCount();
-        CallWork = 0;
+        _frame.Result.ResetWrittenCount();
+        _frame.Work = 0;
         bool read = CallBody.TryRead(command.Value, out CallBody body);
         Invariant.Require(read, "a call was read before");
-        var call = new CallContext(this, body, command.Slots, _callResult);
+        var call = new CallContext(this, body, command.Slots, _frame.Result);
         ApplyStatus status = !ArgumentCounts.Suffice(body) ? call.Refuse("wrong number of arguments"u8)
             : !HasStrings(body, command.Slots) ? ApplyStatus.WrongType
-            : ValuesFit(body, command.Slots) ? FunctionBodies.Of(body.Function)(ref call)
-            : call.Refuse("the values of all keys together exceed 64 MiB"u8);
-        EndEdits(status);
+            : !ValuesFit(body, command.Slots) ? call.Refuse("the values of all keys together exceed 64 MiB"u8)
+            : Lookahead.Take(command, _state, _actingMs) is { } done ? Adopt(done)
+            : FunctionBodies.Of(body.Function)(ref call);
+        EndEdits(_frame.Edits, status);
         if (_callScratch.Length > KeptCallBytes)
         {
             _callScratch = [];
         }
 
         return status;
+    }
+
+    // Takes over the result and the edits of a call that ran ahead.
+    private ApplyStatus Adopt(LongCall done)
+    {
+        _frame.Result.Write(done.Result);
+        _frame.Work = done.Frame.Work;
+        Meter.Add(done.Frame.Meter.Steps);
+        foreach (CollectionEdit edit in done.Frame.Edits.Open)
+        {
+            if (done.Status == ApplyStatus.Applied && edit is { IsChanged: true, Replaces: false })
+            {
+                ReleaseTreeFor(edit);
+            }
+        }
+
+        EndEdits(done.Frame.Edits, done.Status);
+        done.Dispose();
+        return done.Status;
     }
 
     // Whether the keys whose strings the function works with hold no other type.

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text;
 using Holdfast.Primitives;
 
@@ -9,6 +10,8 @@ internal delegate void ElementWriter<TEdit>(CallContext call, TEdit collection, 
 /// <summary>How many elements of a collection a client wants to see, of those that chance gives.</summary>
 internal sealed class RandomPick
 {
+    private const int MaxBitsOfEach = 512;
+
     private SeededRandom _random = null!;
     private long? _count;
     private bool _withValues;
@@ -76,7 +79,7 @@ internal sealed class RandomPick
             call.Result.Array((int)given);
         }
 
-        IEnumerable<long> indexes = count < 0 ? Any(size, given) : Different(size, given);
+        IEnumerable<long> indexes = count < 0 ? Any(size, given) : Different(_random, size, given, call.Meter);
         foreach (long index in indexes)
         {
             write(call, collection, index, _withValues);
@@ -91,52 +94,50 @@ internal sealed class RandomPick
     }
 
     /// <summary>So many different indexes below a size, in rising order.</summary>
-    public static IEnumerable<long> Different(SeededRandom random, long size, long count)
+    public static IEnumerable<long> Different(SeededRandom random, long size, long count, WorkMeter meter)
     {
-        if (count == size)
-        {
-            for (long i = 0; i < size; i++)
-            {
-                yield return i;
-            }
-
-            yield break;
-        }
-
-        // Those that are left out where they are fewer (Floyd 1987).
+        // Those that are left out where they are fewer (Floyd 1987). A bit for each index is worth it unless few are chosen.
         bool leavesOut = count > size / 2;
-        var chosen = new SortedSet<long>();
+        SortedSet<long>? few = count < size / MaxBitsOfEach ? [] : null;
+        ulong[] bits = few is null ? new ulong[(size + 63) / 64] : [];
         for (long last = size - (leavesOut ? size - count : count); last < size; last++)
         {
-            long index = (long)(random.NextUInt64() % (ulong)(last + 1));
-            if (!chosen.Add(index))
+            meter.Add(few is null ? 2 : WorkMeter.TreeSteps);
+            if (!Choose((long)(random.NextUInt64() % (ulong)(last + 1))))
             {
-                chosen.Add(last);
+                Choose(last);
             }
         }
 
-        if (!leavesOut)
+        return few ?? Indexes(bits, size, leavesOut ? ulong.MaxValue : 0);
+
+        bool Choose(long index)
         {
-            foreach (long index in chosen)
+            if (few is not null)
             {
-                yield return index;
+                return few.Add(index);
             }
 
-            yield break;
+            ulong before = bits[index / 64];
+            return (bits[index / 64] |= 1UL << (int)(index % 64)) != before;
         }
+    }
 
-        for (long i = 0; i < size; i++)
+    private static IEnumerable<long> Indexes(ulong[] bits, long size, ulong flipped)
+    {
+        for (long word = 0; word < bits.Length; word++)
         {
-            if (!chosen.Contains(i))
+            for (ulong left = bits[word] ^ flipped; left != 0; left &= left - 1)
             {
-                yield return i;
+                if ((word * 64) + BitOperations.TrailingZeroCount(left) is var index && index < size)
+                {
+                    yield return index;
+                }
             }
         }
     }
 
     private long Next(long size) => (long)(_random.NextUInt64() % (ulong)size);
-
-    private IEnumerable<long> Different(long size, long count) => Different(_random, size, count);
 
     private IEnumerable<long> Any(long size, long count)
     {

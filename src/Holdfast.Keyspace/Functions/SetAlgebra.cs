@@ -8,7 +8,7 @@ namespace Holdfast.Keyspace;
 internal static class SetAlgebra
 {
     // Takes the members of a result.
-    private delegate bool MemberSink(ReadOnlySpan<byte> member);
+    private delegate bool MemberSink(MemberWalk walk);
 
     public static ApplyStatus SInter(ref CallContext call) => Show(ref call, Intersect);
 
@@ -18,7 +18,7 @@ internal static class SetAlgebra
 
     public static ApplyStatus SInterStore(ref CallContext call) => Store(ref call, Intersect);
 
-    public static ApplyStatus SUnionStore(ref CallContext call) => Store(ref call, Unite);
+    public static ApplyStatus SUnionStore(ref CallContext call) => Store(ref call, join: null);
 
     public static ApplyStatus SDiffStore(ref CallContext call) => Store(ref call, Subtract);
 
@@ -45,7 +45,7 @@ internal static class SetAlgebra
             }
         }
 
-        if (!TryOpenAll(ref keys, out MapEdit[] sets))
+        if (!JoinSource.TryOpenAll(ref keys, takesSortedSets: false, out JoinSource[] sets))
         {
             return ApplyStatus.WrongType;
         }
@@ -56,21 +56,22 @@ internal static class SetAlgebra
         return ApplyStatus.Applied;
     }
 
-    private delegate void Algebra(in CallContext call, MapEdit[] sets, MemberSink sink);
+    // The order of the members, and the work that is counted, decide what a batch gives. Replicas of all versions must agree on both.
+    private delegate void Algebra(in CallContext call, JoinSource[] sets, MemberSink sink);
 
     private static ApplyStatus Show(ref CallContext call, Algebra join)
     {
-        if (!TryOpenAll(ref call, out MapEdit[] sets))
+        if (!JoinSource.TryOpenAll(ref call, takesSortedSets: false, out JoinSource[] sets))
         {
             return ApplyStatus.WrongType;
         }
 
         var found = new ArrayBufferWriter<byte>();
         int count = 0;
-        join(call, sets, member =>
+        join(call, sets, walk =>
         {
             count++;
-            new ResultWriter(found).Bytes(member);
+            new ResultWriter(found).Bytes(walk.Member);
             return found.WrittenCount <= Limits.MaxReplyBytes;
         });
         if (found.WrittenCount > Limits.MaxReplyBytes)
@@ -83,96 +84,136 @@ internal static class SetAlgebra
         return ApplyStatus.Applied;
     }
 
-    private static ApplyStatus Store(ref CallContext call, Algebra join)
+    // Without a join, the union.
+    private static ApplyStatus Store(ref CallContext call, Algebra? join)
     {
         CallKey destination = call.NextKey();
-        if (!TryOpenAll(ref call, out MapEdit[] sets))
+        if (!JoinSource.TryOpenAll(ref call, takesSortedSets: false, out JoinSource[] sets))
         {
             return ApplyStatus.WrongType;
         }
 
         MapEdit result = call.Replace<MapEdit>(destination, KeyType.Set);
-        join(call, sets, member =>
+        if (join is null)
         {
-            result.Put(member);
-            return true;
-        });
+            StoreUnion(call, sets, result);
+        }
+        else
+        {
+            using TreeAppender appender = result.AppendTo(result.Items);
+            join(call, sets, walk =>
+            {
+                if (walk.IsAscending)
+                {
+                    result.Append(walk.Name, appender);
+                }
+                else
+                {
+                    result.Put(walk.Member);
+                }
+
+                return true;
+            });
+        }
+
         call.Result.Integer(result.Count);
         return ApplyStatus.Applied;
     }
 
-    private static bool TryOpenAll(ref CallContext call, out MapEdit[] sets)
+    private static void StoreUnion(in CallContext call, JoinSource[] sets, MapEdit result)
     {
-        sets = new MapEdit[call.KeysLeft];
         for (int i = 0; i < sets.Length; i++)
         {
-            if (!call.TryOpenSet(call.NextKey(), out sets[i]))
+            for (MemberWalk walk = sets[i].Walk(); walk.MoveNext();)
             {
-                return false;
+                call.CountWork(walk.Member.Length * (i + 1));
             }
         }
 
-        return true;
+        // A small result has its members in the order in which they came. If one set is too long for that, the order is free.
+        JoinSource[] added = [.. sets.DistinctBy(set => set.Set)];
+        JoinSource largest = added.MaxBy(set => set.Count)!;
+        if (largest.Set!.Head.Bytes > CollectionEdit.MostEmbedded && largest.IsLarge)
+        {
+            bool isMostOfAll = added.Sum(set => set.Count) - largest.Count <= largest.Count / WorkMeter.TreeSteps;
+            if (isMostOfAll)
+            {
+                result.Share(largest.Set);
+            }
+            else
+            {
+                Merge(new MemberMerge(call, added.Where(set => set.IsLarge)), result);
+            }
+
+            added = [.. added.Where(set => isMostOfAll ? set != largest : !set.IsLarge)];
+        }
+
+        foreach (JoinSource set in added)
+        {
+            for (MemberWalk walk = set.Walk(); walk.MoveNext();)
+            {
+                result.Put(walk.Member);
+            }
+        }
+    }
+
+    private static void Merge(MemberMerge merge, MapEdit result)
+    {
+        using TreeAppender appender = result.AppendTo(result.Items);
+        for (ReadOnlySpan<byte> last = default; !merge.IsAtEnd; merge.Advance())
+        {
+            ReadOnlySpan<byte> name = merge.Current.Name;
+            if (!name.SequenceEqual(last))
+            {
+                result.Append(name, appender);
+                last = name;
+            }
+        }
     }
 
     // Goes through the smallest one.
-    private static void Intersect(in CallContext call, MapEdit[] sets, MemberSink sink)
+    private static void Intersect(in CallContext call, JoinSource[] sets, MemberSink sink)
     {
-        MapEdit smallest = sets.MinBy(set => set.Count)!;
-        ItemCursor cursor = smallest.Items.From(0);
+        JoinSource smallest = sets.MinBy(set => set.Count)!;
+        MemberWalk walk = smallest.Walk();
         bool goesOn = true;
-        while (goesOn && cursor.MoveNext())
+        while (goesOn && walk.MoveNext())
         {
-            ReadOnlySpan<byte> member = MapEdit.FieldOf(cursor.Current);
-            call.CountWork(member.Length * sets.Length);
+            call.CountWork(walk.Member.Length * sets.Length);
             bool isInAll = true;
-            foreach (MapEdit set in sets)
+            for (int i = 0; isInAll && i < sets.Length; i++)
             {
-                isInAll = isInAll && (set == smallest || set.Contains(member));
+                isInAll = sets[i] == smallest || sets[i].Has(walk, out _);
             }
 
-            goesOn = !isInAll || sink(member);
+            goesOn = !isInAll || sink(walk);
         }
     }
 
     // Of a member that several have, the first one counts.
-    private static void Unite(in CallContext call, MapEdit[] sets, MemberSink sink)
+    private static void Unite(in CallContext call, JoinSource[] sets, MemberSink sink)
     {
+        var seen = new SeenMembers();
         bool goesOn = true;
         for (int i = 0; i < sets.Length; i++)
         {
-            ItemCursor cursor = sets[i].Items.From(0);
-            while (goesOn && cursor.MoveNext())
+            for (MemberWalk walk = sets[i].Walk(); goesOn && walk.MoveNext();)
             {
-                ReadOnlySpan<byte> member = MapEdit.FieldOf(cursor.Current);
-                call.CountWork(member.Length * (i + 1));
-                goesOn = IsIn(sets.AsSpan(0, i), member) || sink(member);
+                call.CountWork(walk.Member.Length * (i + 1));
+                call.Meter.Add(4);
+                goesOn = !seen.IsNew(walk.Name, isKept: i + 1 < sets.Length) || sink(walk);
             }
         }
     }
 
-    private static void Subtract(in CallContext call, MapEdit[] sets, MemberSink sink)
+    private static void Subtract(in CallContext call, JoinSource[] sets, MemberSink sink)
     {
+        var others = new MemberExclusion(call, sets);
         bool goesOn = true;
-        ItemCursor cursor = sets[0].Items.From(0);
-        while (goesOn && cursor.MoveNext())
+        for (MemberWalk walk = sets[0].Walk(); goesOn && walk.MoveNext();)
         {
-            ReadOnlySpan<byte> member = MapEdit.FieldOf(cursor.Current);
-            call.CountWork(member.Length * sets.Length);
-            goesOn = IsIn(sets.AsSpan(1), member) || sink(member);
+            call.CountWork(walk.Member.Length * sets.Length);
+            goesOn = others.Has(walk) || sink(walk);
         }
-    }
-
-    private static bool IsIn(ReadOnlySpan<MapEdit> sets, ReadOnlySpan<byte> member)
-    {
-        foreach (MapEdit set in sets)
-        {
-            if (set.Contains(member))
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 }

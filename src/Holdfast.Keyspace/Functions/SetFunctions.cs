@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -185,9 +186,10 @@ internal static class SetFunctions
             call.Result.Set((int)count);
         }
 
-        List<long> indexes = [.. RandomPick.Different(random, set.Count, count)];
-        foreach (long index in indexes)
+        List<long> indexes = [];
+        foreach (long index in RandomPick.Different(random, set.Count, count, call.Meter))
         {
+            indexes.Add(index);
             call.Result.Bytes(set.FieldAt(index, out _));
             if (call.HasLongResult)
             {
@@ -195,11 +197,7 @@ internal static class SetFunctions
             }
         }
 
-        for (int i = indexes.Count - 1; i >= 0; i--)
-        {
-            set.RemoveAt(indexes[i]);
-        }
-
+        set.RemoveAt(CollectionsMarshal.AsSpan(indexes));
         return ApplyStatus.Applied;
     }
 

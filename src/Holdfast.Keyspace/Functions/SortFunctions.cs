@@ -46,16 +46,25 @@ internal static class SortFunctions
                 return ApplyStatus.WrongType;
         }
 
-        while (cursor.MoveNext())
+        for (long bytes = 0; cursor.MoveNext();)
         {
             call.CountWork(cursor.Current.Length);
+
+            // Sorting can't be suspended, so its steps are counted here.
+            call.Meter.Add(WorkMeter.TreeSteps + (cursor.Current.Length / 64));
             if (elements.Count == SortedElements.MaxCount)
             {
                 return call.Refuse(Encoding.ASCII.GetBytes(SortedElements.TooMany));
             }
 
             ReadOnlySpan<byte> name = CollectionItems.Split(type, cursor.Current, out ReadOnlySpan<byte> value);
-            elements.Add(type == KeyType.List ? value : name);
+            ReadOnlySpan<byte> element = type == KeyType.List ? value : name;
+            if ((bytes += element.Length) >= Array.MaxLength)
+            {
+                return call.Refuse("the elements have more than 2 GiB together, which is too much to sort"u8);
+            }
+
+            elements.Add(element);
         }
 
         return elements.Sort(options, isSet: type == KeyType.Set) is not { } order

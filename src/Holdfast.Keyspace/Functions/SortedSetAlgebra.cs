@@ -6,6 +6,9 @@ namespace Holdfast.Keyspace;
 /// <summary>The functions that join sorted sets, and sets, whose members all have the score 1.</summary>
 internal static class SortedSetAlgebra
 {
+    // A union of fewer members is not worth a merge.
+    private const int MinMerged = 512;
+
     private enum Join : byte
     {
         Union,
@@ -34,7 +37,7 @@ internal static class SortedSetAlgebra
 
     private static ApplyStatus Show(ref CallContext call, Join join)
     {
-        if (!TryOpenAll(ref call, out Source[] sources))
+        if (!JoinSource.TryOpenAll(ref call, takesSortedSets: true, out JoinSource[] sources))
         {
             return ApplyStatus.WrongType;
         }
@@ -71,7 +74,7 @@ internal static class SortedSetAlgebra
     private static ApplyStatus Store(ref CallContext call, Join join)
     {
         CallKey destination = call.NextKey();
-        if (!TryOpenAll(ref call, out Source[] sources))
+        if (!JoinSource.TryOpenAll(ref call, takesSortedSets: true, out JoinSource[] sources))
         {
             return ApplyStatus.WrongType;
         }
@@ -90,7 +93,7 @@ internal static class SortedSetAlgebra
     /// <summary>ZINTERCARD, its keys first, then [LIMIT limit].</summary>
     private static ApplyStatus ZInterCard(ref CallContext call)
     {
-        if (!TryOpenAll(ref call, out Source[] sources))
+        if (!JoinSource.TryOpenAll(ref call, takesSortedSets: true, out JoinSource[] sources))
         {
             return ApplyStatus.WrongType;
         }
@@ -110,38 +113,24 @@ internal static class SortedSetAlgebra
         }
 
         long count = 0;
-        Source smallest = sources.MinBy(source => source.Count)!;
-        ItemCursor cursor = smallest.Items.From(0);
-        while ((limit == 0 || count < limit) && cursor.MoveNext())
+        JoinSource smallest = sources.MinBy(source => source.Count)!;
+        JoinSource[] others = [.. sources.Where(source => source != smallest)];
+
+        // With a limit the order decides how much work is counted, which replicas of all versions must agree on.
+        for (MemberWalk walk = limit == 0 ? smallest.Walk() : smallest.WalkAsShown(); (limit == 0 || count < limit) && walk.MoveNext();)
         {
-            ReadOnlySpan<byte> member = smallest.Split(cursor.Current, out _);
-            call.CountWork(member.Length * sources.Length);
-            count += IsInAll(sources, member) ? 1 : 0;
+            call.CountWork(walk.Member.Length * sources.Length);
+            double score = 0;
+            count += TryAddAll(others, walk, Aggregate.Sum, ref score) ? 1 : 0;
         }
 
         call.Result.Integer(count);
         return ApplyStatus.Applied;
     }
 
-    private static bool TryOpenAll(ref CallContext call, out Source[] sources)
-    {
-        sources = new Source[call.KeysLeft];
-        for (int i = 0; i < sources.Length; i++)
-        {
-            CallKey key = call.NextKey();
-            sources[i] = new Source();
-            bool isSet = call.TypeOf(key) == KeyType.Set;
-            if (isSet ? !call.TryOpenSet(key, out sources[i].Set) : !call.TryOpenSortedSet(key, out sources[i].SortedSet))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
     private static bool TryReadOptions(
-        ref CallContext call, Join join, Source[] sources, bool shows, out Aggregate aggregate, out bool withScores, out ApplyStatus status)
+        ref CallContext call, Join join, JoinSource[] sources, bool shows, out Aggregate aggregate, out bool withScores,
+        out ApplyStatus status)
     {
         (aggregate, withScores, status) = (Aggregate.Sum, false, ApplyStatus.Applied);
         while (status == ApplyStatus.Applied && call.ArgumentsLeft > 0)
@@ -149,13 +138,15 @@ internal static class SortedSetAlgebra
             ReadOnlySpan<byte> option = call.Next();
             if (join != Join.Difference && call.ArgumentsLeft >= sources.Length && Ascii.EqualsIgnoreCase(option, "weights"u8))
             {
-                foreach (Source source in sources)
+                foreach (JoinSource source in sources)
                 {
-                    if (!DoubleText.TryParse(call.Next(), out source.Weight))
+                    if (!DoubleText.TryParse(call.Next(), out double weight))
                     {
                         status = call.Refuse("weight value is not a float"u8);
                         return false;
                     }
+
+                    source.Weight = weight;
                 }
             }
             else if (join != Join.Difference && call.ArgumentsLeft > 0 && Ascii.EqualsIgnoreCase(option, "aggregate"u8))
@@ -177,50 +168,96 @@ internal static class SortedSetAlgebra
         return status == ApplyStatus.Applied;
     }
 
-    private static void Combine(in CallContext call, Join join, Source[] sources, Aggregate aggregate, SortedSetEdit result)
+    private static void Combine(in CallContext call, Join join, JoinSource[] sources, Aggregate aggregate, SortedSetEdit result)
     {
-        int last = join == Join.Union ? sources.Length : 1;
         if (join != Join.Difference)
         {
             // The sums don't depend on the order, but for their rounding: as in Redis, from the smallest set on.
             sources = [.. sources.OrderBy(source => source.Count)];
         }
 
-        for (int i = 0; i < last; i++)
+        using (TreeAppender appender = result.AppendTo(result.Members))
         {
-            ItemCursor cursor = sources[i].Items.From(0);
-            while (cursor.MoveNext())
+            if (join != Join.Union)
             {
-                ReadOnlySpan<byte> member = sources[i].Split(cursor.Current, out double score);
-                call.CountWork(member.Length * sources.Length);
-                if (join == Join.Difference)
-                {
-                    if (!IsInAny(sources.AsSpan(1), member))
-                    {
-                        result.Put(member, score);
-                    }
+                Filter(call, sources, join == Join.Difference ? new MemberExclusion(call, sources) : null, aggregate, result, appender);
+            }
+            else if (sources.Sum(source => source.Count) >= MinMerged)
+            {
+                Merge(call, sources, aggregate, result, appender);
+            }
+            else
+            {
+                PutEach(call, sources, aggregate, result);
+            }
+        }
 
-                    continue;
-                }
+        result.IndexByScore();
+    }
 
-                score = Weigh(score, sources[i].Weight);
-                if (join == Join.Union)
-                {
-                    result.Put(member, result.TryGetScore(member, out double present) ? Add(present, score, aggregate) : score);
-                }
-                else if (TryAddAll(sources.AsSpan(1), member, aggregate, ref score))
-                {
-                    result.Put(member, score);
-                }
+    // Keeps the members of the first source that are not excluded or, without an exclusion, that all sources have.
+    private static void Filter(
+        in CallContext call, JoinSource[] sources, MemberExclusion? exclusion, Aggregate aggregate, SortedSetEdit result,
+        TreeAppender appender)
+    {
+        for (MemberWalk walk = sources[0].Walk(); walk.MoveNext();)
+        {
+            call.CountWork(walk.Member.Length * sources.Length);
+            double score = exclusion is null ? Weigh(walk.Score, sources[0].Weight) : walk.Score;
+            if (exclusion?.Has(walk) ?? !TryAddAll(sources.AsSpan(1), walk, aggregate, ref score))
+            {
+                continue;
+            }
+
+            if (walk.IsAscending)
+            {
+                result.AppendByHash(MapEdit.HashOf(walk.Name), walk.Member, score, appender);
+            }
+            else
+            {
+                result.Put(walk.Member, score);
             }
         }
     }
 
-    private static bool TryAddAll(ReadOnlySpan<Source> sources, ReadOnlySpan<byte> member, Aggregate aggregate, ref double score)
+    private static void Merge(in CallContext call, JoinSource[] sources, Aggregate aggregate, SortedSetEdit result, TreeAppender appender)
     {
-        foreach (Source source in sources)
+        for (var merge = new MemberMerge(call, sources); !merge.IsAtEnd;)
         {
-            if (!source.TryGetScore(member, out double other))
+            ReadOnlySpan<byte> name = merge.Current.Name;
+            ReadOnlySpan<byte> member = merge.Current.Member;
+            double? total = null;
+            do
+            {
+                call.CountWork(member.Length * sources.Length);
+                double score = Weigh(merge.Current.Score, merge.Weight);
+                total = total is { } present ? Add(present, score, aggregate) : score;
+                merge.Advance();
+            }
+            while (!merge.IsAtEnd && merge.Current.Name.SequenceEqual(name));
+
+            result.AppendByHash(MapEdit.HashOf(name), member, total.Value, appender);
+        }
+    }
+
+    private static void PutEach(in CallContext call, JoinSource[] sources, Aggregate aggregate, SortedSetEdit result)
+    {
+        foreach (JoinSource source in sources)
+        {
+            for (MemberWalk walk = source.WalkAsShown(); walk.MoveNext();)
+            {
+                call.CountWork(walk.Member.Length * sources.Length);
+                double score = Weigh(walk.Score, source.Weight);
+                result.Put(walk.Member, result.TryGetScore(walk.Member, out double present) ? Add(present, score, aggregate) : score);
+            }
+        }
+    }
+
+    private static bool TryAddAll(ReadOnlySpan<JoinSource> sources, MemberWalk walk, Aggregate aggregate, ref double score)
+    {
+        foreach (JoinSource source in sources)
+        {
+            if (!source.Has(walk, out double other))
             {
                 return false;
             }
@@ -229,32 +266,6 @@ internal static class SortedSetAlgebra
         }
 
         return true;
-    }
-
-    private static bool IsInAll(Source[] sources, ReadOnlySpan<byte> member)
-    {
-        foreach (Source source in sources)
-        {
-            if (!source.TryGetScore(member, out _))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    private static bool IsInAny(ReadOnlySpan<Source> sources, ReadOnlySpan<byte> member)
-    {
-        foreach (Source source in sources)
-        {
-            if (source.TryGetScore(member, out _))
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 
     // What is no number counts as zero: infinity times nothing, or less infinity.
@@ -268,28 +279,4 @@ internal static class SortedSetAlgebra
     };
 
     private static double ZeroIfNone(double score) => double.IsNaN(score) ? 0 : score;
-
-    /// <summary>A set or sorted set to be joined.</summary>
-    private sealed class Source
-    {
-        public MapEdit? Set;
-        public SortedSetEdit? SortedSet;
-        public double Weight = 1;
-
-        public BlockTree Items => Set?.Items ?? SortedSet!.Items;
-
-        public long Count => Items.Count;
-
-        public ReadOnlySpan<byte> Split(ReadOnlySpan<byte> item, out double score)
-        {
-            score = 1;
-            return Set is null ? SortedSetEdit.Split(item, out score) : MapEdit.FieldOf(item);
-        }
-
-        public bool TryGetScore(ReadOnlySpan<byte> member, out double score)
-        {
-            score = 1;
-            return Set?.Contains(member) ?? SortedSet!.TryGetScore(member, out score);
-        }
-    }
 }

@@ -224,7 +224,11 @@ internal static class SortedSetFunctions
             }
         }
 
-        for (long i = 0; i < count; i++)
+        // A few are logged in the order in which they are popped.
+        const int MaxOneByOne = 1000;
+        long inBulk = count > MaxOneByOne ? count : 0;
+        set.RemoveRange(takesLowest ? 0 : set.Count - inBulk, inBulk);
+        for (long i = inBulk; i < count; i++)
         {
             set.RemoveAt(takesLowest ? 0 : set.Count - 1);
         }

@@ -30,6 +30,25 @@ internal static class SortedSetRanges
         [Function.ZRemRangeByLex] = (ref call) => Remove(ref call, By.Member),
     };
 
+    /// <summary>How many members one of the functions that remove a range would remove.</summary>
+    public static WriteEffort.Estimate RemovedBy(Function function) => function switch
+    {
+        Function.ZRemRangeByRank => static call => SizeOfRange(call, By.Rank),
+        Function.ZRemRangeByScore => static call => SizeOfRange(call, By.Score),
+        _ => static call => SizeOfRange(call, By.Member),
+    };
+
+    private static long SizeOfRange(CallContext call, By by)
+    {
+        if (!call.TryOpenSortedSet(call.NextKey(), out SortedSetEdit set) || !set.IsLarge)
+        {
+            return 0;
+        }
+
+        var range = new Range { By = by };
+        return range.TryRead(ref call, stores: false, out _) ? range.In(set).Count : 0;
+    }
+
     private static ApplyStatus Show(ref CallContext call, Range range)
     {
         CallKey key = call.NextKey();
@@ -91,12 +110,16 @@ internal static class SortedSetRanges
         IndexRange found = range.In(set);
         SortedSetEdit result = call.Replace<SortedSetEdit>(destination, KeyType.SortedSet);
         ItemCursor cursor = set.Items.From(found.First);
-        for (long i = 0; i < found.Count && cursor.MoveNext(); i++)
+        using (TreeAppender appender = result.AppendTo(result.Items))
         {
-            call.CountWork(cursor.Current.Length);
-            result.Put(SortedSetEdit.Split(cursor.Current, out double score), score);
+            for (long i = 0; i < found.Count && cursor.MoveNext(); i++)
+            {
+                call.CountWork(cursor.Current.Length);
+                result.AppendByScore(cursor.Current, appender);
+            }
         }
 
+        result.IndexByHash();
         call.Result.Integer(result.Count);
         return ApplyStatus.Applied;
     }
@@ -134,11 +157,7 @@ internal static class SortedSetRanges
         }
 
         IndexRange found = range.In(set);
-        for (long i = 0; i < found.Count; i++)
-        {
-            set.RemoveAt(found.First);
-        }
-
+        set.RemoveRange(found.First, found.Count);
         call.Result.Integer(found.Count);
         return ApplyStatus.Applied;
     }

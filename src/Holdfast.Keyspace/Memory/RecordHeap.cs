@@ -70,12 +70,18 @@ internal sealed unsafe class RecordHeap(SlabHeap heap, ValueChains? chains = nul
         }
     }
 
+    /// <summary>Gives up a record's references to its large collection.</summary>
+    public void ReleaseTree(Record record)
+    {
+        Blocks.Release(new Block(record.Collection.Items));
+        Blocks.Release(new Block(record.Collection.Members));
+    }
+
     public void Free(Record record)
     {
         if (record.IsTree)
         {
-            Blocks.Release(new Block(record.Collection.Items));
-            Blocks.Release(new Block(record.Collection.Members));
+            ReleaseTree(record);
         }
 
         if (chains is not null && ValueChain.Of(record) != null)

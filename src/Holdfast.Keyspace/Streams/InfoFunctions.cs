@@ -79,6 +79,7 @@ internal static class InfoFunctions
         result.Named("groups"u8).Array((int)stream.Groups.Count);
         foreach (long index in stream.ByName(stream.Groups))
         {
+            call.Meter.Add(8 * WorkMeter.TreeSteps);
             StreamItem group = stream[index];
             result.Map(7);
             result.Named("name"u8).Bytes(group.Group);
@@ -88,6 +89,7 @@ internal static class InfoFunctions
             result.Named("consumers"u8).Array((int)consumers.Count);
             foreach (long at in stream.ByName(consumers))
             {
+                call.Meter.Add(4 * WorkMeter.TreeSteps);
                 StreamItem consumer = stream[at];
                 result.Map(4);
                 result.Named("name"u8).Bytes(consumer.Consumer);
@@ -104,6 +106,7 @@ internal static class InfoFunctions
         result.Named("pending"u8).Array((int)range.Take(count).Count);
         for (StreamCursor items = stream.In(range.Take(count)); !call.HasLongResult && items.MoveNext();)
         {
+            call.Meter.Add(WorkMeter.TreeSteps);
             bool namesConsumer = items.Current.Part == StreamPart.Pending;
             StreamItem pending = stream.PendingAt(items.Current);
             result.Array(namesConsumer ? 4 : 3);
@@ -130,6 +133,7 @@ internal static class InfoFunctions
         result.Array((int)stream.Groups.Count);
         foreach (long index in stream.ByName(stream.Groups))
         {
+            call.Meter.Add(8 * WorkMeter.TreeSteps);
             StreamItem group = stream[index];
             result.Map(6);
             result.Named("name"u8).Bytes(group.Group);
@@ -163,6 +167,7 @@ internal static class InfoFunctions
         result.Array((int)consumers.Count);
         foreach (long index in stream.ByName(consumers))
         {
+            call.Meter.Add(4 * WorkMeter.TreeSteps);
             StreamItem consumer = stream[index];
             result.Map(3);
             result.Named("name"u8).Bytes(consumer.Consumer);

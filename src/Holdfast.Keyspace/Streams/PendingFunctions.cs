@@ -82,6 +82,7 @@ internal static class PendingFunctions
         List<(long Index, long Owned)> owners = [];
         foreach (long index in view.ByName(view.ConsumersOf(group)))
         {
+            call.Meter.Add(4 * WorkMeter.TreeSteps);
             owners.Add((index, view.OwnedBy(group, view[index].Consumer).Count));
         }
 
@@ -137,6 +138,7 @@ internal static class PendingFunctions
         for (StreamCursor items = view.In(range); shown < count && !listing.HasLongResult && items.MoveNext();)
         {
             call.CountWork(CostOfPending);
+            call.Meter.Add(WorkMeter.TreeSteps);
             StreamItem pending = view.PendingAt(items.Current);
             if (call.IdleSince(pending.TimeMs) is var idle && idle >= leastIdle)
             {

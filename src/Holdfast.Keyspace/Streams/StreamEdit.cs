@@ -33,6 +33,7 @@ internal sealed class StreamEdit : CollectionEdit
     /// <summary>Removes the item with the name of another, and what belongs to it: a group's consumers, a consumer's pending entries. Whether it was there.</summary>
     public bool Take(scoped in StreamItem named)
     {
+        Meter.Add(WorkMeter.TreeSteps);
         long index = View.IndexOf(named, out bool found);
         if (!found)
         {
@@ -166,7 +167,8 @@ internal sealed class StreamEdit : CollectionEdit
             Weigh(items.Current, isAdded: false);
         }
 
-        Items.RemoveRange(range.Start, range.Count);
+        Meter.Add(2 * WorkMeter.TreeSteps);
+        RemoveItems(range.Start, range.Count);
     }
 
     private void Tell(EditStep step, scoped in StreamItem named)

@@ -14,7 +14,7 @@ public sealed partial class Engine
     private void ProcessDirty()
     {
         int budget = _groups.DirtyCount * 2;
-        while (budget-- > 0 && _groups.TryTakeDirty(out Replica? replica))
+        while (budget-- > 0 && !_groups.LongWork.IsTurnUsedUp && _groups.TryTakeDirty(out Replica? replica))
         {
             Process(replica);
         }
@@ -98,6 +98,7 @@ public sealed partial class Engine
 
         if (replica is PartitionReplica partition)
         {
+            partition.LongWork.PauseIfWanted();
             partition.AnswerReads();
             partition.TellNewChanges(_nowMicros);
             if (hasRejected)

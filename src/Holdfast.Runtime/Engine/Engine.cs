@@ -104,6 +104,7 @@ public sealed partial class Engine : IEngine
         _mail = siblings is null ? null : new SiblingMail(_seat, siblings.Post);
         _siblings = [.. recovered.WrittenByOthers.Select(written => new EngineWord { AtMicros = nowMicros, Written = written })];
         _options = options;
+        _groups.LongWork.SliceSteps = options.SliceSteps;
         _recovered = recovered;
         KeyspaceArena arena = _arena = recovered.Arena;
         _random = random;
@@ -204,7 +205,8 @@ public sealed partial class Engine : IEngine
     private int AdvertisedClusterPort => OffersClusterPort ? RespClusterPort : 0;
 
     /// <summary>Whether there is still something to do that waits for no input: call <see cref="Flush"/> again.</summary>
-    public bool HasWork => _groups.DirtyCount > 0 || _router.HasUndelivered || _hub.HasUndelivered || _mail is { HasUnsent: true };
+    public bool HasWork =>
+        _groups.DirtyCount > 0 || _groups.LongWork.HasWork || _router.HasUndelivered || _hub.HasUndelivered || _mail is { HasUnsent: true };
 
     /// <summary>
     /// The bytes that files were given so far whose writing has ended. Whoever measures the disk reads this first and reports it with what it found
@@ -296,6 +298,7 @@ public sealed partial class Engine : IEngine
     /// <summary>Carries out what the inputs led to: writes, messages, applied entries, replies. <see cref="SubmitLog"/> follows.</summary>
     public void Flush()
     {
+        _groups.LongWork.BeginTurn(_groups, _nowMicros);
         _router.BeginTurn();
 
         // Replies may bring new requests from their sinks: a few rounds serve those at once, then the loop gets its turn.
@@ -332,6 +335,7 @@ public sealed partial class Engine : IEngine
     /// <inheritdoc/>
     public void Dispose()
     {
+        _groups.LongWork.Dispose();
         _snapshots.Dispose();
         _receiver.Dispose();
         foreach (PartitionReplica replica in _groups.Partitions)

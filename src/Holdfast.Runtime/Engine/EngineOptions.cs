@@ -102,6 +102,9 @@ public sealed record EngineOptions
     /// </summary>
     public long MaxCommitDelayMicros { get; init; } = 300;
 
+    /// <summary>The steps, about 20 ns each, after which a long command lets other work run (docs/adr/0052).</summary>
+    public int SliceSteps { get; init; } = Keyspace.KeyspaceOptions.DefaultSliceSteps;
+
     /// <summary>The most requests that may wait for an answer at once.</summary>
     public int MaxPendingRequests { get; init; } = 200_000;
 
@@ -156,6 +159,7 @@ public sealed record EngineOptions
     {
         Bugs = Bugs,
         HashSeed = map.HashSeed,
+        SliceSteps = SliceSteps,
         MaxValueBytes = maxValueBytes,
         MaxHistoryBytes = Math.Min(MaxHistoryBytes, Math.Max(MinHistoryBytes, MaxHistoryBytesOfAll / map.Partitions.Count)),
         HistoryMs = HistoryMs,

@@ -23,6 +23,9 @@ internal sealed class GroupSet
     /// <summary>The one of group 0; null until the cluster is formed.</summary>
     public SystemReplica? System { get; private set; }
 
+    /// <summary>Shares the engine's time between long commands and all else.</summary>
+    public LongWorkScheduler LongWork { get; } = new();
+
     /// <summary>How many have something to do.</summary>
     public int DirtyCount => _dirty.Count;
 
@@ -37,6 +40,7 @@ internal sealed class GroupSet
             Array.Resize(ref _byPartition, Math.Max(_byPartition.Length, id + 1));
             _byPartition[id] = partition;
             _partitions.Add(partition);
+            partition.LongWork.Scheduler = LongWork;
         }
 
         System ??= replica as SystemReplica;

@@ -202,6 +202,28 @@ internal sealed partial class PartitionMachine(
         return reply;
     }
 
+    /// <summary>
+    /// As <see cref="Read"/>, for a query. If it takes long it goes on as <paramref name="rest"/>, and the reply lacks its result.
+    /// </summary>
+    public Reply BeginQuery(in Request request, Slot slot, out LongCall? rest)
+    {
+        var reply = new Reply { Id = request.Id, ServedBy = self, Partition = partition };
+        ReadOnlySpan<byte> keySlots = _slots.Of(request.Value, PartitionBy);
+        bool isDone = State.TryQuery(request.Value, keySlots, clock.UnixMs, out ApplyStatus status, out ReadOnlySpan<byte> result);
+        rest = isDone ? null : State.BeginQuery(request.Value, keySlots, clock.UnixMs);
+        SetResult(status, result, ref reply);
+        DescribeKey(request, slot, ref reply);
+        return reply;
+    }
+
+    /// <summary>Puts the result of a query into its reply.</summary>
+    public static void SetResult(ApplyStatus status, ReadOnlySpan<byte> result, ref Reply reply)
+    {
+        reply.Fault = FaultOf(status);
+        reply.Outcome = reply.Fault == FaultCode.None ? Outcome.Done : Outcome.NotApplied;
+        reply.Payload = reply.Fault is FaultCode.None or FaultCode.InvalidArgument ? result : Detail(reply.Fault);
+    }
+
     private bool IsGoneByOwnClock(ulong deadlineMs) => Bugs.ReadsByOwnClock && deadlineMs != 0 && deadlineMs <= (ulong)clock.OwnMs;
 
     private void ReadKey(in Request request, Slot slot, ref Reply reply)
@@ -247,9 +269,13 @@ internal sealed partial class PartitionMachine(
 
     private void Query(in Request request, Slot slot, ref Reply reply)
     {
-        FaultCode fault = FaultOf(State.Query(request.Value, _slots.Of(request.Value, PartitionBy), out ReadOnlySpan<byte> result, clock.UnixMs));
-        reply.Fault = fault;
-        reply.Outcome = fault == FaultCode.None ? Outcome.Done : Outcome.NotApplied;
+        ApplyStatus status = State.Query(request.Value, _slots.Of(request.Value, PartitionBy), out ReadOnlySpan<byte> result, clock.UnixMs);
+        SetResult(status, result, ref reply);
+        DescribeKey(request, slot, ref reply);
+    }
+
+    private void DescribeKey(scoped in Request request, Slot slot, ref Reply reply)
+    {
         if (State.TryGet(slot, request.Key, out ValueView value))
         {
             reply.Flags = ReplyFlags.Found;
@@ -257,8 +283,6 @@ internal sealed partial class PartitionMachine(
             reply.Number = value.Value.Length + value.Elements;
             reply.TimeToLiveMs = TimeToLive(value.DeadlineMs);
         }
-
-        reply.Payload = fault is FaultCode.None or FaultCode.InvalidArgument ? result : Detail(fault);
     }
 
     /// <summary>What is left until a deadline, 0 standing for none. A key that is there though its time has come goes with the next advance.</summary>

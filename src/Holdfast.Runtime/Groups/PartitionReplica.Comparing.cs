@@ -34,6 +34,7 @@ internal sealed partial class PartitionReplica
         Reads.TakeStranded(reads);
         HasLeaderRequests = false;
         ReplicaReads.Reset(reads);
+        LongWork.RefuseReads();
         _changeWaiters.TakeAll(reads);
         Elements.TakeAll(reads);
         reads.AddRange(Locks.TakeFreed());

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
@@ -30,6 +29,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         Machine = new PartitionMachine(state, group.Partition, slots, _self, clock);
         Locks = new PartitionLocks(this);
         Cuts = new HeldCuts(Machine);
+        LongWork = new LongWork(this);
         Elements = new ElementWaiters(Machine, _self, clock);
         _clock = clock;
     }
@@ -54,6 +54,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// cluster's time holds so much longer here.
     /// </summary>
     public ulong AheadMs => Math.Max(Machine.State.TimeMs, _clock.UnixMs) - _clock.UnixMs;
+
+    /// <summary>The commands that take too long for one turn of the engine.</summary>
+    public LongWork LongWork { get; }
 
     /// <summary>Proposals that copy long values.</summary>
     public CopyingWrites Copying { get; } = new();
@@ -98,7 +101,20 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         {
             ReadOnlySpan<Entry> next = committed[first..Math.Min(first + KeyPrefetch.Capacity, committed.Length)];
             Machine.State.Prefetch(next);
-            base.Apply(next);
+            for (int i = 0; i < next.Length; i++)
+            {
+                if (!LongWork.MayApply(next[i]))
+                {
+                    return;
+                }
+
+                long steps = Machine.State.Steps;
+                base.Apply(next.Slice(i, 1));
+                if (!LongWork.Applied(Machine.State.Steps - steps))
+                {
+                    return;
+                }
+            }
         }
     }
 
@@ -237,6 +253,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>Answers a read from the state as it is now.</summary>
     public void Answer(EngineSession session, in Request request, Slot slot)
     {
+        LongCall? query = null;
         Reply reply = request.Operation == Operation.ReadIndex
             ? new Reply
             {
@@ -246,6 +263,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 Number = (long)StateIndex.Value,
                 Revision = new Revision(Raft.TermAt(StateIndex).Value),
             }
+            : request.Operation == Operation.Query ? Machine.BeginQuery(request, slot, out query)
             : Machine.Read(request, slot);
         Machine.NoteUses(request, ref reply);
         if (request.Operation == Operation.EndCut)
@@ -258,6 +276,13 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         }
 
         reply.StalenessMs = request.MaxStalenessMs is null ? null : ReplicaReads.StalenessOf(request);
+        if (query is not null)
+        {
+            session.ReplyWillBeLate(request);
+            LongWork.Add(new LongRead(session, query, reply));
+            return;
+        }
+
         session.Reply(reply);
         session.CountWork(request.Operation switch
         {
@@ -312,6 +337,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         AbandonLoad();
         FailReadsBeforeWrites();
         RefuseThrough(meta.Id.Index, "a snapshot took the place of the entry: it may have been applied");
+        LongWork.RefuseReads();
         Machine.Replace(incoming.Take());
         Elements.StateReplaced();
     }
@@ -341,35 +367,4 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
     /// <inheritdoc/>
     public override OutgoingState BeginSnapshot() => new OutgoingKeyspace(Machine.State.BeginSnapshot());
-
-    private sealed class IncomingKeyspace(KeyspaceLoader loader) : IncomingState
-    {
-        public override bool Feed(ReadOnlySpan<byte> piece, out string problem)
-        {
-            try
-            {
-                loader.Feed(piece);
-                problem = "";
-                return true;
-            }
-            catch (SnapshotFormatException malformed)
-            {
-                problem = malformed.Message;
-                return false;
-            }
-        }
-
-        public KeyspaceState Take() => loader.Complete();
-
-        public override void Dispose() => loader.Dispose();
-    }
-
-    private sealed class OutgoingKeyspace(SnapshotWalk walk) : OutgoingState
-    {
-        public override long HeldBytes => walk.PendingBytes;
-
-        public override bool Step(int maxBytes, IBufferWriter<byte> output) => walk.Step(maxBytes, output);
-
-        public override void Dispose() => walk.Dispose();
-    }
 }

@@ -15,6 +15,9 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
 {
     private const int PieceBytes = 1 << 20;
 
+    // Each may end in the longest reply, whether or not the caller takes it.
+    private const int MaxLongReads = 2;
+
     private Queue<PooledBuffer>? _whole;
     private PooledBuffer _replies = NewPiece();
     private PooledBuffer? _spare;
@@ -23,6 +26,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     private ForwarderOrder[] _orders = [];
     private ClientLine?[] _lines = [];
     private OpenRequests? _open;
+    private ReplyOrder? _order;
     private List<(ulong Id, SlowRequest Request)>? _slow;
 
     /// <summary>Whether this is another node that forwards: what it sends is not forwarded again.</summary>
@@ -55,11 +59,16 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>The reads that wait for room, in order: <see cref="PostponedReads"/> keeps them. Null as long as none ever did.</summary>
     public Queue<PostponedRead>? Postponed { get; set; }
 
-    /// <summary>Whether it is on the list of sessions that have such reads.</summary>
+    /// <summary>How many of its reads are running in slices.</summary>
+    public int LongReads { get; set; }
+
+    /// <summary>Whether it is on the list of sessions that have postponed reads.</summary>
     public bool IsInLine { get; set; }
 
     /// <summary>Whether there is room for what another read shows. A caller that is gone takes none, and must not be asked.</summary>
-    public bool HasRoom => IsClosed || (_whole is null or { Count: 0 } && router.Postponed.HasRoom(sink));
+    public bool HasRoom =>
+        IsClosed || (_whole is null or { Count: 0 } && LongReads < (isForwarder ? 4 * MaxLongReads : MaxLongReads)
+            && router.Postponed.HasRoom(sink));
 
     /// <summary>Whether the caller has taken enough of the replies before.</summary>
     public bool TakesReplies => IsClosed || sink.HasRoom;
@@ -202,7 +211,19 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
             (_slow ??= []).Add((reply.Id, kept));
         }
 
-        reply.Write(RoomFor(Api.Reply.HeaderBytes + reply.Payload.Length));
+        if (_order?.TryTake(reply) != true)
+        {
+            reply.Write(RoomFor(Api.Reply.HeaderBytes + reply.Payload.Length));
+        }
+    }
+
+    /// <summary>A read has seen its state, but its reply comes later. If another node forwarded it, its client's next replies wait.</summary>
+    public void ReplyWillBeLate(in Request read)
+    {
+        if (ClientKey.Of(this, read) is { Tag: not 0 })
+        {
+            (_order ??= new ReplyOrder(this)).Reserve(read.Id);
+        }
     }
 
     /// <summary>Adds replies that a stand-in got.</summary>

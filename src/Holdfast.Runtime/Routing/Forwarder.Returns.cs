@@ -66,7 +66,8 @@ internal sealed partial class Forwarder
     public void ExpireLate()
     {
         Guard.ExpireLate(_nowMicros);
-        TakeInFlight(forwarded => forwarded.Request.DeadlineMicros <= _nowMicros);
+        TakeInFlight(forwarded => forwarded.Request.DeadlineMicros <= _nowMicros
+            && !table.DefersTimeouts(forwarded.Lane.Partition, _nowMicros));
         foreach (Forwarded forwarded in _taken)
         {
             AnswerLate(forwarded, wasSent: true);
@@ -79,7 +80,7 @@ internal sealed partial class Forwarder
 
         foreach (ForwardLane? lane in _lanes)
         {
-            if (lane is { ReturnedCount: > 0 })
+            if (lane is { ReturnedCount: > 0 } && !table.DefersTimeouts(lane.Partition, _nowMicros))
             {
                 foreach (Forwarded forwarded in TakeReturned(lane, forwarded => forwarded.Request.DeadlineMicros <= _nowMicros))
                 {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Groups;
 using Holdfast.Runtime.Requests;
@@ -249,7 +250,17 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
                 return;
             }
 
-            Reply reply = replica.Machine.Read(request, replica.SlotOf(request));
+            // A long query is left to the leader, which runs it in slices.
+            LongCall? rest = null;
+            Reply reply = request.Operation == Operation.Query
+                ? replica.Machine.BeginQuery(request, replica.SlotOf(request), out rest)
+                : replica.Machine.Read(request, replica.SlotOf(request));
+            if (rest is not null)
+            {
+                rest.Dispose();
+                return;
+            }
+
             requests.Answer(_reads[i], ref reply);
         }
     }

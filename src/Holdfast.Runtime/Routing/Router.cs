@@ -138,6 +138,12 @@ internal sealed partial class Router(
         ExpireHeld();
         foreach (PartitionReplica replica in table.LocalReplicas)
         {
+            if (replica.LongWork.DefersTimeouts(_nowMicros))
+            {
+                replica.TellLate(_nowMicros);
+                continue;
+            }
+
             _lateWrites.Clear();
             replica.Writes.TakeLate(_nowMicros, _lateWrites);
             foreach (PendingWrite write in _lateWrites)
@@ -175,7 +181,7 @@ internal sealed partial class Router(
 
     private void ExpireHeld()
     {
-        foreach (PartitionId partition in _held.Partitions)
+        foreach (PartitionId partition in _held.Partitions.Where(partition => !table.DefersTimeouts(partition, _nowMicros)))
         {
             foreach (PendingRequest request in _held.TakeAll(partition, request => request.DeadlineMicros <= _nowMicros))
             {

@@ -27,6 +27,13 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>The replicas of partitions on this node.</summary>
     public IReadOnlyList<PartitionReplica> LocalReplicas => groups.Partitions;
 
+    /// <summary>Whether a partition's requests are late because of a long write, as far as this node's replica shows.</summary>
+    public bool DefersTimeouts(PartitionId partition, long nowMicros) =>
+        LocalReplica(partition)?.LongWork.DefersTimeouts(nowMicros) == true;
+
+    /// <summary>Runs work that takes too long for one turn of the engine.</summary>
+    public LongWorkScheduler LongWork => groups.LongWork;
+
     /// <summary>How many requests wait in the replicas here.</summary>
     public int PendingCount { get; private set; }
 
@@ -161,7 +168,8 @@ internal sealed class RoutingTable(GroupSet groups)
     public void MarkDirty(Replica replica) => groups.MarkDirty(replica);
 
     /// <summary>Counts what waits, once a tick: the bound on it need not be exact.</summary>
-    public void CountPending() => PendingCount = groups.Partitions.Sum(replica => replica.Writes.Count + replica.Reads.Count + replica.ReplicaReads.Count + replica.Locks.Waiting);
+    public void CountPending() => PendingCount = groups.Partitions.Sum(replica =>
+        replica.Writes.Count + replica.Reads.Count + replica.ReplicaReads.Count + replica.Locks.Waiting + replica.LongWork.ReadCount);
 
     /// <summary>Where requests for a partition go.</summary>
     private sealed class Direction

@@ -1,6 +1,8 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Groups;
 using Holdfast.Runtime.Requests;
 
 namespace Holdfast.Runtime.Transactions;
@@ -74,10 +76,43 @@ internal sealed partial class Coordinator
 
     private void Compute(Transaction transaction, KeyReading reading)
     {
+        TransactionId id = transaction.Id;
+        if (reading.Keys.Sum(static key => key.Type == KeyType.String ? 0L : key.Value.Length) <= _options.SliceSteps)
+        {
+            PrepareComputed(transaction, Compute(_newScratch(), transaction.Request.Decode(), reading, id));
+            return;
+        }
+
+        // Large collections: another attempt would only repeat the work. The request may be released while the job runs.
+        transaction.NextMicros = transaction.Request.DeadlineMicros;
+        byte[] request = transaction.Request.Bytes.ToArray();
+        Computation computed = default;
+        _table.LongWork.Add(new LongJob(
+            _newScratch,
+            scratch =>
+            {
+                _ = Request.TryRead(request, out Request batch, out _);
+                computed = Compute(scratch, batch, reading, id);
+            },
+            isWanted: () => transaction.Id == id && transaction.Phase == TransactionPhase.Reads,
+            done: () =>
+            {
+                PrepareComputed(transaction, computed);
+                Send();
+            }));
+    }
+
+    private Computation Compute(KeyspaceState scratch, in Request batch, KeyReading reading, TransactionId id)
+    {
+        using var run = new ScratchRun(scratch, reading, _table.PartitionBy, _options.Self, _clock);
+        ReadOnlyMemory<byte> reply = run.Run(batch, reading, id);
+        return new Computation(reply, run.DescribeChanges(reading), run.Scope, run.Database);
+    }
+
+    private void PrepareComputed(Transaction transaction, Computation computed)
+    {
         Request batch = transaction.Request.Decode();
-        using var run = new ScratchRun(_newScratch(), reading, _table.PartitionBy, _options.Self, _clock);
-        ReadOnlyMemory<byte> reply = run.Run(batch, reading, transaction.Id);
-        if (run.DescribeChanges(reading) is not { } changes)
+        if (computed.Changes is not { } changes)
         {
             transaction.Request.Session.Refuse(
                 _options.Self, batch.Id, FaultCode.ValueTooLarge, Outcome.NotApplied, "the batch changes more in several partitions than one change may");
@@ -89,12 +124,15 @@ internal sealed partial class Coordinator
             ? SpreadBatch.Everywhere(transaction.Home.Group.Partition, _table.Ranges!.Partitions)
             : SpreadBatch.TrySplit(changes.ToRequest(batch.Key), transaction.Home.Group.Partition, _table.Ranges!, _table.PartitionBy)
                 ?? throw Invariant.Unreachable("a computed operation is about one key");
-        if (run.Scope != TransactionFlags.None)
+        if (computed.Scope != TransactionFlags.None)
         {
             operations.ReachAll(_table.Ranges!.Partitions);
         }
 
-        transaction.Compute(operations, run.Scope, reply, run.Database);
+        transaction.Compute(operations, computed.Scope, computed.Reply, computed.Database);
         Prepare(transaction);
     }
+
+    /// <summary>What a batch gave on copies of its keys, and what it changed; no changes if they exceed the limit of a batch.</summary>
+    private readonly record struct Computation(ReadOnlyMemory<byte> Reply, BatchBuilder? Changes, TransactionFlags Scope, byte Database);
 }

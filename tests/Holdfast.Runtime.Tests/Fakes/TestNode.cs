@@ -136,10 +136,13 @@ internal sealed class TestNode : TestMachine, IDiskLanes
         {
             Engine.Flush();
         }
-        while (Engine.HasWork);
+        while (Engine.HasWork && !TakesOneTurn);
 
         Engine.SubmitLog();
     }
+
+    /// <summary>Whether a step is one turn of the engine, even if that leaves work.</summary>
+    public bool TakesOneTurn { get; set; }
 
     /// <summary>Who leads a partition as this node sees it; null when it knows no leader.</summary>
     public uint? LeaderOf(int partition)

@@ -36,6 +36,9 @@ public sealed class EngineFactory : ISimNodeFactory
             SnapshotLogBytes = 32 * 1024,
             LoadedFirstBytes = environment.LoadsSlowly ? 0 : long.MaxValue,
             MaxLogBytes = 128 * 1024,
+
+            // One node runs the commands of large collections in slices. Its state is compared with the others'.
+            SliceSteps = environment.Id.Value == 1 ? 300 : int.MaxValue,
             CompareMicros = 500 * VirtualTime.Millisecond,
             MaxHistoryBytes = environment.HistoryBytes,
             HistoryMs = environment.HistoryMs,

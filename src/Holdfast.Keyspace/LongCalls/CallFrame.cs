@@ -1,0 +1,24 @@
+using System.Buffers;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>
+/// What belongs to the call that a keyspace is running. A <see cref="LongCall"/> has its own, and swaps it in for each slice.
+/// </summary>
+internal sealed class CallFrame(LongCall? owner = null)
+{
+    /// <summary>The long call; null for the keyspace's own frame.</summary>
+    public LongCall? Owner => owner;
+
+    public EditPool Edits { get; } = new();
+
+    public WorkMeter Meter { get; } = new();
+
+    public ArrayBufferWriter<byte> Result { get; set; } = new();
+
+    /// <summary>See <see cref="KeyspaceState.CallWork"/>.</summary>
+    public long Work { get; set; }
+
+    /// <summary>The clock of a query; zero for a write.</summary>
+    public ulong QueryMs { get; set; }
+}

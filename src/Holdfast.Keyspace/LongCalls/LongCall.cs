@@ -1,0 +1,172 @@
+using System.Buffers.Binary;
+using Holdfast.Api;
+using Holdfast.Primitives;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>
+/// A call that runs in slices while the keyspace is used for other things (docs/adr/0052). It works on copies of its keys' records, which
+/// share their blocks with the keys, so it sees one moment and changes nothing that others see. The edits of a write are stored in one
+/// step when its command is applied.
+/// </summary>
+public sealed class LongCall : IDisposable
+{
+    private readonly KeyspaceState _keyspace;
+    private readonly byte[] _body;
+    private readonly byte[] _slots;
+    private readonly Dictionary<byte[], Input> _inputs = new(BytesComparer.Instance);
+    private readonly Coroutine _coroutine;
+    private bool _isAborted;
+    private bool _isDisposed;
+
+    internal LongCall(KeyspaceState keyspace, RecordTable table, ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, ulong actingMs)
+    {
+        (_keyspace, Table, ActingMs) = (keyspace, table, actingMs);
+        _body = body.ToArray();
+        _slots = slots.ToArray();
+        _coroutine = new Coroutine(Run);
+        Frame = new CallFrame(this);
+        _ = CallBody.TryRead(body, out CallBody call);
+        ArgumentReader keys = call.Arguments;
+        for (int at = 0; at < slots.Length; at += sizeof(ushort))
+        {
+            Pin(new CallKey(new Slot(BinaryPrimitives.ReadUInt16LittleEndian(slots[at..])), keys.Next()));
+        }
+    }
+
+    /// <summary>Whether <see cref="Status"/> and <see cref="Result"/> are there.</summary>
+    public bool IsDone { get; private set; }
+
+    /// <summary>How the call ended.</summary>
+    public ApplyStatus Status { get; private set; }
+
+    /// <summary>The result, or why there is none.</summary>
+    public ReadOnlySpan<byte> Result => Frame.Result.WrittenSpan;
+
+    internal CallFrame Frame { get; }
+
+    /// <summary>The table that has its records and blocks. A flush leaves it to the call.</summary>
+    internal RecordTable Table { get; }
+
+    /// <summary>The group time at which it runs.</summary>
+    internal ulong ActingMs { get; }
+
+    /// <summary>
+    /// Whether the function tried to set or remove a key directly, which only applying can do. Then its work is discarded.
+    /// </summary>
+    internal bool NeedsKeyspace { get; set; }
+
+    /// <summary>Runs one slice; true once the call is done.</summary>
+    public bool Step()
+    {
+        if (!IsDone)
+        {
+            Frame.Meter.AtLimit ??= Suspend;
+            Frame.Meter.Allow(_keyspace.SliceSteps);
+            _keyspace.RunIn(this, () => _coroutine.Resume());
+        }
+
+        return IsDone;
+    }
+
+    /// <summary>Aborts the call if it is not done, and frees what it holds.</summary>
+    public void Dispose()
+    {
+        if (_isDisposed)
+        {
+            return;
+        }
+
+        _isDisposed = _isAborted = true;
+        if (_coroutine.IsSuspended)
+        {
+            _keyspace.RunIn(this, () => _coroutine.Resume());
+        }
+
+        _coroutine.Dispose();
+        DiscardEdits();
+        foreach (Input input in _inputs.Values.Where(static input => !input.Copy.IsNone))
+        {
+            Table.Records.Free(input.Copy);
+        }
+
+        _keyspace.EndLongCall(this);
+    }
+
+    /// <summary>Tries to finish within one slice on the caller's stack, which saves starting a coroutine.</summary>
+    internal void TryAtOnce()
+    {
+        Frame.Meter.Allow(_keyspace.SliceSteps);
+        _keyspace.RunIn(this, Run);
+    }
+
+    /// <summary>What a key held when the call began.</summary>
+    internal Record Find(ReadOnlySpan<byte> key)
+    {
+        Input input = _inputs.GetAlternateLookup<ReadOnlySpan<byte>>()[key];
+        input.IsRead = true;
+        return input.Copy;
+    }
+
+    /// <summary>Whether running a call now would give exactly what this one gave.</summary>
+    internal bool StandsFor(in Command call, RecordTable table, ulong actingMs) =>
+        IsDone && !NeedsKeyspace && table == Table && actingMs == ActingMs && call.Value.SequenceEqual(_body)
+        && _inputs.All(input => !input.Value.IsRead
+            || RevisionOf(_keyspace.FindInCall(new CallKey(input.Value.Slot, input.Key))) == RevisionOf(input.Value.Copy));
+
+    private static Revision RevisionOf(Record record) => record.IsNone ? Revision.None : record.Revision;
+
+    private void Pin(in CallKey key)
+    {
+        if (!_inputs.GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(key.Key))
+        {
+            Record record = Table.Find(Table.PlaceOf(key.Slot, key.Key), key.Slot, key.Key);
+            _inputs.Add(key.Key.ToArray(),
+                new Input(key.Slot, record.IsNone || record.IsPast(ActingMs) ? Record.None : Table.Records.Clone(record)));
+        }
+    }
+
+    private void Run()
+    {
+        try
+        {
+            Frame.Result.ResetWrittenCount();
+            Frame.Work = 0;
+            _ = CallBody.TryRead(_body, out CallBody body);
+            var call = new CallContext(_keyspace, body, _slots, Frame.Result);
+            Status = FunctionBodies.Of(body.Function)(ref call);
+            IsDone = true;
+        }
+        catch (CallAbortedException)
+        {
+            DiscardEdits();
+        }
+
+        Frame.Meter.RemoveLimit();
+    }
+
+    private void Suspend()
+    {
+        _coroutine.Yield();
+        if (_isAborted)
+        {
+            throw new CallAbortedException();
+        }
+    }
+
+    private void DiscardEdits()
+    {
+        foreach (CollectionEdit edit in Frame.Edits.Open)
+        {
+            edit.End(isStored: false);
+        }
+
+        Frame.Edits.Close();
+    }
+
+    private sealed record Input(Slot Slot, Record Copy)
+    {
+        /// <summary>Whether the result depends on it. A destination is only overwritten.</summary>
+        public bool IsRead { get; set; }
+    }
+}

@@ -1,0 +1,42 @@
+namespace Holdfast.Keyspace;
+
+/// <summary>
+/// Counts the steps of a call, each about 20 ns, so that a long one can be suspended or aborted. Unlike
+/// <see cref="KeyspaceState.CallWork"/> it decides no result, so replicas need not agree on it.
+/// </summary>
+/// <remarks>Code that adds steps must leave its trees consistent, and must not leak memory if <see cref="Add"/> throws.</remarks>
+internal sealed class WorkMeter
+{
+    /// <summary>The steps of a lookup or a change in a tree.</summary>
+    public const int TreeSteps = 16;
+
+    private long _limit = long.MaxValue;
+
+    /// <summary>The steps so far.</summary>
+    public long Steps { get; private set; }
+
+    /// <summary>Is called at the limit. Without it <see cref="CallAbortedException"/> is thrown.</summary>
+    public Action? AtLimit { get; set; }
+
+    /// <summary>Allows so many more steps.</summary>
+    public void Allow(long steps) => _limit = Steps + steps;
+
+    /// <summary>Allows any number of steps.</summary>
+    public void RemoveLimit() => _limit = long.MaxValue;
+
+    public void Add(long steps)
+    {
+        Steps += steps;
+        if (Steps > _limit)
+        {
+            ReachLimit();
+        }
+    }
+
+    private void ReachLimit() => (AtLimit ?? throw new CallAbortedException()).Invoke();
+}
+
+/// <summary>Unwinds a call that has changed no key, and is not to go on. It never leaves the keyspace.</summary>
+#pragma warning disable CA1032, CA1064 // it is control flow within this project
+internal sealed class CallAbortedException : Exception;
+#pragma warning restore CA1032, CA1064
