@@ -38,6 +38,9 @@ internal sealed class ScratchRun : IDisposable
     /// <summary>The database whose keys go, where it is one.</summary>
     public byte Database { get; private set; }
 
+    /// <summary>The keyspace that holds the copies.</summary>
+    public KeyspaceState State => _machine.State;
+
     private bool IsFlushed => (Scope & TransactionFlags.Flushes) != TransactionFlags.None;
 
     /// <summary>A run on what was read.</summary>
@@ -224,6 +227,7 @@ internal sealed class ScratchRun : IDisposable
     public BatchBuilder? DescribeChanges(KeyReading reading)
     {
         var changes = new BatchBuilder();
+        CollectionLogs? logs = null;
         foreach (ReadKey key in reading.Keys)
         {
             // One whose time was over here must be gone for its leader, too, whose clock may be behind.
@@ -245,7 +249,7 @@ internal sealed class ScratchRun : IDisposable
                     return null;
                 }
 
-                byte[]? log = isCall ? KeyContent.LogSince(_machine.State, key.Name, now, _lastRead) : [];
+                byte[]? log = isCall ? (logs ??= new CollectionLogs(_machine.State, _lastRead)).Of(key.Name, now) : [];
                 if (log is null)
                 {
                     return null;
