@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Holdfast.Primitives;
 
 /// <summary>
-/// Assertions that stay on in production. A broken invariant means that going on could lose or corrupt data, so it stops the
-/// node; it is never caught on the way to the engine's host, which reports it and ends the process.
+/// Assertions that stay on in production. In the engine, a broken invariant means that going on could lose or corrupt data, so it stops
+/// the node. In a front end or a script it fails only that request or connection (docs/adr/0050).
 /// </summary>
 public static class Invariant
 {
@@ -74,5 +74,8 @@ public ref struct InvariantMessage
     public override string ToString() => _text.ToStringAndClear();
 }
 
-/// <summary>An invariant was broken. Nothing handles this but the host, which stops the node.</summary>
+/// <summary>An invariant was broken.</summary>
 public sealed class InvariantViolationException(string message) : Exception(message);
+
+/// <summary>An invariant of the engine broke while a front end called it. Front ends must let this pass: it stops the node.</summary>
+public sealed class EngineFailedException(InvariantViolationException cause) : Exception(cause.Message, cause);

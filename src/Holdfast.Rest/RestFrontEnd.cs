@@ -40,6 +40,7 @@ internal sealed class RestFrontEnd : IDisposable
     private readonly BrowserRules _browserRules;
     private readonly NodePages _nodePages;
     private readonly Admission _admission;
+    private readonly Incidents _incidents;
 
     public RestFrontEnd(
         IRequestGate gate, AccessControl access, IClusterViewSource cluster, IRouteMap routes, RequestCounts requests, LoginLinks links, BackupService backups, RestOptions options,
@@ -49,8 +50,9 @@ internal sealed class RestFrontEnd : IDisposable
         var sessions = new BrowserSessions(access);
         var passwords = new PasswordWork();
         _admission = new Admission(gate, access, sessions);
+        _incidents = requests.Incidents;
         var watchCounts = new WatchCounts();
-        _watches = new WatchCalls(gate, cluster, _calls, options.Watch, watchCounts);
+        _watches = new WatchCalls(gate, cluster, _calls, options.Watch, watchCounts, _incidents);
 
         // A server that stops waits for its answers to end, which watches don't by themselves.
         _isStopping = lifetime.ApplicationStopping;
@@ -182,6 +184,19 @@ internal sealed class RestFrontEnd : IDisposable
             // The client went away: there is nobody to answer.
             http.Abort();
             return null;
+        }
+        catch (Exception failure) when (failure is not BadHttpRequestException)
+        {
+            _incidents.InternalError("an HTTP request", failure);
+            if (http.Response.HasStarted)
+            {
+                http.Abort();
+                return null;
+            }
+
+            http.Response.Clear();
+            Answers.SetCommonHeaders(http.Response);
+            return Problem.InternalError;
         }
     }
 

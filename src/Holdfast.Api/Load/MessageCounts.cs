@@ -6,7 +6,6 @@ public sealed class MessageCounts
     private long _published;
     private long _delivered;
     private long _dropped;
-    private long _cutOff;
 
     /// <summary>The channels that clients of this node listen to.</summary>
     public int Channels { get; set; }
@@ -26,9 +25,6 @@ public sealed class MessageCounts
     /// <summary>Messages that were not sent to another node or proxy, each once for each of them, since too much waited for it.</summary>
     public long Dropped => Interlocked.Read(ref _dropped);
 
-    /// <summary>Clients that were cut off since they read their messages too slowly.</summary>
-    public long CutOff => Interlocked.Read(ref _cutOff);
-
     /// <summary>Counts a message that was published, and how many clients here get it.</summary>
     public void Publish(bool isOwn, int receivers)
     {
@@ -38,7 +34,4 @@ public sealed class MessageCounts
 
     /// <summary>Counts a message that another node or proxy did not get.</summary>
     public void Drop() => _dropped++;
-
-    /// <summary>Counts a client that was cut off. Any thread.</summary>
-    public void Cut() => Interlocked.Increment(ref _cutOff);
 }

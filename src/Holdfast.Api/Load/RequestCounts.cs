@@ -28,6 +28,9 @@ public sealed class RequestCounts
     /// <summary>What was said in channels.</summary>
     public MessageCounts Messages { get; } = new();
 
+    /// <summary>Internal errors and forced disconnects, of all engines.</summary>
+    public Incidents Incidents { get; private init; } = new();
+
     /// <summary>How many requests for an operation ended so.</summary>
     public long this[Operation operation, RequestOutcome outcome] =>
         _outcomes[((int)operation * Outcomes) + (int)outcome] + _parts.Sum(part => part[operation, outcome]);
@@ -35,7 +38,7 @@ public sealed class RequestCounts
     /// <summary>Counts for another thread to write, which these include from now on. Before anybody reads.</summary>
     public RequestCounts AddPart()
     {
-        var part = new RequestCounts { Slow = Slow };
+        var part = new RequestCounts { Slow = Slow, Incidents = Incidents };
         _parts = [.. _parts, part];
         return part;
     }

@@ -79,6 +79,11 @@ internal sealed class HandoffConnection : ConnectionContext, IDuplexPipe, IConne
         }
         else
         {
+            if (!_socket.InputEnded.IsCancellationRequested)
+            {
+                _socket.Loop.Options.Observer.OnHttpAborted(RemoteEndPoint, abortReason.Message);
+            }
+
             _socket.Abort(abortReason);
         }
     }

@@ -18,6 +18,9 @@ internal static unsafe partial class Libc
 
     private const string Library = "libc";
 
+    [LibraryImport(Library, EntryPoint = "clock_gettime")]
+    internal static partial int ClockGetTime(int clock, long* time);
+
     [LibraryImport(Library, EntryPoint = "epoll_create1", SetLastError = true)]
     internal static partial int EpollCreate(int flags);
 

@@ -136,9 +136,6 @@ public sealed partial class EventLoop : IDisposable
         Poller.Dispose();
     }
 
-    /// <summary>Whether an exception from a handler concerns its connection alone.</summary>
-    internal static bool IsSurvivable(Exception failure) => failure is not InvariantViolationException;
-
     /// <summary>
     /// Runs work on the loop's thread and waits for it; on the calling thread when the loop does not run yet, or not any more.
     /// </summary>

@@ -2,12 +2,18 @@ namespace Holdfast.Net.Loop;
 
 /// <summary>
 /// The protocol side of one connection. All calls come from the loop's thread. An exception closes this connection alone and
-/// is reported to <see cref="INetworkObserver"/>; a broken invariant stops the loop.
+/// is reported to <see cref="INetworkObserver"/>; see <see cref="InvariantsAreFatal"/> for those that stop the loop.
 /// </summary>
 public interface IConnectionHandler
 {
     /// <summary>How many unconsumed bytes the loop may hold; a connection that needs more is closed. Positive.</summary>
     int InputLimit { get; }
+
+    /// <summary>
+    /// Whether any broken invariant stops the loop. If not, only <see cref="Primitives.EngineFailedException"/> does: a client's handler has no
+    /// state that outlives its connection.
+    /// </summary>
+    bool InvariantsAreFatal => true;
 
     /// <summary>The connection is open, and may be written to. First call.</summary>
     void OnOpen(LoopConnection connection);

@@ -20,6 +20,11 @@ public interface INetworkObserver
     /// <summary>A connection was refused or cut by the listener.</summary>
     void OnRefused(IPEndPoint? remote, RefusalReason reason);
 
+    /// <summary>The HTTP server cut a connection whose client was still there. Unlike the others, this comes from any thread.</summary>
+    void OnHttpAborted(EndPoint? remote, string why)
+    {
+    }
+
     /// <summary>A handshake of TLS failed, or the other side's certificate isn't confirmed.</summary>
     void OnTlsFailed(IPEndPoint? remote, string why);
 

@@ -182,9 +182,9 @@ public sealed partial class LoopConnection
             _isOutputBlocking |= consumed < data.Length && IsOutputHigh;
             return consumed;
         }
-        catch (Exception failure) when (EventLoop.IsSurvivable(failure))
+        catch (Exception failure) when (IsSurvivable(failure))
         {
-            HandlerFailed(failure);
+            Fail(failure);
             return data.Length;
         }
     }
@@ -209,9 +209,9 @@ public sealed partial class LoopConnection
         {
             _handler.OnEndOfInput(this);
         }
-        catch (Exception failure) when (EventLoop.IsSurvivable(failure))
+        catch (Exception failure) when (IsSurvivable(failure))
         {
-            HandlerFailed(failure);
+            Fail(failure);
         }
     }
 

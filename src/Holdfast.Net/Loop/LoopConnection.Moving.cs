@@ -22,7 +22,7 @@ public sealed partial class LoopConnection
         }
     }
 
-    /// <summary>Runs work on the loop that the connection is on by then. Any thread may call.</summary>
+    /// <summary>Runs work on the loop that the connection is on by then, as a part of its handler. Any thread may call.</summary>
     public void Post(ILoopWork work) => Loop.Post(new Following(this, work));
 
     internal void Leave()
@@ -34,7 +34,12 @@ public sealed partial class LoopConnection
         }
 
         EventLoop destination = _destination!;
-        _handler.OnLeaving(this);
+        Guard(() => _handler.OnLeaving(this));
+        if (!IsOpen)
+        {
+            return;
+        }
+
         Loop.Poller.Remove(_registration, _fd);
         Loop.Unqueue(this);
         (_isDirty, _isRedeliveryQueued, _isUnderWay) = (false, false, true);
@@ -49,7 +54,19 @@ public sealed partial class LoopConnection
         _registration = Loop.Poller.Register(_fd, _interest, this);
         MarkDirty();
         QueueRedelivery();
-        _handler.OnArrived(this);
+        Guard(() => _handler.OnArrived(this));
+    }
+
+    private void Guard(Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (Exception failure) when (IsSurvivable(failure))
+        {
+            Fail(failure);
+        }
     }
 
     private sealed class Arrival(LoopConnection connection) : ILoopWork
@@ -63,7 +80,7 @@ public sealed partial class LoopConnection
         {
             if (connection.Loop.IsLoopThread && !connection._isUnderWay)
             {
-                work.Execute();
+                connection.Guard(work.Execute);
             }
             else
             {

@@ -123,9 +123,9 @@ public sealed partial class LoopConnection
             {
                 _handler.OnDrained(this);
             }
-            catch (Exception failure) when (EventLoop.IsSurvivable(failure))
+            catch (Exception failure) when (IsSurvivable(failure))
             {
-                HandlerFailed(failure);
+                Fail(failure);
             }
         }
     }

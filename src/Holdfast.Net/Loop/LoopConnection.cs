@@ -158,6 +158,13 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
     /// <summary>Closes at once; pending output is lost.</summary>
     public void Abort() => End(CloseReason.Requested);
 
+    /// <summary>Reports an exception of its handler, and closes at once.</summary>
+    public void Fail(Exception failure)
+    {
+        Loop.Options.Observer.OnHandlerFailed(RemoteEndPoint, failure);
+        End(CloseReason.HandlerFailed);
+    }
+
     /// <summary>The time for an orderly close is over.</summary>
     void ILoopWork.Execute() => End(CloseReason.Requested);
 
@@ -235,7 +242,7 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
         {
             _handler.OnClosed(this, _closeReason);
         }
-        catch (Exception failure) when (EventLoop.IsSurvivable(failure))
+        catch (Exception failure) when (IsSurvivable(failure))
         {
             Loop.Options.Observer.OnHandlerFailed(RemoteEndPoint, failure);
         }
@@ -259,17 +266,14 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
         {
             _handler.OnOpen(this);
         }
-        catch (Exception failure) when (EventLoop.IsSurvivable(failure))
+        catch (Exception failure) when (IsSurvivable(failure))
         {
-            HandlerFailed(failure);
+            Fail(failure);
         }
     }
 
-    private void HandlerFailed(Exception failure)
-    {
-        Loop.Options.Observer.OnHandlerFailed(RemoteEndPoint, failure);
-        End(CloseReason.HandlerFailed);
-    }
+    private bool IsSurvivable(Exception failure) =>
+        failure is not EngineFailedException && !(failure is InvariantViolationException && _handler.InvariantsAreFatal);
 
     private void Fail(int errno)
     {

@@ -1,12 +1,16 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Holdfast.Api;
 using Holdfast.Primitives;
 
 namespace Holdfast.Resp;
 
 /// <summary>The host of a session whose commands are all there, and that ends with them. Used on the sessions' thread, unless a member says otherwise.</summary>
-internal sealed class RespCall(ReadOnlyMemory<byte> commands, bool isTransaction, PipeWriter replies, Action<Action> post) : IRespOutput
+internal sealed class RespCall(ReadOnlyMemory<byte> commands, bool isTransaction, PipeWriter replies, Action<Action> post, Incidents incidents)
+    : IRespOutput
 {
+    private const string Subject = "a Redis command over HTTP";
+
     private static readonly byte[] Multi = "*1\r\n$5\r\nMULTI\r\n"u8.ToArray();
     private static readonly byte[] Exec = "*1\r\n$4\r\nEXEC\r\n"u8.ToArray();
 
@@ -15,6 +19,7 @@ internal sealed class RespCall(ReadOnlyMemory<byte> commands, bool isTransaction
     private bool _hasToExecute;
     private bool _isConsuming;
     private bool _hasEnded;
+    private bool _hasFailed;
 
     /// <inheritdoc/>
     public IBufferWriter<byte> Writer => replies;
@@ -25,7 +30,27 @@ internal sealed class RespCall(ReadOnlyMemory<byte> commands, bool isTransaction
     private RespSession Session => _session ?? throw Invariant.Unreachable("a call begins with its session");
 
     /// <summary>Carries the commands out in a session of their own.</summary>
-    public void Begin(RespSession session)
+    public void Begin(Func<RespSession> open)
+    {
+        try
+        {
+            Start(open());
+        }
+        catch (Exception failure) when (failure is not EngineFailedException)
+        {
+            Fail(failure);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Fail(Exception failure)
+    {
+        incidents.InternalError(Subject, failure);
+        _hasFailed = true;
+        RequestClose();
+    }
+
+    private void Start(RespSession session)
     {
         _session = session;
         if (isTransaction)
@@ -66,7 +91,7 @@ internal sealed class RespCall(ReadOnlyMemory<byte> commands, bool isTransaction
         _isConsuming = false;
 
         // What the session does not take while it is idle it never will: it closes, or its replies are too long.
-        if (Session.IsIdle)
+        if (Session.IsIdle && !_hasFailed)
         {
             End(null);
         }
@@ -96,7 +121,15 @@ internal sealed class RespCall(ReadOnlyMemory<byte> commands, bool isTransaction
         if (!_hasEnded)
         {
             _hasEnded = true;
-            Session.Dispose();
+            try
+            {
+                _session?.Dispose();
+            }
+            catch (Exception another) when (another is not EngineFailedException)
+            {
+                incidents.InternalError(Subject, another);
+            }
+
             replies.Complete(failure);
         }
     }

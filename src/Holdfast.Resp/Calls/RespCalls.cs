@@ -24,8 +24,9 @@ public sealed class RespCalls(RespOptions options, RespServer server, string loc
     public async Task<ReadOnlyMemory<byte>> CarryOutAsync(Login login, ReadOnlyMemory<byte> commands, bool isTransaction, uint timeoutMs, CancellationToken cancellation)
     {
         var replies = new Pipe(new PipeOptions(pauseWriterThreshold: 0, useSynchronizationContext: false));
-        var call = new RespCall(commands, isTransaction, replies.Writer, post);
-        post(() => call.Begin(new RespSession(options with { RequestTimeoutMs = timeoutMs }, server, call, login.Caller, localAddress, login)));
+        var call = new RespCall(commands, isTransaction, replies.Writer, post, server.Incidents);
+        RespOptions timed = options with { RequestTimeoutMs = timeoutMs };
+        post(() => call.Begin(() => new RespSession(timed, server, call, login.Caller, localAddress, login)));
         using CancellationTokenRegistration gone = cancellation.UnsafeRegister(static call => ((RespCall)call!).RequestClose(), call);
         try
         {

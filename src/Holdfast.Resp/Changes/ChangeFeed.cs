@@ -8,7 +8,7 @@ namespace Holdfast.Resp.Changes;
 /// Follows the changes of all partitions, from any replica, while it has readers. A replica may be behind or cut off without knowing it, so the feed also asks
 /// each leader for its last revision every second. Used on the thread of the sessions.
 /// </summary>
-internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock) : IReplySink
+internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents incidents) : IReplySink
 {
     /// <summary>Readers are warned when a partition's changes may be so late, and again after each such time.</summary>
     public const long MostLateMs = 3_000;
@@ -18,6 +18,7 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock) : IReplySi
     private const int PollTimeoutMs = WaitMs + 2_000;
     private const int CheckTimeoutMs = 1_000;
     private const int CheckEveryMs = WaitMs - 100;
+    private const string Subject = "keyspace notifications or client-side caching";
 
     private static readonly byte[] Asked = ChangeItem.AndEvictions(ChangeItem.AskForEdits);
 
@@ -83,10 +84,7 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock) : IReplySi
         }
 
         Submit();
-        foreach (IChangeReader reader in _readers)
-        {
-            reader.OnPause();
-        }
+        Notify(static reader => reader.OnPause());
     }
 
     private void TakePage(Tail tail, in Reply reply, long nowMs)
@@ -102,10 +100,7 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock) : IReplySi
             ReadOnlySpan<byte> page = reply.Payload;
             while (ChangeItem.TryRead(ref page, out ChangeItem change))
             {
-                foreach (IChangeReader reader in _readers)
-                {
-                    reader.OnChange(change);
-                }
+                Notify(change, nowMs);
             }
 
             tail.Position = new Revision((ulong)reply.Number);
@@ -137,9 +132,38 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock) : IReplySi
     private void Doubt(long nowMs)
     {
         _doubtedMs = nowMs;
+        Notify(static reader => reader.OnDoubt());
+    }
+
+    private void Notify(in ChangeItem change, long nowMs)
+    {
         foreach (IChangeReader reader in _readers)
         {
-            reader.OnDoubt();
+            try
+            {
+                reader.OnChange(change);
+            }
+            catch (Exception failure) when (failure is not EngineFailedException)
+            {
+                // Some clients may have missed the change.
+                incidents.InternalError(Subject, failure);
+                Doubt(nowMs);
+            }
+        }
+    }
+
+    private void Notify(Action<IChangeReader> notify)
+    {
+        foreach (IChangeReader reader in _readers)
+        {
+            try
+            {
+                notify(reader);
+            }
+            catch (Exception failure) when (failure is not EngineFailedException)
+            {
+                incidents.InternalError(Subject, failure);
+            }
         }
     }
 

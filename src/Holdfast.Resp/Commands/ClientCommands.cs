@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Api;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Server;
 
@@ -91,11 +92,12 @@ internal static class ClientCommands
         {
             if (client == session.Client)
             {
-                session.CloseAfterReplies();
+                session.Disconnect(DisconnectReason.Killed);
             }
             else
             {
                 session.Server.Clients.Remove(client);
+                session.Server.Incidents.Disconnect(DisconnectReason.Killed, client.RemoteAddress);
                 client.Kill();
             }
         }

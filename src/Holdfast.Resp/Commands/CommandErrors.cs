@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Api;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Commands;
@@ -19,7 +20,7 @@ internal static class CommandErrors
         else if (inline && IsHttp(command[0]))
         {
             // A browser that was tricked into posting to this port must not have the rest of its request read as commands.
-            session.CloseAfterReplies();
+            session.Disconnect(DisconnectReason.ProtocolError);
         }
         else if (CommandTable.FindContainer(command) is { } container)
         {

@@ -66,7 +66,7 @@ internal sealed class ScriptHost
             copies.GiveUp();
             result.ResetWrittenCount();
             writer.Error($"ERR the script met a fault of Holdfast, and nothing that it did counts: {fault.GetType().Name}: {fault.Message.ReplaceLineEndings(" ")}");
-            _server.ReportFault($"a script met a fault of Holdfast, which please report: {fault}");
+            _server.Incidents.InternalError("a script", fault);
             Renew();
         }
         finally

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 
@@ -9,7 +10,7 @@ namespace Holdfast.Resp.Scripts;
 /// Tells all nodes and proxies what SCRIPT LOAD and SCRIPT FLUSH did at one, so that a client may call a script wherever it is connected next. A node that is away misses it, as one
 /// that is started again has forgotten all: its clients are told NOSCRIPT, and load the script there.
 /// </summary>
-internal sealed class ScriptNews(IRequestGate gate, ScriptStore scripts) : IReplySink, IMessageSink
+internal sealed class ScriptNews(IRequestGate gate, ScriptStore scripts, Incidents incidents) : IReplySink, IMessageSink
 {
     private IRequestSession? _session;
 
@@ -28,10 +29,16 @@ internal sealed class ScriptNews(IRequestGate gate, ScriptStore scripts) : IRepl
         if (message.Text.IsEmpty)
         {
             scripts.Flush();
+            return;
         }
-        else
+
+        try
         {
             scripts.Load(message.Text, isKept: true, out _);
+        }
+        catch (Exception failure) when (failure is not EngineFailedException)
+        {
+            incidents.InternalError("SCRIPT LOAD", failure);
         }
     }
 

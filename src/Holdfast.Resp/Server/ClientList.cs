@@ -20,7 +20,10 @@ internal sealed class ClientList
     public long Received => Interlocked.Read(ref _lastId) - Interlocked.Read(ref _uncounted);
 
     /// <summary>What they have left unread of their replies.</summary>
-    public BacklogSum Unread { get; } = new();
+    public BacklogSum Unsent { get; } = new();
+
+    /// <summary>The same, with the replies that are expected for their pending commands.</summary>
+    public BacklogSum Reserved { get; } = new();
 
     /// <summary>All of them, by number.</summary>
     public IEnumerable<RespClient> All => _clients.Values.OrderBy(client => client.Id);
@@ -50,7 +53,7 @@ internal sealed class ClientList
     /// <summary>Where far more is unread than clients are to leave, cuts off those that have stopped reading, those with most first.</summary>
     public void Relieve(RespOptions options, long nowMs)
     {
-        if (Unread.Bytes > 2 * options.MaxUnsentBytesOfAll && nowMs - Volatile.Read(ref _relievedMs) >= RelieveMs)
+        if (Unsent.Bytes > 2 * options.MaxUnsentBytesOfAll && nowMs - Volatile.Read(ref _relievedMs) >= RelieveMs)
         {
             Volatile.Write(ref _relievedMs, nowMs);
             CutOffStuck(2 * options.MaxUnsentBytesOfAll, nowMs);
@@ -59,16 +62,16 @@ internal sealed class ClientList
 
     private void CutOffStuck(long most, long nowMs)
     {
-        long left = Unread.Bytes;
-        foreach (RespClient stuck in _clients.Values.Where(client => client.Unread.IsStuck(nowMs)).OrderByDescending(client => client.Unread.Bytes))
+        long left = Unsent.Bytes;
+        foreach (RespClient stuck in _clients.Values.Where(client => client.Unread.IsStuck(nowMs)).OrderByDescending(client => client.Unread.UnsentBytes))
         {
             if (left <= most)
             {
                 return;
             }
 
-            left -= stuck.Unread.Bytes;
-            stuck.Kill();
+            left -= stuck.Unread.UnsentBytes;
+            stuck.DisconnectIfStuck();
         }
     }
 }

@@ -1,6 +1,6 @@
 namespace Holdfast.Resp;
 
-/// <summary>The time as TIME, INFO and CLIENT LIST report it; nothing is decided by it. Thread-safe.</summary>
+/// <summary>The time as TIME, INFO and CLIENT LIST report it, and as limits of clients count it. Thread-safe.</summary>
 public interface IRespClock
 {
     /// <summary>Wall-clock time since 1970 in µs.</summary>
@@ -11,4 +11,7 @@ public interface IRespClock
 
     /// <summary>The same in ms.</summary>
     long MonotonicMs => MonotonicMicros / 1000;
+
+    /// <summary>The CPU time of the calling thread in µs, from any beginning. It may take a system call.</summary>
+    long ThreadCpuMicros => MonotonicMicros;
 }

@@ -75,6 +75,9 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
     /// <summary>Asks its host to close it. Thread-safe.</summary>
     public void Kill() => output.RequestClose();
 
+    /// <summary>Has its own thread check whether it still reads nothing, and disconnect it if so. Thread-safe.</summary>
+    public void DisconnectIfStuck() => output.Post(() => Session!.DisconnectIfStuck());
+
     /// <summary>Asks its host to end its wait. Thread-safe.</summary>
     public void Unblock(bool withError) => output.Post(() => Session!.Unblock(withError));
 

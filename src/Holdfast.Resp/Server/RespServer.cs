@@ -14,11 +14,8 @@ namespace Holdfast.Resp;
 /// <summary>What the sessions on one engine share. Most of it is the whole node's, and the same for the servers of its other engines.</summary>
 public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IRespClock clock, RespIdentity identity)
 {
-    private const long ReportMs = 60_000;
-
     private readonly long _startedMs = clock.MonotonicMs;
     private RedisNodes _nodes = new(cluster.Current);
-    private long _nextReportMs;
 
     /// <summary>The way to the store.</summary>
     public IRequestGate Gate { get; } = gate;
@@ -44,8 +41,8 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>How many connections were refused, since there were as many as there may be. Any thread asks.</summary>
     public Func<long> RefusedConnections { get; init; } = static () => 0;
 
-    /// <summary>Is told what an operator should know.</summary>
-    public Action<string> Say { get; init; } = static _ => { };
+    /// <summary>Counts and logs internal errors and forced disconnects.</summary>
+    public Incidents Incidents { get; init; } = new();
 
     /// <summary>The time.</summary>
     public IRespClock Clock { get; } = clock;
@@ -93,7 +90,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     internal FunctionStore Functions => field ??= new FunctionStore(Libraries);
 
     /// <summary>The changes of all partitions, while somebody here needs them. Who does is served by the first engine.</summary>
-    internal ChangeFeed Changes { get; private init; } = new(gate, clock);
+    internal ChangeFeed Changes { get => field ??= new(Gate, Clock, Incidents); private init; }
 
     /// <summary>What is told of changes of keys.</summary>
     internal KeyEvents KeyEvents { get => field ??= new KeyEvents(Changes); private init; }
@@ -153,7 +150,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Messages = Messages,
             Access = Access,
             RefusedConnections = RefusedConnections,
-            Say = Say,
+            Incidents = Incidents,
             Libraries = Libraries,
             Clients = Clients,
             Scripts = Scripts,
@@ -171,17 +168,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     }
 
     /// <summary>Hears from now on which scripts the other nodes load.</summary>
-    public void Start() => new ScriptNews(Gate, Scripts).Start();
-
-    /// <summary>Tells of a fault of the program, once a minute: who met it may do so again and again.</summary>
-    internal void ReportFault(string what)
-    {
-        if (Clock.MonotonicMs >= _nextReportMs)
-        {
-            _nextReportMs = Clock.MonotonicMs + ReportMs;
-            Say(what);
-        }
-    }
+    public void Start() => new ScriptNews(Gate, Scripts, Incidents).Start();
 
     /// <summary>Sets the counters of INFO back.</summary>
     internal void ResetStatistics()

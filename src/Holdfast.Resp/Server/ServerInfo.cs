@@ -141,19 +141,33 @@ internal static class ServerInfo
         Line(text, "total_net_output_bytes", server.Statistics.OutputBytes);
         Line(text, "rejected_connections", server.RefusedConnections());
         Line(text, "evicted_keys", CountEvicted(server, cluster));
-        Line(text, "evicted_clients", 0);
+        Line(text, "evicted_clients", server.Incidents.Disconnects(DisconnectReason.UnreadReplies));
         Line(text, "keyspace_hits", server.Statistics.Hits);
         Line(text, "keyspace_misses", server.Statistics.Misses);
         Line(text, "pubsub_channels", server.Messages.Channels);
         Line(text, "pubsub_patterns", server.Messages.Patterns);
         Line(text, "pubsubshard_channels", server.Messages.ShardChannels);
         Line(text, "holdfast_pubsub_dropped_messages", server.Messages.Dropped);
-        Line(text, "client_output_buffer_limit_disconnections", server.Messages.CutOff);
+        AppendIncidents(text, server.Incidents);
         Line(text, "latest_fork_usec", 0);
         Line(text, "tracking_total_keys", server.Tracker.Keys.Count);
         Line(text, "tracking_total_items", server.Tracker.Keys.Items);
         Line(text, "tracking_total_prefixes", server.Tracker.Prefixes.Count);
         Line(text, "total_error_replies", server.Statistics.Errors);
+    }
+
+    private static void AppendIncidents(StringBuilder text, Incidents incidents)
+    {
+        DisconnectReason[] reasons = Enum.GetValues<DisconnectReason>();
+        Line(text, "client_query_buffer_limit_disconnections", incidents.Disconnects(DisconnectReason.InputLimit));
+        Line(text, "client_output_buffer_limit_disconnections", incidents.Disconnects(DisconnectReason.SlowSubscriber));
+        Line(text, "holdfast_forced_disconnects", reasons.Sum(incidents.Disconnects));
+        foreach (DisconnectReason reason in reasons)
+        {
+            Line(text, $"holdfast_forced_disconnects_{Incidents.NameOf(reason)}", incidents.Disconnects(reason));
+        }
+
+        Line(text, "holdfast_internal_errors", incidents.InternalErrors);
     }
 
     // Of the keys that a port serves: those that the node leads, or all. A node that restarts counts from zero.

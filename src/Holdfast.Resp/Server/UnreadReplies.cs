@@ -1,48 +1,67 @@
-using Holdfast.Resp.PubSub;
-
 namespace Holdfast.Resp.Server;
 
 /// <summary>
-/// How much of its replies, those to come included, a client may leave unread before no more of its commands are taken: as much as all clients of the node together leave free. So many who read nothing
-/// take no more memory than a few, and who reads is not held up by them.
+/// Bounds the memory of replies that clients have not read. A client's next commands wait while it has more unread than all clients of the
+/// node together leave free; replies that are still to come count for that. Only bytes that really wait can get a client disconnected.
 /// </summary>
 /// <param name="options">The bounds.</param>
-/// <param name="ofAll">What all clients have left unread.</param>
-internal sealed class UnreadReplies(RespOptions options, BacklogSum ofAll)
+/// <param name="clients">Has the sums of all clients.</param>
+/// <param name="output">The client's connection.</param>
+internal sealed class UnreadReplies(RespOptions options, ClientList clients, IRespOutput output)
 {
-    /// <summary>What a connection has under way in any case. It isn't counted.</summary>
-    private const long LeastBytes = 64 * 1024;
+    /// <summary>What any connection may have in flight. It isn't counted.</summary>
+    private const long FreeBytes = 64 * 1024;
 
-    /// <summary>How long a client may read nothing of a reply before it is cut off where memory is short.</summary>
+    /// <summary>How long a client may read nothing of a reply before it is disconnected when memory is short.</summary>
     private const long StuckMs = 5_000;
 
-    private long _bytes;
-    private long _sinceMs;
+    private long _reserved;
+    private long _unsent;
+    private long _sent;
+    private long _progressMs;
 
-    /// <summary>How many bytes the client has left unread, as of when that was last looked at.</summary>
-    public long Bytes => Volatile.Read(ref _bytes);
+    /// <summary>How many bytes waited for the client when they were last counted. Any thread.</summary>
+    public long UnsentBytes => Volatile.Read(ref _unsent);
 
     /// <summary>How many bytes may be unread when a further command is taken.</summary>
-    public long Allowance => Math.Min(options.MaxUnsentBytes, Math.Max(LeastBytes, options.MaxUnsentBytesOfAll - ofAll.Bytes));
+    public long Allowance => Math.Min(options.MaxUnsentBytes, Math.Max(FreeBytes, options.MaxUnsentBytesOfAll - clients.Reserved.Bytes));
 
-    /// <summary>So many bytes are unread now, or to be expected.</summary>
-    public void Count(long bytes, long nowMs)
+    /// <summary>Counts what waits in the connection now, and reserves room for the replies that are expected.</summary>
+    public void Count(long expectedBytes, long nowMs)
     {
-        long counted = bytes > LeastBytes ? bytes : 0;
-        if (counted == _bytes)
+        long unsent = output.UnsentBytes;
+        if (unsent > FreeBytes)
         {
-            return;
+            long sent = output.WrittenBytes - unsent;
+            if (_unsent == 0 || unsent < _unsent || sent > _sent)
+            {
+                Volatile.Write(ref _progressMs, nowMs);
+            }
+
+            _sent = sent;
         }
 
-        if (counted < _bytes || _bytes == 0)
-        {
-            Volatile.Write(ref _sinceMs, nowMs);
-        }
-
-        ofAll.Add(counted - _bytes);
-        Volatile.Write(ref _bytes, counted);
+        Set(unsent > FreeBytes ? unsent : 0, unsent + expectedBytes > FreeBytes ? unsent + expectedBytes : 0);
     }
 
-    /// <summary>Whether the client seems to have stopped reading for good.</summary>
-    public bool IsStuck(long nowMs) => Bytes > 0 && nowMs - Volatile.Read(ref _sinceMs) >= StuckMs;
+    /// <summary>Nothing waits for the client any more.</summary>
+    public void Clear() => Set(0, 0);
+
+    /// <summary>Whether the client had stopped reading, as of the last count. Any thread.</summary>
+    public bool IsStuck(long nowMs) => UnsentBytes > 0 && nowMs - Volatile.Read(ref _progressMs) >= StuckMs;
+
+    private void Set(long unsent, long reserved)
+    {
+        if (unsent != _unsent)
+        {
+            clients.Unsent.Add(unsent - _unsent);
+            Volatile.Write(ref _unsent, unsent);
+        }
+
+        if (reserved != _reserved)
+        {
+            clients.Reserved.Add(reserved - _reserved);
+            _reserved = reserved;
+        }
+    }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.ExceptionServices;
 
 namespace Holdfast.Resp;
 
@@ -26,6 +27,9 @@ public interface IRespOutput
 
     /// <summary>The client is to get nothing more: closes the connection at once, and drops what waits for it.</summary>
     void CutOff() => RequestClose();
+
+    /// <summary>The session threw and can't go on: reports that and ends the connection. A host that can't do so rethrows.</summary>
+    void Fail(Exception failure) => ExceptionDispatchInfo.Throw(failure);
 
     /// <summary>Another connection asked that this one is closed (CLIENT KILL). Thread-safe.</summary>
     void RequestClose();

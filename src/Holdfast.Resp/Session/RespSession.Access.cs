@@ -89,7 +89,7 @@ public sealed partial class RespSession
         }
 
         Writer.Error("NOAUTH Authentication required: the login is over."u8);
-        _closing = true;
+        Disconnect(DisconnectReason.AccessRevoked);
         return false;
     }
 

@@ -43,8 +43,7 @@ public sealed partial class RespSession : IMessageSink
         Server.Statistics.Give(_output.WrittenBytes - written);
         if (_backlog!.IsTooMuch(WaitingBytes, _nowMs))
         {
-            Server.Messages.Cut();
-            CutOff();
+            CutOff(DisconnectReason.SlowSubscriber);
         }
         else
         {
@@ -86,7 +85,7 @@ public sealed partial class RespSession : IMessageSink
     /// <summary>The client has taken all that waited for it.</summary>
     public void OnDrained()
     {
-        _unread.Count(0, _nowMs);
+        _unread.Clear();
         _pushedBytes = 0;
         _backlog?.Clear();
     }
@@ -218,17 +217,17 @@ public sealed partial class RespSession : IMessageSink
             return true;
         }
 
-        CutOff();
+        CutOff(DisconnectReason.AccessRevoked);
         return false;
     }
 
-    private void CutOff()
+    private void CutOff(DisconnectReason reason)
     {
         StopTracking();
         StopListening();
         HandOver();
         _later = null;
-        _closing = true;
+        Disconnect(reason);
         _output.CutOff();
     }
 

@@ -93,7 +93,7 @@ public sealed partial class RespSession
             return true;
         }
 
-        CutOff();
+        CutOff(DisconnectReason.AccessRevoked);
         return false;
     }
 
@@ -145,8 +145,7 @@ public sealed partial class RespSession
         _backlog ??= new Backlog(Options, Server.Backlogs);
         if (_backlog.IsTooMuch(Math.Min(_pushedBytes, WaitingBytes), _nowMs))
         {
-            Server.Messages.Cut();
-            CutOff();
+            CutOff(DisconnectReason.SlowSubscriber);
         }
         else if (wakes)
         {

@@ -14,7 +14,7 @@ namespace Holdfast.Resp;
 /// their replies come in any order and go out in the order of the commands. Used by one thread at a time, which is also the
 /// one that calls <see cref="OnReplies"/>.
 /// </summary>
-public sealed partial class RespSession : IReplySink, IDisposable
+public sealed partial class RespSession : IClientSink, IDisposable
 {
     // Requests beyond this are handed over before the input is used up, so that a long pipeline does not make one large buffer.
     private const int HandOverBytes = 256 * 1024;
@@ -24,7 +24,6 @@ public sealed partial class RespSession : IReplySink, IDisposable
 
     // So many commands may be pending before the first reply, which may be long.
     private const int UnknownReplyBytes = ReplyBudgetBytes / 64;
-    private const int LongReplyBytes = 1024 * 1024;
 
     private readonly IRespOutput _output;
     private readonly RespParser _parser;
@@ -57,7 +56,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
         _errors = new ErrorCount(server.Errors);
         _gate = server.Gate.Open(this);
         _isCall = login is not null;
-        _unread = new UnreadReplies(options, server.Clients.Unread);
+        _unread = new UnreadReplies(options, server.Clients, output);
         Client = server.Clients.Add(caller.Address, localAddress, output, _unread, _isCall, server.Clock.MonotonicMs);
         Client.Session = this;
         _caller = caller;
@@ -198,20 +197,22 @@ public sealed partial class RespSession : IReplySink, IDisposable
         }
 
         _disposed = true;
-        _unread.Count(0, _nowMs);
+        _unread.Clear();
         _requests.Clear();
-        EndMoment();
-        Blocked?.Leave(this);
-        StopTracking();
-        StopListening();
-
-        // The writes before these messages still take effect, so subscribers must not miss them.
-        _deferred?.Release(ulong.MaxValue, _requests);
-        HandOver();
-
-        _gate.Dispose();
         Server.Clients.Remove(Client);
         _connectedAs.Disconnect();
+        using (_gate)
+        {
+            EndMoment();
+            Blocked?.Leave(this);
+            StopTracking();
+            StopListening();
+
+            // The writes before these messages still take effect, so subscribers must not miss them.
+            _deferred?.Release(ulong.MaxValue, _requests);
+            HandOver();
+        }
+
         while (_pending.Count > 0)
         {
             ref PendingCommand command = ref _pending[_pending.First];
@@ -223,9 +224,6 @@ public sealed partial class RespSession : IReplySink, IDisposable
         _held.Trim();
         _requests.Clear();
     }
-
-    /// <summary>Ends the connection after the replies to the commands so far.</summary>
-    internal void CloseAfterReplies() => _closing = true;
 
     /// <summary>Carries out what the parser found; false when that must wait for earlier commands.</summary>
     private bool CarryOut(ParseStatus status, ReadOnlySpan<byte> input)
@@ -246,7 +244,7 @@ public sealed partial class RespSession : IReplySink, IDisposable
                 BeginCommand();
                 Writer.Error("ERR " + _parser.Error);
                 EndCommand();
-                _closing = true;
+                Disconnect(DisconnectReason.ProtocolError);
                 return true;
             default:
                 return true;
@@ -362,16 +360,6 @@ public sealed partial class RespSession : IReplySink, IDisposable
         }
 
         return partition;
-    }
-
-    private void CountUnread()
-    {
-        if (!_isCall)
-        {
-            long expected = _expectedReplyBytes == UnknownReplyBytes ? LongReplyBytes : _expectedReplyBytes;
-            _unread.Count(_output.UnsentBytes + (_pending.Count * expected), _nowMs);
-            Server.Clients.Relieve(Options, _nowMs);
-        }
     }
 
     private void ReadClock()

@@ -12,7 +12,7 @@ namespace Holdfast.Rest.Gate;
 /// One request at a time through the gate, awaited. The reply comes on the engine's thread, which copies it here. What awaits it goes on on the thread pool, or
 /// after a short reply on its <see cref="Loop"/>. Used by one caller at a time; disposing it gives it back to its pool, and with it the reply.
 /// </summary>
-internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
+internal sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
 {
     private const int KeptBytes = 16 * 1024;
 
@@ -137,6 +137,16 @@ internal sealed class GateCall : IReplySink, IValueTaskSource, IDisposable
             {
                 _completion.SetResult(true);
             }
+        }
+    }
+
+    /// <inheritdoc/>
+    public void OnFailed(Exception failure)
+    {
+        // An abandoned call is not used again.
+        if (Interlocked.Exchange(ref _state, State.Abandoned) != State.Abandoned && _completion.GetStatus(_completion.Version) == ValueTaskSourceStatus.Pending)
+        {
+            _completion.SetException(failure);
         }
     }
 

@@ -160,6 +160,19 @@ public sealed class NodeMetrics
         text.Counter("holdfast_messages_published_total", "Messages that clients of the process published to channels.", messages.Published);
         text.Counter("holdfast_messages_delivered_total", "Messages to channels that clients of the process got.", messages.Delivered);
         text.Counter("holdfast_messages_dropped_total", "Messages to channels that were not sent to another node or proxy, since too much waited for it.", messages.Dropped);
-        text.Counter("holdfast_slow_subscribers_total", "Clients that were cut off since they read messages too slowly.", messages.CutOff);
+        WriteIncidents(text, _requests.Incidents);
+    }
+
+    private static void WriteIncidents(MetricsList text, Incidents incidents)
+    {
+        long slow = incidents.Disconnects(DisconnectReason.SlowSubscriber);
+        text.Counter("holdfast_slow_subscribers_total", "Clients that were cut off since they read messages too slowly.", slow);
+        text.Begin("holdfast_forced_disconnects_total", "counter", "Connections that the process closed against the client's will.");
+        foreach (DisconnectReason reason in Enum.GetValues<DisconnectReason>())
+        {
+            text.Add(incidents.Disconnects(reason), ("reason", Incidents.NameOf(reason)));
+        }
+
+        text.Counter("holdfast_internal_errors_total", "Unexpected exceptions that failed a request or a connection.", incidents.InternalErrors);
     }
 }

@@ -41,7 +41,7 @@ internal sealed record Problem(int Status, string Code, string Detail)
 
         // A full node is not ready either.
         (503, FaultCode.DiskFull.Name()), (503, FaultCode.MemoryFull.Name()),
-        .. ((Problem[])[BackupPlace(""), DamagedBackup(""), ChangesLost(""), InvalidTimeToLive(""), UnsupportedMedia(""), RangeNotSatisfiable(""), NotCancellable(""), LockHeld(default, ""), LockLost(default, default, ""), MethodNotAllowed("")]).Select(static problem => (problem.Status, problem.Code)),
+        .. ((Problem[])[InternalError, BackupPlace(""), DamagedBackup(""), ChangesLost(""), InvalidTimeToLive(""), UnsupportedMedia(""), RangeNotSatisfiable(""), NotCancellable(""), LockHeld(default, ""), LockLost(default, default, ""), MethodNotAllowed("")]).Select(static problem => (problem.Status, problem.Code)),
     ];
 
     /// <summary>A problem that the front end itself finds, before anything was asked of the store.</summary>
@@ -57,6 +57,10 @@ internal sealed record Problem(int Status, string Code, string Detail)
         Revision = fault.Code == FaultCode.ConditionFailed ? fault.Revision : null,
         RetryAfterMs = IsRetried(fault.Code) ? fault.RetryAfterMs : null,
     };
+
+    /// <summary>The server met an unexpected exception.</summary>
+    public static Problem InternalError =>
+        new(500, "internal-error", "The request failed because of an internal error; see the server's log.") { Outcome = Api.Outcome.Unknown };
 
     /// <summary>The place for backups can't be used.</summary>
     public static Problem BackupPlace(string detail) => new(502, "backup-place", detail);

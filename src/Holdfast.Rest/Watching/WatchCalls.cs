@@ -19,18 +19,22 @@ internal sealed class WatchCalls : IDisposable
     private readonly AccessControl _access;
     private readonly WatchHubOptions _options;
     private readonly WatchCounts _counts;
-    private readonly WatchHub _hub;
+    private readonly Incidents _incidents;
     private readonly HistoryReader _history;
     private readonly PartitionEnds _ends;
+    private volatile WatchHub _hub;
+    private volatile bool _isStopped;
 
-    public WatchCalls(IRequestGate gate, IClusterViewSource cluster, GateCallPool calls, WatchHubOptions options, WatchCounts counts)
+    public WatchCalls(
+        IRequestGate gate, IClusterViewSource cluster, GateCallPool calls, WatchHubOptions options, WatchCounts counts, Incidents incidents)
     {
         _gate = gate;
         _cluster = cluster;
         _access = calls.Access;
         _options = options;
         _counts = counts;
-        _hub = new WatchHub(gate, options, _counts);
+        _incidents = incidents;
+        _hub = new WatchHub(gate, options, _counts, ReplaceHub);
         _history = new HistoryReader(calls, options);
         _ends = new PartitionEnds(gate, calls);
     }
@@ -49,34 +53,51 @@ internal sealed class WatchCalls : IDisposable
             return Problem.Of(FaultCode.Forbidden, $"User '{call.Login.User.Name}' may not read keys with this prefix.");
         }
 
-        if (!_hub.TryAdmit())
+        WatchHub hub = _hub;
+        if (!hub.TryAdmit())
         {
             return Problem.Of(FaultCode.Overloaded, $"The node has {_options.MaxWatchers} watchers, as many as it takes.");
         }
 
         try
         {
-            return await StartAsync(call, query);
+            return await StartAsync(call, query, hub);
         }
-        catch (OperationCanceledException) when (_hub.Stopped.IsCancellationRequested)
+        catch (OperationCanceledException) when (hub.Stopped.IsCancellationRequested)
         {
-            return Refuse(call, Problem.Of(FaultCode.Stopping, "The node is stopping."));
+            return Refuse(call, _isStopped ? Problem.Of(FaultCode.Stopping, "The node is stopping.") : Problem.InternalError);
         }
         finally
         {
-            _hub.Dismiss();
+            hub.Dismiss();
         }
     }
 
     /// <summary>Ends all watches; further ones are refused.</summary>
-    public void Stop() => _hub.Dispose();
+    public void Stop()
+    {
+        _isStopped = true;
+        _hub.Dispose();
+    }
 
     /// <inheritdoc/>
-    public void Dispose() => _hub.Dispose();
+    public void Dispose() => Stop();
 
-    private async ValueTask<Problem?> StartAsync(RestCall call, WatchQuery query)
+    // The watches of a failed hub end, and their clients resume on the next one from their last event.
+    private void ReplaceHub(Exception failure)
     {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(call.Aborted, _hub.Stopped);
+        _hub = new WatchHub(_gate, _options, _counts, ReplaceHub);
+        if (_isStopped)
+        {
+            _hub.Dispose();
+        }
+
+        _incidents.InternalError("watches", failure);
+    }
+
+    private async ValueTask<Problem?> StartAsync(RestCall call, WatchQuery query, WatchHub hub)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(call.Aborted, hub.Stopped);
         WatchOrigin origin = await FindOriginAsync(call, ended.Token);
         if (query.From is { } token && (token.Cluster != origin.Cluster || token.Positions.Length != _gate.PartitionCount))
         {
@@ -95,7 +116,7 @@ internal sealed class WatchCalls : IDisposable
             return Refuse(call, Problem.Of(FaultCode.BadRequest, "The id to go on from is of changes that did not happen."));
         }
 
-        await _hub.EnterAsync(origin, ends);
+        await hub.EnterAsync(origin, ends);
         var rights = new WatchRights(_access, call.Login, query.Prefix);
         var queue = new WatchQueue(query.Prefix, query.TellsEdits, rights, _options.QueueBytes);
         try
@@ -104,12 +125,12 @@ internal sealed class WatchCalls : IDisposable
             Revision[] start = [.. goesOn ? query.From!.Positions : ends];
             var output = new WatchOutput(call.Response.BodyWriter, rights, origin, start, _counts, _options.Clock);
             Open(call, query.From is { } from && !goesOn ? from.Positions : [], output);
-            await StreamAsync(call, queue, output, ended.Token);
+            await StreamAsync(call, hub, queue, output, ended.Token);
             return null;
         }
         finally
         {
-            _hub.Leave(queue);
+            hub.Leave(queue);
         }
     }
 
@@ -151,13 +172,13 @@ internal sealed class WatchCalls : IDisposable
         await Task.Delay(Pause, _options.Clock, ended);
     }
 
-    private async ValueTask StreamAsync(RestCall call, WatchQueue queue, WatchOutput output, CancellationToken ended)
+    private async ValueTask StreamAsync(RestCall call, WatchHub hub, WatchQueue queue, WatchOutput output, CancellationToken ended)
     {
         await using CancellationTokenRegistration closing = ended.UnsafeRegister(static queue => ((WatchQueue)queue!).Close(), queue);
         try
         {
             await output.FlushAsync(ended);
-            await new Watcher(_hub, _history, queue, output).RunAsync(ended);
+            await new Watcher(hub, _history, queue, output).RunAsync(ended);
         }
         catch (OperationCanceledException) when (!call.Aborted.IsCancellationRequested)
         {

@@ -18,6 +18,7 @@ internal sealed class WatchHub : IDisposable
     private readonly IRequestGate _gate;
     private readonly WatchHubOptions _options;
     private readonly WatchCounts _counts;
+    private readonly Action<Exception> _onFailed;
     private readonly QueueMemory _memory;
     private readonly Channel<Action> _inputs = Channel.CreateUnbounded<Action>(new UnboundedChannelOptions { SingleReader = true });
     private readonly CancellationTokenSource _stopped = new();
@@ -30,8 +31,9 @@ internal sealed class WatchHub : IDisposable
     private ChangeTail? _tail;
     private WatchFeed? _feed;
 
-    public WatchHub(IRequestGate gate, WatchHubOptions options, WatchCounts counts)
+    public WatchHub(IRequestGate gate, WatchHubOptions options, WatchCounts counts, Action<Exception> onFailed)
     {
+        _onFailed = onFailed;
         _gate = gate;
         _options = options;
         _counts = counts;
@@ -40,7 +42,7 @@ internal sealed class WatchHub : IDisposable
         _pump = Task.Run(PumpAsync);
     }
 
-    /// <summary>Cancelled once the node stops: all watches end.</summary>
+    /// <summary>Cancelled once the node stops or the hub has failed: all watches end.</summary>
     public CancellationToken Stopped { get; }
 
     /// <summary>Counts a watcher in that <see cref="Dismiss"/> counts out; false when there are as many as the node takes.</summary>
@@ -117,10 +119,9 @@ internal sealed class WatchHub : IDisposable
                 input();
             }
         }
-        catch (Exception failure)
+        catch (Exception failure) when (failure is not EngineFailedException)
         {
-            _options.Fatal(failure);
-            throw;
+            _onFailed(failure);
         }
         finally
         {
@@ -134,7 +135,7 @@ internal sealed class WatchHub : IDisposable
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         if (!_inputs.Writer.TryWrite(() => answer.SetResult(question())))
         {
-            // Throws what broke it, unless it was stopped.
+            // Once it has ended, the wait below is cancelled.
             await _pump;
         }
 

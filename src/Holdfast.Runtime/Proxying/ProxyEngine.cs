@@ -83,7 +83,7 @@ public sealed partial class ProxyEngine : IEngine
         _events = new ProxyEvents(_wallClock, random);
         _usersAsked = TakeUserRequests();
         _librariesAsked = TakeLibraryRequests(random);
-        _router.Messages = _hub = new MessageHub(options.Self, random, _clock, _router.Counts.Messages, MessageHub.ProxyPatienceMicros, _teller);
+        _router.Messages = _hub = new MessageHub(options.Self, random, _clock, _router.Counts, MessageHub.ProxyPatienceMicros, _teller);
         _loads = new LoadHistory(options.UnixOffsetMs);
         _describer = new ClusterDescriber(options, () => _known, _groups, _table, _peers, describeSelf: null, _loads, _clock);
         _rounds = new PlacementRounds(options, new ClusterObserver(_clock, _describer.FindReport, node => _peers.Find(node)?.LastHeardMicros));

@@ -18,13 +18,18 @@ internal sealed class Deliveries
     /// <summary>Takes a message for who listens now; how many that are.</summary>
     public int Add(ChannelKind kind, ReadOnlySpan<byte> channel, ReadOnlySpan<byte> text, ListenerTable listeners)
     {
-        int before = _next.Receivers.Count;
+        // If an earlier call threw, its receivers must not get this message.
+        int before = _next.ReceiverCount;
+        _next.Receivers.RemoveRange(before, _next.Receivers.Count - before);
         listeners.Find(kind, channel, _next.Receivers);
         int receivers = _next.Receivers.Count - before;
         if (receivers > 0)
         {
-            _next.Bytes.Write(channel);
-            _next.Bytes.Write(text);
+            Span<byte> bytes = _next.Bytes.GetSpan(channel.Length + text.Length);
+            channel.CopyTo(bytes);
+            text.CopyTo(bytes[channel.Length..]);
+            _next.Bytes.Advance(channel.Length + text.Length);
+            _next.ReceiverCount += receivers;
             _next.Messages.Add((kind, channel.Length, text.Length, receivers));
         }
 
@@ -71,8 +76,12 @@ internal sealed class Deliveries
 
         public List<(EngineSession Session, byte[]? Pattern)> Receivers { get; private set; } = [];
 
+        /// <summary>How many of <see cref="Receivers"/> belong to <see cref="Messages"/>.</summary>
+        public int ReceiverCount { get; set; }
+
         public void Clear()
         {
+            ReceiverCount = 0;
             Messages.Clear();
             Receivers.Clear();
             Bytes.ResetWrittenCount();

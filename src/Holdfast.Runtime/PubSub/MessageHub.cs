@@ -18,7 +18,8 @@ namespace Holdfast.Runtime.PubSub;
 /// <param name="counts">What is counted.</param>
 /// <param name="patienceMicros">How long others may take to answer.</param>
 /// <param name="others">Who is told what is said here, as it is at each moment.</param>
-internal sealed class MessageHub(NodeId self, SeededRandom random, RaftClock clock, MessageCounts counts, long patienceMicros, params IReadOnlyList<Peer>[] others)
+internal sealed class MessageHub(
+    NodeId self, SeededRandom random, RaftClock clock, RequestCounts counts, long patienceMicros, params IReadOnlyList<Peer>[] others)
 {
     /// <summary>How long a node waits for the others' answers.</summary>
     public const long NodePatienceMicros = 500_000;
@@ -29,7 +30,7 @@ internal sealed class MessageHub(NodeId self, SeededRandom random, RaftClock clo
     /// <summary>Who is silent for longer is sent messages, but nobody waits for its answers.</summary>
     private const long SilentMicros = 2_500_000;
 
-    private readonly ListenerTable _listeners = new(counts);
+    private readonly ListenerTable _listeners = new(counts.Messages);
     private readonly Deliveries _deliveries = new();
     private readonly MessageOrder _order = new();
     private readonly Dictionary<ulong, OpenQuestion> _open = [];
@@ -151,19 +152,22 @@ internal sealed class MessageHub(NodeId self, SeededRandom random, RaftClock clo
     private void Carry(in Asker asker, in Request request, in SessionNumber number, bool toOthers)
     {
         var question = new OpenQuestion(asker, isOfNames: request.Operation == Operation.Listeners);
-        if (question.Names is null)
+        try
         {
-            int receivers = _deliveries.Add((ChannelKind)request.Argument, request.Key, request.Value, _listeners);
-            counts.Publish(isOwn: asker.Session is not null, receivers);
-            question.Add(receivers);
+            toOthers &= ServeLocally(question, request, isOwn: asker.Session is not null);
         }
-        else if (ListenerQuestion.TryRead(request.Value, out ListenerQuestion asked, out ReadOnlySpan<byte> names))
+        catch (Exception failure) when (counts.Incidents.CanContain(failure))
         {
-            toOthers &= !asked.OnlyHere;
-            if (!_listeners.TryAnswer(asked, names, question.Names))
+            // All nodes get the same request, so it must not stop any of them.
+            counts.Incidents.InternalError("a pub/sub request", failure);
+            asker.Answer(new Reply
             {
-                question.RefuseNames();
-            }
+                Fault = FaultCode.InvalidArgument,
+                Outcome = Outcome.NotApplied,
+                ServedBy = self,
+                Payload = "internal error; see the server's log"u8,
+            });
+            return;
         }
 
         if (toOthers)
@@ -175,6 +179,28 @@ internal sealed class MessageHub(NodeId self, SeededRandom random, RaftClock clo
         {
             question.Finish(self);
         }
+    }
+
+    // Returns whether the request is for the other nodes, too.
+    private bool ServeLocally(OpenQuestion question, in Request request, bool isOwn)
+    {
+        if (question.Names is null)
+        {
+            int receivers = _deliveries.Add((ChannelKind)request.Argument, request.Key, request.Value, _listeners);
+            counts.Messages.Publish(isOwn, receivers);
+            question.Add(receivers);
+        }
+        else if (ListenerQuestion.TryRead(request.Value, out ListenerQuestion asked, out ReadOnlySpan<byte> names))
+        {
+            if (!_listeners.TryAnswer(asked, names, question.Names))
+            {
+                question.RefuseNames();
+            }
+
+            return !asked.OnlyHere;
+        }
+
+        return true;
     }
 
     private void Spread(OpenQuestion question, Peer? except, Request request, in SessionNumber number)
@@ -195,7 +221,7 @@ internal sealed class MessageHub(NodeId self, SeededRandom random, RaftClock clo
                 }
                 else if (hasRoom == false)
                 {
-                    counts.Drop();
+                    counts.Messages.Drop();
                 }
             }
         }

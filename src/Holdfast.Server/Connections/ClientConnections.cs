@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Net.Loop;
 
 namespace Holdfast.Server.Connections;
@@ -25,7 +26,7 @@ internal interface IClientConnection
 /// The clients on one of the node's loops, and how they are let go. To close while a request is on its way leaves its client in doubt, so a node that stops
 /// waits until each has asked again and was told that the node takes no more, or seems to have nothing to ask. Used on the loop's thread.
 /// </summary>
-internal sealed class ClientConnections
+internal sealed class ClientConnections(Incidents incidents)
 {
     /// <summary>Who was busy within that asks again within that, on a busy machine too.</summary>
     private const long BusyMicros = 1_000_000;
@@ -67,6 +68,7 @@ internal sealed class ClientConnections
         {
             if (client.Connection.IsOpen && MayClose(client, nowMicros))
             {
+                incidents.Disconnect(DisconnectReason.Shutdown, client.Connection.RemoteEndPoint?.ToString());
                 client.Connection.Close();
                 _closedMicros = nowMicros;
             }

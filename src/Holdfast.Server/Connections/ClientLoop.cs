@@ -11,5 +11,21 @@ internal sealed record ClientLoop(EventLoop Loop, RespServer Resp)
     public IRequestGate Gate => Resp.Gate;
 
     /// <summary>The connections that are on it.</summary>
-    public ClientConnections Clients { get; } = new();
+    public ClientConnections Clients { get; } = new(Resp.Incidents);
+
+    /// <summary>Records that a connection closed, if the loop forced it to. Handlers record the disconnects that they decide on.</summary>
+    public void RecordClose(LoopConnection connection, CloseReason reason)
+    {
+        DisconnectReason? forced = reason switch
+        {
+            CloseReason.InputLimit => DisconnectReason.InputLimit,
+            CloseReason.OutputLimit => DisconnectReason.UnreadReplies,
+            CloseReason.HandlerFailed => DisconnectReason.InternalError,
+            _ => null,
+        };
+        if (forced is { } known)
+        {
+            Resp.Incidents.Disconnect(known, connection.RemoteEndPoint?.ToString());
+        }
+    }
 }

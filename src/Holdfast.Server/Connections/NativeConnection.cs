@@ -6,7 +6,7 @@ using Holdfast.Net.Loop;
 namespace Holdfast.Server.Connections;
 
 /// <summary>A client of the native protocol: hands whole requests on as they are, and replies back as they come.</summary>
-internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : IConnectionHandler, IReplySink, IClientConnection
+internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : IConnectionHandler, IClientSink, IClientConnection
 {
     private static readonly int PreambleBytes = NativeProtocol.Magic.Length + 1;
 
@@ -19,6 +19,9 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
 
     /// <inheritdoc/>
     public int InputLimit => NativeProtocol.MaxMessageBytes + sizeof(uint) + PreambleBytes;
+
+    /// <inheritdoc/>
+    public bool InvariantsAreFatal => false;
 
     /// <inheritdoc/>
     public bool IsAnswered => _unanswered == 0;
@@ -107,6 +110,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
         if (status == OperationStatus.InvalidData)
         {
             // The stream has lost its frame: nothing after this can be understood.
+            loop.Resp.Incidents.Disconnect(DisconnectReason.ProtocolError, connection.RemoteEndPoint?.ToString());
             connection.Close();
             return data.Length;
         }
@@ -124,12 +128,14 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
     /// <inheritdoc/>
     public void OnClosed(LoopConnection connection, CloseReason reason)
     {
+        loop.RecordClose(connection, reason);
+
         // Without a session it has not reached its loop, and this is another's thread.
         if (_session is not null)
         {
             loop.Clients.Remove(this);
             _session.Dispose();
-            _user!.Leave();
+            _user?.Leave();
         }
     }
 
@@ -158,6 +164,9 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
 
         CloseWhenAnswered();
     }
+
+    /// <inheritdoc/>
+    public void OnFailed(Exception failure) => Connection.Fail(failure);
 
     private void Submit(ReadOnlySpan<byte> requests)
     {

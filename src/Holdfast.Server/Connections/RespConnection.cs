@@ -35,6 +35,9 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     public long WrittenBytes => Connection.WrittenOutput;
 
     /// <inheritdoc/>
+    public bool InvariantsAreFatal => false;
+
+    /// <inheritdoc/>
     public bool IsAnswered => Session.IsIdle;
 
     /// <inheritdoc/>
@@ -114,6 +117,7 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     /// <inheritdoc/>
     public void OnClosed(LoopConnection connection, CloseReason reason)
     {
+        _here.RecordClose(connection, reason);
         _here.Clients.Remove(this);
         _session?.Dispose();
     }
@@ -128,6 +132,9 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
 
     /// <inheritdoc/>
     public void CutOff() => Connection.Abort();
+
+    /// <inheritdoc/>
+    public void Fail(Exception failure) => Connection.Fail(failure);
 
     /// <inheritdoc/>
     public void RequestClose() => Post(Connection.Close);

@@ -31,7 +31,8 @@ internal sealed class EngineHost : IDisposable
     public EngineHost(NodeParts node, RecoveredNode recovered, SeededRandom random, SiblingPorts? siblings)
     {
         string name = recovered.Seat.IsFirst ? $"holdfast {node.Engine.Self}" : $"holdfast {node.Engine.Self}.{recovered.Seat.Number}";
-        _loop = new EventLoop(NodeSettings.LoopOptionsOf(node.Options, name, new NodeReporter(node.Log, node.Fail)));
+        var reporter = new NodeReporter(node.Log, node.Fail);
+        _loop = new EventLoop(NodeSettings.LoopOptionsOf(node.Options, name, reporter));
         var task = new EngineTask(new Strangers(hasSecret: node.Transport.Secret is not null));
         _transport = new PeerTransport(_loop, node.Transport, task);
         var completed = new Inbox<DiskWork>(_loop, work => Engine!.Complete(work));
@@ -39,6 +40,7 @@ internal sealed class EngineHost : IDisposable
         Engine = new Engine(node.Engine, recovered, _transport, _lanes, random, _loop.NowMicros, siblings) { WhenRemoved = node.Fail };
         Letters = new Inbox<Letter>(_loop, Engine.Receive);
         Loaded = new Inbox<StateLoad>(_loop, Engine.Complete);
+        reporter.Attach(Engine.Requests.Incidents);
         task.Attach(Engine, _lanes);
         _loop.SetTask(task);
         _monitor = new DiskMonitor(node.Disk, node.DiskBytes, _lanes, _loop, Engine, node.Fail);

@@ -62,7 +62,6 @@ internal sealed class FrontEnds : IAsyncDisposable
     /// <param name="audit">Takes what operators may have to account for; null where nobody asked for it.</param>
     /// <param name="directory">The node's data; null where it has none.</param>
     /// <param name="say">Is told what an operator should know.</param>
-    /// <param name="fail">Ends the process: something that must not happen has happened.</param>
     public FrontEnds(
         FrontOptions options,
         Endpoint address,
@@ -72,8 +71,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         ClientLimit clients,
         IAccessLog? audit,
         string? directory,
-        Action<string> say,
-        Action<Exception> fail)
+        Action<string> say)
     {
         _options = options;
         _address = address;
@@ -95,7 +93,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             Memory = memory,
             MaxClients = clients.Most,
         };
-        var resp = new RespServer(gate, engine.View, clock, identity) { Access = _access, Routes = engine.Routes, Slow = engine.Requests.Slow, Messages = engine.Requests.Messages, Libraries = () => engine.Libraries, Say = say, RefusedConnections = () => clients.Refused };
+        var resp = new RespServer(gate, engine.View, clock, identity) { Access = _access, Routes = engine.Routes, Slow = engine.Requests.Slow, Messages = engine.Requests.Messages, Libraries = () => engine.Libraries, Incidents = engine.Requests.Incidents, RefusedConnections = () => clients.Refused };
         _loops =
         [
             .. engines.Select((running, number) =>
@@ -107,7 +105,6 @@ internal sealed class FrontEnds : IAsyncDisposable
             Joining = () => new JoiningNeeds(options.Tls.Mode, options.Tls.AuthorityFile is not null, options.Tls.PeerCertificate, secret is { IsOptional: false }),
             Clients = () => (clients.Count, clients.Most),
             CertificateEnd = () => tls is null ? null : new DateTimeOffset(tls.Identity.Certificate.NotAfter),
-            Watch = new WatchHubOptions { Fatal = fail },
             Commands = new RespCalls(_respOptions.ForCalls(), resp, address.ToString(), work => loop.Post(new LoopWork(work))).CarryOutAsync,
         };
         _backups = new BackupService(

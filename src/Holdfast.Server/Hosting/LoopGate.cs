@@ -22,7 +22,7 @@ internal sealed class LoopGate(IReadOnlyList<RunningEngine> engines, int own = 0
     public int MaxValueBytes => _first.MaxValueBytes;
 
     /// <inheritdoc/>
-    public IRequestSession Open(IReplySink sink) => new Session(engines[own].Loop, engines[own].Engine.Open(sink));
+    public IRequestSession Open(IReplySink sink) => new Session(engines[own].Loop, GuardedSession.Open(engines[own].Engine.Open, sink));
 
     /// <inheritdoc/>
     public IRequestGate OfEngine(int number) => number == own ? this : new LoopGate(engines, number);

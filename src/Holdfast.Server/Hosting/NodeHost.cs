@@ -54,7 +54,7 @@ internal sealed class NodeHost : IHost, ISiblingPost
         _engines = [.. recovered.Others.Prepend(recovered).Select(part => new EngineHost(parts, part, random.Fork(), PortsOf(part.Seat)))];
         RecoveryGarbage.Release();
         _audit = AuditLog.Open(options.AuditLog, log.Say);
-        _front = new FrontEnds(options, address, [.. _engines.Select(static engine => engine.Running)], secret, tls?.Settings, clients, _audit, options.Data, log.Say, Fail);
+        _front = new FrontEnds(options, address, [.. _engines.Select(static engine => engine.Running)], secret, tls?.Settings, clients, _audit, options.Data, log.Say);
         ListenToClusterClients();
         _loads = new LoadThreads(recovered.Loads, load => _engines[load.Seat.Number].Loaded.Add(load));
     }

@@ -1,4 +1,5 @@
 using System.Net;
+using Holdfast.Api;
 using Holdfast.Net.Loop;
 
 namespace Holdfast.Server.Hosting;
@@ -6,25 +7,45 @@ namespace Holdfast.Server.Hosting;
 /// <summary>Tells the node's log of its connections: of many that go the same way the first, and then how many there were.</summary>
 internal sealed class NodeReporter(NodeLog log, Action<Exception> fatal) : INetworkObserver
 {
-    private static readonly long PauseMs = (long)TimeSpan.FromMinutes(1).TotalMilliseconds;
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     /// <summary>What is wrong with TLS differs from client to client, and whoever mends one waits for it.</summary>
-    private static readonly long TlsPauseMs = (long)TimeSpan.FromSeconds(5).TotalMilliseconds;
+    private static readonly TimeSpan TlsInterval = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<string, (long SaidMs, int Since)> _said = [];
+    private readonly ThrottledLog _log = new(log.Say, TimeProvider.System);
+    private Incidents _incidents = new();
+
+    /// <summary>Logs the engine's incidents, and counts those of the loop with them. Called before the loop runs.</summary>
+    public void Attach(Incidents incidents)
+    {
+        _incidents = incidents;
+        incidents.Log ??= new IncidentLog(_log);
+    }
 
     /// <inheritdoc/>
     public void OnFatal(Exception failure) => fatal(failure);
 
     /// <inheritdoc/>
-    public void OnHandlerFailed(IPEndPoint? remote, Exception failure) =>
-        log.Say($"a connection from {remote} was closed, since handling it failed: {failure}");
+    public void OnHandlerFailed(IPEndPoint? remote, Exception failure) => _incidents.InternalError("a connection", failure);
 
     /// <inheritdoc/>
-    public void OnRefused(IPEndPoint? remote, RefusalReason reason) => SaySeldom(remote, TextOf(reason));
+    public void OnRefused(IPEndPoint? remote, RefusalReason reason)
+    {
+        if (reason is RefusalReason.Silent or RefusalReason.MalformedFrame)
+        {
+            _incidents.Disconnect(reason == RefusalReason.Silent ? DisconnectReason.Silent : DisconnectReason.ProtocolError, remote?.ToString());
+        }
+        else
+        {
+            SaySeldom(remote, TextOf(reason));
+        }
+    }
 
     /// <inheritdoc/>
-    public void OnTlsFailed(IPEndPoint? remote, string why) => SaySeldom(remote, $"failed at TLS: {why}", "TLS", TlsPauseMs);
+    public void OnHttpAborted(EndPoint? remote, string why) => _incidents.Disconnect(DisconnectReason.HttpAborted, remote?.ToString(), why);
+
+    /// <inheritdoc/>
+    public void OnTlsFailed(IPEndPoint? remote, string why) => SaySeldom(remote, $"failed at TLS: {why}", "TLS", TlsInterval);
 
     /// <inheritdoc/>
     public void OnAcceptFailed(int errno) => SaySeldom(null, $"can't be accepted now (errno {errno}); it waits");
@@ -35,29 +56,15 @@ internal sealed class NodeReporter(NodeLog log, Action<Exception> fatal) : INetw
         RefusalReason.TooManyConnections =>
             "was refused: the node has as many clients as it takes; close some, or raise the limit of open files (ulimit -n)",
         RefusalReason.TlsRequired => "was refused: it speaks clear text, and this node takes TLS alone (--tls require)",
-        RefusalReason.Silent => "was closed: it did not say in time what it is",
         RefusalReason.ProtocolNotServed => "was refused: the port does not serve its protocol",
         RefusalReason.PeerCertificateUnknown => "was refused: that node or proxy has no certificate by --tls-ca with the name that --peer-certificate gives",
         RefusalReason.SecretUnknown => "was refused: that node or proxy doesn't know the cluster's secret; start it with a copy of this one's --cluster-secret-file",
         RefusalReason.SecretNotSet => "was refused: that node or proxy has a cluster secret, and this one has none; start both with the same --cluster-secret-file",
-        _ => "was closed: it broke the framing of its protocol",
+        _ => "was refused: its certificate is not confirmed",
     };
 
-    private void SaySeldom(IPEndPoint? remote, string what) => SaySeldom(remote, what, what, PauseMs);
+    private void SaySeldom(IPEndPoint? remote, string what) => SaySeldom(remote, what, what, Interval);
 
-    private void SaySeldom(IPEndPoint? remote, string what, string kind, long pauseMs)
-    {
-        // The loop's thread alone reports connections.
-        (long saidMs, int since) = _said.GetValueOrDefault(kind, (long.MinValue / 2, 0));
-        long nowMs = Environment.TickCount64;
-        if (nowMs - saidMs < pauseMs)
-        {
-            _said[kind] = (saidMs, since + 1);
-            return;
-        }
-
-        _said[kind] = (nowMs, 0);
-        string more = since == 0 ? string.Empty : $" ({since} more since it was last said)";
-        log.Say($"a connection{(remote is null ? string.Empty : $" from {remote}")} {what}{more}");
-    }
+    private void SaySeldom(IPEndPoint? remote, string what, string kind, TimeSpan interval) =>
+        _log.Write(kind, interval, () => $"a connection{(remote is null ? string.Empty : $" from {remote}")} {what}");
 }

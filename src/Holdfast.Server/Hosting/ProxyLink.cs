@@ -24,10 +24,12 @@ internal sealed class ProxyLink : IDisposable
     public ProxyLink(FrontOptions options, Endpoint address, ClusterSecret? secret, TlsSettings? tls, NodeLog log)
     {
         _task = new EngineTask(new Strangers(hasSecret: secret is not null));
-        Loop = new EventLoop(NodeSettings.LoopOptionsOf(options, "holdfast proxy", new NodeReporter(log, Fail)));
+        var reporter = new NodeReporter(log, failure => _failed.TrySetResult(failure));
+        Loop = new EventLoop(NodeSettings.LoopOptionsOf(options, "holdfast proxy", reporter));
         _transport = new PeerTransport(Loop, new PeerTransportOptions { Secret = secret, Tls = tls }, _task);
         var random = new SeededRandom(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
         Engine = new ProxyEngine(NodeSettings.EngineOptionsOf(options, address), _transport, random, Loop.NowMicros);
+        reporter.Attach(Engine.Requests.Incidents);
         _task.Attach(Engine, lanes: null);
         Loop.SetTask(_task);
     }
@@ -43,9 +45,6 @@ internal sealed class ProxyLink : IDisposable
 
     /// <inheritdoc cref="IHost.Failed"/>
     public Task<Exception> Failed => _failed.Task;
-
-    /// <summary>Ends it with a reason.</summary>
-    public void Fail(Exception failure) => _failed.TrySetResult(failure);
 
     /// <inheritdoc/>
     public void Dispose()

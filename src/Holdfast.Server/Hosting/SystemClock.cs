@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Holdfast.Access;
+using Holdfast.Net.Linux;
 using Holdfast.Resp;
 
 namespace Holdfast.Server.Hosting;
@@ -18,4 +19,7 @@ internal sealed class SystemClock : IRespClock, IAccessClock
 
     /// <inheritdoc cref="IRespClock.MonotonicMs"/>
     public long MonotonicMs => MonotonicMicros / 1000;
+
+    /// <inheritdoc/>
+    public long ThreadCpuMicros => ThreadClock.CpuMicros;
 }

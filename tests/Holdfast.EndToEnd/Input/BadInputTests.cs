@@ -166,6 +166,6 @@ public sealed class BadInputTests(SteadyCluster steady)
         using HttpResponseMessage put = await Cluster.Clients[0].PutAsync("still here", value);
         put.EnsureSuccessStatusCode();
         Assert.Equal(value, await Cluster.Clients[1].GetAsync("still here"));
-        Assert.All(Cluster.Ids, id => Assert.DoesNotContain("handling it failed", Cluster[id].Log, StringComparison.Ordinal));
+        Assert.All(Cluster.Ids, id => Assert.DoesNotContain("internal error", Cluster[id].Log, StringComparison.Ordinal));
     }
 }

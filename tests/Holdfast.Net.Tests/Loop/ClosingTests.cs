@@ -121,6 +121,37 @@ public sealed class ClosingTests
         Assert.IsType<InvariantViolationException>(Assert.Single(test.Observer.Fatal));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_invariant_of_a_client_handler_closes_only_its_connection(bool inPostedWork)
+    {
+        using var test = new TestLoop();
+        int Break(LoopConnection connection, ReadOnlySpan<byte> data)
+        {
+            Invariant.Require(inPostedWork, "as asked");
+            connection.Post(new LoopWork(() => Invariant.Unreachable("as asked")));
+            return data.Length;
+        }
+
+        using PortListener listener = test.Listen(new TestHandler { InvariantsAreFatal = false, Data = Break });
+        using Socket client = TestClient.Connect(listener);
+        client.Send("*"u8);
+        client.ExpectEnd();
+        Assert.IsType<InvariantViolationException>(Assert.Single(test.Observer.HandlerFailures));
+    }
+
+    [Fact]
+    public void A_failure_of_the_engine_stops_the_loop_from_a_client_handler_too()
+    {
+        using var test = new TestLoop { ExpectsFatal = true };
+        var failure = new EngineFailedException(new InvariantViolationException("as asked"));
+        using PortListener listener = test.Listen(new TestHandler { InvariantsAreFatal = false, Data = (_, _) => throw failure });
+        using Socket client = TestClient.Connect(listener);
+        client.Send("*"u8);
+        Eventually.True(() => test.Observer.Fatal.Contains(failure), "the host hears of it");
+    }
+
     [Fact]
     public void A_loop_that_stops_tells_its_handlers_and_closes_its_connections()
     {

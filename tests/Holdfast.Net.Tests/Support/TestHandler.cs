@@ -11,6 +11,8 @@ internal sealed class TestHandler : IConnectionHandler
 
     public int InputLimit { get; init; } = 64 * 1024 * 1024;
 
+    public bool InvariantsAreFatal { get; init; } = true;
+
     internal Action<LoopConnection>? Open { get; init; }
 
     internal DataCall? Data { get; init; }

@@ -41,6 +41,13 @@ public sealed class FakeConnection : IRespOutput, IDisposable
     /// <summary>Input that the session has not used up.</summary>
     public int Unconsumed => _input.Count;
 
+    /// <summary>Stands for bytes that the client has taken.</summary>
+    public long SentBytes { get; set; }
+
+    public long WrittenBytes => SentBytes + UnsentBytes;
+
+    public void Post(Action work) => work();
+
     public void Changed() => Changes++;
 
     public void RequestClose() => CloseRequested = true;

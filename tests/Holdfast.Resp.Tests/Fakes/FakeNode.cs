@@ -10,7 +10,10 @@ public sealed class FakeClock : IRespClock
 
     public long MonotonicMs { get; set; } = 5_000;
 
-    public long MonotonicMicros => MonotonicMs * 1000;
+    /// <summary>How much time passes with each look at the clock.</summary>
+    public long MsPerLook { get; set; }
+
+    public long MonotonicMicros => (MonotonicMs += MsPerLook) * 1000;
 }
 
 /// <summary>A cluster of one node and one partition with ten keys.</summary>
@@ -49,11 +52,11 @@ public sealed class FakeCluster : IClusterViewSource
 public sealed class FakeNode
 {
     public FakeNode(
-        int partitions = 4, IClusterViewSource? cluster = null, IRouteMap? routes = null, AccessControl? access = null, Action<string>? say = null, IMemoryControl? memory = null)
+        int partitions = 4, IClusterViewSource? cluster = null, IRouteMap? routes = null, AccessControl? access = null, IMemoryControl? memory = null)
     {
         Gate = new FakeGate(partitions) { NowMs = () => Clock.UnixTimeMicroseconds / 1_000 };
         var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000, Memory = memory };
-        Server = new RespServer(Gate, cluster ?? new FakeCluster(), Clock, identity) { Access = access ?? AccessControl.Open, Routes = routes, Libraries = () => Gate.Libraries, Say = say ?? (static _ => { }) };
+        Server = new RespServer(Gate, cluster ?? new FakeCluster(), Clock, identity) { Access = access ?? AccessControl.Open, Routes = routes, Libraries = () => Gate.Libraries };
     }
 
     public FakeGate Gate { get; }

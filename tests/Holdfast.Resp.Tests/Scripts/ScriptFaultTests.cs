@@ -9,15 +9,14 @@ public sealed class ScriptFaultTests
     [Fact]
     public void A_script_that_meets_a_fault_of_the_node_changes_nothing_and_the_next_one_runs()
     {
-        List<string> said = [];
-        var node = new FakeNode(say: said.Add);
+        var node = new FakeNode();
         using FakeConnection client = node.Connect();
         node.Gate.ChangeProgram = program => new Faulty(program);
         string reply = client.Call("EVAL", "redis.call('set','a',1) redis.pcall('set','b',2) return 1", "0");
         Assert.StartsWith("-ERR the script met a fault of Holdfast, and nothing that it did counts: InvalidOperationException: b is broken", reply, StringComparison.Ordinal);
 
         client.Call("EVAL", "return redis.call('set','b',2)", "0");
-        Assert.StartsWith("a script met a fault of Holdfast, which please report: System.InvalidOperationException: b is broken", Assert.Single(said), StringComparison.Ordinal);
+        Assert.Equal(2, node.Server.Incidents.InternalErrors);
 
         node.Gate.ChangeProgram = null;
         Assert.Equal("*2\r\n$-1\r\n$-1\r\n", client.Call("MGET", "a", "b"));

@@ -138,8 +138,8 @@ public sealed class BackPressureTests
         node.Clock.MonotonicMs += 6_000;
         Leave(slow, 700_000);
         other.Send("PING\r\n");
-        Assert.True(stuck.CloseRequested);
-        Assert.False(slow.CloseRequested || other.CloseRequested);
+        Assert.True(stuck.IsCutOff);
+        Assert.False(slow.IsCutOff || other.IsCutOff);
     }
 
     private static void Leave(FakeConnection client, long bytes)

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Session;
@@ -59,7 +60,7 @@ public sealed class ListeningTests
         other.Call("PUBLISH", "x", "1");
         Assert.True(slow.IsCutOff);
         Assert.Equal(":0\r\n", other.Call("PUBLISH", "x", "1"));
-        Assert.Equal(1, _node.Server.Messages.CutOff);
+        Assert.Equal(1, _node.Server.Incidents.Disconnects(DisconnectReason.SlowSubscriber));
     }
 
     [Fact]

@@ -1,14 +1,11 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Rest.Tests.Hosting;
 
 namespace Holdfast.Rest.Tests.Watching;
 
 public sealed class LifetimeTests : WatchTest
 {
-    private readonly TaskCompletionSource<Exception> _fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    protected override WatchHubOptions Bounds => new() { MaxWatchers = 50, Fatal = _fatal.SetResult };
+    protected override WatchHubOptions Bounds => new() { MaxWatchers = 50 };
 
     [Fact]
     public async Task Many_watchers_share_one_reading_of_each_partition()
@@ -76,14 +73,19 @@ public sealed class LifetimeTests : WatchTest
     }
 
     [Fact]
-    public async Task What_breaks_the_state_that_watches_share_ends_them_and_the_node_is_told()
+    public async Task An_error_in_the_state_that_watches_share_ends_them_and_new_ones_work()
     {
         using WatchClient client = await WatchClient.StartAsync(Host);
         await Eventually.HoldsAsync(() => Changes.Waiting == 16);
         Changes.Tears = true;
         Changes.Put(0, "a", "1");
 
-        Assert.IsType<InvariantViolationException>(await _fatal.Task);
         Assert.Null(await client.NextAsync());
+        Assert.Equal(1, Host.Requests.Incidents.InternalErrors);
+
+        Changes.Tears = false;
+        using WatchClient next = await WatchClient.StartAsync(Host);
+        Changes.Put(0, "b", "1");
+        Assert.Equal("b", (await next.NextChangeAsync()).Key);
     }
 }

@@ -1,0 +1,135 @@
+using Holdfast.Api;
+using Holdfast.Primitives;
+
+namespace Holdfast.Runtime;
+
+/// <summary>
+/// The exception boundary between the engine and a front end, which call each other on one thread (docs/adr/0050). An invariant that
+/// breaks in the engine passes through the front end and stops the node. Any other exception fails only the client concerned.
+/// </summary>
+public class GuardedSession : IRequestSession, IReplySink
+{
+    private readonly IReplySink _sink;
+    private readonly IRequestSession _session;
+    private bool _hasFailed;
+
+    private GuardedSession(Func<IReplySink, IRequestSession> open, IReplySink sink)
+    {
+        _sink = sink;
+        _session = open(this);
+    }
+
+    /// <inheritdoc/>
+    public bool HasRoom => _hasFailed || _sink.HasRoom;
+
+    /// <inheritdoc/>
+    public bool IsPipelined => _sink.IsPipelined;
+
+    /// <summary>Opens a guarded session. A sink that is no <see cref="IClientSink"/> has to handle its own exceptions.</summary>
+    /// <param name="open">Opens a session of the engine.</param>
+    /// <param name="sink">The front end's sink.</param>
+    public static IRequestSession Open(Func<IReplySink, IRequestSession> open, IReplySink sink) =>
+        sink is IMessageSink messages ? new Subscriber(open, sink, messages) : new GuardedSession(open, sink);
+
+    /// <inheritdoc/>
+    public void Submit(ReadOnlySpan<byte> requests)
+    {
+        try
+        {
+            _session.Submit(requests);
+        }
+        catch (InvariantViolationException broken)
+        {
+            throw new EngineFailedException(broken);
+        }
+        catch (Exception failure) when (IsContained(failure))
+        {
+            Fail(failure);
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool TryRun(ulong id, IKeyProgram program, IReadOnlyList<byte[]> keys, uint timeoutMs)
+    {
+        try
+        {
+            return _session.TryRun(id, program, keys, timeoutMs);
+        }
+        catch (InvariantViolationException broken)
+        {
+            throw new EngineFailedException(broken);
+        }
+    }
+
+    /// <inheritdoc/>
+    public SlowRequest? FindSlow(ulong id) => _session.FindSlow(id);
+
+    /// <inheritdoc/>
+    public void OnReplies(ReadOnlySpan<byte> replies)
+    {
+        try
+        {
+            if (!_hasFailed)
+            {
+                _sink.OnReplies(replies);
+            }
+        }
+        catch (Exception failure) when (IsContained(failure))
+        {
+            Fail(failure);
+        }
+    }
+
+    /// <inheritdoc/>
+    void IDisposable.Dispose()
+    {
+        _session.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    private bool IsContained(Exception failure) => failure is not EngineFailedException && _sink is IClientSink;
+
+    private void Fail(Exception failure)
+    {
+        if (!_hasFailed)
+        {
+            _hasFailed = true;
+            ((IClientSink)_sink).OnFailed(failure);
+        }
+    }
+
+    // The engine lets a session subscribe only if its sink takes messages.
+    private sealed class Subscriber(Func<IReplySink, IRequestSession> open, IReplySink sink, IMessageSink messages)
+        : GuardedSession(open, sink), IMessageSink
+    {
+        public void OnMessage(in PublishedMessage message)
+        {
+            try
+            {
+                if (!_hasFailed)
+                {
+                    messages.OnMessage(message);
+                }
+            }
+            catch (Exception failure) when (IsContained(failure))
+            {
+                Fail(failure);
+            }
+        }
+
+        public void OnUsersChanged()
+        {
+            try
+            {
+                if (!_hasFailed)
+                {
+                    messages.OnUsersChanged();
+                }
+            }
+            catch (Exception failure) when (IsContained(failure))
+            {
+                Fail(failure);
+            }
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using Holdfast.Api;
+using Holdfast.Server.Hosting;
+
+namespace Holdfast.Cli.Tests.Servers;
+
+public sealed class IncidentLogTests
+{
+    [Fact]
+    public void Each_kind_of_incident_is_logged_once_in_a_while_with_the_number_skipped()
+    {
+        List<string> lines = [];
+        var clock = new Clock();
+        var incidents = new Incidents { Log = new IncidentLog(new ThrottledLog(lines.Add, clock)) };
+        for (int i = 0; i < 100; i++)
+        {
+            incidents.Disconnect(DisconnectReason.UnreadReplies, $"client:{i}");
+            incidents.InternalError("a script", new FormatException("broken"));
+        }
+
+        clock.Seconds += 10;
+        incidents.Disconnect(DisconnectReason.UnreadReplies, "client:100");
+
+        Assert.Equal(
+            [
+                "disconnected the client at client:0 (unread_replies): it does not read its replies",
+                "internal error in a script, please report it: System.FormatException: broken",
+                "disconnected the client at client:100 (unread_replies): it does not read its replies (99 more since it was last said)",
+            ],
+            lines);
+        Assert.Equal((101, 100), (incidents.Disconnects(DisconnectReason.UnreadReplies), incidents.InternalErrors));
+    }
+
+    private sealed class Clock : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Seconds;
+    }
+}

@@ -1,0 +1,89 @@
+using Holdfast.Api;
+using Holdfast.Resp.Tests.Fakes;
+
+namespace Holdfast.Resp.Tests.Session;
+
+public sealed class DisconnectTests
+{
+    private static readonly RespOptions Small = new() { MaxUnsentBytes = 1_000_000, MaxUnsentBytesOfAll = 1_000_000 };
+
+    private readonly FakeNode _node = new();
+
+    [Theory]
+    [InlineData("BLPOP jobs 0")]
+    [InlineData("BLMOVE jobs done LEFT RIGHT 0")]
+    [InlineData("BLMPOP 0 2 jobs other LEFT")]
+    [InlineData("BZPOPMIN jobs 0")]
+    [InlineData("XREAD BLOCK 0 STREAMS jobs $")]
+    [InlineData("SUBSCRIBE jobs")]
+    public void Blocked_clients_stay_connected_and_reserve_no_memory(string command)
+    {
+        FakeConnection[] clients = [.. Enumerable.Range(0, 50).Select(_ => _node.Connect(Small))];
+        Array.ForEach(clients, client => client.Send(command + "\r\n"));
+        PassTime();
+
+        Assert.DoesNotContain(clients, client => client.IsCutOff || client.CloseRequested);
+        Assert.Equal(0, _node.Server.Clients.Reserved.Bytes);
+    }
+
+    [Fact]
+    public void Clients_whose_replies_are_late_stay_connected()
+    {
+        FakeConnection[] clients = [.. Enumerable.Range(0, 50).Select(_ => _node.Connect(Small))];
+        _node.Gate.HoldsReplies = true;
+        Array.ForEach(clients, client => client.Feed("GET a\r\n"));
+        PassTime();
+
+        Assert.DoesNotContain(clients, client => client.IsCutOff || client.CloseRequested);
+    }
+
+    [Fact]
+    public void A_client_that_reads_a_long_reply_slowly_stays_connected_until_it_stops_reading()
+    {
+        using FakeConnection client = _node.Connect(Small);
+        client.UnsentBytes = 3_000_000;
+        client.Session.OnReplies([]);
+        client.SentBytes += 1_000;
+        PassTime();
+        Assert.False(client.IsCutOff);
+
+        PassTime();
+        Assert.True(client.IsCutOff);
+        AssertCounted(DisconnectReason.UnreadReplies, "unread_replies");
+    }
+
+    [Theory]
+    [InlineData("*1\r\n!\r\n")]
+    [InlineData("POST / HTTP/1.1\r\n")]
+    public void A_disconnect_for_a_protocol_error_is_counted(string input)
+    {
+        using FakeConnection client = _node.Connect();
+        client.Send(input);
+        AssertCounted(DisconnectReason.ProtocolError, "protocol_error");
+    }
+
+    [Fact]
+    public void CLIENT_KILL_is_counted_and_QUIT_is_not()
+    {
+        using FakeConnection victim = _node.Connect(remote: "127.0.0.1:6000");
+        using FakeConnection client = _node.Connect();
+        client.Send("CLIENT KILL 127.0.0.1:6000\r\nQUIT\r\n");
+        AssertCounted(DisconnectReason.Killed, "killed");
+    }
+
+    private void PassTime()
+    {
+        _node.Clock.MonotonicMs += 6_000;
+        using FakeConnection other = _node.Connect(Small);
+        other.Feed("PING\r\n");
+    }
+
+    private void AssertCounted(DisconnectReason reason, string name)
+    {
+        Assert.Equal(1, _node.Server.Incidents.Disconnects(reason));
+        using FakeConnection client = _node.Connect();
+        string info = client.Call("INFO", "stats");
+        Assert.Contains("holdfast_forced_disconnects:1\r\n", info, StringComparison.Ordinal);
+        Assert.Contains($"holdfast_forced_disconnects_{name}:1\r\n", info, StringComparison.Ordinal);
+    }
+}
