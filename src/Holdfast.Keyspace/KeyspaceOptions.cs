@@ -39,6 +39,9 @@ public sealed record KeyspaceOptions
     /// </summary>
     public int SliceSteps { get; init; } = DefaultSliceSteps;
 
+    /// <summary>Whether the history keeps the values of strings. A scratch keyspace only needs to know that they changed.</summary>
+    public bool KeepsValuesInHistory { get; init; } = true;
+
     /// <summary>The bits of key hashes that are used: all, but in tests of collisions.</summary>
     internal ulong HashMask { get; init; } = ulong.MaxValue;
 

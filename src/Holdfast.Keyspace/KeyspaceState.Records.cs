@@ -11,6 +11,7 @@ public sealed partial class KeyspaceState
     private void Store(scoped in Target target, scoped ReadOnlySpan<byte> value, ulong deadlineMs, bool showOld, ref ApplyResult result)
     {
         _history.AddPut(Place(target, KeyType.String, isTree: false, value, deadlineMs, showOld), TimeMs);
+        _touchedBytes += value.Length;
         result.Created = target.Record.IsNone;
         result.DeadlineMs = deadlineMs;
         result.Length = value.Length;

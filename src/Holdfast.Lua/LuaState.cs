@@ -1,7 +1,14 @@
 namespace Holdfast.Lua;
 
 /// <summary>What a run may use. Steps are instructions, and library functions count more for more work.</summary>
-public readonly record struct LuaLimits(long Steps, long MemoryBytes);
+public readonly record struct LuaLimits(long Steps, long MemoryBytes, ILuaMeter? Meter = null);
+
+/// <summary>Adds up the cost of a run with whatever else the host counts. It is called often, so it may also watch a clock.</summary>
+public interface ILuaMeter
+{
+    /// <summary>Adds a cost, in estimated nanoseconds. An exception that is no <see cref="LuaException"/> ends the script.</summary>
+    void Charge(long cost);
+}
 
 /// <summary>
 /// Runs scripts, one at a time. What scripts share (the globals and all libraries) is read-only, so a run leaves nothing behind but

@@ -8,6 +8,9 @@ namespace Holdfast.Api;
 /// </summary>
 public interface IKeyProgram
 {
+    /// <summary>The estimated nanoseconds that its last run took. After expensive runs the engine serves other clients first.</summary>
+    long Cost => 0;
+
     /// <summary>Runs, on the engine's thread. What came of the last run counts.</summary>
     void Run(IKeyCopies copies);
 }
@@ -20,6 +23,17 @@ public interface IKeyCopies
 
     /// <summary>Whether <see cref="GiveUp"/> was called.</summary>
     bool IsGivenUp { get; }
+
+    /// <summary>The estimated nanoseconds of all work on the copies so far, by the elements and bytes that it touched.</summary>
+    long Cost { get; }
+
+    /// <summary>The memory that the copies take now, with the record of their changes.</summary>
+    long MemoryBytes { get; }
+
+    /// <summary>
+    /// Stays the same from one run to the next if the copies show the same data. Keys that don't exist make no difference.
+    /// </summary>
+    ulong Version { get; }
 
     /// <summary>The program ends without effect: nothing that it did counts.</summary>
     void GiveUp();

@@ -46,7 +46,9 @@ public interface IIncidentLog
     void Disconnect(DisconnectReason reason, string client, string? detail);
 }
 
-/// <summary>Counts and logs the internal errors that a process survived, and the connections that it closed by force. Thread-safe.</summary>
+/// <summary>
+/// Counts and logs the internal errors that a process survived, and the connections that it closed by force. Thread-safe.
+/// </summary>
 public sealed class Incidents
 {
     private readonly long[] _disconnects = new long[Enum.GetValues<DisconnectReason>().Length];

@@ -16,6 +16,7 @@ public sealed partial class KeyspaceState
 
     private readonly List<LongCall> _longCalls = [];
     private CallFrame _frame = new();
+    private long _touchedBytes;
     private byte[] _callScratch = [];
 
     /// <summary>Runs the long calls of the next command ahead of it.</summary>
@@ -25,6 +26,12 @@ public sealed partial class KeyspaceState
     /// The steps that commands and queries have taken so far, without those of long calls (<see cref="KeyspaceOptions.SliceSteps"/>).
     /// </summary>
     public long Steps => Meter.Steps;
+
+    /// <summary>
+    /// A lower bound of the nanoseconds that commands have taken, by the elements and bytes that they touched. It limits scripts, and is
+    /// no part of the replicated state.
+    /// </summary>
+    public long Cost => (Steps * 8) + (_touchedBytes / 8);
 
     /// <summary>Counts the steps of the call that is running.</summary>
     internal WorkMeter Meter => _frame.Meter;
@@ -137,7 +144,11 @@ public sealed partial class KeyspaceState
     }
 
     /// <summary>Adds to <see cref="CallWork"/>.</summary>
-    internal void CountCallWork(long steps) => _frame.Work += steps;
+    internal void CountCallWork(long steps)
+    {
+        _frame.Work += steps;
+        _touchedBytes += steps;
+    }
 
     /// <summary>What a key holds for the call that is running; none if it is absent.</summary>
     internal Record FindInCall(in CallKey key) =>

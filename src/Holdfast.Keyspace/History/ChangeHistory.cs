@@ -13,6 +13,7 @@ internal sealed unsafe partial class ChangeHistory
     private readonly ValueChains _chains;
     private readonly long _mostBytes;
     private readonly ulong _maxAgeMs;
+    private readonly bool _keepsValues;
 
     // Readers see the changes from the first on. Those before it, from the oldest in memory on, wait for a snapshot to write them.
     private long _first;
@@ -31,6 +32,7 @@ internal sealed unsafe partial class ChangeHistory
         _blocks = new ChangeBlocks(arena);
         _chains = new ValueChains(arena);
         (_maxBytes, _mostBytes, _maxAgeMs) = (options.MaxHistoryBytes, options.MaxHistoryBytes, options.HistoryMs);
+        _keepsValues = options.KeepsValuesInHistory;
         _first = _oldest = _blocks.End;
     }
 
@@ -64,6 +66,12 @@ internal sealed unsafe partial class ChangeHistory
     /// <summary>Adds that a record was put, appended to, or given another deadline.</summary>
     public void AddPut(Record record, ulong timeMs)
     {
+        if (!_keepsValues)
+        {
+            AddRemoval(ChangeKind.Put, record.Revision, record.Key, timeMs);
+            return;
+        }
+
         if (ValueChain.IsLong(record.Size))
         {
             AddLong(record, timeMs);
@@ -113,7 +121,7 @@ internal sealed unsafe partial class ChangeHistory
         change.Fields.ValueLength = logLength;
     }
 
-    /// <summary>Adds that a key went, or all.</summary>
+    /// <summary>Adds a change without a value, such as that a key went, or all.</summary>
     public void AddRemoval(ChangeKind kind, Revision revision, ReadOnlySpan<byte> key, ulong timeMs)
     {
         int size = Change.SizeFor(key.Length);

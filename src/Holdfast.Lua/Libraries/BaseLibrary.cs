@@ -31,7 +31,7 @@ internal static class BaseLibrary
         globals.Set("loadstring", ChunkLoading.LoadString);
         globals.Set("next", Next);
         globals.Set("pcall", ProtectedCall);
-        globals.Set("rawequal", call => call.Push(LuaValue.RawEquals(call.Any(1), call.Any(2))));
+        globals.Set("rawequal", RawEqual);
         globals.Set("rawget", call => call.Push(call.Table(1).Get(call.Any(2))));
         globals.Set("rawset", RawSet);
         globals.Set("select", Select);
@@ -144,6 +144,12 @@ internal static class BaseLibrary
         call.Push(table);
     }
 
+    private static void RawEqual(LuaCall call)
+    {
+        call.State.Charge(Math.Min(call.Bytes(1).Length, call.Bytes(2).Length) / 32);
+        call.Push(LuaValue.RawEquals(call.Any(1), call.Any(2)));
+    }
+
     private static void RawSet(LuaCall call)
     {
         var table = call.Table(1);
@@ -210,6 +216,7 @@ internal static class BaseLibrary
             return;
         }
 
+        call.State.Charge(call.Text(1).Length);
         var text = call.Text(1).Bytes.AsSpan().Trim(" \t\n\v\f\r"u8);
         if (@base is < 2 or > 36)
         {

@@ -20,6 +20,7 @@ internal ref struct Pattern
         _text = text;
 
         // Patterns were strings of C: they end at a zero.
+        call.State.Charge(pattern.Length / 16);
         var end = pattern.IndexOf((byte)0);
         _pattern = end < 0 ? pattern : pattern[..end];
         _captures = captures;
@@ -236,6 +237,7 @@ internal ref struct Pattern
 
         // A position has no text, and a length that no text has.
         var (start, length) = _captures[i];
+        _call.State.Charge(length <= _text.Length - s && length > 0 && _text[s] == _text[start] ? length / 32 : 0);
         return length >= 0 && _text[s..].StartsWith(_text.Slice(start, length)) ? s + length : -1;
     }
 
@@ -280,6 +282,7 @@ internal ref struct Pattern
             case (byte)'%':
                 return p < _pattern.Length ? p + 1 : throw _call.Error("malformed pattern (ends with '%')");
             case (byte)'[':
+                var first = p;
                 p += At(p) == '^' ? 1 : 0;
                 do
                 {
@@ -291,6 +294,7 @@ internal ref struct Pattern
                     p += _pattern[p] == '%' && p + 1 < _pattern.Length ? 2 : 1;
                 }
                 while (At(p) != ']');
+                _call.State.Charge(p - first);
                 return p + 1;
             default:
                 return p;
@@ -307,6 +311,7 @@ internal ref struct Pattern
 
     private readonly bool IsInSet(byte c, int p, int end)
     {
+        _call.State.Charge((end - p) / 2);
         var isWanted = true;
         if (_pattern[p + 1] == '^')
         {

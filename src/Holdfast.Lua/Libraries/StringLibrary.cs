@@ -116,6 +116,7 @@ internal static partial class StringLibrary
         var text = call.Text(1).Bytes;
         var sought = call.Text(2).Bytes;
         var start = (int)Math.Clamp(Place(call.IntegerOr(3, 1), text.Length) - 1, 0, text.Length);
+        call.State.Charge(sought.Length / 16);
         if (find && (call[4].IsTrue || !sought.AsSpan().ContainsAny(Magic)))
         {
             var at = PlainFind(call, text, sought, start);
@@ -155,10 +156,15 @@ internal static partial class StringLibrary
     private static int PlainFind(LuaCall call, byte[] text, byte[] sought, int start)
     {
         const int Piece = 16 * 1024;
-        for (; ; start += Piece)
+        const int MaxComparedBytes = 1 << 28;
+
+        // Each start in a piece may be compared with all that is sought.
+        var starts = Math.Clamp(MaxComparedBytes / Math.Max(sought.Length, 1), 1, Piece);
+        for (; ; start += starts)
         {
-            var piece = text.AsSpan(start, Math.Min(text.Length - start, Piece + sought.Length));
-            call.State.Work(piece.Length / 64);
+            var piece = text.AsSpan(start, Math.Min(text.Length - start, starts + sought.Length));
+            call.State.Work((int)((long)piece.Length * starts / Piece / 64));
+            call.State.CountHostCall();
             var at = piece.IndexOf(sought);
             if (at >= 0 || start + piece.Length == text.Length)
             {
@@ -265,6 +271,7 @@ internal static partial class StringLibrary
 
     private static void AddTemplate(LuaCall call, ByteBuffer buffer, byte[] template, in Pattern pattern, int start, int end)
     {
+        call.State.Charge(template.Length);
         for (var i = 0; i < template.Length; i++)
         {
             if (template[i] != '%')

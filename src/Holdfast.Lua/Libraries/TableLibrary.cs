@@ -102,7 +102,7 @@ internal static class TableLibrary
 
         var at = call.Integer(2);
         end = Math.Max(end, at);
-        call.State.Work((end - at) / 4);
+        call.State.Work((int)(((long)end - at) / 4));
         for (var i = end; i > at; i--)
         {
             call.Thread.SetRaw(table, Index(i), table[i - 1]);

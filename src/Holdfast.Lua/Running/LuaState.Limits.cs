@@ -7,10 +7,15 @@ public sealed partial class LuaState
 {
     private const int Slice = 4096;
     private const int MaxHostCalls = 200;
+    private const int StepCost = 5;
+    private const int MaxUnreportedCost = 32 * 1024;
+    private const int HostCallsPerReport = 8;
 
     private LuaLimits _limits = new(long.MaxValue, long.MaxValue);
     private long _granted;
     private long _allocated;
+    private long _unreportedCost;
+    private int _hostCallsSinceReport;
     private long _measureAt = long.MaxValue;
 
     /// <summary>The steps left of this slice. The interpreter takes one for each instruction.</summary>
@@ -27,12 +32,43 @@ public sealed partial class LuaState
         _limits = limits;
         _granted = 0;
         _allocated = 0;
+        _unreportedCost = 0;
         _measureAt = limits.MemoryBytes;
         Fuel = 0;
         HostCalls = 0;
     }
 
-    private void StopCounting() => _measureAt = long.MaxValue;
+    private void StopCounting()
+    {
+        _measureAt = long.MaxValue;
+        _limits = _limits with { Meter = null };
+    }
+
+    /// <summary>Counts work that steps don't cover, in estimated nanoseconds. Only the host's meter limits it.</summary>
+    internal void Charge(long cost)
+    {
+        _unreportedCost += cost;
+        if (_unreportedCost >= MaxUnreportedCost)
+        {
+            ReportCost();
+        }
+    }
+
+    /// <summary>A library function may take long without counting it, so the meter gets a look every few calls.</summary>
+    internal void CountHostCall()
+    {
+        if (++_hostCallsSinceReport >= HostCallsPerReport)
+        {
+            ReportCost();
+        }
+    }
+
+    private void ReportCost()
+    {
+        var cost = _unreportedCost;
+        (_unreportedCost, _hostCallsSinceReport) = (0, 0);
+        _limits.Meter?.Charge(cost);
+    }
 
     /// <summary>Takes steps for work that isn't done in instructions.</summary>
     internal void Work(int steps)
@@ -58,7 +94,10 @@ public sealed partial class LuaState
 
             _granted += slice;
             Fuel += slice;
+            _unreportedCost += slice * StepCost;
         }
+
+        ReportCost();
     }
 
     internal void EnterHost()

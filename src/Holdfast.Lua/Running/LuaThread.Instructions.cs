@@ -43,6 +43,7 @@ internal sealed partial class LuaThread
         }
 
         var copied = Math.Min(count, wanted);
+        State.Charge(copied / 2);
         Array.Copy(_stack, first, _stack, target, copied);
         Array.Clear(_stack, target + copied, wanted - copied);
     }

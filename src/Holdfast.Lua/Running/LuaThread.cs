@@ -238,6 +238,7 @@ internal sealed partial class LuaThread
 
     private void CallHost(HostClosure host, int function, int results)
     {
+        State.CountHostCall();
         Reserve(HostRoom);
         PushFrame(null, function, function + 1, results);
         var call = new LuaCall(this, function + 1, _top - function - 1);
@@ -270,6 +271,7 @@ internal sealed partial class LuaThread
         }
 
         var copied = Math.Min(count, wanted);
+        State.Charge(copied / 2);
         Array.Copy(_stack, first, _stack, target, copied);
         if (wanted > copied)
         {

@@ -259,6 +259,7 @@ public sealed partial class LuaTable
                     low++;
                 }
 
+                _owner.Charge(low);
                 return low - 1;
             }
         }
@@ -310,6 +311,18 @@ public sealed partial class LuaTable
 
     /// <summary>The first entry from a position on, and the position after it, or -1 at the end.</summary>
     internal int NextFrom(int position, out LuaValue key, out LuaValue value)
+    {
+        var next = FindEntry(position, out key, out value);
+
+        // A table keeps its size when its entries are removed.
+        _owner.Charge((next < 0 ? Capacity : next) - position);
+        return next;
+    }
+
+    /// <summary>The number of places that a walk through it looks at.</summary>
+    public int Capacity => _array.Length + _nodes.Length;
+
+    private int FindEntry(int position, out LuaValue key, out LuaValue value)
     {
         for (; position < _array.Length; position++)
         {

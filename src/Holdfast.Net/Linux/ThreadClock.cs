@@ -11,8 +11,9 @@ public static class ThreadClock
     {
         get
         {
-            long* secondsAndNanos = stackalloc long[2];
-            return Libc.ClockGetTime(OfCallingThread, secondsAndNanos) == 0 ? (secondsAndNanos[0] * 1_000_000) + (secondsAndNanos[1] / 1_000) : 0;
+            // Seconds and nanoseconds.
+            long* time = stackalloc long[2];
+            return Libc.ClockGetTime(OfCallingThread, time) == 0 ? (time[0] * 1_000_000) + (time[1] / 1_000) : 0;
         }
     }
 }

@@ -10,8 +10,8 @@ public interface IConnectionHandler
     int InputLimit { get; }
 
     /// <summary>
-    /// Whether any broken invariant stops the loop. If not, only <see cref="Primitives.EngineFailedException"/> does: a client's handler has no
-    /// state that outlives its connection.
+    /// Whether any broken invariant stops the loop. If not, only <see cref="Primitives.EngineFailedException"/> does: a client's
+    /// handler has no state that outlives its connection.
     /// </summary>
     bool InvariantsAreFatal => true;
 

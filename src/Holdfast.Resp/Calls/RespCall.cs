@@ -6,8 +6,8 @@ using Holdfast.Primitives;
 namespace Holdfast.Resp;
 
 /// <summary>The host of a session whose commands are all there, and that ends with them. Used on the sessions' thread, unless a member says otherwise.</summary>
-internal sealed class RespCall(ReadOnlyMemory<byte> commands, bool isTransaction, PipeWriter replies, Action<Action> post, Incidents incidents)
-    : IRespOutput
+internal sealed class RespCall(
+    ReadOnlyMemory<byte> commands, bool isTransaction, PipeWriter replies, Action<Action> post, Incidents incidents) : IRespOutput
 {
     private const string Subject = "a Redis command over HTTP";
 

@@ -1,8 +1,10 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Holdfast.Api;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Commands;
 
@@ -21,7 +23,15 @@ internal static class FunctionCommands
     public static CommandHandler OfSeeded(Function function) => (RespSession session, in RespCommand command) =>
     {
         Span<byte> seed = stackalloc byte[SeedBytes];
-        RandomNumberGenerator.Fill(seed);
+        if (session.Server.Gate is CopiesGate script)
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(seed, ++script.Seed);
+        }
+        else
+        {
+            RandomNumberGenerator.Fill(seed);
+        }
+
         Ask(session, ReplyShape.Result, function, command, seed);
     };
 

@@ -30,6 +30,12 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
     /// <summary>The messages of the present run, as requests: nobody gets them before its changes are made.</summary>
     public IBufferWriter<byte>? Messages { get; set; }
 
+    /// <summary>The bytes of the messages since this was last reset.</summary>
+    public long MessageBytes { get; set; }
+
+    /// <summary>The seed that the last command of the present run drew by.</summary>
+    public long Seed { get; set; }
+
     /// <inheritdoc/>
     public void Submit(ReadOnlySpan<byte> requests)
     {
@@ -40,6 +46,7 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
                 ulong id = request.Id;
                 request.Id = RequestId.Unheard;
                 request.Write(Messages!);
+                MessageBytes += consumed;
                 new Reply { Id = id, Outcome = Outcome.Done }.Write(_replies);
             }
             else

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Lua;
 using Holdfast.Resp.Protocol;
 
@@ -6,13 +7,37 @@ namespace Holdfast.Resp.Scripts;
 /// <summary>Writes what a script gives as the reply to its caller.</summary>
 /// <param name="writer">The caller's.</param>
 /// <param name="keepsBooleans">Whether the script works with RESP3: else true is 1, and false is nothing.</param>
-internal readonly struct LuaReply(RespWriter writer, bool keepsBooleans)
+/// <param name="output">What the writer writes to.</param>
+/// <param name="budget">Limits the reply: a small table that holds the same table or string many times makes a huge one.</param>
+internal struct LuaReply(RespWriter writer, bool keepsBooleans, ArrayBufferWriter<byte> output, ScriptBudget budget)
 {
     private const int MostNested = 200;
+    private const int ChargeEveryBytes = 16 * 1024;
+    private const int ChargedPlaces = 64;
+
+    private int _chargedBytes;
 
     /// <summary>Writes a value.</summary>
-    public void Write(in LuaValue value, int depth = 0)
+    /// <exception cref="ScriptLimitException">The reply is too long.</exception>
+    public void Write(in LuaValue value)
     {
+        Write(value, depth: 0);
+        Charge();
+    }
+
+    private void Charge()
+    {
+        budget.ChargeOutput(output.WrittenCount - _chargedBytes);
+        _chargedBytes = output.WrittenCount;
+    }
+
+    private void Write(in LuaValue value, int depth)
+    {
+        if (output.WrittenCount - _chargedBytes >= ChargeEveryBytes)
+        {
+            Charge();
+        }
+
         switch (value.Type)
         {
             case LuaType.String:
@@ -73,6 +98,7 @@ internal readonly struct LuaReply(RespWriter writer, bool keepsBooleans)
                 count++;
             }
 
+            ChargeWalk(count);
             writer.Array(count);
             for (int i = 1; i <= count; i++)
             {
@@ -81,24 +107,33 @@ internal readonly struct LuaReply(RespWriter writer, bool keepsBooleans)
         }
     }
 
+    private readonly void ChargeWalk(int places)
+    {
+        if (places > ChargedPlaces)
+        {
+            budget.Charge(places);
+        }
+    }
+
     private void WritePairs(LuaTable table, int depth, bool isMap)
     {
-        List<(LuaValue Key, LuaValue Value)> pairs = [];
-        for (int at = 0; table.TryNext(ref at, out LuaValue key, out LuaValue value);)
+        ChargeWalk(table.Capacity);
+        int count = 0;
+        for (int at = 0; table.TryNext(ref at, out _, out _);)
         {
-            pairs.Add((key, value));
+            count++;
         }
 
         if (isMap)
         {
-            writer.Map(pairs.Count);
+            writer.Map(count);
         }
         else
         {
-            writer.Set(pairs.Count);
+            writer.Set(count);
         }
 
-        foreach ((LuaValue key, LuaValue value) in pairs)
+        for (int at = 0; table.TryNext(ref at, out LuaValue key, out LuaValue value);)
         {
             Write(key, depth + 1);
             if (isMap)

@@ -32,21 +32,23 @@ internal sealed class ScriptCalls : IRespOutput
     /// <inheritdoc/>
     public long UnsentBytes => _output.WrittenCount;
 
-    /// <summary>Begins a run on copies, for a user, in a database; what it publishes goes to <paramref name="messages"/>.</summary>
-    public void Begin(IKeyCopies copies, Login login, int database, IBufferWriter<byte> messages)
+    /// <summary>Begins a run of a script on copies.</summary>
+    public void Begin(ScriptRun run, IKeyCopies copies)
     {
+        Login login = run.Login;
         if (_session is null || _session.Login != login)
         {
             _session?.Dispose();
             _session = new RespSession(_options, _server, this, login.Caller, "", login) { IsFraming = true };
         }
 
-        (_gate.Copies, _gate.Messages) = (copies, messages);
-        _session.Client.Database = database;
+        (_gate.Copies, _gate.Messages, _gate.Seed) = (copies, run.Messages, run.Seed);
+        _session.Client.Database = run.Database;
     }
 
     /// <summary>Carries out a command, an array of bulk strings; gives the reply, good until the next call.</summary>
-    public ReadOnlySpan<byte> Call(ReadOnlySpan<byte> command, bool resp3)
+    /// <exception cref="ScriptLimitException">The command used up the budget.</exception>
+    public ReadOnlySpan<byte> Call(ReadOnlySpan<byte> command, bool resp3, ScriptBudget budget)
     {
         RespSession session = _session ?? throw Invariant.Unreachable("a script's commands follow its beginning");
         if (_output.Capacity > KeptBytes)
@@ -56,9 +58,18 @@ internal sealed class ScriptCalls : IRespOutput
 
         _output.ResetWrittenCount();
         session.Client.Resp3 = resp3;
+        IKeyCopies copies = _gate.Copies!;
+        (long cost, long memoryBytes) = (copies.Cost, copies.MemoryBytes);
+        _gate.MessageBytes = 0;
         int consumed = session.Consume(command);
         Invariant.Require(consumed == command.Length, "a command is carried out whole");
         _gate.Deliver();
+        budget.ChargeCommand(command.Length + _output.WrittenCount, copies.Cost - cost, copies.MemoryBytes - memoryBytes);
+        if (_gate.MessageBytes > 0)
+        {
+            budget.ChargeMessage(_gate.MessageBytes);
+        }
+
         return _output.WrittenSpan;
     }
 

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Lua;
+using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts.Functions;
@@ -14,7 +15,7 @@ namespace Holdfast.Resp.Scripts;
 /// <summary>Runs scripts, with what Redis offers them as <c>redis</c>. One thread.</summary>
 internal sealed class ScriptHost
 {
-    /// <summary>What a script may take. The engine stands still for as long, some tenths of a second at most.</summary>
+    /// <summary>What the Lua code of a script may take. <see cref="ScriptBudget"/> limits all else that it causes.</summary>
     private static readonly LuaLimits Limits = new(Steps: 10_000_000, MemoryBytes: 64 << 20);
 
     private readonly RespOptions _options;
@@ -25,6 +26,7 @@ internal sealed class ScriptHost
     private ScriptCalls _calls;
     private ScriptRun? _run;
     private IKeyCopies? _copies;
+    private ScriptBudget? _budget;
     private bool _repliesInResp3;
 
     /// <summary>A host for the scripts of one front end.</summary>
@@ -35,33 +37,33 @@ internal sealed class ScriptHost
     }
 
     /// <summary>Runs a script on copies, and writes what it gives as a reply. When it lacks a key, what is written means nothing.</summary>
-    public void Run(ScriptRun run, IKeyCopies copies, ArrayBufferWriter<byte> result)
+    public void Run(ScriptRun run, IKeyCopies copies, ScriptBudget budget, ArrayBufferWriter<byte> result)
     {
-        (_run, _copies, _repliesInResp3) = (run, copies, false);
-        _calls.Begin(copies, run.Login, run.Database, run.Messages);
+        (_run, _copies, _budget, _repliesInResp3) = (run, copies, budget, false);
         var writer = new RespWriter(result, run.Resp3);
         try
         {
-            _lua.RandomSeed = Random.Shared.Next();
-            LuaValue value = run.Script.IsFunction ? RunFunction(run) : RunScript(run);
-            new LuaReply(writer, _repliesInResp3).Write(value);
+            _calls.Begin(run, copies);
+            _lua.RandomSeed = (int)(run.Seed & int.MaxValue);
+            LuaLimits limits = Limits with { Meter = budget };
+            LuaValue value = run.Script.IsFunction ? RunFunction(run, limits) : RunScript(run, limits);
+            new LuaReply(writer, _repliesInResp3, result, budget).Write(value);
         }
         catch (LuaException failure)
         {
             writer.Error($"{ScriptErrors.TextOf(failure)} script: {run.Script.Name}, on @{run.Script.ChunkName}:{Text(failure.Line)}.");
         }
-        catch (LuaLimitException exceeded)
+        catch (Exception exceeded) when (exceeded is LuaLimitException or ScriptLimitException)
         {
             copies.GiveUp();
+            result.ResetWrittenCount();
             writer.Error($"ERR {exceeded.Message}; nothing that it did counts");
         }
         catch (KeyLackingException)
         {
             // It runs again once the key is there.
         }
-#pragma warning disable CA1031 // A client may send a script again and again: a fault that one meets must not end node after node.
-        catch (Exception fault)
-#pragma warning restore CA1031
+        catch (Exception fault) when (fault is not EngineFailedException)
         {
             copies.GiveUp();
             result.ResetWrittenCount();
@@ -74,7 +76,7 @@ internal sealed class ScriptHost
             _lua.Reset();
             _register.Clear();
             _calls.End();
-            (_run, _copies) = (null, null);
+            (_run, _copies, _budget) = (null, null, null);
         }
     }
 
@@ -86,20 +88,20 @@ internal sealed class ScriptHost
         _register = new FunctionRegister(_lua);
     }
 
-    private LuaValue RunScript(ScriptRun run)
+    private LuaValue RunScript(ScriptRun run, LuaLimits limits)
     {
         _lua.SetGlobalStrings("KEYS", Memories(run.Keys));
         _lua.SetGlobalStrings("ARGV", Memories(run.Arguments));
-        return _lua.Run(run.Script.Code, Limits);
+        return _lua.Run(run.Script.Code, limits);
     }
 
     // Its library is loaded each time, so that no call depends on an earlier one at this node.
-    private LuaValue RunFunction(ScriptRun run)
+    private LuaValue RunFunction(ScriptRun run, LuaLimits limits)
     {
         _lua.SetGlobal("KEYS", default);
         _lua.SetGlobal("ARGV", default);
         _register.Open();
-        return _lua.Run(run.Script.Code, _register.Offered, () => _register.Close(run.Script.Name), Limits, _lua.NewStrings("KEYS", Memories(run.Keys)), _lua.NewStrings("ARGV", Memories(run.Arguments)));
+        return _lua.Run(run.Script.Code, _register.Offered, () => _register.Close(run.Script.Name), limits, _lua.NewStrings("KEYS", Memories(run.Keys)), _lua.NewStrings("ARGV", Memories(run.Arguments)));
     }
 
     private static ReadOnlyMemory<byte>[] Memories(byte[][] values) => [.. values.Select(value => (ReadOnlyMemory<byte>)value)];
@@ -112,8 +114,7 @@ internal sealed class ScriptHost
         redis.Set("pcall", call => Call(call, raises: false));
         redis.Set("error_reply", call => PushField(call, "err"));
         redis.Set("status_reply", call => PushField(call, "ok"));
-        redis.Set("sha1hex", static call => call.Push(Encoding.ASCII.GetBytes(ScriptStore.HashOf(
-            call.Count == 1 ? call.Bytes(1) : throw call.Error("wrong number of arguments")))));
+        redis.Set("sha1hex", Hash);
         redis.Set("setresp", SetReplies);
         redis.Set("replicate_commands", static call => call.Push(true));
         redis.Set("set_repl", static call => { });
@@ -128,9 +129,19 @@ internal sealed class ScriptHost
         }
     }
 
+    private void Hash(LuaCall call)
+    {
+        ReadOnlySpan<byte> text = call.Count == 1 ? call.Bytes(1) : throw call.Error("wrong number of arguments");
+        _budget!.Charge(text.Length / 2);
+        call.Push(Encoding.ASCII.GetBytes(ScriptStore.HashOf(text)));
+    }
+
     private void Call(LuaCall call, bool raises)
     {
-        ReadOnlySpan<byte> refusal = Write(call) ? FindRefusal() : "ERR Lua redis lib command arguments must be strings or integers"u8;
+        CommandSpec? spec = null;
+        ReadOnlySpan<byte> refusal = Write(call)
+            ? FindRefusal(out spec)
+            : "ERR Lua redis lib command arguments must be strings or integers"u8;
         refusal = call.Count == 0 ? "ERR Please specify at least one argument for this redis lib call"u8 : refusal;
         if (!refusal.IsEmpty)
         {
@@ -139,7 +150,7 @@ internal sealed class ScriptHost
         }
 
         _run!.Tracking?.OnScriptCall(_run, _command.Command);
-        ReadOnlySpan<byte> reply = _calls.Call(_command.Encoded, _repliesInResp3);
+        ReadOnlySpan<byte> reply = _calls.Call(_command.Encoded, _repliesInResp3, _budget!);
         if (_copies!.LacksKey)
         {
             throw new KeyLackingException();
@@ -151,11 +162,24 @@ internal sealed class ScriptHost
             return;
         }
 
+        reply = spec!.Name == "time" ? _run.Times.Next(reply) : reply;
         call.Push(ReplyValues.Read(ref reply, call));
     }
 
     private bool Write(LuaCall call)
     {
+        // Thousands of arguments may all be the same long string.
+        long bytes = 0;
+        for (int i = 1; i <= call.Count; i++)
+        {
+            bytes += call.Bytes(i).Length;
+        }
+
+        if (bytes > _options.MaxCommandBytes)
+        {
+            throw new ScriptLimitException($"the script called a command of more than {_options.MaxCommandBytes >> 20} MiB");
+        }
+
         _command.Begin(call.Count);
         for (int i = 1; i <= call.Count; i++)
         {
@@ -176,15 +200,16 @@ internal sealed class ScriptHost
     }
 
     /// <summary>Why a script can't call a command, in the words of Redis; empty when it can.</summary>
-    private ReadOnlySpan<byte> FindRefusal()
+    private ReadOnlySpan<byte> FindRefusal(out CommandSpec? spec)
     {
+        spec = null;
         if (_command.Count == 0)
         {
             return default;
         }
 
         RespCommand command = _command.Command;
-        CommandSpec? spec = CommandTable.Find(command);
+        spec = CommandTable.Find(command);
         return spec is null ? "ERR Unknown Redis command called from script"u8
             : !spec.TakesCount(command.Count) ? "ERR Wrong number of args calling Redis command from script"u8
             : (spec.Traits & CommandTraits.NoScript) != CommandTraits.None ? "ERR This Redis command is not allowed from script"u8

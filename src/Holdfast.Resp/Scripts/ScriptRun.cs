@@ -48,6 +48,17 @@ internal sealed class ScriptRun(RespSession session, StoredScript script, byte[]
     /// <summary>Whether what it reads is tracked.</summary>
     public bool TracksReads { get; } = session.Tracking is { TracksReads: true };
 
+    /// <summary>
+    /// The seed of <c>math.random</c> and of commands like SPOP. All its runs have the same, so that they name the same keys.
+    /// </summary>
+    public long Seed { get; } = Random.Shared.NextInt64();
+
+    /// <summary>Its replies to TIME.</summary>
+    public RepeatedTimes Times { get; } = new();
+
+    /// <inheritdoc/>
+    public long Cost { get; private set; }
+
     /// <summary>What the last run gave, as a reply.</summary>
     public ReadOnlySpan<byte> Result => _result.WrittenSpan;
 
@@ -71,8 +82,20 @@ internal sealed class ScriptRun(RespSession session, StoredScript script, byte[]
     /// <inheritdoc/>
     public void Run(IKeyCopies copies)
     {
+        ScriptBudget budget = NewBudget();
+        Run(copies, budget);
+        Cost = budget.Cost;
+    }
+
+    /// <summary>A budget for one run.</summary>
+    public ScriptBudget NewBudget() => new(session.Server.Clock);
+
+    /// <summary>Runs within a budget that it may share with other scripts.</summary>
+    public void Run(IKeyCopies copies, ScriptBudget budget)
+    {
+        Times.Begin(copies.Version);
         _result.ResetWrittenCount();
         _messages.ResetWrittenCount();
-        session.Server.ScriptHost.Run(this, copies, _result);
+        session.Server.ScriptHost.Run(this, copies, budget, _result);
     }
 }

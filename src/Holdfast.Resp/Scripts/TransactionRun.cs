@@ -18,6 +18,7 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
     private readonly ArrayBufferWriter<byte> _batch = new();
     private readonly ArrayBufferWriter<byte> _reply = new();
     private readonly ArrayBufferWriter<byte> _items = new();
+    private ScriptBudget? _budget;
 
     /// <summary>What came of the operations, as of those of a batch.</summary>
     public ReadOnlySpan<byte> Items => _items.WrittenSpan;
@@ -29,8 +30,12 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
     public ReadOnlyMemory<byte> Failure { get; private set; }
 
     /// <inheritdoc/>
+    public long Cost => _budget?.Cost ?? 0;
+
+    /// <inheritdoc/>
     public void Run(IKeyCopies copies)
     {
+        _budget = null;
         _items.ResetWrittenCount();
         (IsOvertaken, Failure) = (false, default);
         int done = 0;
@@ -42,7 +47,7 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
             }
 
             done = script.OperationBytes;
-            script.Run.Run(copies);
+            script.Run.Run(copies, _budget ??= script.Run.NewBudget());
             if (copies.LacksKey)
             {
                 return;

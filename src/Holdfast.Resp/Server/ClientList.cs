@@ -63,7 +63,8 @@ internal sealed class ClientList
     private void CutOffStuck(long most, long nowMs)
     {
         long left = Unsent.Bytes;
-        foreach (RespClient stuck in _clients.Values.Where(client => client.Unread.IsStuck(nowMs)).OrderByDescending(client => client.Unread.UnsentBytes))
+        IEnumerable<RespClient> candidates = _clients.Values.Where(client => client.Unread.IsStuck(nowMs));
+        foreach (RespClient stuck in candidates.OrderByDescending(client => client.Unread.UnsentBytes))
         {
             if (left <= most)
             {

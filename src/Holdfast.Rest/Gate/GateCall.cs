@@ -144,7 +144,8 @@ internal sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
     public void OnFailed(Exception failure)
     {
         // An abandoned call is not used again.
-        if (Interlocked.Exchange(ref _state, State.Abandoned) != State.Abandoned && _completion.GetStatus(_completion.Version) == ValueTaskSourceStatus.Pending)
+        if (Interlocked.Exchange(ref _state, State.Abandoned) != State.Abandoned
+            && _completion.GetStatus(_completion.Version) == ValueTaskSourceStatus.Pending)
         {
             _completion.SetException(failure);
         }

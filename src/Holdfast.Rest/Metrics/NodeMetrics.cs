@@ -173,6 +173,7 @@ public sealed class NodeMetrics
             text.Add(incidents.Disconnects(reason), ("reason", Incidents.NameOf(reason)));
         }
 
-        text.Counter("holdfast_internal_errors_total", "Unexpected exceptions that failed a request or a connection.", incidents.InternalErrors);
+        text.Counter(
+            "holdfast_internal_errors_total", "Unexpected exceptions that failed a request or a connection.", incidents.InternalErrors);
     }
 }

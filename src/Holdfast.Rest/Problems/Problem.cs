@@ -60,7 +60,7 @@ internal sealed record Problem(int Status, string Code, string Detail)
 
     /// <summary>The server met an unexpected exception.</summary>
     public static Problem InternalError =>
-        new(500, "internal-error", "The request failed because of an internal error; see the server's log.") { Outcome = Api.Outcome.Unknown };
+        new(500, "internal-error", "An internal error occurred; see the server's log.") { Outcome = Api.Outcome.Unknown };
 
     /// <summary>The place for backups can't be used.</summary>
     public static Problem BackupPlace(string detail) => new(502, "backup-place", detail);

@@ -140,7 +140,8 @@ public sealed partial class Engine : IEngine
             _router.WorkWith(_seat, _mail);
         }
 
-        _router.Messages = _hub = new MessageHub(options.Self, random, _clock, _router.Counts, MessageHub.NodePatienceMicros, _peers.All, _proxies.All);
+        _router.Messages = _hub = new MessageHub(
+            options.Self, random, _clock, _router.Counts, MessageHub.NodePatienceMicros, _peers.All, _proxies.All);
         _transactions = _router.LeadTransactions(
             _random, () => new KeyspaceState(arena, options.ScratchOptions(_manifest!.Current.Map, _table.MaxValueBytes)));
         _programs = _router.RunPrograms(_random, () => new KeyspaceState(arena, options.ScratchOptions(_manifest!.Current.Map, _table.MaxValueBytes)));

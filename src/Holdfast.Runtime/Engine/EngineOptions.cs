@@ -165,9 +165,13 @@ public sealed record EngineOptions
         HistoryMs = HistoryMs,
     };
 
-    /// <summary>The same of a keyspace to try things out in. What they did is read from its history, so that has to keep all.</summary>
-    internal KeyspaceOptions ScratchOptions(ClusterMap map, int maxValueBytes) =>
-        KeyspaceOptions(map, maxValueBytes) with { MaxHistoryBytes = long.MaxValue, HistoryMs = ulong.MaxValue };
+    /// <summary>The same of a keyspace to try things out in. What they did is read from its history, so that keeps all edits.</summary>
+    internal KeyspaceOptions ScratchOptions(ClusterMap map, int maxValueBytes) => KeyspaceOptions(map, maxValueBytes) with
+    {
+        MaxHistoryBytes = long.MaxValue,
+        HistoryMs = ulong.MaxValue,
+        KeepsValuesInHistory = false,
+    };
 
     /// <summary>The flag that makes this node fail on purpose, for all to see; null is none.</summary>
     public string? FailsOnPurpose { get; init; }

@@ -15,6 +15,18 @@ internal sealed class KeyCopies(ScratchRun run, KeyReading reading) : IKeyCopies
     public bool IsGivenUp { get; private set; }
 
     /// <inheritdoc/>
+    public long Cost => run.State.Cost;
+
+    /// <inheritdoc/>
+    public long MemoryBytes => run.State.MemoryBytes;
+
+    /// <summary>Whether they take so much memory that further programs should get new ones.</summary>
+    public bool IsFull => MemoryBytes > 128 << 20;
+
+    /// <inheritdoc/>
+    public ulong Version { get; } = reading.Keys.Aggregate(0UL, static (sum, key) => sum + key.Revision.Value);
+
+    /// <inheritdoc/>
     public void GiveUp() => IsGivenUp = true;
 
     /// <inheritdoc/>

@@ -14,49 +14,46 @@ namespace Holdfast.Runtime.Programs;
 /// Runs programs on keys, at the node or proxy that was asked (docs/adr/0039): reads their keys, runs them on copies, and has what they changed done as one batch, on condition that all
 /// keys still are what was read.
 /// </summary>
-internal sealed partial class ProgramRunner : IReplySink
+internal sealed class ProgramRunner : IReplySink
 {
-    /// <summary>How many that need the same key run one after the other on the same copies, and become one change.</summary>
-    private const int MostTogether = 64;
-
     private const int MostRestMicros = 20_000;
 
     /// <summary>What the keys of one run may take.</summary>
     private const long MostCopiedBytes = 32 << 20;
+
+    /// <summary>How long a program may keep finding new keys before those behind it stop waiting for it.</summary>
+    private const long MaxSearchMicros = 250_000;
 
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
     private readonly Lenders _lenders;
     private readonly ClusterClock _clock;
     private readonly SeededRandom _random;
+    private readonly Incidents _incidents;
     private readonly Func<KeyspaceState> _newScratch;
-    private readonly ArrayBufferWriter<byte> _requests = new();
-    private readonly Dictionary<ulong, Asked> _asked = [];
-
-    // Those under way, by the first key that they need, with those that wait for the same one.
-    private readonly Dictionary<string, Queue<KeyProgram>> _lines = [];
+    private readonly ProgramRequests _requests;
+    private readonly ProgramTurns _turns = new();
+    private readonly ProgramLines _lines = new();
+    private readonly ProgramPace _pace = new();
     private readonly List<ProgramGroup> _groups = [];
-    private ulong _lastNumber;
+
+    // Groups whose next attempt begins, and those that wait for the pace. No group starts another, so no list changes while it is walked.
+    private readonly Queue<ProgramGroup> _scheduled = new();
+    private readonly Queue<ProgramGroup> _postponed = new();
     private ulong _lastGroup;
     private long _nowMicros;
 
-    /// <summary>A runner without programs.</summary>
-    /// <param name="options">What the node was started with.</param>
-    /// <param name="table">Where keys lie.</param>
-    /// <param name="clock">The cluster's time.</param>
-    /// <param name="random">Draws how long a program rests that was disturbed.</param>
-    /// <param name="router">Brings requests to their partitions.</param>
-    /// <param name="newScratch">Makes an empty keyspace to run on.</param>
-    public ProgramRunner(EngineOptions options, RoutingTable table, ClusterClock clock, SeededRandom random, IRequestRouter router, Func<KeyspaceState> newScratch)
+    /// <summary>A runner without programs. <c>newScratch</c> makes an empty keyspace to run them on.</summary>
+    public ProgramRunner(
+        EngineOptions options, RoutingTable table, ClusterClock clock, SeededRandom random, Router router, Func<KeyspaceState> newScratch)
     {
+        _incidents = router.Counts.Incidents;
         (_options, _table, _lenders, _clock, _random, _newScratch) = (options, table, new Lenders(table), clock, random, newScratch);
-        Session = new EngineSession(router, this, isForwarder: false) { IsCounted = false };
+        _requests = new ProgramRequests(new EngineSession(router, this, isForwarder: false) { IsCounted = false }, _lenders);
     }
 
-    private EngineSession Session { get; }
-
     /// <summary>Whether some are under way, so that the next tick matters.</summary>
-    public bool IsBusy => _groups.Count > 0;
+    public bool IsBusy => _groups.Count > 0 || !_pace.HasRoom;
 
     /// <summary>The engine's time.</summary>
     public void SetTime(long nowMicros) => _nowMicros = nowMicros;
@@ -64,19 +61,11 @@ internal sealed partial class ProgramRunner : IReplySink
     /// <summary>Begins one, or lets it wait for those before it that need the same first key.</summary>
     public void Begin(KeyProgram program)
     {
-        if (program.Line.Length > 0 && _lines.TryGetValue(program.Line, out Queue<KeyProgram>? waiting))
+        if (_lines.TryEnter(program))
         {
-            waiting.Enqueue(program);
-            return;
+            Begin([program]);
+            Settle();
         }
-
-        if (program.Line.Length > 0)
-        {
-            _lines.Add(program.Line, new Queue<KeyProgram>());
-        }
-
-        Begin([program]);
-        Send();
     }
 
     /// <inheritdoc/>
@@ -85,52 +74,83 @@ internal sealed partial class ProgramRunner : IReplySink
         while (Reply.TryRead(replies, out Reply reply, out int consumed) == OperationStatus.Done)
         {
             replies = replies[consumed..];
-            if (_asked.Remove(reply.Id, out Asked asked) && asked.Attempt == asked.Group.Attempt)
+            if (_requests.TryClose(reply.Id, out ProgramRequest asked) && Take(asked, reply))
             {
-                Take(asked, reply);
+                Guard(asked.Group, Run);
             }
         }
 
-        Send();
+        Settle();
     }
 
-    /// <summary>Time has passed: those that rest begin again.</summary>
+    /// <summary>Time has passed: groups that rest or were postponed go on, and programs past their deadline are refused.</summary>
     public void Tick()
     {
-        for (int i = _groups.Count - 1; i >= 0; i--)
+        _pace.Tick(_nowMicros);
+        _lines.RefuseOverdue(_options.Self, _nowMicros);
+        for (int left = _postponed.Count; left > 0; left--)
         {
-            ProgramGroup group = _groups[i];
+            Guard(_postponed.Dequeue(), Run);
+        }
+
+        foreach (ProgramGroup group in _groups)
+        {
             if (_nowMicros >= Math.Min(group.NextMicros, group.IsWaiting ? group.DeadlineMicros : long.MaxValue))
             {
-                (group.NextMicros, group.IsWaiting) = (long.MaxValue, false);
-                Read(group);
+                Schedule(group);
             }
         }
 
-        Send();
+        Settle();
     }
 
     private void Begin(List<KeyProgram> programs)
     {
         var group = new ProgramGroup(programs, ++_lastGroup);
         _groups.Add(group);
-        if (!_turns.IsEmpty && IsInTheWay(group, programs.SelectMany(program => program.Keys)))
+        if (!_turns.MustWait(group) || _turns.TryTake(group))
         {
-            TakeTurn(group, programs.SelectMany(program => program.Keys));
+            Schedule(group);
         }
-        else
+    }
+
+    private void Schedule(ProgramGroup group)
+    {
+        (group.NextMicros, group.IsWaiting) = (long.MaxValue, false);
+        _scheduled.Enqueue(group);
+    }
+
+    /// <summary>Starts the scheduled attempts and those that follow from them, then submits their requests.</summary>
+    private void Settle()
+    {
+        while (_scheduled.Count > 0 || _turns.TryWake(_groups, _scheduled))
         {
-            Read(group);
+            Guard(_scheduled.Dequeue(), Read);
+        }
+
+        _requests.Send();
+    }
+
+    // A step works on copies alone and submits nothing, so its failure leaves the replicated state sound.
+    private void Guard(ProgramGroup group, Action<ProgramGroup> step)
+    {
+        try
+        {
+            step(group);
+        }
+        catch (Exception failure) when (_incidents.CanContain(failure))
+        {
+            _incidents.InternalError("a script", failure);
+            Outcome outcome = group.IsCommitting ? Outcome.Unknown : Outcome.NotApplied;
+            Refuse(group, FaultCode.InvalidArgument, outcome, "the script failed because of an internal error; see the server's log"u8);
         }
     }
 
     /// <summary>Reads all keys that the programs are known to need, once it is known what time it is. What the first attempt reads may be old, since it is checked in the end.</summary>
     private void Read(ProgramGroup group)
     {
-        Refuse(group.RemoveOverdue(_nowMicros), FaultCode.Timeout, Outcome.NotApplied, "until its deadline the script found no moment in which its keys could be read and stayed the same"u8);
-        if (group.Programs.Count == 0)
+        if (EndsByDeadline(group))
         {
-            End(group);
             return;
         }
 
@@ -146,44 +166,22 @@ internal sealed partial class ProgramRunner : IReplySink
 
     private void ReadMissing(ProgramGroup group)
     {
-        foreach (ReadKey key in group.Reading.Keys.Where(key => !key.IsAsked))
+        // Each key takes an operation of the batch that commits.
+        if (group.Reading.Keys.Count > Limits.MaxBatchOperations)
         {
-            key.BeginAsking(_lenders.Find(key.Name));
-            if (key.Lender is null)
-            {
-                Ask(group, key, new Request { Operation = Operation.Query, Key = key.Name, Value = KeyContent.Ask(key.Name) });
-            }
-
-            // A lender that may have been behind answers once it has caught up.
-            Ask(group, key, new Request { Operation = Operation.Deadline, Key = key.Name, MaxStalenessMs = key.Lender is not null && group.Attempt > 1 ? 0 : null });
+            Divide(group, $"a script may use at most {Limits.MaxBatchOperations} keys");
+            return;
         }
 
-        if (group.Reading.IsDone)
+        _requests.ReadMissing(group, _nowMicros);
+        if (group.PendingReads == 0)
         {
             Run(group);
         }
     }
 
-    private void Ask(ProgramGroup group, ReadKey? key, Request request)
-    {
-        request.Id = ++_lastNumber;
-        request.TimeoutMs = (uint)Math.Max(1, (group.DeadlineMicros - _nowMicros) / 1_000);
-        request.Flags |= key is not null && group.Attempt == 1 ? RequestFlags.Stale : RequestFlags.None;
-        _asked.Add(request.Id, new Asked(group, group.Attempt, key, request.Operation));
-        request.Write(_requests);
-    }
-
-    private void Send()
-    {
-        while (_requests.WrittenCount > 0)
-        {
-            byte[] requests = _requests.WrittenSpan.ToArray();
-            _requests.ResetWrittenCount();
-            Session.Submit(requests);
-        }
-    }
-
-    private void Take(in Asked asked, in Reply reply)
+    /// <summary>Takes a reply. Returns whether its group has all its keys now.</summary>
+    private bool Take(in ProgramRequest asked, in Reply reply)
     {
         ProgramGroup group = asked.Group;
         if (asked.Key is not { } key)
@@ -201,51 +199,79 @@ internal sealed partial class ProgramRunner : IReplySink
         else
         {
             key.Take(asked.Operation, reply);
-            if (group.Reading.IsDone)
-            {
-                Run(group);
-            }
+            return --group.PendingReads == 0;
         }
+
+        return false;
     }
 
     private void Run(ProgramGroup group)
     {
+        while (!EndsByDeadline(group) && !TryRun(group))
+        {
+            // A program gave up. The others must not see what it did, so they run again on new copies.
+        }
+    }
+
+    private bool TryRun(ProgramGroup group)
+    {
         KeyReading reading = group.Reading;
-        if (!_lenders.TryConfirm(reading))
+        if (!_pace.HasRoom && group.Programs.Any(static program => !program.IsVoid))
+        {
+            _postponed.Enqueue(group);
+        }
+        else if (!_lenders.TryConfirm(reading))
         {
             ReadMissing(group);
-            return;
         }
-
-        if (!reading.IsSound)
+        else if (!reading.IsSound)
         {
             BeginAnew(group);
-            return;
         }
-
-        if (reading.Bytes > MostCopiedBytes)
+        else if (reading.Bytes > MostCopiedBytes)
         {
-            Divide(group);
-            return;
+            Divide(group, "the keys that the script needs have more than 32 MiB");
+        }
+        else
+        {
+            return TryRunOnCopies(group);
         }
 
+        return true;
+    }
+
+    private bool TryRunOnCopies(ProgramGroup group)
+    {
+        KeyReading reading = group.Reading;
         using var run = new ScratchRun(_newScratch(), reading, _table.PartitionBy, _options.Self, _clock);
         var copies = new KeyCopies(run, reading);
-        foreach (KeyProgram program in group.Programs.Where(program => !program.IsVoid))
+        _pace.Add(copies.Cost);
+        for (int i = 0; i < group.Programs.Count; i++)
         {
+            KeyProgram program = group.Programs[i];
+            if (program.IsVoid)
+            {
+                continue;
+            }
+
             program.Program.Run(copies);
+            _pace.Add(program.Program.Cost);
+            if (!_pace.HasRoom || copies.IsFull)
+            {
+                _lines.PutBack(group.RemoveAfter(i));
+            }
+
             if (copies.LacksKey)
             {
+                YieldIfSearching(group, program);
                 ReadMissing(group);
-                return;
+                return true;
             }
 
             if (copies.IsGivenUp)
             {
-                // The others must not see what it did.
                 program.IsVoid = true;
-                Run(group);
-                return;
+                return false;
             }
         }
 
@@ -255,31 +281,41 @@ internal sealed partial class ProgramRunner : IReplySink
         }
         else if (run.DescribeChanges(reading) is { } changes)
         {
-            Request batch = changes.ToRequest(reading.Keys.First().Name, anySlot: true);
-            batch.Flags |= RequestFlags.WithoutRevisions;
-            Ask(group, null, batch);
+            _requests.Commit(group, changes, _nowMicros);
         }
         else
         {
             Refuse(group, FaultCode.ValueTooLarge, Outcome.NotApplied, "the script changes more than one change may"u8);
         }
+
+        return true;
+    }
+
+    /// <summary>A program that keeps finding new keys may never settle, so it goes on alone, and nobody waits for it.</summary>
+    private void YieldIfSearching(ProgramGroup group, KeyProgram program)
+    {
+        if (_nowMicros - (program.FirstMissMicros ??= _nowMicros) >= MaxSearchMicros)
+        {
+            _lines.PutBack(group.Remove(other => !ReferenceEquals(other, program)));
+            LetOthersGo(group);
+        }
     }
 
     /// <summary>The keys take too much: the first program tries without the others, if there are others.</summary>
-    private void Divide(ProgramGroup group)
+    private void Divide(ProgramGroup group, string why)
     {
         if (group.Programs.Count == 1)
         {
-            Refuse(group, FaultCode.ValueTooLarge, Outcome.NotApplied, "the keys that the script needs have more than 32 MiB"u8);
+            Refuse(group, FaultCode.ValueTooLarge, Outcome.NotApplied, Encoding.UTF8.GetBytes(why));
             return;
         }
 
-        KeyProgram first = group.Programs[0];
-        _lines[first.Line] = new Queue<KeyProgram>([.. group.Programs.Skip(1), .. _lines[first.Line]]);
-        group.Attempt++;
-        _groups.Remove(group);
-        LeaveTurn(group);
-        Begin([first]);
+        _lines.PutBack(group.RemoveAfter(0));
+
+        // A new group takes over the line, without the keys that the others needed.
+        group.Line = "";
+        End(group);
+        Begin([group.Programs[0]]);
     }
 
     private void Changed(ProgramGroup group, in Reply reply)
@@ -306,10 +342,9 @@ internal sealed partial class ProgramRunner : IReplySink
     private void BeginAnew(ProgramGroup group)
     {
         group.Attempt++;
-        TakeTurn(group, group.Keys);
-        if (!group.IsWaiting)
+        if (_turns.TryTake(group))
         {
-            Read(group);
+            Schedule(group);
         }
     }
 
@@ -322,54 +357,43 @@ internal sealed partial class ProgramRunner : IReplySink
 
     private void Answer(ProgramGroup group)
     {
-        foreach (KeyProgram program in group.Programs)
-        {
-            program.Session.Reply(new Reply { Id = program.Id, Outcome = Outcome.Done, ServedBy = _options.Self });
-        }
-
+        group.Answer(_options.Self);
         End(group);
     }
 
     private void Refuse(ProgramGroup group, FaultCode fault, Outcome outcome, ReadOnlySpan<byte> why)
     {
-        Refuse(group.Programs, fault, outcome, why);
+        group.Refuse(_options.Self, fault, outcome, Encoding.UTF8.GetString(why));
         End(group);
     }
 
-    private void Refuse(IReadOnlyList<KeyProgram> programs, FaultCode fault, Outcome outcome, ReadOnlySpan<byte> why)
+    /// <summary>Refuses the programs whose deadline has passed. Returns true if that ends the group.</summary>
+    private bool EndsByDeadline(ProgramGroup group)
     {
-        foreach (KeyProgram program in programs)
+        group.Remove(program => program.DeadlineMicros <= _nowMicros).ForEach(program => program.RefuseLate(_options.Self));
+        if (group.Programs.Count == 0)
         {
-            program.Session.Refuse(_options.Self, program.Id, fault, outcome, Encoding.UTF8.GetString(why));
+            End(group);
         }
+
+        return group.Programs.Count == 0;
     }
 
     private void End(ProgramGroup group)
     {
         group.Attempt++;
         _groups.Remove(group);
-        LeaveTurn(group);
-        string line = group.Line;
-        if (line.Length == 0)
-        {
-            return;
-        }
-
-        Queue<KeyProgram> waiting = _lines[line];
-        if (waiting.Count == 0)
-        {
-            _lines.Remove(line);
-            return;
-        }
-
-        var next = new List<KeyProgram>();
-        while (next.Count < MostTogether && waiting.TryDequeue(out KeyProgram? program))
-        {
-            next.Add(program);
-        }
-
-        Begin(next);
+        LetOthersGo(group);
     }
 
-    private readonly record struct Asked(ProgramGroup Group, int Attempt, ReadKey? Key, Operation Operation);
+    private void LetOthersGo(ProgramGroup group)
+    {
+        _turns.Leave(group);
+        List<KeyProgram> next = _lines.Leave(group.Line);
+        group.Line = "";
+        if (next.Count > 0)
+        {
+            Begin(next);
+        }
+    }
 }

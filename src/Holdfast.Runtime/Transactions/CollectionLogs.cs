@@ -5,7 +5,9 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Transactions;
 
-/// <summary>The steps that the collections of a scratch keyspace have taken since a revision, gathered in one pass over its history.</summary>
+/// <summary>
+/// The steps that the collections of a scratch keyspace have taken since a revision, gathered in one pass over its history.
+/// </summary>
 internal sealed class CollectionLogs : IChangeVisitor
 {
     private readonly Dictionary<byte[], KeyLog> _logs = new(BytesComparer.Instance);

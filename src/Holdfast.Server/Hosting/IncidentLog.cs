@@ -13,7 +13,9 @@ internal sealed class IncidentLog(ThrottledLog log) : IIncidentLog
 
     /// <inheritdoc/>
     public void Disconnect(DisconnectReason reason, string client, string? detail) => log.Write(
-        reason.ToString(), Interval, () => $"disconnected the client at {client} ({Incidents.NameOf(reason)}): {detail ?? Explain(reason)}");
+        reason.ToString(),
+        Interval,
+        () => $"disconnected the client at {client} ({Incidents.NameOf(reason)}): {detail ?? Explain(reason)}");
 
     private static string Explain(DisconnectReason reason) => reason switch
     {

@@ -33,7 +33,8 @@ internal sealed class NodeReporter(NodeLog log, Action<Exception> fatal) : INetw
     {
         if (reason is RefusalReason.Silent or RefusalReason.MalformedFrame)
         {
-            _incidents.Disconnect(reason == RefusalReason.Silent ? DisconnectReason.Silent : DisconnectReason.ProtocolError, remote?.ToString());
+            DisconnectReason why = reason == RefusalReason.Silent ? DisconnectReason.Silent : DisconnectReason.ProtocolError;
+            _incidents.Disconnect(why, remote?.ToString());
         }
         else
         {

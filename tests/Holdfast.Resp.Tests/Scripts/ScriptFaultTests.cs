@@ -34,6 +34,12 @@ public sealed class ScriptFaultTests
 
         public bool IsGivenUp => copies.IsGivenUp;
 
+        public long Cost => copies.Cost;
+
+        public long MemoryBytes => copies.MemoryBytes;
+
+        public ulong Version => copies.Version;
+
         public void GiveUp() => copies.GiveUp();
 
         public void CarryOut(ReadOnlySpan<byte> requests, IBufferWriter<byte> replies)

@@ -5,7 +5,7 @@ public sealed class InternalErrorTests
     [Fact]
     public async Task An_unexpected_exception_fails_its_request_and_shows_in_the_metrics()
     {
-        await using RestHost host = await RestHost.StartAsync(new RestOptions { Joining = () => throw new InvalidOperationException("secret") });
+        await using RestHost host = await RestHost.StartAsync(new RestOptions { Joining = () => throw new FormatException("secret") });
         Answer failed = await host.SendAsync("GET", "/v1/cluster");
 
         Assert.Equal(500, failed.Status);

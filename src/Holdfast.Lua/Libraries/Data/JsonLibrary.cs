@@ -12,6 +12,7 @@ internal static class JsonLibrary
         library.Set("decode", call =>
         {
             var text = call.Count == 1 ? call.Text(1) : throw call.ArgumentError(1, "expected 1 argument");
+            call.State.Charge(text.Length);
             call.Push(new JsonReader(call.Thread, settings, text.Bytes).Read());
         });
         library.Set("encode_sparse_array", call =>

@@ -17,7 +17,7 @@ internal static class StructLibrary
     /// <summary>Walks through a format, and knows its byte order and alignment.</summary>
     private ref struct Format(LuaCall call)
     {
-        private readonly ReadOnlySpan<byte> _text = Text(call.Text(1).Bytes);
+        private readonly ReadOnlySpan<byte> _text = Text(call);
         private readonly LuaCall _call = call;
         private int _at;
         private int _alignment = 1;
@@ -28,7 +28,12 @@ internal static class StructLibrary
 
         internal int Size { get; private set; }
 
-        private static ReadOnlySpan<byte> Text(ReadOnlySpan<byte> text) => text.IndexOf((byte)0) is >= 0 and var end ? text[..end] : text;
+        private static ReadOnlySpan<byte> Text(LuaCall call)
+        {
+            ReadOnlySpan<byte> text = call.Text(1).Bytes;
+            call.State.Charge(text.Length);
+            return text.IndexOf((byte)0) is >= 0 and var end ? text[..end] : text;
+        }
 
         /// <summary>Goes to the next option that stands for data.</summary>
         internal bool Next()

@@ -36,7 +36,7 @@ internal sealed class LibraryLoader
             try
             {
                 _register.Open();
-                _lua.Run(script, _register.Offered, choose: null, Limits);
+                _lua.Run(script, _register.Offered, choose: null, Limits with { Meter = new ScriptBudget(clock: null) });
                 return _register.All.Count == 0
                     ? throw new FunctionRefusedException("No functions registered")
                     : new LoadedLibrary(header.Name, text, [.. _register.All.Select(function => new LoadedFunction(
@@ -46,7 +46,7 @@ internal sealed class LibraryLoader
             {
                 throw new FunctionRefusedException($"Error registering functions: {ScriptErrors.TextOf(failure)}");
             }
-            catch (LuaLimitException exceeded)
+            catch (Exception exceeded) when (exceeded is LuaLimitException or ScriptLimitException)
             {
                 throw new FunctionRefusedException($"FUNCTION LOAD timeout: {exceeded.Message}");
             }

@@ -1,0 +1,103 @@
+using Holdfast.Api;
+using Holdfast.Resp.Tests.Fakes;
+
+namespace Holdfast.Resp.Tests.Scripts;
+
+/// <summary>The fake clock stands still, so only counts end these scripts, unless a test says otherwise.</summary>
+public sealed class ScriptLimitTests : IDisposable
+{
+    private const string TooMuchWork = "the script did more work than it may";
+    private const string TooMuchOutput = "the script's result and messages have more than 128 MiB";
+
+    private readonly FakeNode _node = new();
+    private readonly FakeConnection _client;
+
+    public ScriptLimitTests() => _client = _node.Connect();
+
+    public void Dispose() => _client.Dispose();
+
+    [Theory]
+    [InlineData("while true do redis.call('sintercard', 2, KEYS[1], KEYS[1]) end", TooMuchWork)]
+    [InlineData("return string.find(string.rep('a', 1e6), '[' .. string.rep('b', 1e5) .. ']')", TooMuchWork)]
+    [InlineData("local t = {string.rep('a', 1e5)} for i = 1, 60 do t = {t, t} end return t", TooMuchOutput)]
+    [InlineData("local s = string.rep('a', 1e6) while true do redis.pcall('publish', 'c', s) end", TooMuchOutput)]
+    [InlineData("local s = string.rep('a', 1e6) while true do pcall(redis.call, 'hset', 'h', 'f', s) end", "the script's changes")]
+    [InlineData("local s, t = string.rep('a', 1e7), {} for i = 1, 99 do t[i] = s end redis.call('del', unpack(t))", "the script called")]
+    [InlineData("table.insert({}, -2147483648, 1)", "the script took more steps")]
+    public void A_script_that_causes_too_much_ends_without_effect(string script, string error)
+    {
+        _client.Call(["SADD", "set", .. Enumerable.Range(0, 10_000).Select(i => $"{i}")]);
+        string reply = _client.Call("EVAL", "redis.call('set', 'mark', 1) " + script, "3", "set", "mark", "h");
+
+        Assert.StartsWith("-ERR " + error, reply, StringComparison.Ordinal);
+        Assert.Equal(":0\r\n", _client.Call("EVAL", "return redis.call('exists', 'mark', 'h')", "0"));
+        Assert.DoesNotContain(_node.Gate.Log, request => request.StartsWith("Publish", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Old_values_of_a_string_take_no_memory()
+    {
+        _client.Call("SETBIT", "bloom", "32000000", "1");
+        const string Script = "for i = 1, 100 do redis.call('setbit', KEYS[1], i * 31991, 1) end return redis.call('bitcount', KEYS[1])";
+        Assert.Equal(":101\r\n", _client.Call("EVAL", Script, "1", "bloom"));
+    }
+
+    [Fact]
+    public void Cheap_commands_on_a_large_collection_cost_little()
+    {
+        _client.Call(["SADD", "set", .. Enumerable.Range(0, 50_000).Select(i => $"{i}")]);
+        const string Script = "local n = 0 for i = 1, 100000 do n = n + redis.call('sismember', KEYS[1], i) end return n";
+        Assert.Equal(":49999\r\n", _client.Call("EVAL", Script, "1", "set"));
+    }
+
+    [Fact]
+    public void The_scripts_of_a_transaction_share_their_limits()
+    {
+        const string Script = "local s = string.rep('a', 1e6) for i = 1, 100 do redis.call('publish', 'c', s) end";
+        _client.Call("MULTI");
+        _client.Call("EVAL", Script, "0");
+        _client.Call("EVAL", Script, "0");
+        Assert.StartsWith("-ERR " + TooMuchOutput, _client.Call("EXEC"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Work_that_is_not_counted_is_ended_by_its_CPU_time()
+    {
+        _node.Clock.MsPerLook = 100;
+        string reply = _client.Call("EVAL", "for i = 1, 1000 do pcall(type, i) end", "0");
+        Assert.StartsWith("-ERR the script took more than 2 seconds of CPU time", reply, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("table.concat(redis.call('time'), '.')")]
+    [InlineData("math.random(1e9)")]
+    [InlineData("redis.call('srandmember', KEYS[1])")]
+    public void A_script_that_runs_again_names_the_same_key(string name)
+    {
+        _client.Call(["SADD", "set", .. Enumerable.Range(0, 10_000).Select(i => $"{i}")]);
+        int runs = 0;
+        _node.Gate.ChangeProgram = program => new Observed(program, () => _node.Clock.UnixTimeMicroseconds += ++runs);
+        string key = _client.Call("EVAL", $"local key = 'k' .. {name} redis.call('set', key, 1) return key", "1", "set").Split("\r\n")[1];
+
+        Assert.Equal(2, runs);
+        Assert.Equal("$1\r\n1\r\n", _client.Call("GET", key));
+    }
+
+    [Fact]
+    public void A_script_that_runs_again_on_further_data_gets_a_newer_time()
+    {
+        _client.Call("SET", "undeclared", "1");
+        _node.Gate.ChangeProgram = program => new Observed(program, () => _node.Clock.UnixTimeMicroseconds++);
+        string reply = _client.Call("EVAL", "local now = redis.call('time') redis.call('get', 'undeclared') return tonumber(now[2])", "0");
+        Assert.Equal($":{_node.Clock.UnixTimeMicroseconds % 1_000_000}\r\n", reply);
+    }
+
+    private sealed class Observed(IKeyProgram program, Action beforeRun) : IKeyProgram
+    {
+        public void Run(IKeyCopies copies)
+        {
+            beforeRun();
+            program.Run(copies);
+        }
+    }
+}
