@@ -67,14 +67,19 @@ internal sealed class Trial : IAsyncDisposable
         await using ClientLease watching = _host.Connect(_testbed.Clients);
         var watch = new WatchRecorder(watching.Client, _names, partitions, _random.Fork());
         await using var reader = new NativeStore(_testbed.Clients, _names);
-        var judge = new Judge(reader, watch, _host.Clock);
+        await using var pipelineReader = new PipelineStore(_testbed.Clients, _names);
+        var pipelines = new PipelineJudge(pipelineReader, _host.Clock);
+        var judge = new Judge(reader, pipelines, watch, _host.Clock);
         using var watches = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task watched = watch.RunAsync(watches.Token);
         try
         {
             await watch.Begun.WaitAsync(Patience, _host.Clock, cancellationToken);
             Finding? found = await WorkAsync(judge, watch, cancellationToken) ?? await JudgeRestAsync(judge, cancellationToken);
-            return new TrialResult(found, _names, _tally, judge.Keys, judge.Undecided, watch.Changes, _seen);
+            return new TrialResult(found, _names, _tally, judge.Keys, judge.Undecided, watch.Changes, _seen)
+            {
+                Pipelined = pipelines.Commands,
+            };
         }
         catch (TimeoutException)
         {
@@ -108,10 +113,10 @@ internal sealed class Trial : IAsyncDisposable
     private async Task<Finding?> WorkAsync(Judge judge, WatchRecorder watch, CancellationToken cancellationToken)
     {
         using var abort = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        TestClient[] all = [.. _crowd.Make()];
+        ITestClient[] all = [.. _crowd.Make()];
         Task clients = Task.WhenAll(all.Select(client => client.RunAsync(() => _rounds.Now, _over.Token, abort.Token)));
         Task<Finding?> judging = JudgePastAsync(judge, watch, abort.Token);
-        _timeline.Note($"{Crowd.Workers} clients write and read");
+        _timeline.Note($"{Crowd.Workers + _crowd.Pipeliners} clients write and read");
         try
         {
             Finding? found = await LetFailAsync(judging, cancellationToken);
@@ -130,7 +135,7 @@ internal sealed class Trial : IAsyncDisposable
         {
             await abort.CancelAsync();
             await Task.WhenAll(clients, judging).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            foreach (TestClient client in all)
+            foreach (ITestClient client in all)
             {
                 await client.DisposeAsync();
             }

@@ -19,12 +19,19 @@ internal sealed record TrialResult(Finding? Found, KeyNames Keys, Tally Clients,
     /// <summary>A cluster that answers less has not been tried.</summary>
     public const int LeastAnswers = 200;
 
+    /// <summary>How many commands of pipelines were checked for their order.</summary>
+    public int Pipelined { get; init; }
+
     /// <summary>Writes down all that was done in the round that shows the broken rule.</summary>
     public void Keep(string folder)
     {
         if (Found is { History.Count: > 0 } found)
         {
             File.WriteAllLines(Path.Combine(folder, "history.txt"), found.History.OrderBy(operation => operation.Invoked).Select(operation => operation.ToString()));
+        }
+        else if (Found is { Pipelined: { Count: > 0 } commands })
+        {
+            File.WriteAllLines(Path.Combine(folder, "history.txt"), commands.Select(command => command.ToString()));
         }
     }
 
@@ -43,6 +50,7 @@ internal sealed record TrialResult(Finding? Found, KeyNames Keys, Tally Clients,
 
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"longest wait  {Clients.LongestWait.TotalSeconds:0.0} s without an answer to any client"));
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"judged        {Judged:N0} keys, and {Changes:N0} changes that a watch was told{(Undecided == 0 ? "" : $"; {Undecided} keys could not be judged, since too many of their writes are of unknown outcome")}"));
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"pipelines     {Pipelined:N0} commands checked for the order sent"));
         output.WriteLine($"not tested    {string.Join(", ", LocalFaults.Names.Except(Faults).Append("clocks that jump, damaged disks, nodes that join or leave"))}");
         output.WriteLine("              keys with a time to live, and clients that wait for elements");
         output.WriteLine();

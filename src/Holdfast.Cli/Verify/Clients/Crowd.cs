@@ -24,16 +24,33 @@ internal sealed class Crowd(CliHost host, HoldfastClientOptions options, KeyName
     /// Clients that go to other nodes when theirs fails, and for each node one that stays with it and reads, whatever happens: a node that was cut off or stood still
     /// must not tell it what was true before. That these get no answers is no wonder, and doesn't count.
     /// </summary>
-    public IEnumerable<TestClient> Make() => Enumerable.Range(0, Workers).Select(Worker).Concat(options.Endpoints.Select(Reader));
+    public IEnumerable<ITestClient> Make() =>
+    [
+        .. Enumerable.Range(0, Workers).Select(Worker),
+        .. options.Endpoints.Select(Reader),
+        .. Enumerable.Range(0, Pipeliners).Select(Pipeliner),
+    ];
+
+    /// <summary>How many further clients send pipelines.</summary>
+    public int Pipeliners => CanUseRedis ? 4 : 0;
+
+    // The Redis protocol logs in by name.
+    private bool CanUseRedis => options is not { Secret: not null, User: null };
+
+    private HoldfastClientOptions OptionsOf(int number)
+    {
+        int first = number % options.Endpoints.Count;
+        return options with { Endpoints = [.. options.Endpoints.Skip(first), .. options.Endpoints.Take(first)] };
+    }
+
+    private PipelineClient Pipeliner(int number) => new(number, new PipelineStore(OptionsOf(number), names), random.Fork());
 
     private TestClient Worker(int number)
     {
-        int first = number % options.Endpoints.Count;
-        HoldfastClientOptions own = options with { Endpoints = [.. options.Endpoints.Skip(first), .. options.Endpoints.Take(first)] };
+        HoldfastClientOptions own = OptionsOf(number);
         ClientKind kind = (number % 4) switch
         {
-            // The Redis protocol logs in by name.
-            2 when options is not { Secret: not null, User: null } => ClientKind.Redis,
+            2 when CanUseRedis => ClientKind.Redis,
             3 => ClientKind.Collections,
             _ => ClientKind.Strings,
         };

@@ -10,12 +10,12 @@ namespace Holdfast.Cli.Verify.Clients;
 /// <param name="store">What it does it with.</param>
 /// <param name="tally">Where its operations count; null is nowhere.</param>
 /// <param name="random">What is drawn from.</param>
-internal sealed class TestClient(int number, ClientKind kind, IStore store, Tally? tally, SeededRandom random) : IAsyncDisposable
+internal sealed class TestClient(int number, ClientKind kind, IStore store, Tally? tally, SeededRandom random) : ITestClient
 {
     private const int ShortPauseMs = 8;
     private const int LongPauseMs = 60;
 
-    /// <summary>Works until it is told to stop; the last operation is finished.</summary>
+    /// <inheritdoc/>
     public async Task RunAsync(Func<Round> roundOfNow, CancellationToken stop, CancellationToken cancellationToken)
     {
         Round? round = null;

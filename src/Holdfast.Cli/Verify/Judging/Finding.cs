@@ -17,6 +17,9 @@ internal sealed record Finding(int? Round, string Rule, string Broken)
     /// <summary>All that was done in the round.</summary>
     public IReadOnlyList<ClientOperation> History { get; init; } = [];
 
+    /// <summary>The commands of its pipelines.</summary>
+    public IReadOnlyList<PipelineCommand> Pipelined { get; init; } = [];
+
     /// <summary>What that means to users.</summary>
     public string Meaning => Rule switch
     {
@@ -27,6 +30,7 @@ internal sealed record Finding(int? Round, string Rule, string Broken)
         nameof(SerialOrder) => "operations on several keys have no common order",
         nameof(WatchCompleteness) => "a watch missed a change, or was told what never was",
         nameof(TransactionNames) => "a watch was told wrongly which changes belong together",
+        nameof(PipelineOrder) => "a connection's commands did not take effect once each, in the order sent",
         Liveness => "the cluster does not work, though nothing is wrong any more",
         EqualReplicas => "replicas hold different data",
         _ => "no order explains what clients were told of a key",

@@ -4,7 +4,7 @@ using Holdfast.Verify;
 namespace Holdfast.Cli.Verify.Judging;
 
 /// <summary>Reads what a round left, and checks all that its clients were told.</summary>
-internal sealed class Judge(IStore reader, WatchRecorder watch, TimeProvider clock)
+internal sealed class Judge(IStore reader, PipelineJudge pipelines, WatchRecorder watch, TimeProvider clock)
 {
     private const int Reader = 999;
 
@@ -40,7 +40,8 @@ internal sealed class Judge(IStore reader, WatchRecorder watch, TimeProvider clo
         return (FirstBroken(ofStrings, []) is { } broken ? new Finding(round.Number, broken.Rule, broken.Broken) { History = all } : null)
             ?? FindWithoutOrder(round.Number, all, LinearizabilityChecker.Check(all.Where(operation => SharedKeys.IsRegister(operation.Key)).TakenApart(), SearchLimit))
             ?? FindWithoutOrder(round.Number, all, LinearizabilityChecker.CheckCollections(all.Where(operation => CollectionKeys.Has(operation.Key))))
-            ?? await FindUntoldAsync(round.Number, ofStrings, patience, cancellationToken);
+            ?? await FindUntoldAsync(round.Number, ofStrings, patience, cancellationToken)
+            ?? await pipelines.FindAsync(round, patience, cancellationToken);
     }
 
     private Finding? FindWithoutOrder(int round, ClientOperation[] history, LinearizabilityResult order)

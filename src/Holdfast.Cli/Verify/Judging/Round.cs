@@ -14,6 +14,7 @@ internal sealed class Round(int number, TimeProvider clock, long began)
 {
     private readonly Lock _lock = new();
     private readonly History _history = new();
+    private readonly List<PipelineCommand> _pipelined = [];
     private int _underWay;
 
     public int Number => number;
@@ -66,6 +67,34 @@ internal sealed class Round(int number, TimeProvider clock, long began)
             _underWay--;
             long now = NowMicros;
             _history.Add(told.Outcome == OperationOutcome.Unknown ? told : told with { Completed = _history.NextMoment(now), CompletedAt = now });
+        }
+    }
+
+    /// <summary>A pipeline is in flight.</summary>
+    public void BeginPipeline()
+    {
+        lock (_lock)
+        {
+            _underWay++;
+        }
+    }
+
+    /// <summary>Ends a pipeline with its outcomes.</summary>
+    public void EndPipeline(IEnumerable<PipelineCommand> pipeline)
+    {
+        lock (_lock)
+        {
+            _underWay--;
+            _pipelined.AddRange(pipeline);
+        }
+    }
+
+    /// <summary>The commands of all pipelines that have ended, each client's in the order sent.</summary>
+    public PipelineCommand[] Pipelined()
+    {
+        lock (_lock)
+        {
+            return [.. _pipelined];
         }
     }
 

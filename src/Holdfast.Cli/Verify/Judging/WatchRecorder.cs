@@ -82,7 +82,8 @@ internal sealed class WatchRecorder(IHoldfastClient client, KeyNames names, int 
             {
                 _gaps[partition]++;
             }
-            else if (told.Kind != WatchEventKind.Progress && names.Find(told.Key.Span) is var (round, key) && !_forgotten.Contains(round) && !(_isBehind && told.Revision.Value <= _told[partition]))
+            else if (told.Kind != WatchEventKind.Progress && names.Find(told.Key.Span) is var (round, key) && IsRecorded(round, key)
+                && !(_isBehind && told.Revision.Value <= _told[partition]))
             {
                 Changes++;
                 ChangesOf(round)[partition].Add(new WatchedChange(
@@ -97,6 +98,10 @@ internal sealed class WatchRecorder(IHoldfastClient client, KeyNames names, int 
 
         _begun.TrySetResult();
     }
+
+    // The keys of pipelines have a check of their own.
+    private bool IsRecorded(int round, string key) =>
+        !_forgotten.Contains(round) && !key.StartsWith(PipelineWorkload.KeyPrefix, StringComparison.Ordinal);
 
     private List<WatchedChange>[] ChangesOf(int round)
     {
