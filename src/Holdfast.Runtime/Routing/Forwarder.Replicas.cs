@@ -8,6 +8,9 @@ namespace Holdfast.Runtime.Routing;
 /// <content>Reads that any replica may answer: those of the nodes that are up take turns.</content>
 internal sealed partial class Forwarder
 {
+    /// <summary>A node that is up may still drop a request, as one does that is being taken back after it lost its disk.</summary>
+    private const long ReplicaTimeoutMicros = 1_000_000;
+
     private uint _turn;
     private int _spreadCount;
 
@@ -26,7 +29,7 @@ internal sealed partial class Forwarder
         return false;
     }
 
-    /// <summary>What a node that fell silent was asked, the leader is.</summary>
+    /// <summary>Sends the leader the reads that a replica has not answered in time, or whose node has gone silent.</summary>
     private void ReturnFromSilent()
     {
         if (_spreadCount == 0)
@@ -34,7 +37,8 @@ internal sealed partial class Forwarder
             return;
         }
 
-        TakeInFlight(forwarded => forwarded.Kind == ForwardKind.Spread && !peers.IsUp(forwarded.To));
+        TakeInFlight(forwarded => forwarded.Kind == ForwardKind.Spread
+            && (!peers.IsUp(forwarded.To) || _nowMicros - forwarded.SentMicros >= ReplicaTimeoutMicros));
         foreach (Forwarded forwarded in _taken)
         {
             Return(forwarded, atOnce: false);

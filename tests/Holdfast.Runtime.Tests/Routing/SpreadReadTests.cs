@@ -52,6 +52,19 @@ public sealed class SpreadReadTests : IDisposable
     }
 
     [Fact]
+    public void A_read_that_a_running_replica_drops_is_answered_by_the_leader()
+    {
+        IRequestSession session = _cluster[_outside].Engine.Open(_sink);
+        session.Submit(Fakes.Requests.Put(++_id, Key, "value"));
+        _cluster.Until(() => _sink.Find(_id) is not null);
+        uint leader = _cluster.LeaderOf(0)!.Value;
+        uint dropping = Read(session, 0, RequestFlags.None).First(node => node != leader);
+        _cluster.Network.Loses = (from, lane, frame) =>
+            from == _cluster[dropping] && lane == TransportLane.Requests && frame.AsSpan().IndexOf("value"u8) >= 0;
+        Assert.DoesNotContain(dropping, Read(session, 0, RequestFlags.None));
+    }
+
+    [Fact]
     public void A_read_is_not_refused_because_a_replica_lost_its_disk_and_starts_anew()
     {
         IRequestSession session = _cluster[_outside].Engine.Open(_sink);
