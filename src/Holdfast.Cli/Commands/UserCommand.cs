@@ -38,10 +38,10 @@ internal abstract class UserCommand(CliHost host, string name, string descriptio
             return;
         }
 
-        string name = call.Flags.GetValue(User)!;
+        string changed = call.Flags.GetValue(User)!;
         DateTimeOffset now = call.Host.Clock.GetUtcNow();
         IReadOnlyList<UserInfo> before = await users.ListAsync(cancellationToken);
-        IEnumerable<UserInfo> after = before.Select(user => user.Name == name ? change(user) : user).OfType<UserInfo>();
+        IEnumerable<UserInfo> after = before.Select(user => user.Name == changed ? change(user) : user).OfType<UserInfo>();
         if (before.Any(user => user.CanAdminister(now)) && !after.Any(user => user.CanAdminister(now)))
         {
             ConfirmLockout(call);

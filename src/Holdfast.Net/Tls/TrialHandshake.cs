@@ -19,7 +19,9 @@ internal static class TrialHandshake
         var toClient = new Pipe(Inline);
         Task<string?> accepted = RunAsync(toServer, toClient, ssl => ssl.AuthenticateAsServerAsync(server));
         Task<string?> connected = RunAsync(toClient, toServer, ssl => ssl.AuthenticateAsClientAsync(client));
+#pragma warning disable VSTHRD002 // both sides run inline on this thread, so nothing waits
         return accepted.GetAwaiter().GetResult() ?? connected.GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
     }
 
     private static async Task<string?> RunAsync(Pipe input, Pipe output, Func<SslStream, Task> authenticate)

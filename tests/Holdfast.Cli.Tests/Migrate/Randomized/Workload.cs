@@ -121,7 +121,7 @@ internal sealed partial class Workload(SeededRandom random, bool expiresFields)
 
     private static string[] Lines(string text) => text.Split([';', '\n'], StringSplitOptions.TrimEntries);
 
-    [GeneratedRegex("<([^<>]*)>", RegexOptions.NonBacktracking)]
+    [GeneratedRegex("<(?<choices>[^<>]*)>", RegexOptions.NonBacktracking)]
     private static partial Regex Alternatives();
 
     private string Pick(params string[] choices) => choices[random.Next(choices.Length)];
@@ -131,7 +131,7 @@ internal sealed partial class Workload(SeededRandom random, bool expiresFields)
     private async Task<RedisWord[]> CommandAsync(RedisLink link)
     {
         string template = Pick(random.Chance(0.006) ? Rare : random.Chance(0.3) ? OfStreams : Common);
-        string text = Alternatives().Replace(template, match => Pick(match.Groups[1].Value.Split('|')))
+        string text = Alternatives().Replace(template, match => Pick(match.Groups["choices"].Value.Split('|')))
             .Replace("$ttl", Pick("PX $ms", "EX 5000", "PXAT 1", "EXAT 4102444800", "PXAT 9223372036854775807"), StringComparison.Ordinal);
         _type = Pick("$s", "$l", "$h", "$t", "$z", "$x", "$p");
         List<RedisWord> words = [];
