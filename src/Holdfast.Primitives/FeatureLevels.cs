@@ -41,4 +41,9 @@ public static class FeatureLevels
 
     /// <summary>The first level that a data directory with the logs of several engines is prepared for.</summary>
     public const uint Engines = 11;
+
+    /// <summary>
+    /// The first level at which the home partition of a transaction may prepare, as pops and moves across partitions need.
+    /// </summary>
+    public const uint PreparedHome = 12;
 }

@@ -87,6 +87,9 @@ public sealed record PlantedBugs
     /// <summary>Who was to take an element and did not come keeps it from all others who wait.</summary>
     public bool KeepsTurns { get; init; }
 
+    /// <summary>A move across partitions commits the steps that it guessed, although their results call for other ones.</summary>
+    public bool CommitsGuessedMoves { get; init; }
+
     /// <summary>A lock is released whatever its token is.</summary>
     public bool ReleasesLocksOfOthers { get; init; }
 

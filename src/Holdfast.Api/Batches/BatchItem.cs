@@ -65,7 +65,7 @@ public ref struct BatchItem
     }
 
     /// <summary>Reads the first item and moves on behind it. False at the end, and when what is there is no item of this version.</summary>
-    public static bool TryRead(ref ReadOnlySpan<byte> items, out BatchItem item)
+    public static bool TryRead(scoped ref ReadOnlySpan<byte> items, out BatchItem item)
     {
         item = default;
         if (items.Length < HeaderBytes || items[0] != FormatVersion)

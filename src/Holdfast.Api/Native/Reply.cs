@@ -147,7 +147,7 @@ public enum ReplyFlags : byte
     /// <summary>The write created the key.</summary>
     Created = 1 << 1,
 
-    /// <summary>There is more to list, scan or clear.</summary>
+    /// <summary>There is more to list, scan or clear. For a wait: the key has more elements than waiting clients.</summary>
     More = 1 << 2,
 
     /// <summary>Changes that were asked for are not kept any more.</summary>

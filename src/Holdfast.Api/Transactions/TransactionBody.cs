@@ -96,7 +96,7 @@ public ref struct TransactionBody
         body.Participants = reader.Bytes((ulong)reader.UInt16() * sizeof(uint));
         body.Answer = reader.Bytes32();
         body.Operations = reader.Bytes((uint)reader.Remaining);
-        return !reader.Failed && body.Flags <= TransactionFlags.All && body.Database < KeyDatabase.Count && body.EndMs != 0;
+        return !reader.Failed && body.Database < KeyDatabase.Count && body.EndMs != 0;
     }
 }
 
@@ -131,6 +131,8 @@ public enum TransactionFlags : byte
     /// <summary>Only the keys of one numbered database are deleted.</summary>
     OfDatabase = 64,
 
-    /// <summary>All of them.</summary>
-    All = Commits | Fails | Sequential | Computed | Cuts | Flushes | OfDatabase,
+    /// <summary>
+    /// Of a decision: the home partition has prepared like the others, and applies those operations. The decision has none.
+    /// </summary>
+    HomePrepared = 128,
 }

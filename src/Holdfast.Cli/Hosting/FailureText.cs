@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Primitives;
@@ -31,7 +32,9 @@ internal static class FailureText
             ? "the key is absent; nothing was changed"
             : $"the key has revision {failure.Fault.Revision}; nothing was changed",
         { Code: FaultCode.InvalidKey or FaultCode.KeyTooLarge } => $"keys are 1 to {Limits.MaxKeyBytes} bytes",
-        { Code: FaultCode.ValueTooLarge } => "see the nodes' --max-value-bytes",
+        { Code: FaultCode.ValueTooLarge } when LimitErrors.IsAboutString(Encoding.UTF8.GetBytes(failure.Fault.Detail)) =>
+            "see the nodes' --max-value-bytes",
+        { Code: FaultCode.ValueTooLarge } => "split it into smaller requests",
         { Code: FaultCode.NotAnInteger or FaultCode.Overflow } => "nothing was changed",
         { Code: FaultCode.CrossSlot } => "give the keys a common {tag}",
         { Code: FaultCode.NoLeader } => $"a majority of the partition's nodes must be up: see '{ProgramName.Typed} status'",

@@ -88,7 +88,7 @@ internal sealed class Caller(HoldfastClientOptions options) : IAsyncDisposable
         {
             { Key.Length: > Limits.MaxKeyBytes } => (FaultCode.KeyTooLarge, $"the key has {call.Key.Length} bytes"),
             { Key.Length: 0 } when call.Operation.HasKey() => (FaultCode.InvalidKey, "the key is empty"),
-            { Value.Length: > MaxValueBytes } => (FaultCode.ValueTooLarge, $"the value has {call.Value.Length} bytes"),
+            { Value.Length: > MaxValueBytes } => (FaultCode.ValueTooLarge, LimitErrors.StringTooLong(call.Value.Length, MaxValueBytes)),
             _ => (FaultCode.None, string.Empty),
         };
         if (code != FaultCode.None)

@@ -112,7 +112,11 @@ public sealed partial class KeyspaceState
     private void Decide(in Command command, ref ApplyResult result, IBufferWriter<byte>? output)
     {
         TransactionBody body = BodyOf(command);
-        if (_sessions.TryFind(body.Id, out _) || IsOutOfTime(body.EndMs) || IsLocked(body))
+        bool isKnown = _sessions.TryFind(body.Id, out TransactionNote note);
+        bool isOpen = body.Is(TransactionFlags.HomePrepared)
+            ? (isKnown ? note.Kind == TransactionNoteKind.Intent : body.Is(TransactionFlags.Fails))
+            : !isKnown;
+        if (!isOpen || IsOutOfTime(body.EndMs) || IsLocked(body))
         {
             result.Status = ApplyStatus.TransactionOver;
             return;
@@ -120,16 +124,15 @@ public sealed partial class KeyspaceState
 
         if (!body.Is(TransactionFlags.Fails))
         {
-            KeepMoment(body);
-            if (body.Is(TransactionFlags.Flushes))
+            if (body.Is(TransactionFlags.HomePrepared))
             {
-                // What is gone can't be put back, so whether all can be done has to be known before.
-                Run(body, TimeMs, BatchUse.Trial, ref result, output: null);
+                // The decision's answer holds the results already.
+                Unlock(body.Id);
+                RunPrepared(note, ref result, output: null);
             }
-
-            if (result.Status == ApplyStatus.Applied)
+            else
             {
-                Run(body, TimeMs, command.Origin.IsNone ? BatchUse.Plain : BatchUse.Kept, ref result, output);
+                RunAtHome(body, command.Origin.IsNone ? BatchUse.Plain : BatchUse.Kept, ref result, output);
             }
 
             if (result.Status != ApplyStatus.Applied)
@@ -146,6 +149,27 @@ public sealed partial class KeyspaceState
         ResetStep();
         _step.Write(body.Answer);
         result.Payload = _step.WrittenSpan;
+    }
+
+    private void RunAtHome(scoped TransactionBody body, BatchUse use, ref ApplyResult result, IBufferWriter<byte>? output)
+    {
+        KeepMoment(body);
+        if (body.Is(TransactionFlags.Flushes))
+        {
+            // A flush can't be undone, so a trial must show first that all operations succeed.
+            Run(body, TimeMs, BatchUse.Trial, ref result, output: null);
+        }
+
+        if (result.Status == ApplyStatus.Applied)
+        {
+            Run(body, TimeMs, use, ref result, output);
+        }
+    }
+
+    private void RunPrepared(scoped TransactionNote intent, ref ApplyResult result, IBufferWriter<byte>? output)
+    {
+        Run(intent.Body, intent.TimeMs, BatchUse.Plain, ref result, output);
+        Invariant.Require(result.Status == ApplyStatus.Applied, "what was prepared can be done");
     }
 
     // Carries out what was prepared, as it was then, or drops it. What comes for a transaction that is over, or was never prepared, does nothing.
@@ -168,8 +192,7 @@ public sealed partial class KeyspaceState
             Unlock(body.Id);
             if (body.Is(TransactionFlags.Commits))
             {
-                Run(note.Body, note.TimeMs, BatchUse.Plain, ref result, output);
-                Invariant.Require(result.Status == ApplyStatus.Applied, "what was prepared can be done");
+                RunPrepared(note, ref result, output);
                 result.Found = true;
                 if (_options.Bugs.FinishesAgain)
                 {
@@ -236,6 +259,8 @@ public sealed partial class KeyspaceState
     // A late copy of a step finds the mark until the transaction's end, and later is refused for being late.
     private void MarkOver(in TransactionBody body)
     {
+        // A home partition that has prepared still holds its locks.
+        Unlock(body.Id);
         bool isKnown = _sessions.TryFind(body.Id, out _);
         if (isKnown || body.EndMs > TimeMs)
         {

@@ -149,6 +149,33 @@ public sealed class NameLocks
         return oldest;
     }
 
+    /// <summary>
+    /// Whether a holder older than an age conflicts with reading or writing a name. Stops at the first one, unlike OldestInTheWay.
+    /// </summary>
+    public bool HasOlderConflict(ReadOnlySpan<byte> name, bool writes, TransactionAge age)
+    {
+        if (_byName.TryGetValue(name, out List<Claim>? claims))
+        {
+            foreach (Claim claim in claims)
+            {
+                if ((writes || claim.IsWritten) && claim.Age < age)
+                {
+                    return true;
+                }
+            }
+        }
+
+        foreach ((byte[] start, byte[] end, Claim claim) in _ranges)
+        {
+            if ((writes || claim.IsWritten) && claim.Age < age && IsWithin(name, start, end))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     private static bool IsWithin(ReadOnlySpan<byte> name, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
         name.SequenceCompareTo(start) >= 0 && (end.IsEmpty || name.SequenceCompareTo(end) < 0);
 

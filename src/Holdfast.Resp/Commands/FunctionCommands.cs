@@ -40,7 +40,7 @@ internal static class FunctionCommands
         CommandSpec spec = CommandTable.Find(command)!;
         if (command.Count > CallBody.MaxArguments)
         {
-            session.Refuse("ERR too many arguments");
+            session.Refuse($"ERR too many arguments: the limit is {CallBody.MaxArguments}");
             return;
         }
 

@@ -14,16 +14,31 @@ namespace Holdfast.Resp.Pending;
 /// <param name="WaitsFor">How many of the keys, from the first, it waits for.</param>
 internal sealed record AwaitedPop(ReplyShape Shape, KeyType Type, CallArguments Call, int WaitsFor);
 
-/// <summary>The reply to a command that takes elements and waits while there are none. It takes them with a write like any other.</summary>
+/// <summary>
+/// The reply to a command that takes elements and waits while there are none. It takes them with an ordinary write. While a connection
+/// drains a backlog, that write is its only request. Otherwise it queues first, which keeps blocked clients in order and writes no log.
+/// </summary>
 internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User user) : WaitingReply([.. pop.Call.Keys.Take(pop.WaitsFor).Distinct(BytesComparer.Instance)], user)
 {
     private HeldReply _result;
+    private long _timeoutMs;
+    private bool _isOfFirstKey;
+
+    private bool IsBatch => isOverPartitions && !_isOfFirstKey;
 
     /// <summary>Begins to wait, for so many ms; 0 stands for any time.</summary>
     public void Start(RespSession session, long milliseconds)
     {
+        _timeoutMs = milliseconds;
         Arrive(session, milliseconds);
-        Await(session);
+        if (session.HasBacklog)
+        {
+            Pop(session, fromAllKeys: false);
+        }
+        else
+        {
+            Await(session);
+        }
     }
 
     /// <inheritdoc/>
@@ -50,10 +65,14 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
     protected override ElementWait WaitAt(int key) => new() { Type = pop.Type };
 
     /// <inheritdoc/>
-    protected override void UseTurn(RespSession session, int key)
+    protected override void UseTurn(RespSession session, int key) => Pop(session, fromAllKeys: key > 0);
+
+    // A pop that finds elements in its first key doesn't depend on the others, so it needs no transaction.
+    private void Pop(RespSession session, bool fromAllKeys)
     {
-        Request call = pop.Call.ToRequest();
-        if (isOverPartitions)
+        _isOfFirstKey = isOverPartitions && !fromAllKeys && pop.Call.Function != Function.LMove;
+        Request call = (_isOfFirstKey ? pop.Call with { Keys = [pop.Call.Keys[0]] } : pop.Call).ToRequest();
+        if (IsBatch)
         {
             BatchBuilder batch = new();
             batch.Add(call);
@@ -66,9 +85,12 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
     }
 
     /// <inheritdoc/>
+    protected override void OnBacklog(RespSession session, int key) => session.HasBacklog |= key == 0;
+
+    /// <inheritdoc/>
     protected override void TakeOwn(RespSession session, int part, in Reply reply)
     {
-        if (reply.Fault != FaultCode.None || !isOverPartitions)
+        if (reply.Fault != FaultCode.None || !IsBatch)
         {
             TakeResult(session, reply);
             return;
@@ -87,12 +109,30 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
         }
         else if (new ResultReader(reply.Payload).TryRead(out ResultNode node) && node.Kind is ResultKind.Null or ResultKind.NullArray)
         {
-            Await(session);
+            Retry(session);
         }
         else
         {
             _result = session.Hold(reply.Payload);
             Leave(session);
         }
+    }
+
+    // The pop found nothing. If it tried only the first key, it must not time out before the other keys are checked.
+    private void Retry(RespSession session)
+    {
+        session.HasBacklog = false;
+        if (HasWaited && _isOfFirstKey)
+        {
+            Pop(session, fromAllKeys: true);
+            return;
+        }
+
+        if (!HasWaited)
+        {
+            Arrive(session, _timeoutMs);
+        }
+
+        Await(session);
     }
 }

@@ -31,6 +31,11 @@ internal static class FaultText
             return detail.ToArray();
         }
 
+        if (fault == FaultCode.ValueTooLarge && !LimitErrors.IsAboutString(detail))
+        {
+            return [.. "ERR "u8, .. detail];
+        }
+
         string text = isWrite && outcome == Outcome.Unknown ? "UNKNOWN outcome unknown: " : fault.Row().RedisText ?? $"ERR {fault.Name()} not-applied: ";
         return text.EndsWith(' ') ? [.. Encoding.UTF8.GetBytes(text), .. detail] : Encoding.UTF8.GetBytes(text);
     }

@@ -1,4 +1,5 @@
 using Holdfast.Access;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
@@ -96,4 +97,7 @@ internal abstract class GatheredReply
 
     /// <summary>Makes the command fail for a reason of its own; <paramref name="error"/> begins with its code.</summary>
     protected void Fail(ReadOnlySpan<byte> error) => _error ??= error.ToArray();
+
+    /// <inheritdoc cref="Fail(ReadOnlySpan{byte})"/>
+    protected void Fail(string error) => Fail(Encoding.UTF8.GetBytes(error));
 }

@@ -90,7 +90,7 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
         _bytes += key.Length;
         if (_keys.Count + Added.Count >= maxKeys || _bytes > maxBytes)
         {
-            Fail("ERR too many keys match for one reply of KEYS: use SCAN"u8);
+            Fail($"ERR too many keys match for one reply of KEYS, whose limit is {maxKeys} keys and {maxBytes} bytes: use SCAN");
             return;
         }
 

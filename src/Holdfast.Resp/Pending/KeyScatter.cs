@@ -152,7 +152,7 @@ internal sealed class KeyValues(int count, long maxBytes) : KeyScatter
         _bytes += reply.Payload.Length;
         if (_bytes > maxBytes)
         {
-            Fail("ERR the values are too large for one reply: ask for fewer keys"u8);
+            Fail($"ERR the values are too large for one reply, whose limit is {maxBytes} bytes: ask for fewer keys");
         }
         else if ((reply.Flags & ReplyFlags.Found) != ReplyFlags.None)
         {

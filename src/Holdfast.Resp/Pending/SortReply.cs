@@ -133,7 +133,7 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
         TryAddCheck(batch, key, _revision);
         if (!_lookup.TryAddReads(batch))
         {
-            Fail("ERR the name of a field that SORT looks up is too long"u8);
+            Fail($"ERR the name of a field that SORT looks up exceeds the limit of {Limits.MaxBatchBytes >> 20} MiB");
             return;
         }
 
@@ -151,7 +151,7 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
         }
         else if (_lookup.IsAbove(session.Options.MaxGatheredBytes))
         {
-            Fail("ERR the values that SORT looks up are too long together"u8);
+            Fail($"ERR the values that SORT looks up exceed the limit of {session.Options.MaxGatheredBytes} bytes");
         }
         else if (_lookup.HasMore)
         {
@@ -212,7 +212,7 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
         Request store = StoreIn(destination);
         if (!_lookup.Revisions.All(read => TryAddCheck(batch, read.Key, read.Value)) || batch.WouldExceed(store.EncodedBytes))
         {
-            Fail("ERR the result is too large for one atomic change"u8);
+            Fail($"ERR {LimitErrors.ChangesTooLarge}");
             return;
         }
 

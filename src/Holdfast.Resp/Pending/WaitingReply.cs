@@ -88,6 +88,11 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     /// <summary>It is its turn at a key.</summary>
     protected abstract void UseTurn(RespSession session, int key);
 
+    /// <summary>A key's leader reports more elements than waiting clients.</summary>
+    protected virtual void OnBacklog(RespSession session, int key)
+    {
+    }
+
     /// <summary>Takes the reply to one of its own requests.</summary>
     protected abstract void TakeOwn(RespSession session, int part, in Reply reply);
 
@@ -117,6 +122,11 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     private void TakeTurn(RespSession session, int key, in Reply reply)
     {
         _asked[key] = false;
+        if ((reply.Flags & ReplyFlags.More) != ReplyFlags.None)
+        {
+            OnBacklog(session, key);
+        }
+
         if (!IsWaiting)
         {
             return;

@@ -17,6 +17,9 @@ public sealed partial class RespSession
     /// <summary>Whether the keys of the command at hand are in several partitions.</summary>
     internal bool HasKeysOverPartitions => _isOverPartitions;
 
+    /// <summary>Whether the first key of a blocking pop had spare elements, and no pop has come back empty since.</summary>
+    internal bool HasBacklog { get; set; }
+
     /// <summary>The session's time, in monotonic µs.</summary>
     internal long NowMicros => _nowMicros;
 

@@ -29,6 +29,10 @@ internal sealed class ElementLine(byte[] key, Slot slot)
     /// <summary>Whether nobody waits, or has a turn.</summary>
     public bool IsEmpty => _waiters.Count + _turns.Count == 0;
 
+    /// <summary>Whether the key has more elements than clients that wait or have a turn.</summary>
+    public bool HasBacklog(KeyspaceState state) =>
+        state.TryGet(slot, key, out ValueView value) && value.Elements > _waiters.Count + _turns.Count;
+
     /// <summary>Adds one to its place.</summary>
     public void Add(in ElementWaiter waiter)
     {

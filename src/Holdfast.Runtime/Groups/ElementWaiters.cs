@@ -36,13 +36,13 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
         if (line.Leave(wait) is { } earlier)
         {
             _count--;
-            Answer(earlier, isTurn: false);
+            Answer(earlier, ReplyFlags.None);
         }
 
         long until = Math.Min(nowMicros + (Math.Clamp(request.Argument, 0, uint.MaxValue) * 1_000), deadlineMicros - PartitionReplica.WayBackMicros);
         if (until <= nowMicros || HoldsOther(request, slot, wait))
         {
-            session.Reply(ReplyTo(request.Id, wait, isTurn: until > nowMicros));
+            session.Reply(ReplyTo(request.Id, wait, until > nowMicros ? ReplyFlags.Found : ReplyFlags.None));
         }
         else if (_count >= Most)
         {
@@ -74,7 +74,7 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
         foreach (ElementLine line in _lines.Values.ToArray())
         {
             bool isFree = line.TakeLate(nowMicros, _taken, machine.Bugs);
-            AnswerTaken(isTurn: false);
+            AnswerTaken(ReplyFlags.None);
             if (isFree)
             {
                 Serve(line, nowMicros);
@@ -158,33 +158,33 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
     private void Serve(ElementLine line, long nowMicros)
     {
         line.TakeNext(machine.State, nowMicros, _taken);
-        AnswerTaken(isTurn: true);
+        AnswerTaken(_taken.Count > 0 && line.HasBacklog(machine.State) ? ReplyFlags.Found | ReplyFlags.More : ReplyFlags.Found);
         Keep(line);
     }
 
-    private void AnswerTaken(bool isTurn)
+    private void AnswerTaken(ReplyFlags flags)
     {
         _count -= _taken.Count;
         foreach (ElementWaiter waiter in _taken)
         {
-            Answer(waiter, isTurn);
+            Answer(waiter, flags);
         }
 
         _taken.Clear();
     }
 
-    private void Answer(in ElementWaiter waiter, bool isTurn)
+    private void Answer(in ElementWaiter waiter, ReplyFlags flags)
     {
-        waiter.Request.Session.Reply(ReplyTo(waiter.Request.Id, waiter.Wait, isTurn));
+        waiter.Request.Session.Reply(ReplyTo(waiter.Request.Id, waiter.Wait, flags));
         waiter.Request.Release();
     }
 
-    private Reply ReplyTo(ulong id, in ElementWait wait, bool isTurn) => new()
+    private Reply ReplyTo(ulong id, in ElementWait wait, ReplyFlags flags) => new()
     {
         Id = id,
         ServedBy = self,
         Partition = machine.Partition,
-        Flags = isTurn ? ReplyFlags.Found : ReplyFlags.None,
+        Flags = flags,
         Number = (long)wait.Arrival,
     };
 }

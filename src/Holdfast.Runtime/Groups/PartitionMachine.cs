@@ -29,6 +29,8 @@ internal sealed partial class PartitionMachine(
     /// <summary>Mistakes for the simulator to find.</summary>
     public PlantedBugs Bugs { get; set; } = PlantedBugs.None;
 
+    private static ReadOnlySpan<byte> BatchWorkExceeded => "the transaction exceeds the limit of 64 MiB of values read and copied"u8;
+
     /// <summary>Group time stands still while nobody writes, so the clock counts too.</summary>
     private ulong NowMs => Math.Max(State.TimeMs, clock.UnixMs);
 
@@ -105,7 +107,7 @@ internal sealed partial class PartitionMachine(
                 Revision = revision,
                 ServedBy = self,
                 Partition = partition,
-                Payload = "the batch was carried out, but what it shows is longer than a reply may be"u8,
+                Payload = LimitErrors.AppliedReplyTooLong.Span,
             };
         }
 
@@ -121,6 +123,7 @@ internal sealed partial class PartitionMachine(
             RetryAfterMs = result.Status == ApplyStatus.TransactionOver ? 0 : RetryAfterOf(fault),
             Payload = fault == FaultCode.None ? _page.WrittenSpan
                 : result.Status == ApplyStatus.TransactionOver ? "the transaction is over, or the nodes' clocks are minutes apart"u8
+                : result.Status == ApplyStatus.BatchTooLarge ? BatchWorkExceeded
                 : fault == FaultCode.ConditionFailed ? "the key's revision, or the lock's token, is not what the condition asks for"u8
                 : Detail(fault),
         };
@@ -157,7 +160,12 @@ internal sealed partial class PartitionMachine(
         Length = item.Length,
         DeadlineMs = item.DeadlineMs,
         TimeToLiveMs = TimeToLive(item.DeadlineMs),
-        Payload = item.Payload,
+        Payload = item.Status switch
+        {
+            ApplyStatus.BatchTooLarge => BatchWorkExceeded,
+            ApplyStatus.ValueTooLarge => default,
+            _ => item.Payload,
+        },
     }.Write(_page);
 
     /// <summary>Answers a read from the state as it is.</summary>
@@ -332,7 +340,7 @@ internal sealed partial class PartitionMachine(
         FaultCode.NotAnInteger => "value is not an integer or out of range"u8,
         FaultCode.WrongType => "the key holds another type than the operation works with"u8,
         FaultCode.Overflow => "increment or decrement would overflow"u8,
-        FaultCode.ValueTooLarge => "the value, or what a batch shows and copies, would be longer than allowed"u8,
+        FaultCode.ValueTooLarge => LimitErrors.StringWouldGrow,
         FaultCode.InvalidKey => "a key has 1 to 4096 bytes"u8,
         FaultCode.NotFound => "there is no such key"u8,
         FaultCode.SessionExpired => "the session is not known any more, or is past this write"u8,

@@ -285,7 +285,7 @@ internal sealed class ProgramRunner : IReplySink
         }
         else
         {
-            Refuse(group, FaultCode.ValueTooLarge, Outcome.NotApplied, "the script changes more than one change may"u8);
+            Refuse(group, FaultCode.ValueTooLarge, Outcome.NotApplied, Encoding.UTF8.GetBytes(LimitErrors.ChangesTooLarge));
         }
 
         return true;

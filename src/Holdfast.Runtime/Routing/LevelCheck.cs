@@ -23,7 +23,8 @@ internal static class LevelCheck
         {
             uint level = IsOfDatabase(request) ? FeatureLevels.Collections : LevelOf(request);
             return level != FeatureLevels.Transactions ? level
-                : StepRequest.BodyOf(request) is var body && body.Is(TransactionFlags.OfDatabase) ? FeatureLevels.Collections
+                : StepRequest.BodyOf(request) is var body && body.Is(TransactionFlags.HomePrepared) ? FeatureLevels.PreparedHome
+                : body.Is(TransactionFlags.OfDatabase) ? FeatureLevels.Collections
                 : body.IsAboutAll ? FeatureLevels.WholeTransactions
                 : level;
         }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
@@ -99,8 +98,7 @@ internal static class RequestCheck
         }
 
         return RefuseKey(request, row) ?? (row.IsWrite && request.Value.Length > maxValueBytes
-            ? Fault(FaultCode.ValueTooLarge, string.Create(
-                CultureInfo.InvariantCulture, $"the value has {request.Value.Length} bytes; at most {maxValueBytes} are allowed"))
+            ? Fault(FaultCode.ValueTooLarge, LimitErrors.StringTooLong(request.Value.Length, maxValueBytes))
             : null);
     }
 

@@ -119,8 +119,7 @@ internal sealed partial class Router
 
         if (ShowsTooMuch(replica, request))
         {
-            session.Refuse(
-                options.Self, request.Id, FaultCode.ValueTooLarge, Outcome.NotApplied, "the values that the batch shows are together longer than a reply may be, 32 MiB");
+            session.Refuse(options.Self, request.Id, FaultCode.ValueTooLarge, Outcome.NotApplied, LimitErrors.ReplyTooLong);
             return true;
         }
 

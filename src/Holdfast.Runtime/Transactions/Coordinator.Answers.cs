@@ -80,7 +80,7 @@ internal sealed partial class Coordinator
             Number = -1,
             ServedBy = _options.Self,
             Partition = transaction.Home.Group.Partition,
-            Payload = fits ? items.Span : "the batch was carried out, but what it shows is longer than a reply may be"u8,
+            Payload = fits ? items.Span : LimitErrors.AppliedReplyTooLong.Span,
         });
     }
 
@@ -89,8 +89,16 @@ internal sealed partial class Coordinator
     {
         byte[] id = new byte[TransactionId.Size];
         transaction.Id.Write(id);
+        return ReplyWith(transaction, id);
+    }
+
+    /// <summary>Encodes a successful reply.</summary>
+    private ReadOnlyMemory<byte> ReplyWith(Transaction transaction, ReadOnlySpan<byte> payload)
+    {
         var encoded = new ArrayBufferWriter<byte>();
-        new Reply { Id = transaction.Request.Id, Number = -1, ServedBy = _options.Self, Partition = transaction.Home.Group.Partition, Payload = id }.Write(encoded);
+        PartitionId home = transaction.Home.Group.Partition;
+        new Reply { Id = transaction.Request.Id, Number = -1, ServedBy = _options.Self, Partition = home, Payload = payload }
+            .Write(encoded);
         return encoded.WrittenMemory;
     }
 

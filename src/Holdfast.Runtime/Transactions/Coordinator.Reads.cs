@@ -47,8 +47,7 @@ internal sealed partial class Coordinator
     {
         if (reply.Fault == FaultCode.InvalidArgument)
         {
-            transaction.Request.Session.Refuse(_options.Self, transaction.Request.Decode().Id, FaultCode.ValueTooLarge, Outcome.NotApplied, Encoding.UTF8.GetString(reply.Payload));
-            End(transaction);
+            AbandonCopies(transaction, LimitErrors.KeyTooLargeToCopy);
             return;
         }
 
@@ -114,9 +113,7 @@ internal sealed partial class Coordinator
         Request batch = transaction.Request.Decode();
         if (computed.Changes is not { } changes)
         {
-            transaction.Request.Session.Refuse(
-                _options.Self, batch.Id, FaultCode.ValueTooLarge, Outcome.NotApplied, "the batch changes more in several partitions than one change may");
-            End(transaction);
+            AbandonCopies(transaction, LimitErrors.ChangesTooLarge);
             return;
         }
 
@@ -131,6 +128,24 @@ internal sealed partial class Coordinator
 
         transaction.Compute(operations, computed.Scope, computed.Reply, computed.Database);
         Prepare(transaction);
+    }
+
+    private ScratchRun NewRun(KeyReading reading) => new(_newScratch(), reading, _table.PartitionBy, _options.Self, _clock);
+
+    /// <summary>The copies exceed a limit. A plan that copies nothing can still succeed; otherwise the request is refused.</summary>
+    private void AbandonCopies(Transaction transaction, string limit)
+    {
+        transaction.ExceededLimit ??= limit;
+        if (transaction.Plan is { CopiesKeys: false })
+        {
+            BeginAttempt(transaction);
+            return;
+        }
+
+        var refusal = new Reply { Fault = FaultCode.ValueTooLarge, Outcome = Outcome.NotApplied, Flags = ReplyFlags.AsWhole };
+        refusal.Payload = Encoding.UTF8.GetBytes(transaction.ExceededLimit);
+        transaction.Compute(SpreadBatch.Everywhere(transaction.Home.Group.Partition, partitions: 0), TransactionFlags.None, reply: default);
+        Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], refusal));
     }
 
     /// <summary>What a batch gave on copies of its keys, and what it changed; no changes if they exceed the limit of a batch.</summary>

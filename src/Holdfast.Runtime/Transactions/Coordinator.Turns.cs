@@ -38,23 +38,22 @@ internal sealed partial class Coordinator
     {
         if (transaction.Phase == TransactionPhase.Waits)
         {
-            var search = new Search(_turns, transaction.Ticket);
+            var search = new Search(_turns, transaction.Age);
             RequestNames.Visit(transaction.Request.Decode(), ref search);
-            if (!(search.Oldest < transaction.Age))
+            if (!search.HasOlder)
             {
                 BeginAttempt(transaction);
             }
         }
     }
 
-    private struct Search(NameLocks turns, TransactionId ticket) : INameVisitor
+    private struct Search(NameLocks turns, TransactionAge age) : INameVisitor
     {
-        public TransactionAge? Oldest { get; private set; }
+        public bool HasOlder { get; private set; }
 
-        public void Visit(ReadOnlySpan<byte> name, bool isWritten) => Note(turns.OldestInTheWay(name, isWritten, ticket));
+        public void Visit(ReadOnlySpan<byte> name, bool isWritten) => HasOlder = HasOlder || turns.HasOlderConflict(name, isWritten, age);
 
-        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) => Note(turns.OldestInTheWay(start, end, isWritten, ticket));
-
-        private void Note(TransactionAge? other) => Oldest = Oldest is null || other < Oldest ? other : Oldest;
+        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) =>
+            HasOlder = HasOlder || turns.OldestInTheWay(start, end, isWritten) < age;
     }
 }

@@ -60,8 +60,11 @@ internal sealed partial class Coordinator
     {
         foreach (TransactionId id in replica.Machine.State.OpenTransactions.ToArray())
         {
-            if (!replica.Machine.State.TryFind(id, out TransactionNote note)
-                || IsFresh(note)
+            // Only this leader can decide what its own partition has prepared as the home, so there is no coordinator to wait for.
+            bool isKnown = replica.Machine.State.TryFind(id, out TransactionNote note);
+            bool isPreparedHome = note.Kind == TransactionNoteKind.Intent && note.Body.Home == replica.Group.Partition;
+            if (!isKnown
+                || (IsFresh(note) && !isPreparedHome)
                 || _all.Exists(transaction => transaction.Id == id))
             {
                 continue;
@@ -79,11 +82,19 @@ internal sealed partial class Coordinator
                     continue;
                 }
 
-                Ask(Operation.Resolve, null, null, body.Home, body, StepTimeoutMs, replica.Group.Partition);
+                // At home the resolve itself ends the transaction. A finish there would close a commit that others have not applied.
+                Ask(Operation.Resolve, null, null, body.Home, body, StepTimeoutMs, isPreparedHome ? null : replica.Group.Partition);
                 continue;
             }
 
             int left = body.ParticipantCount;
+            if (left == 0)
+            {
+                body.Flags = TransactionFlags.Commits;
+                Ask(Operation.Finish, null, null, replica.Group.Partition, body, StepTimeoutMs);
+                continue;
+            }
+
             var confirmations = new Confirmations(left);
             for (int i = 0; i < left; i++)
             {

@@ -7,6 +7,7 @@ using Holdfast.Runtime.Groups;
 using Holdfast.Runtime.Requests;
 using Holdfast.Runtime.Routing;
 using Holdfast.Runtime.Time;
+using Holdfast.Runtime.Transactions.Plans;
 
 namespace Holdfast.Runtime.Transactions;
 
@@ -79,6 +80,11 @@ internal sealed partial class Coordinator : IReplySink
     public void Begin(in PendingRequest request, PartitionReplica home, SpreadBatch? batch)
     {
         var transaction = new Transaction(request, home, batch, new TransactionAge(_clock.UnixMs, ((ulong)_options.Self.Value << 32) | (uint)++_lastAge));
+        if (batch is null && home.Machine.State.FeatureLevel >= FeatureLevels.PreparedHome)
+        {
+            transaction.Plan = BatchPlan.TryCreate(request.Decode(), _table, NewRun);
+        }
+
         _all.Add(transaction);
         Count++;
         TakeTurn(transaction);
@@ -194,7 +200,7 @@ internal sealed partial class Coordinator : IReplySink
     {
         if (transaction.Phase is TransactionPhase.Prepares or TransactionPhase.Decides)
         {
-            foreach (SpreadBatch.Part part in transaction.Others)
+            foreach (SpreadBatch.Part part in transaction.Preparing)
             {
                 Ask(Operation.Finish, null, part, part.Partition, transaction.Describe(), StepTimeoutMs);
             }

@@ -17,7 +17,8 @@ internal static class KeyContent
         return Call(Function.Edit, key, log, deadline);
     }
 
-    private static byte[] Call(Function function, params ReadOnlySpan<byte[]> arguments)
+    /// <summary>The body of a call whose first argument is its only key.</summary>
+    public static byte[] Call(Function function, params ReadOnlySpan<byte[]> arguments)
     {
         int size = CallBody.HeaderBytes;
         foreach (byte[] argument in arguments)

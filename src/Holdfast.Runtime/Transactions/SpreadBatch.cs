@@ -32,6 +32,10 @@ internal sealed class SpreadBatch
     /// <summary>Whether it asks for the moment before it.</summary>
     public bool Cuts => _cuts.Count > 0;
 
+    /// <summary>Whether each partition's operations are within the limits of a batch.</summary>
+    public bool Fits =>
+        _parts.TrueForAll(part => part.Indexes.Count <= Limits.MaxBatchOperations && part.Operations.Length <= Limits.MaxBatchBytes);
+
     /// <summary>Takes a batch apart that was checked before; null when one operation has keys in several partitions.</summary>
     public static SpreadBatch? TrySplit(in Request batch, PartitionId home, SlotRanges ranges, PartitionBy partitionBy)
     {

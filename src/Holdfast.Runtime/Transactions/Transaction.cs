@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Groups;
 using Holdfast.Runtime.Requests;
+using Holdfast.Runtime.Transactions.Plans;
 
 namespace Holdfast.Runtime.Transactions;
 
@@ -45,8 +46,20 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>What was read of its keys, where the operations are computed from that; else null.</summary>
     public KeyReading? Reading { get; set; }
 
+    /// <summary>The batch as steps on single keys, if it pops or moves elements; else null.</summary>
+    public BatchPlan? Plan { get; set; }
+
+    /// <summary>Whether the current attempt is a round of <see cref="Plan"/>, in which the home partition prepares too.</summary>
+    public bool IsPlanned { get; set; }
+
+    /// <summary>How many rounds of the plan were prepared since the keys were last copied.</summary>
+    public int Rounds { get; set; }
+
+    /// <summary>The size limit that ruled out the plan or the copies, leaving only the other way; else null.</summary>
+    public string? ExceededLimit { get; set; }
+
     /// <summary>The reply that was computed with the operations; else empty.</summary>
-    public ReadOnlyMemory<byte> Computed { get; private set; }
+    public ReadOnlyMemory<byte> Computed { get; set; }
 
     /// <summary>The reply to the whole, where a partition could not prepare; empty as long as none failed.</summary>
     public ReadOnlyMemory<byte> Failure { get; set; }
@@ -90,8 +103,11 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>What the home partition answered.</summary>
     public ReadOnlyMemory<byte> HomeItems { get; set; }
 
-    /// <summary>The parts of the partitions that have to prepare.</summary>
+    /// <summary>The parts of all partitions but the home one.</summary>
     public IEnumerable<SpreadBatch.Part> Others => Batch.Parts.Skip(1);
+
+    /// <summary>The parts of the partitions that prepare in the current attempt.</summary>
+    public IEnumerable<SpreadBatch.Part> Preparing => IsPlanned ? Batch.Parts : Others;
 
     /// <summary>The operations of the present attempt were computed, with what it does to all keys and the reply to the whole.</summary>
     public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, byte database = 0) =>

@@ -45,6 +45,8 @@ internal static class ListModel
                 break;
             case Function.LMove:
                 return Move(call, keys);
+            case Function.LMPop:
+                return PopFirst(call, keys);
             default:
                 throw Invariant.Unreachable("clients call what the model knows");
         }
@@ -64,6 +66,19 @@ internal static class ListModel
         string element = list[at].Name;
         list.RemoveAt(at);
         return element;
+    }
+
+    private static string PopFirst(CollectionCall call, CollectionDraft keys)
+    {
+        if (call.Keys.FirstOrDefault(key => keys.Read(key).Length > 0) is not { } first)
+        {
+            return CollectionModel.Nothing;
+        }
+
+        List<Element> list = [.. keys.Read(first)];
+        string element = Pop(list, atFirst: call.Arguments[0] == "LEFT");
+        keys.Write(first, [.. list]);
+        return $"[{first}, [{element}]]";
     }
 
     private static string Move(CollectionCall call, CollectionDraft keys)

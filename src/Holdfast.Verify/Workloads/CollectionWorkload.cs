@@ -28,7 +28,8 @@ internal sealed class CollectionWorkload(int client, SeededRandom random)
             < 28 => moment with { Key = key, Operation = Operation.Delete },
             < 31 => moment with { Key = key, Operation = Operation.Expire, Expiry = random.Chance(0.3) ? default : Expiry.After(random.Spread(50, 12)) },
             < 40 => AsBatch(moment, Whole(family)),
-            < 53 => AsBatch(moment, Of(OverKeys(family))),
+            < 48 => AsBatch(moment, Of(OverKeys(family))),
+            < 53 => AsBatch(moment, [.. Enumerable.Range(0, random.Next(2, 6)).SelectMany(_ => Mixed(family))]),
             < 60 => AsBatch(moment, [.. Enumerable.Range(0, 3).SelectMany(_ => Of(Change(SomeKey(family))))]),
             _ => Ask(moment, Change(key)),
         };
@@ -66,11 +67,20 @@ internal sealed class CollectionWorkload(int client, SeededRandom random)
         },
     ];
 
+    // Moves that depend on each other, and on other operations on the same keys.
+    private ClientOperation[] Mixed(string family) => random.Next(100) switch
+    {
+        < 55 => Of(OverKeys(family)),
+        < 65 => Whole(family),
+        _ => Of(Change(SomeKey(family))),
+    };
+
     private CollectionCall OverKeys(string family)
     {
         string[] keys = [SomeKey(family), SomeKey(family), SomeKey(family)];
         return CollectionKeys.TypeOf(family) switch
         {
+            KeyType.List when random.Chance(0.35) => new CollectionCall(Function.LMPop, keys, [End()]),
             KeyType.List => new CollectionCall(Function.LMove, keys[..2], [End(), End()]),
             KeyType.Set when random.Chance(0.4) => new CollectionCall(Function.SMove, keys[..2], [Name()]),
             KeyType.Set => new CollectionCall(random.Pick([Function.SInterStore, Function.SUnionStore, Function.SDiffStore]), keys, []),

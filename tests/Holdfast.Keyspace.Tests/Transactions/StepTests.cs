@@ -46,6 +46,39 @@ public sealed class StepTests : IDisposable
     }
 
     [Fact]
+    public void A_decision_applies_once_what_its_home_has_prepared()
+    {
+        Prepare(Increment("key"));
+
+        // The flag is in the log, so its value is frozen.
+        Assert.Equal(ApplyStatus.Applied, Step(CommandKind.Decide, (TransactionFlags)128));
+        Step(CommandKind.Decide, TransactionFlags.HomePrepared);
+
+        Assert.Equal("2", Get("key"));
+        Assert.True(_keyspace.IsReadable("key"u8));
+        Assert.True(Resolve());
+    }
+
+    [Fact]
+    public void A_resolve_unlocks_what_the_home_has_prepared_and_a_later_decision_is_refused()
+    {
+        Prepare(Increment("key"));
+
+        Assert.False(Resolve());
+
+        Assert.True(_keyspace.IsReadable("key"u8));
+        Assert.Equal(ApplyStatus.TransactionOver, Step(CommandKind.Decide, TransactionFlags.HomePrepared));
+        Assert.Equal("1", Get("key"));
+    }
+
+    [Fact]
+    public void A_decision_is_refused_if_its_home_was_to_prepare_and_has_not()
+    {
+        Assert.Equal(ApplyStatus.TransactionOver, Step(CommandKind.Decide, TransactionFlags.HomePrepared));
+        Assert.Equal(ApplyStatus.TransactionOver, Prepare(Increment("key")));
+    }
+
+    [Fact]
     public void A_key_that_a_transaction_holds_is_not_evicted_though_it_was_chosen_before()
     {
         var victims = new ArrayBufferWriter<byte>();

@@ -87,7 +87,9 @@ public sealed class KeyCommandTests : IDisposable
         Fill([.. Enumerable.Range(0, 10).Select(i => $"k{i}")]);
         Assert.Equal(10, Elements(client.Call("KEYS", "*")).Length);
         Fill("one-more");
-        Assert.Equal("-ERR too many keys match for one reply of KEYS: use SCAN\r\n", client.Call("KEYS", "*"));
+        Assert.Equal(
+            "-ERR too many keys match for one reply of KEYS, whose limit is 10 keys and 268435456 bytes: use SCAN\r\n",
+            client.Call("KEYS", "*"));
         Assert.Equal("+PONG\r\n", client.Call("PING"));
     }
 

@@ -101,7 +101,9 @@ public sealed class SortCommandTests
     public void More_keys_than_a_change_can_have_are_refused()
     {
         _client.Call(["RPUSH", "many", .. Enumerable.Range(0, 10_000).Select(i => $"{i}")]);
-        Assert.Equal("-ERR the result is too large for one atomic change\r\n", _client.Call("SORT", "many", "BY", "w_*", "STORE", "d"));
+        Assert.Equal(
+            "-ERR the changes exceed the limit of 10000 operations and 24 MiB for one transaction\r\n",
+            _client.Call("SORT", "many", "BY", "w_*", "STORE", "d"));
         Assert.StartsWith("*5\r\n", _client.Call("SORT", "many", "LIMIT", "0", "5", "GET", "w_*"), StringComparison.Ordinal);
         Assert.StartsWith("-ERR SORT can look up 100000 values", _client.Send($"SORT many{string.Concat(Enumerable.Repeat(" GET w_*", 11))}\r\n"), StringComparison.Ordinal);
     }

@@ -45,7 +45,9 @@ internal sealed class FakeWaiters(Func<string, (KeyType Type, long Length)> meas
             if (waiter.Wait.Stream is not null ? (type, length) != waiter.Found : type == waiter.Wait.Type && length > _turns.Count(turn => turn.Key == waiter.Key))
             {
                 _turns.Add((waiter.Key, waiter.Wait.Ticket));
-                Remove(other => other == waiter, isTurn: true);
+                _waiters.Remove(waiter);
+                int served = _turns.Count(turn => turn.Key == waiter.Key) + _waiters.Count(other => other.Key == waiter.Key);
+                waiter.Answer(isTurn: true, more: length > served ? ReplyFlags.More : ReplyFlags.None);
             }
         }
     }
@@ -65,10 +67,10 @@ internal sealed class FakeWaiters(Func<string, (KeyType Type, long Length)> meas
 
     private sealed record Waiter(string Key, ElementWait Wait, ulong Id, long UntilMs, List<byte[]> Replies, (KeyType, long) Found)
     {
-        public void Answer(bool isTurn, FaultCode fault = FaultCode.None)
+        public void Answer(bool isTurn, FaultCode fault = FaultCode.None, ReplyFlags more = ReplyFlags.None)
         {
             ArrayBufferWriter<byte> output = new();
-            new Reply { Id = Id, Fault = fault, Flags = isTurn ? ReplyFlags.Found : ReplyFlags.None }.Write(output);
+            new Reply { Id = Id, Fault = fault, Flags = isTurn ? ReplyFlags.Found | more : ReplyFlags.None }.Write(output);
             Replies.Add(output.WrittenSpan.ToArray());
         }
     }

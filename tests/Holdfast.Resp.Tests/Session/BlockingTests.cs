@@ -30,6 +30,27 @@ public sealed class BlockingTests : IDisposable
     }
 
     [Fact]
+    public void A_connection_that_drains_a_backlog_sends_one_request_for_each_pop_and_waits_again_at_its_end()
+    {
+        _other.Send("RPUSH q a b\r\n");
+        Assert.Equal("*2\r\n$1\r\nq\r\n$1\r\na\r\n", _client.Send("BLPOP q r s t 0\r\n"));
+
+        _node.Gate.Log.Clear();
+        _client.Feed("BLPOP q r s t 0\r\n");
+        Assert.Equal(0, _node.Gate.Waiters.Count);
+        Assert.Equal("*2\r\n$1\r\nq\r\n$1\r\nb\r\n", _client.Send(""));
+        Assert.Equal(["Call q"], _node.Gate.Log);
+
+        Assert.Equal("", _client.Send("BLPOP q r s t 0\r\n"));
+        _other.Send("RPUSH t c\r\n");
+        Assert.Equal("*2\r\n$1\r\nt\r\n$1\r\nc\r\n", _client.Send(""));
+
+        _node.Gate.Log.Clear();
+        Assert.Equal("", _client.Send("BLPOP q r s t 0\r\n"));
+        Assert.Empty(_node.Gate.Log);
+    }
+
+    [Fact]
     public void The_time_of_a_wait_ends_with_nothing()
     {
         Assert.Equal("", _client.Send("BZPOPMIN z 1.5\r\n"));

@@ -22,7 +22,7 @@ public sealed class FaultTests : IDisposable
     [InlineData(FaultCode.DiskFull, "-ERR disk-full not-applied: why\r\n")]
     [InlineData(FaultCode.NotAnInteger, "-ERR value is not an integer or out of range\r\n")]
     [InlineData(FaultCode.Overflow, "-ERR increment or decrement would overflow\r\n")]
-    [InlineData(FaultCode.ValueTooLarge, "-ERR string exceeds maximum allowed size (proto-max-bulk-len)\r\n")]
+    [InlineData(FaultCode.ValueTooLarge, "-ERR why\r\n")]
     [InlineData(FaultCode.Unsupported, "-ERR unsupported not-applied: why\r\n")]
     public void A_fault_that_was_not_applied_has_its_own_words(FaultCode code, string expected)
     {
@@ -30,6 +30,16 @@ public sealed class FaultTests : IDisposable
         Assert.Equal(expected, _client.Call("INCR", "k"));
         Assert.Equal(expected, _client.Call("DEL", "a", "b"));
         Assert.Equal(expected, _client.Call("FLUSHALL"));
+    }
+
+    [Fact]
+    public void Only_a_string_that_is_too_long_gets_the_error_of_redis_for_that()
+    {
+        _node.Gate.Fails = (_, _) => new Fault(FaultCode.ValueTooLarge, Outcome.NotApplied, LimitErrors.StringTooLong(11, 10));
+        Assert.Equal("-ERR string exceeds maximum allowed size (proto-max-bulk-len)\r\n", _client.Call("SET", "k", "v"));
+
+        _node.Gate.Fails = (_, _) => new Fault(FaultCode.ValueTooLarge, Outcome.NotApplied, LimitErrors.KeyTooLargeToCopy);
+        Assert.StartsWith("-ERR a key exceeds the limit of 24 MiB for copies across partitions", _client.Call("RENAME", "a", "b"));
     }
 
     [Theory]

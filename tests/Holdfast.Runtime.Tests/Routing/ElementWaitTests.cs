@@ -43,6 +43,19 @@ public sealed class ElementWaitTests : IDisposable
     }
 
     [Fact]
+    public void A_turn_reports_a_backlog_only_if_there_are_more_elements_than_clients()
+    {
+        Push("a", "b");
+        ulong first = Wait(ticket: 1, node: 0);
+        _cluster.Until(() => IsTurn(first));
+        ulong second = Wait(ticket: 2, node: 1);
+        _cluster.Until(() => IsTurn(second));
+
+        Assert.Equal(ReplyFlags.Found | ReplyFlags.More, _sink.Find(first)!.Flags);
+        Assert.Equal(ReplyFlags.Found, _sink.Find(second)!.Flags);
+    }
+
+    [Fact]
     public void Who_finds_elements_has_its_turn_at_once_unless_others_wait_for_them()
     {
         Push("a");

@@ -34,6 +34,7 @@ public class CollectionSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.SkipsReadIndex, "linearizability of collections", 1)]
     [InlineData(PlantedBug.ChangesSharedBlocks, nameof(EqualStates), 1)]
     [InlineData(PlantedBug.LosesEditsOfSnapshots, nameof(CollectionChanges), 2)]
+    [InlineData(PlantedBug.CommitsGuessedMoves, "linearizability of collections", 1)]
     [InlineData(PlantedBug.KeepsTurns, "who waits for an element gets one in calm", 8)]
     public void A_planted_bug_is_found(PlantedBug bug, string rule, ulong seed)
     {

@@ -94,6 +94,7 @@ public sealed class EngineFactory : ISimNodeFactory
         ChangesHomes = bug == PlantedBug.ChangesHomes,
         ChangesSharedBlocks = bug == PlantedBug.ChangesSharedBlocks,
         LosesEditsOfSnapshots = bug == PlantedBug.LosesEditsOfSnapshots,
+        CommitsGuessedMoves = bug == PlantedBug.CommitsGuessedMoves,
         KeepsTurns = bug == PlantedBug.KeepsTurns,
         ReleasesLocksOfOthers = bug == PlantedBug.ReleasesLocksOfOthers,
         EvictsLocks = bug == PlantedBug.EvictsLocks,

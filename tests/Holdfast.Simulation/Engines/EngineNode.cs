@@ -247,7 +247,10 @@ public sealed class EngineNode : ISimNode
         Entry found = raft.EntriesFrom(index).Span[0];
         CommandKind kind = KindOf(group, found);
         uint level = group.IsSystem && found.Kind == EntryKind.Command ? LevelOf(SystemCommand.Parser.ParseFrom(found.Data.Span)) : LevelOf(kind);
-        TransactionId finishes = kind == CommandKind.Finish && StoredNames.TryFindStep(found.Data.Span, out _, out TransactionBody step) ? step.Id : default;
+        TransactionBody step = default;
+        bool isStep = kind is CommandKind.Decide or CommandKind.Finish && StoredNames.TryFindStep(found.Data.Span, out _, out step);
+        TransactionId finishes = isStep && kind == CommandKind.Finish ? step.Id : default;
+        level = step.Is(TransactionFlags.HomePrepared) ? FeatureLevels.PreparedHome : level;
         entry = new EntryFacts(found.Id.Term, Crc32C.Compute(found.Data.Span, (uint)found.Kind), level, kind == CommandKind.Decide, finishes);
         return true;
     }

@@ -146,4 +146,7 @@ public enum PlantedBug
 
     /// <summary>A script starts before the earlier commands of its connection have taken effect.</summary>
     StartsScriptsEarly,
+
+    /// <summary>A move across partitions pushes the element that its coordinator guessed, not the one that it popped.</summary>
+    CommitsGuessedMoves,
 }

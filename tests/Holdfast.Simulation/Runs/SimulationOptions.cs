@@ -45,6 +45,7 @@ public sealed record SimulationOptions
     {
         PlantedBug.ReleasesLocksOfOthers => this with { World = World with { HasLocks = true } },
         PlantedBug.ChangesSharedBlocks or PlantedBug.LosesEditsOfSnapshots or PlantedBug.KeepsTurns => this with { World = World with { HasCollections = true } },
+        PlantedBug.CommitsGuessedMoves => this with { World = World with { HasCollections = true } },
         PlantedBug.ForgetsLastStreamId or PlantedBug.DeliversAgain => this with { World = World with { HasStreams = true } },
         >= PlantedBug.RetriesOvertakenReads and <= PlantedBug.StartsScriptsEarly => Pipelining(),
 

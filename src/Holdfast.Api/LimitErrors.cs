@@ -1,0 +1,41 @@
+using System.Globalization;
+using System.Text;
+
+namespace Holdfast.Api;
+
+/// <summary>
+/// The details of <see cref="FaultCode.ValueTooLarge"/>, which covers all size limits. Each names its limit. Front ends show the detail,
+/// except that Redis has an error of its own for a string that is too long.
+/// </summary>
+public static class LimitErrors
+{
+    private const int MiB = 1 << 20;
+
+    /// <summary>A write would make a string too long.</summary>
+    public static ReadOnlySpan<byte> StringWouldGrow => "the value would be longer than --max-value-bytes allows"u8;
+
+    /// <summary>A batch was not applied, because of the size of its results.</summary>
+    public static string ReplyTooLong { get; } = Text(
+        $"the results exceed the limit of {(Limits.MaxReplyBytes / MiB) + 1} MiB for one reply");
+
+    /// <summary>A batch was applied, but its results can't be sent.</summary>
+    public static ReadOnlyMemory<byte> AppliedReplyTooLong { get; } = Encoding.UTF8.GetBytes($"the batch was applied, but {ReplyTooLong}");
+
+    /// <summary>A transaction would write too much.</summary>
+    public static string ChangesTooLarge { get; } = Text(
+        $"the changes exceed the limit of {Limits.MaxBatchOperations} operations and {Limits.MaxBatchBytes / MiB} MiB for one transaction");
+
+    /// <summary>A key can't be copied to the node that runs a command on several partitions.</summary>
+    public static string KeyTooLargeToCopy { get; } = Text(
+        $"a key exceeds the limit of {Limits.MaxBatchBytes / MiB} MiB for copies across partitions; give the keys the same hash tag");
+
+    /// <summary>A request brings a string that is too long.</summary>
+    public static string StringTooLong(int bytes, int maxBytes) => Text($"the value has {bytes} bytes; at most {maxBytes} are allowed");
+
+    /// <summary>Whether a detail is about the length of one string. Nodes of earlier versions send the last form.</summary>
+    public static bool IsAboutString(ReadOnlySpan<byte> detail) =>
+        detail.IsEmpty || detail.StartsWith("the value has "u8) || detail.StartsWith("the value would "u8)
+        || detail.StartsWith("the value, "u8);
+
+    private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+}
