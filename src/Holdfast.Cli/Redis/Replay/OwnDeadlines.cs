@@ -13,6 +13,7 @@ internal sealed class OwnDeadlines(IHoldfastClient client, LaterDeadlines later,
 {
     private const int BatchKeys = 200;
     private const int ParallelBatches = 8;
+    private const int MaxAttempts = 60;
 
     private readonly WriteOptions _options = new() { Timeout = TimeSpan.FromMinutes(1), ExactlyOnce = true };
 
@@ -43,7 +44,7 @@ internal sealed class OwnDeadlines(IHoldfastClient client, LaterDeadlines later,
     {
         // Half of the shift is a wide margin for clocks that differ.
         long minTimeToLiveMs = since is null ? later.ByMs / 2 : 0;
-        int partitions = since?.Positions.Length ?? (await client.GetClusterAsync(cancellationToken)).Partitions;
+        int partitions = since?.Positions.Length ?? await CountPartitionsAsync(cancellationToken);
         for (int number = 0; number < partitions; number++)
         {
             var options = new ListOptions { KeysOnly = true, AllTypes = true };
@@ -52,6 +53,22 @@ internal sealed class OwnDeadlines(IHoldfastClient client, LaterDeadlines later,
                 .Select(item => item.Key).Chunk(BatchKeys).WithCancellation(cancellationToken))
             {
                 yield return (keys, since?.Positions[number]);
+            }
+        }
+    }
+
+    /// <summary>The client doesn't retry this call, and an import must outlast a node's failure.</summary>
+    private async Task<int> CountPartitionsAsync(CancellationToken cancellationToken)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return (await client.GetClusterAsync(cancellationToken)).Partitions;
+            }
+            catch (HoldfastException failure) when ((failure.Unreachable || failure.Code.Row().IsPassing) && attempt < MaxAttempts)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
             }
         }
     }

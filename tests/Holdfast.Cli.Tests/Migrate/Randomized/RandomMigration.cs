@@ -144,11 +144,14 @@ internal sealed class RandomMigration(SourceKind kind, ulong seed)
         await using var relay = new CuttingRelay(node.Endpoint, _random.Fork(), 3);
         string folder = source.PathOf("appendonlydir");
         var import = new CliRun { HasNodes = true };
+
+        // An import gives up at once if its very first call reaches no node.
+        string endpoints = $"{relay.Endpoint},{node.Endpoint}";
         foreach (string path in _random.Chance(0.5)
             ? [folder] : (string[])[.. Directory.GetFiles(folder, "*.base.*"), .. Directory.GetFiles(folder, "*.incr.*")])
         {
             Assert.True(
-                await import.RunAsync("import", path, "--endpoint", relay.Endpoint.ToString(), "--timeout", "60s") == 0, import.Error);
+                await import.RunAsync("import", path, "--endpoint", endpoints, "--timeout", "60s") == 0, import.Error);
         }
 
         await KeyspaceSnapshot.AssertSameAsync(source.Endpoint, node.Endpoint, context: () => import.Error);
