@@ -142,6 +142,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
             _hasResumed = true;
         }
 
+        long written = _work.ChangedBytes;
         try
         {
             await _work.StepAsync(cancellation);
@@ -151,7 +152,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
             _losses.Add(lost);
         }
 
-        await ProbeCopyAsync(cancellation);
+        await ProbeCopyAsync(mayHaveWritten: _work.ChangedBytes != written || _steps.Count > 0, cancellation);
         DateTimeOffset now = _clock.GetUtcNow();
         if (_work.IsRestorable)
         {
@@ -168,22 +169,32 @@ internal sealed class BackupKeeper : IAsyncDisposable
         await StartDueWorkAsync(now, cancellation);
     }
 
-    /// <summary>Changes are worthless without their copy, which a lifecycle rule or a replaced volume may have removed.</summary>
-    private async Task ProbeCopyAsync(CancellationToken cancellation)
+    /// <summary>
+    /// Changes are worthless without their copy, which a lifecycle rule or a replaced volume may have removed. It is looked for after each
+    /// write: a part that went to a briefly unmounted folder would otherwise leave a gap that nothing notices.
+    /// </summary>
+    private async Task ProbeCopyAsync(bool mayHaveWritten, CancellationToken cancellation)
     {
-        if (_work.CopyId is not { } copy || !HasPassed(_probed, CopyProbeInterval))
+        bool isReadDue = HasPassed(_probed, CopyProbeInterval);
+        if (_work.CopyId is not { } copy || !(isReadDue || mayHaveWritten))
         {
             return;
         }
 
         string name = BackupNames.Manifest(_cluster.View.Id!, copy, BackupKind.Pairs);
-        if (await ManifestFiles.TryReadAsync(_store, name, cancellation) is null)
+
+        // The manifest of a large copy is large too, so between reads it is only listed.
+        bool isThere = isReadDue
+            ? await ManifestFiles.TryReadAsync(_store, name, cancellation) is not null
+            : await ManifestFiles.EnumerateAsync(_store, _cluster.View.Id!, BackupKind.Pairs, BackupNames.TimeOf(name), cancellation)
+                .AnyAsync(part => part.Id == copy, cancellation);
+        if (!isThere)
         {
             _work.GiveUpCopy();
             _copies.Add(new DamagedBackupException(name, "it is missing or damaged"));
         }
 
-        _probed = _clock.GetTimestamp();
+        _probed = isReadDue ? _clock.GetTimestamp() : _probed;
     }
 
     private async Task StartDueWorkAsync(DateTimeOffset now, CancellationToken cancellation)

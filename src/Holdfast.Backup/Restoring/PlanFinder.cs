@@ -117,7 +117,7 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
                 }
             }
 
-            if (RestorePlan.Follow(copy, changes.Values.Where(part => isUsable(part.Manifest)).Concat(truncated)) is { } plan
+            if (RestorePlan.Follow(copy, [.. changes.Values.Where(part => isUsable(part.Manifest)), .. truncated]) is { } plan
                 && (goal is null || goal.AreUpTo(plan.Positions)))
             {
                 return plan;

@@ -15,6 +15,9 @@ internal sealed record ReadPart(NamedPart Part, BackupManifest Manifest)
 /// <summary>What a moment is restored from: a copy of all pairs, and the changes that follow it up to there.</summary>
 internal sealed record RestorePlan
 {
+    /// <summary>Two writers can have moments this close together that don't follow from each other.</summary>
+    private static readonly TimeSpan Precision = TimeSpan.FromSeconds(1);
+
     private RestorePlan(ReadPart copy, IReadOnlyList<ReadPart> changes)
     {
         (Copy, Changes) = (copy, changes);
@@ -33,7 +36,7 @@ internal sealed record RestorePlan
     /// <summary>The name of the restore point; null for a plan that was chosen by time.</summary>
     public string? Point { get; init; }
 
-    /// <summary>See <see cref="BackupPoint.IsExact"/>.</summary>
+    /// <summary>False when a missing part cuts off later changes; for a point, see <see cref="BackupPoint.IsExact"/>.</summary>
     public bool IsExact { get; init; } = true;
 
     /// <summary>The revisions of the cluster at that moment.</summary>
@@ -55,7 +58,7 @@ internal sealed record RestorePlan
     /// The changes that go on where the copy or others end, as far as they come; null when that is before the copy's end. Several nodes may have written the same ones,
     /// to other moments.
     /// </summary>
-    internal static RestorePlan? Follow(ReadPart copy, IEnumerable<ReadPart> changes)
+    internal static RestorePlan? Follow(ReadPart copy, IReadOnlyList<ReadPart> changes)
     {
         ulong[] reached = [.. copy.Manifest.From];
         var taken = new List<ReadPart>();
@@ -73,7 +76,9 @@ internal sealed record RestorePlan
             }
         }
 
-        return copy.Manifest.To.AreUpTo(reached) ? new RestorePlan(copy, taken) : null;
+        var plan = new RestorePlan(copy, taken);
+        bool isCutOff = changes.Any(part => !part.Manifest.To.AreUpTo(reached) && part.Manifest.Time - plan.Time > Precision);
+        return copy.Manifest.To.AreUpTo(reached) ? plan with { IsExact = !isCutOff } : null;
     }
 }
 

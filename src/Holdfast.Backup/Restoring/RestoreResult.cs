@@ -17,7 +17,7 @@ public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Key
     /// <summary>The named restore point that was restored, if any.</summary>
     public string? Point { get; init; }
 
-    /// <summary>False when that point lacks the last writes before its deletion.</summary>
+    /// <summary>False when that point lacks the last writes before its deletion, or a gap in the backup cuts off later changes.</summary>
     public bool IsExact { get; init; } = true;
 
     /// <summary>The restore point that has the state from before this restore.</summary>

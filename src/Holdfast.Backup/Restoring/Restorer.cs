@@ -4,6 +4,7 @@ using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
 using Holdfast.Backup.Stores;
+using Holdfast.Backup.Taking;
 using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Restoring;
@@ -32,6 +33,13 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         var place = new RestoredKeys(options);
         var keys = new KeyCounter(place, clock.GetUtcNow());
         RestorePlan plan = await SoundPlans.FindAsync(store, source, options, keys, _edited, progress, cancellation);
+        if (plan.Point is { } newest && options.Point is { } name && name != newest && source == cluster.View.Id
+            && await DeletionPoints.HasLaterAsync(_calls, newest, cancellation))
+        {
+            throw new NoBackupException(
+                $"the newest deletion of that kind has no restore point yet; are backups paused or failing? An earlier one has {newest}");
+        }
+
         long inTheWay = await SumAsync(partition => CountAsync(partition, place, stopAtFirst: !options.Replaces, cancellation));
         if (inTheWay > 0 && !options.Replaces)
         {
@@ -53,7 +61,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         result = await BeforeChange(result);
-        long deleted = options.Replaces ? await SumAsync(partition => ClearAsync(partition, place, cancellation)) : 0;
+        long deleted = options.Replaces ? await ClearAsync(place, cancellation) : 0;
         if (source != cluster.View.Id)
         {
             // Whoever remembers a revision of the old cluster, as a condition or in a cache, must not find it here with another value.
@@ -100,11 +108,17 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         return count;
     }
 
-    private async Task<long> ClearAsync(PartitionId partition, RestoredKeys place, CancellationToken cancellation)
+    private async Task<long> ClearAsync(RestoredKeys place, CancellationToken cancellation)
+    {
+        // A deletion with a bound leaves no restore point. One would become the newest before-clear, and hide the accident's point.
+        ulong[] now = await _calls.ReadPositionsAsync(cancellation);
+        return await SumAsync(partition => ClearAsync(partition, place, new Revision(now[partition.Value]), cancellation));
+    }
+
+    private async Task<long> ClearAsync(PartitionId partition, RestoredKeys place, Revision bound, CancellationToken cancellation)
     {
         long deleted = 0;
         byte[] start = place.Start;
-        Revision bound = default;
         bool more;
         do
         {

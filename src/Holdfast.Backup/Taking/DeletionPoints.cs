@@ -54,6 +54,24 @@ internal static class DeletionPoints
         return points;
     }
 
+    /// <summary>Whether the cluster remembers a deletion that is of the same kind as a named point's, and later.</summary>
+    public static async Task<bool> HasLaterAsync(ClusterCalls calls, string pointName, CancellationToken cancellation) =>
+        (await calls.ReadDeletionsAsync(since: null, cancellation)).SelectMany(static partition => partition.Deletions).Any(report =>
+        {
+            // The names of one kind sort by time.
+            string cause = CauseOf(report.Kind);
+            var earliest = DateTimeOffset.FromUnixTimeMilliseconds((long)report.TimeMs - (long)MaxSpreadMs);
+            return report.HasDeleted && pointName.StartsWith($"before-{cause}-", StringComparison.Ordinal)
+                && string.CompareOrdinal(BackupNames.PointName(BackupNames.PointId(earliest, cause)), pointName) > 0;
+        });
+
+    private static string CauseOf(BulkDeletionKind kind) => kind switch
+    {
+        BulkDeletionKind.FlushAll => "flushall",
+        BulkDeletionKind.FlushDatabase => "flushdb",
+        _ => "clear",
+    };
+
     private static List<Deletion> Match(IReadOnlyList<BulkDeletion>[] reports)
     {
         var all = new List<Deletion>();
@@ -84,12 +102,7 @@ internal static class DeletionPoints
         ulong[] positions = [.. deletion.Reports.Select((report, partition) =>
             Math.Clamp(report?.Before ?? 0, before.Positions[partition], after.Positions[partition]))];
         bool isComplete = deletion.Reports.All(static report => report is not null);
-        string cause = deletion.First.Kind switch
-        {
-            BulkDeletionKind.FlushAll => "flushall",
-            BulkDeletionKind.FlushDatabase => "flushdb",
-            _ => "clear",
-        };
+        string cause = CauseOf(deletion.First.Kind);
         var time = DateTimeOffset.FromUnixTimeMilliseconds((long)deletion.First.TimeMs);
         while (others.Exists(other => other.Id == BackupNames.PointId(time, cause)))
         {

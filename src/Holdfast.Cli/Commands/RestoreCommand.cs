@@ -92,6 +92,11 @@ internal sealed class RestoreCommand : BackupCommand
     {
         string users = result.Users > 0 ? string.Create(CultureInfo.InvariantCulture, $", with {result.Users} users") : "";
         call.Say($"{(result.DryRun ? "would restore" : "restored")} what cluster {result.Cluster} had at {TextOf(result.Time)}{users}");
+        if (result.Point is { } point)
+        {
+            call.Say($"that is the restore point {point}");
+        }
+
         string be = result.DryRun ? "would be " : "";
         if (result is { Keys: { } keys, Deleted: { } deleted })
         {
@@ -111,7 +116,8 @@ internal sealed class RestoreCommand : BackupCommand
         string?[] warnings =
         [
             result is { Keys: 0, Deleted: > 0 } ? "the backup has no such keys at that moment; 'holdfast backup list' shows others" : null,
-            result.Exact == false ? "this restore point lacks the last writes before the deletion" : null,
+            result is { Exact: false, Point: not null } ? "this restore point lacks the last writes before the deletion" : null,
+            result is { Exact: false, Point: null } ? "the backup has a gap after that moment, so later changes are left out" : null,
             result.UndoProblem is { } problem ? $"the previous state could not be saved as a restore point: {problem}" : null,
         ];
         foreach (string warning in warnings.OfType<string>())

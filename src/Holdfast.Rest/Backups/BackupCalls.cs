@@ -27,7 +27,8 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
         try
         {
             IReadOnlyList<BackupList> lists = await backups.ListAsync(call.Aborted);
-            var body = new BackupsBody(backups.Place!, Describe(backups.Schedule), Describe(backups.Status), [.. lists.Select(Describe)]);
+            BackedUpClusterBody[] clusters = [.. lists.Select(list => Describe(list, call.Login.User))];
+            var body = new BackupsBody(backups.Place!, Describe(backups.Schedule), Describe(backups.Status), clusters);
             await call.Response.WriteJsonAsync(200, body, RestJson.Default.BackupsBody);
             return null;
         }
@@ -113,6 +114,14 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
         });
     }
 
+    /// <summary>A restore point as a user may see it: the prefix of a deletion is the start of key names.</summary>
+    internal static RestorePointBody Describe(RestorePoint point, User reader)
+    {
+        bool isHidden = point is { Cause: "clear", Scope.Length: > 0 }
+            && !KeyNames.MaySeePrefix(reader, Encoding.UTF8.GetBytes(point.Scope));
+        return new(point.Name, point.Cause, isHidden ? KeyNames.Hidden : point.Scope, point.Time, point.Keys, point.IsExact);
+    }
+
     private static Problem? Read(string name, string? text, TimeSpan least, ref TimeSpan value)
     {
         if (text is null)
@@ -149,11 +158,8 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
     private static BackupStatusBody? Describe(BackupView? status) =>
         status is null ? null : new(status.Until, status.Checked, status.Problem);
 
-    private static BackedUpClusterBody Describe(BackupList list) =>
-        new(list.Cluster, [.. list.Copies.Select(Describe)], [.. list.Points.Select(Describe)]);
-
-    private static RestorePointBody Describe(RestorePoint point) =>
-        new(point.Name, point.Cause, point.Scope, point.Time, point.Keys, point.IsExact);
+    private static BackedUpClusterBody Describe(BackupList list, User reader) =>
+        new(list.Cluster, [.. list.Copies.Select(Describe)], [.. list.Points.Select(point => Describe(point, reader))]);
 
     private static BackupBody Describe(BackupCopy copy) => new(copy.Id, copy.Time, copy.Until, copy.Pairs, copy.Bytes, copy.IsChecked);
 }

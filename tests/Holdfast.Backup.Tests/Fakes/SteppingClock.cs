@@ -6,4 +6,6 @@ internal sealed class SteppingClock : TimeProvider
     private long _steps;
 
     public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddYears(56).AddMilliseconds(Interlocked.Increment(ref _steps));
+
+    public void Advance(TimeSpan time) => Interlocked.Add(ref _steps, (long)time.TotalMilliseconds);
 }

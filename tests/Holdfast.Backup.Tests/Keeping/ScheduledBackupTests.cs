@@ -123,6 +123,18 @@ public sealed class ScheduledBackupTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_write_is_not_reported_as_backed_up_to_a_place_that_lacks_the_copy()
+    {
+        _service.Start();
+        await UntilHealthyAsync();
+        _store.Clear();
+        _cluster.Put("b", "2");
+        DateTimeOffset written = _clock.GetUtcNow();
+        await UntilAsync(() => Latest?.Until >= written);
+        Assert.Equal(2, (await BackupService.VerifyAsync(_store, new RestoreOptions(), new Progress<BackupProgress>(), default)).Keys);
+    }
+
+    [Fact]
     public async Task Changes_are_written_while_old_backups_are_deleted()
     {
         await _service.TakeAsync(new Progress<BackupProgress>(), default);

@@ -208,6 +208,51 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_restore_does_not_hide_the_point_of_the_deletion_that_it_undoes()
+    {
+        _cluster.PutAll("1", "shop/a", "shop/b");
+        _cluster.Clear("shop/");
+        _cluster.Put("shop/new", "2");
+        for (int run = 0; run < 2; run++)
+        {
+            await _work.StepAsync(default);
+            await RestoreAsync(new RestoreOptions { Point = "before-clear", Replaces = true });
+            Assert.Equal(["shop/a=1", "shop/b=1"], _cluster.All());
+        }
+    }
+
+    [Fact]
+    public async Task An_older_point_is_not_taken_for_a_deletion_that_has_none_yet()
+    {
+        _cluster.Put("a", "old");
+        _cluster.Flush();
+        await _work.StepAsync(default);
+        _cluster.Pass(TimeSpan.FromSeconds(5));
+        _cluster.Put("a", "new");
+        _cluster.Flush();
+        await Assert.ThrowsAsync<NoBackupException>(() => RestoreAsync(new RestoreOptions { Point = "before-flushall" }));
+        await RestoreAsync(new RestoreOptions { Point = Assert.Single(await PointsAsync()).Name });
+        Assert.Equal(["a=old"], _cluster.All());
+    }
+
+    [Fact]
+    public async Task A_restore_that_ends_at_a_gap_in_the_changes_is_not_exact()
+    {
+        _cluster.Put("a", "1");
+        await _work.StepAsync(default);
+        _cluster.Put("b", "2");
+        await _work.StepAsync(default);
+        string lost = _store.Files.Keys.Last(static name => name.Contains("/changes/", StringComparison.Ordinal));
+        _clock.Advance(TimeSpan.FromSeconds(10));
+        _cluster.Put("c", "3");
+        await _work.StepAsync(default);
+        var preview = new RestoreOptions { Replaces = true, IsDryRun = true };
+        Assert.True(await RestoreAsync(preview) is { Keys: 3, IsExact: true });
+        await _store.DeleteAsync(lost, default);
+        Assert.True(await RestoreAsync(preview) is { Keys: 1, IsExact: false });
+    }
+
+    [Fact]
     public async Task A_restore_from_a_read_only_place_works_and_says_that_it_can_not_be_undone()
     {
         _cluster.Put("a", "1");

@@ -56,6 +56,16 @@ public sealed class RestoreCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_gap_in_the_backup_is_a_warning_and_a_point_is_named_in_full()
+    {
+        _server.Answer(Restore, Result + ""","exact":false}""");
+        Assert.Contains("has a gap", (await RunAsync(0, terminal: null)).Error, StringComparison.Ordinal);
+        _server.Answers.Clear();
+        _server.Answer(Preview, Result + ""","point":"before-clear-x"}""");
+        Assert.Contains("restore point before-clear-x", (await RunAsync(0, terminal: null, "--dry-run")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_time_and_a_point_exclude_each_other()
     {
         await RunAsync(2, terminal: null, "--at", "2030-01-02", "--point", "before-clear");

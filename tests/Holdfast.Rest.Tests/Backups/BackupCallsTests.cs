@@ -1,4 +1,7 @@
+using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Backup.Restoring;
+using Holdfast.Rest.Backups;
 using Holdfast.Rest.Tests.Hosting;
 
 namespace Holdfast.Rest.Tests.Backups;
@@ -14,6 +17,18 @@ public sealed class BackupCallsTests : HostedTest
         Answer answer = await Host.SendAsync(method, path, Bytes(body));
         Assert.Equal(404, answer.Status);
         Assert.Contains("--backups", answer.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("clear", "shop/carts/", "shop/carts/")]
+    [InlineData("clear", "hr/fired/", "(hidden)")]
+    [InlineData("clear", "", "")]
+    [InlineData("flushdb", "3", "3")]
+    public void A_restore_point_shows_its_prefix_only_to_users_who_may_read_it(string cause, string scope, string shown)
+    {
+        var point = new RestorePoint("name", cause, scope, DateTimeOffset.UnixEpoch, 1, IsExact: true);
+        User shop = UserWords.Apply(new User("shop"), ["~shop/*", "+save"]).User!;
+        Assert.Equal((shown, scope), (BackupCalls.Describe(point, shop).Scope, BackupCalls.Describe(point, User.Open).Scope));
     }
 
     [Fact]

@@ -62,6 +62,8 @@ export interface Restored {
   readonly users: number;
   readonly keys: number;
   readonly deleted: number;
+  /** False when writes before the wanted moment are left out. */
+  readonly exact: boolean;
   /** The restore point with the state from before, or why there is none. */
   readonly undo_point: string | null;
   readonly undo_problem: string | null;

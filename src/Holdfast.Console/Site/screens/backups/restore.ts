@@ -115,13 +115,16 @@ function confirm(place: string, { time, keys, deleted }: Restored, done: () => v
   ]);
 }
 
-function tell({ cluster, time, keys, deleted, users, undo_point, undo_problem }: Restored, { prefix, into }: Wish, isOwn: boolean): Child {
+function tell(
+  { cluster, time, keys, deleted, users, exact, undo_point, undo_problem }: Restored, { prefix, into }: Wish, isOwn: boolean,
+): Child {
   const place = into + prefix;
   return [
     h('b', 'Restored '), `what ${isOwn ? 'this cluster' : `cluster ${cluster}`} had at ${clock(new Date(time))}`,
     users > 0 && `, with ${plural(users, 'user')}`, ': ',
     `${plural(keys, 'key')} restored, ${num(deleted)} deleted. `,
     keys > 0 && place && ['The keys begin with ', h('code', brief(keyOf(place))), '. '],
+    !exact && 'The backup lacks some of the writes after that moment. ',
     undo_point && ['The previous state is the restore point ', h('code', undo_point), '.'],
     undo_problem && `The previous state could not be saved: ${undo_problem}`,
   ];
