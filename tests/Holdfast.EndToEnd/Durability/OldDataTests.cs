@@ -31,6 +31,7 @@ public sealed class OldDataTests(ITestOutputHelper output)
     [InlineData("data-095f7ad.tar.gz", 9, "libraries of functions")]
     [InlineData("data-8ad5d21.tar.gz", 10, "streams, which were changed after the snapshots, and evictions in its log")]
     [InlineData("data-64a20c3.tar.gz", 11, "the logs of two engines, copied from one, and a transaction over both after that")]
+    [InlineData("data-77220a1.tar.gz", 12, "moves between partitions that their home prepared, and a rotated session key")]
     public async Task A_directory_of_an_earlier_version_is_read_written_and_read_again(string fixture, int level, string has)
     {
         output.WriteLine($"a directory with {has}");
@@ -132,6 +133,12 @@ public sealed class OldDataTests(ITestOutputHelper output)
         if (level >= 11)
         {
             Assert.Equal("""{"result":["one","two","three","four"]}""", await node.CommandAsync("""["MGET","engines/a","engines/b","engines/c","engines/d"]"""));
+        }
+
+        if (level >= 12)
+        {
+            Assert.Equal("""{"result":["three"]}""", await node.CommandAsync("""["LRANGE","moves/a","0","-1"]"""));
+            Assert.Equal("""{"result":["one","two"]}""", await node.CommandAsync("""["LRANGE","moves/b","0","-1"]"""));
         }
 
         if (level >= 1)
