@@ -25,6 +25,12 @@ public sealed class CommandLookahead
             return false;
         }
 
+        // A retry only repeats the result that was kept.
+        if (command.Origin.Kind == CommandOriginKind.Session && _keyspace.HasResult(command.Origin.SessionId, command.Origin.Sequence))
+        {
+            return false;
+        }
+
         Clear();
         ulong actingMs = Math.Max(_keyspace.TimeMs, command.StampMs);
         if (command.Kind == CommandKind.Call)

@@ -174,6 +174,21 @@ public sealed class LongCallTests : IDisposable
     }
 
     [Fact]
+    public void A_retry_of_a_long_write_that_was_applied_does_not_run_again()
+    {
+        ApplyToBoth(Stored(Call(Function.SAdd, 1, ["s0", .. Enumerable.Range(0, 20_000).Cast<object>()])));
+        Command write = Call(Function.ZUnionStore, 2, "z0", "s0");
+        write.Origin = CommandOrigin.OfSession(id: 7, sequence: 1, lowestOpen: 1);
+        write.StampMs = 1000;
+        byte[] command = Stored(write);
+        Assert.True(_sliced.Lookahead.Begin(command));
+        ApplyToBoth(command);
+
+        Assert.False(_sliced.Lookahead.Begin(command));
+        ApplyToBoth(command);
+    }
+
+    [Fact]
     public void A_keyspace_can_be_disposed_while_calls_are_suspended()
     {
         ApplyToBoth(Stored(Call(Function.SAdd, 1, ["s0", .. Enumerable.Range(0, 20_000).Cast<object>()])));
