@@ -53,6 +53,14 @@ internal sealed partial class Router
         waiting.ForEach(Again);
     }
 
+    private void ResumeAllWaiting()
+    {
+        foreach (PartitionReplica replica in table.LocalReplicas)
+        {
+            ResumeWaiting(replica);
+        }
+    }
+
     private void RouteLeftovers(PartitionReplica replica)
     {
         if (!replica.IsLeader)

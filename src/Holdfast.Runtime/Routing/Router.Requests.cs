@@ -35,8 +35,8 @@ internal sealed partial class Router
 
         if (session.IsForwarder && PostponedReads.Has(session, replica))
         {
-            // Applied now, the write would make this node gather what the other one has no room for. It is brought again.
-            HoldOrRefuse(session, encoded, request, replica.Group.Partition, deadlineMicros);
+            // Applied now, the write would make this node gather what the other one has no room for.
+            DeferBehindReads(session, replica, encoded, request, deadlineMicros, isSpread);
             return;
         }
 
@@ -55,6 +55,31 @@ internal sealed partial class Router
         {
             order.Took(request.Session, replica.Raft.Term);
         }
+    }
+
+    /// <summary>
+    /// A forwarded write is refused, and its node retries it together with all that has no reply yet. That would restart the node's long
+    /// reads again and again, so while there are some the write waits here.
+    /// </summary>
+    private void DeferBehindReads(
+        EngineSession session, PartitionReplica replica, ReadOnlySpan<byte> encoded, in Request write, long deadlineMicros, bool isSpread)
+    {
+        _hasWritesBehindReads = true;
+        ClientKey? client = ClientKey.Of(session, write);
+        ref ForwarderOrder order = ref session.OrderOf(replica.Group.Partition, table.Ranges!.Partitions);
+        bool isInTurn = !write.IsInOrder || order.IsTurnOf(write.Session, replica.Raft.Term);
+        if (session.LongReads == 0 || !isInTurn || (client is null && !isSpread))
+        {
+            HoldOrRefuse(session, encoded, write, replica.Group.Partition, deadlineMicros);
+            return;
+        }
+
+        if (write.IsInOrder)
+        {
+            order.Took(write.Session, replica.Raft.Term);
+        }
+
+        replica.Locks.WaitForRoom(PendingRequest.Keep(session, encoded, write, deadlineMicros), client);
     }
 
     /// <summary>Proposes a write, or refuses it; false when the leader can't take it, now or any more.</summary>

@@ -29,6 +29,7 @@ internal sealed partial class Router(
     private Action<PendingRequest>? _routeAgain;
     private long _nowMicros;
     private long _toDeliver;
+    private bool _hasWritesBehindReads;
 
     /// <summary>How many requests are under way: here as of the last count, and to other nodes.</summary>
     public int RequestCount => table.PendingCount + _held.Count + forwarder.Count + Postponed.Count + Slowed.Count + (_transactions?.Count ?? 0);
@@ -77,6 +78,11 @@ internal sealed partial class Router(
     {
         _toDeliver = TurnBytes;
         Postponed.BeginTurn();
+        if (_hasWritesBehindReads)
+        {
+            _hasWritesBehindReads = false;
+            ResumeAllWaiting();
+        }
     }
 
     /// <summary>Gives gathered replies to their sinks, as far as this turn has room for them, to the sessions in turns; how many got some.</summary>
@@ -120,11 +126,7 @@ internal sealed partial class Router(
     public void ReleaseAll()
     {
         table.AllowRedirects();
-        foreach (PartitionReplica replica in table.LocalReplicas)
-        {
-            ResumeWaiting(replica);
-        }
-
+        ResumeAllWaiting();
         forwarder.LookAgain(Release);
         foreach (PartitionId partition in _held.Partitions)
         {

@@ -125,11 +125,14 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     public void WaitBehind(in PendingRequest request) => _waiters.Add(new Waiter(request, default, null));
 
     /// <summary>Keeps a request whose locks are free but for which the partition has no room yet. It is retried at every opportunity.</summary>
-    public void WaitForRoom(in PendingRequest request, ClientKey client)
+    public void WaitForRoom(in PendingRequest request, ClientKey? client)
     {
         WaitBehind(request);
-        _waitingClients.Add(client);
         HasFreed = true;
+        if (client is { } ordered)
+        {
+            _waitingClients.Add(ordered);
+        }
     }
 
     /// <summary>A step was proposed: one that prepares holds its names from here on, and one that finishes is in nobody's way any more.</summary>

@@ -93,6 +93,36 @@ public sealed class LongWorkTests : IDisposable
     }
 
     [Fact]
+    public void A_forwarded_long_read_gets_its_result_while_other_clients_of_its_node_read_and_write()
+    {
+        const int Rounds = 15;
+        uint follower = (Leader + 1) % 3;
+        (IRequestSession reader, IRequestSession other) = (Open(follower), Open(follower));
+        other.Submit(Put(4, "{a}counter", "0"));
+        _cluster.Until(() => _sink.Find(4) is not null);
+        _cluster.StepMicros = 20_000;
+
+        // The long read uses up its turn, so the next read is postponed while writes arrive.
+        reader.Submit(Call(2, Function.ZRange, ["a", "0", "-1"]));
+        other.Submit(Get(5, "{a}counter"));
+        reader.Submit(Call(3, Function.ZAdd, ["a", "2", "newcomer"]));
+        for (ulong round = 1; round <= Rounds; round++)
+        {
+            _cluster.Steps(1);
+            other.Submit([.. Get(100 + round, "{a}counter"), .. Put(200 + round, "{a}counter", $"{round}")]);
+        }
+
+        _cluster.Until(() => _sink.Find(200 + Rounds) is not null);
+        bool isStillReading = _sink.Find(2) is null;
+        _cluster.Until(() => _sink.Replies.Count == 5 + (2 * Rounds));
+
+        Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone, reply.Payload));
+        Assert.True(isStillReading, "the other client waited for the long read");
+        Assert.DoesNotContain("newcomer", _sink.Find(2)!.Payload, StringComparison.Ordinal);
+        Assert.All(Enumerable.Range(1, Rounds), round => Assert.Equal($"{round - 1}", _sink.Find(100 + (ulong)round)!.Payload));
+    }
+
+    [Fact]
     public void A_long_write_whose_leader_crashes_takes_effect_once()
     {
         uint leader = Leader;
