@@ -33,6 +33,9 @@ public static class FeatureLevels
     /// <summary>The first level at which the key that signs browser sessions may be replaced.</summary>
     public const uint SessionKeyRotation = 12;
 
+    /// <summary>The first level at which a leader runs a long write before it proposes it, and announces that in the log.</summary>
+    public const uint EarlyRuns = 12;
+
     /// <summary>The first level at which keys may hold streams.</summary>
     public const uint Streams = 10;
 

@@ -45,7 +45,7 @@ internal ref struct CallContext
     public readonly int MaxValueBytes => _keyspace.MaxValueBytes;
 
     /// <summary>What time it is for the call, in ms since the Unix epoch. A write needs <see cref="OperationRow.NeedsTime"/> for it.</summary>
-    public readonly ulong NowMs => _keyspace.CallTimeMs;
+    public readonly ulong NowMs => _keyspace.ReadTimeInCall();
 
     /// <summary>Counts the steps of the function. Every loop that may be long adds to it, directly or through what it calls.</summary>
     public readonly WorkMeter Meter => _keyspace.Meter;

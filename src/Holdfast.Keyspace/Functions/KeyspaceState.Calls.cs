@@ -38,9 +38,6 @@ public sealed partial class KeyspaceState
 
     internal int SliceSteps => _options.SliceSteps;
 
-    /// <summary>What time it is for the call that is carried out.</summary>
-    internal ulong CallTimeMs => Math.Max(_actingMs, _frame.QueryMs);
-
     /// <summary>The longest value, in bytes.</summary>
     internal int MaxValueBytes => _options.MaxValueBytes;
 
@@ -171,6 +168,9 @@ public sealed partial class KeyspaceState
         return call;
     }
 
+    /// <summary>Takes the finished call of a lookahead that stands for a call on the current keys; null if there is none.</summary>
+    internal LongCall? TakeFinished(CommandLookahead from, in Command call, ulong actingMs) => from.Take(call, _state, actingMs);
+
     /// <summary>Runs something with a long call as the call that is running.</summary>
     internal void RunIn(LongCall call, Action slice)
     {
@@ -220,11 +220,20 @@ public sealed partial class KeyspaceState
         return target.Record.IsNone && !target.Stored.IsNone ? Revision.Next.Next : Revision.Next;
     }
 
+    /// <summary>What time it is for the call that is running.</summary>
+    internal ulong ReadTimeInCall()
+    {
+        _frame.Owner?.UsesTime = true;
+        return Math.Max(_actingMs, _frame.QueryMs);
+    }
+
     /// <summary>When something expires that begins to live now.</summary>
     internal ulong DeadlineInCall(Lifetime lifetime, out bool isPast)
     {
         isPast = lifetime.IsPast(_actingMs);
-        return lifetime.DeadlineAt(_actingMs, present: 0);
+        ulong deadlineMs = lifetime.DeadlineAt(_actingMs, present: 0);
+        _frame.Owner?.UsesTime |= isPast || deadlineMs != 0;
+        return deadlineMs;
     }
 
     /// <summary>Removes a key as a call asks.</summary>
@@ -266,7 +275,7 @@ public sealed partial class KeyspaceState
         ApplyStatus status = !ArgumentCounts.Suffice(body) ? call.Refuse("wrong number of arguments"u8)
             : !HasStrings(body, command.Slots) ? ApplyStatus.WrongType
             : !ValuesFit(body, command.Slots) ? call.Refuse("the values of all keys together exceed 64 MiB"u8)
-            : Lookahead.Take(command, _state, _actingMs) is { } done ? Adopt(done)
+            : TakeFinished(Lookahead, command, _actingMs) is { } done ? Adopt(done)
             : FunctionBodies.Of(body.Function)(ref call);
         EndEdits(_frame.Edits, status);
         if (_callScratch.Length > KeptCallBytes)

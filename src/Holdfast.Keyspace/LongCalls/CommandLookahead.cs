@@ -15,10 +15,22 @@ public sealed class CommandLookahead
     private readonly KeyspaceState _keyspace;
     private readonly List<LongCall> _calls = [];
 
-    internal CommandLookahead(KeyspaceState keyspace) => _keyspace = keyspace;
+    /// <summary>One for a command that is not in the log yet. Its results are passed to <see cref="KeyspaceState.Lookahead"/>.</summary>
+    public CommandLookahead(KeyspaceState keyspace) => _keyspace = keyspace;
+
+    /// <summary>The steps that its calls have taken.</summary>
+    public long Steps => _calls.Sum(static call => call.Frame.Meter.Steps);
+
+    /// <summary>Whether a function's work grows with the size of its keys or of a payload, not only with its arguments.</summary>
+    public static bool IsUnbounded(Function function) => WriteEffort.Of(function, bodyBytes: 0, int.MaxValue) is not null;
 
     /// <summary>Starts on a stored command that is to be applied next. True if <see cref="Step"/> has work to do.</summary>
-    public bool Begin(ReadOnlySpan<byte> stored)
+    /// <param name="stored">The command.</param>
+    /// <param name="earlier">What has run the command before. Its results are taken over where they still hold.</param>
+    public bool Begin(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null) => Plan(stored, earlier) && !TryAtOnce();
+
+    /// <summary>As <see cref="Begin"/>, but runs nothing. True if some call may take long, by its estimate.</summary>
+    public bool Plan(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null)
     {
         if (!MayHoldLongCalls(stored) || !CommandCodec.TryDecode(stored, out Command command, out _))
         {
@@ -35,27 +47,33 @@ public sealed class CommandLookahead
         ulong actingMs = Math.Max(_keyspace.TimeMs, command.StampMs);
         if (command.Kind == CommandKind.Call)
         {
-            Add(command, actingMs);
+            Add(command, actingMs, earlier);
         }
         else if (command.Kind == CommandKind.Batch)
         {
-            AddAll(command, actingMs);
+            AddAll(command, actingMs, earlier);
         }
         else if (TransactionBody.TryRead(command.Value, out TransactionBody step))
         {
             AddStep(command.Kind, step, actingMs);
         }
 
-        foreach (LongCall call in _calls)
+        return _calls.Count > 0;
+    }
+
+    /// <summary>Gives each planned call one slice on the caller's stack. False as soon as one needs more.</summary>
+    public bool TryAtOnce()
+    {
+        foreach (LongCall call in _calls.Where(static call => !call.IsDone))
         {
             call.TryAtOnce();
             if (!call.IsDone)
             {
-                return true;
+                return false;
             }
         }
 
-        return false;
+        return true;
     }
 
     /// <summary>Runs one slice; true once nothing is left.</summary>
@@ -93,7 +111,7 @@ public sealed class CommandLookahead
     }
 
     /// <summary>Discards what was not taken.</summary>
-    internal void Clear()
+    public void Clear()
     {
         if (_calls.Count > 0)
         {
@@ -127,27 +145,28 @@ public sealed class CommandLookahead
 
         if (!step.Operations.IsEmpty && CommandCodec.TryDecode(step.Operations, out Command batch, out _))
         {
-            AddAll(batch, actingMs);
+            AddAll(batch, actingMs, earlier: null);
         }
     }
 
-    private void AddAll(in Command batch, ulong actingMs)
+    private void AddAll(in Command batch, ulong actingMs, CommandLookahead? earlier)
     {
         var operations = new BatchOperations(batch.Value);
         for (uint i = 0; i < batch.Limit && _calls.Count < MaxCalls; i++)
         {
             operations.Read(out Command operation);
-            Add(operation, actingMs);
+            Add(operation, actingMs, earlier);
         }
     }
 
-    private void Add(in Command operation, ulong actingMs)
+    private void Add(in Command operation, ulong actingMs, CommandLookahead? earlier)
     {
         if (operation.Kind == CommandKind.Call
             && WriteEffort.Of(CallBody.FunctionOf(operation.Value), operation.Value.Length, _keyspace.SliceSteps) is { } estimate
             && _keyspace.MayTakeLong(operation, estimate))
         {
-            _calls.Add(_keyspace.BeginLongCall(operation.Value, operation.Slots, actingMs));
+            LongCall? finished = earlier is null ? null : _keyspace.TakeFinished(earlier, operation, actingMs);
+            _calls.Add(finished ?? _keyspace.BeginLongCall(operation.Value, operation.Slots, actingMs));
         }
     }
 }

@@ -56,6 +56,9 @@ public sealed class LongCall : IDisposable
     /// </summary>
     internal bool NeedsKeyspace { get; set; }
 
+    /// <summary>Whether the result depends on <see cref="ActingMs"/>, other than by which keys had expired.</summary>
+    internal bool UsesTime { get; set; }
+
     /// <summary>Runs one slice; true once the call is done.</summary>
     public bool Step()
     {
@@ -108,21 +111,26 @@ public sealed class LongCall : IDisposable
         return input.Copy;
     }
 
-    /// <summary>Whether running a call now would give exactly what this one gave.</summary>
+    /// <summary>Whether running a call on a table at a group time would give exactly what this one gave.</summary>
     internal bool StandsFor(in Command call, RecordTable table, ulong actingMs) =>
-        IsDone && !NeedsKeyspace && table == Table && actingMs == ActingMs && call.Value.SequenceEqual(_body)
+        IsDone && !NeedsKeyspace && table == Table && (!UsesTime || actingMs == ActingMs) && call.Value.SequenceEqual(_body)
         && _inputs.All(input => !input.Value.IsRead
-            || RevisionOf(_keyspace.FindInCall(new CallKey(input.Value.Slot, input.Key))) == RevisionOf(input.Value.Copy));
+            || RevisionOf(FindLive(new CallKey(input.Value.Slot, input.Key), actingMs)) == RevisionOf(input.Value.Copy));
 
     private static Revision RevisionOf(Record record) => record.IsNone ? Revision.None : record.Revision;
+
+    private Record FindLive(in CallKey key, ulong actingMs)
+    {
+        Record record = Table.Find(Table.PlaceOf(key.Slot, key.Key), key.Slot, key.Key);
+        return record.IsNone || record.IsPast(actingMs) ? Record.None : record;
+    }
 
     private void Pin(in CallKey key)
     {
         if (!_inputs.GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(key.Key))
         {
-            Record record = Table.Find(Table.PlaceOf(key.Slot, key.Key), key.Slot, key.Key);
-            _inputs.Add(key.Key.ToArray(),
-                new Input(key.Slot, record.IsNone || record.IsPast(ActingMs) ? Record.None : Table.Records.Clone(record)));
+            Record record = FindLive(key, ActingMs);
+            _inputs.Add(key.Key.ToArray(), new Input(key.Slot, record.IsNone ? Record.None : Table.Records.Clone(record)));
         }
     }
 

@@ -98,7 +98,7 @@ public sealed partial class Engine
 
         if (replica is PartitionReplica partition)
         {
-            partition.LongWork.PauseIfWanted();
+            partition.LongWork.AfterApply();
             partition.AnswerReads();
             partition.TellNewChanges(_nowMicros);
             if (hasRejected)

@@ -299,8 +299,12 @@ public sealed partial class Engine : IEngine
     /// <summary>Carries out what the inputs led to: writes, messages, applied entries, replies. <see cref="SubmitLog"/> follows.</summary>
     public void Flush()
     {
-        _groups.LongWork.BeginTurn(_groups, _nowMicros);
+        PartitionReplica? finished = _groups.LongWork.BeginTurn(_groups, _nowMicros);
         _router.BeginTurn();
+        if (finished is not null)
+        {
+            _router.ResumeWaiting(finished);
+        }
 
         // Replies may bring new requests from their sinks: a few rounds serve those at once, then the loop gets its turn.
         for (int round = 0; round < 4; round++)

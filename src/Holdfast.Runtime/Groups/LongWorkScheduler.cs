@@ -17,13 +17,16 @@ internal sealed class LongWorkScheduler : IDisposable
     /// <summary>See <see cref="EngineOptions.SliceSteps"/>.</summary>
     public int SliceSteps { get; set; } = int.MaxValue;
 
+    /// <summary>The engine's time when this turn began.</summary>
+    public long TurnMicros { get; private set; }
+
     /// <summary>Whether the next turn has something to do.</summary>
     public bool HasWork => _busy.Count + _jobs.Count > 0;
 
     /// <summary>Whether further entries have to wait for the next turn.</summary>
     public bool IsTurnUsedUp => _steps >= (long)AppliedSlices * SliceSteps;
 
-    /// <summary>Counts the steps of an entry that was applied.</summary>
+    /// <summary>Counts the steps of an entry that was applied, or of a write that was tried.</summary>
     public void Count(long steps) => _steps += steps;
 
     /// <summary>A partition has work for later turns.</summary>
@@ -48,8 +51,10 @@ internal sealed class LongWorkScheduler : IDisposable
     }
 
     /// <summary>Runs a slice of the partition that has waited longest, and lets those that are ready apply entries again.</summary>
-    public void BeginTurn(GroupSet groups, long nowMicros)
+    /// <returns>The replica, if any, where a waiting write can now be proposed.</returns>
+    public PartitionReplica? BeginTurn(GroupSet groups, long nowMicros)
     {
+        TurnMicros = nowMicros;
         _steps = 0;
         if (_jobs.TryPeek(out LongJob? job) && job.Step())
         {
@@ -58,14 +63,15 @@ internal sealed class LongWorkScheduler : IDisposable
 
         if (_busy.Count == 0)
         {
-            return;
+            return null;
         }
 
+        PartitionReplica? finished = null;
         if (_busy.Find(static work => work.NeedsSlices) is { } next)
         {
             _busy.Remove(next);
             _busy.Add(next);
-            next.RunSlice(nowMicros);
+            finished = next.RunSlice(groups, nowMicros);
         }
 
         foreach (LongWork work in _busy)
@@ -74,5 +80,6 @@ internal sealed class LongWorkScheduler : IDisposable
         }
 
         _busy.RemoveAll(static work => !work.NeedsSlices);
+        return finished;
     }
 }

@@ -34,7 +34,7 @@ internal sealed partial class PartitionReplica
         Reads.TakeStranded(reads);
         HasLeaderRequests = false;
         ReplicaReads.Reset(reads);
-        LongWork.RefuseReads();
+        LongWork.Abort();
         _changeWaiters.TakeAll(reads);
         Elements.TakeAll(reads);
         reads.AddRange(Locks.TakeFreed());

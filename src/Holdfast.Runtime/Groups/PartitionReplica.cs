@@ -337,7 +337,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         AbandonLoad();
         FailReadsBeforeWrites();
         RefuseThrough(meta.Id.Index, "a snapshot took the place of the entry: it may have been applied");
-        LongWork.RefuseReads();
+        LongWork.Abort();
         Machine.Replace(incoming.Take());
         Elements.StateReplaced();
     }

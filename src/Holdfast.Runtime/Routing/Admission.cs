@@ -33,7 +33,8 @@ internal sealed class Admission(NodeId self, MemoryRoom memory, Evictor evictor)
     /// <param name="replica">The partition.</param>
     /// <param name="request">The write.</param>
     /// <param name="mayWait">Whether evictions are about to make room for it.</param>
-    public Fault? Refuse(PartitionReplica replica, in Request request, out bool mayWait)
+    /// <param name="hasRunEarly">Whether it was admitted before, and the memory in use includes its own result.</param>
+    public Fault? Refuse(PartitionReplica replica, in Request request, out bool mayWait, bool hasRunEarly = false)
     {
         mayWait = false;
         if (IsLoading && memory.MaxBytes > 0 && _takenWhileLoading >= memory.MaxBytes / PartsWhileLoading / Engines && WriteNeeds.Of(request) == WriteNeed.Value)
@@ -41,7 +42,7 @@ internal sealed class Admission(NodeId self, MemoryRoom memory, Evictor evictor)
             return new Fault(FaultCode.Overloaded, Outcome.NotApplied, "partitions are being loaded, and may need the memory that is left", default, 200);
         }
 
-        bool hasMemory = memory.TryTake(replica, BytesOf(request));
+        bool hasMemory = hasRunEarly || memory.TryTake(replica, BytesOf(request));
         return hasMemory && !IsDiskFull && !IsLogHeld ? null : RefuseByNeed(replica, request, hasMemory, ref mayWait);
     }
 

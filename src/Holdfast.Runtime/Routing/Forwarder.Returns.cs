@@ -121,7 +121,7 @@ internal sealed partial class Forwarder
             _returnedCount--;
             last = forwarded.Order;
             forwarded.Retry = lane.Retries;
-            if (forwarded.Request.DeadlineMicros <= _nowMicros)
+            if (forwarded.Request.DeadlineMicros <= _nowMicros && !table.DefersTimeouts(lane.Partition, _nowMicros))
             {
                 AnswerLate(forwarded, wasSent: false);
             }

@@ -106,7 +106,9 @@ internal sealed partial class Router
         }
 
         bool mayWait = false;
-        if ((LevelCheck.Refuse(request, replica.Machine.State.FeatureLevel) ?? admission.Refuse(replica, request, out mayWait)) is { } refusal)
+        Fault? fault = LevelCheck.Refuse(request, replica.Machine.State.FeatureLevel)
+            ?? admission.Refuse(replica, request, out mayWait, replica.LongWork.Early.Has(session, request.Id));
+        if (fault is { } refusal)
         {
             if (mayWait && (!session.IsForwarder || request.IsInOrder))
             {
@@ -148,10 +150,16 @@ internal sealed partial class Router
             return true;
         }
 
+        if (EarlyRuns.MayBeLong(request) && WaitsForEarlyRun(session, replica, encoded, request, slot, deadlineMicros))
+        {
+            return true;
+        }
+
         switch (ProposeIfRoom(replica, request, slot, out EntryId id))
         {
             case ProposeResult.Accepted:
                 session.Proposed(replica.Group.Partition, id, table.Ranges!.Partitions);
+                replica.LongWork.Early.Proposed(session, request.Id, id);
                 replica.Writes.Add(new PendingWrite(id, session, request.Id, request.Operation, request.Flags, deadlineMicros, _nowMicros));
                 table.MarkDirty(replica);
                 return true;
@@ -164,6 +172,26 @@ internal sealed partial class Router
                 HoldOrRefuse(session, encoded, request, replica.Group.Partition, deadlineMicros);
                 return false;
         }
+    }
+
+    /// <summary>Whether a write is long, and waits while the leader computes its result (docs/adr/0052).</summary>
+    private bool WaitsForEarlyRun(
+        EngineSession session, PartitionReplica replica, ReadOnlySpan<byte> encoded, in Request request, Slot slot, long deadlineMicros)
+    {
+        if (session.IsOfTransactions || replica.Machine.State.FeatureLevel < FeatureLevels.EarlyRuns)
+        {
+            return false;
+        }
+
+        _command.ResetWrittenCount();
+        _translator.Translate(request, slot, table.PartitionBy, CommandTranslator.SpeaksOfTime(request) ? clock.UnixMs : 0, _command);
+        bool waits = replica.LongWork.Early.MustWait(session, request.Id, _command.WrittenSpan);
+        if (waits)
+        {
+            replica.Locks.Wait(PendingRequest.Keep(session, encoded, request, deadlineMicros), clock.UnixMs, letsReadsPass: true);
+        }
+
+        return waits;
     }
 
     /// <summary>The feature level that a write needs and the partition doesn't have yet; zero when it has it.</summary>

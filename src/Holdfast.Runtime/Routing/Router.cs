@@ -140,6 +140,7 @@ internal sealed partial class Router(
         ExpireHeld();
         foreach (PartitionReplica replica in table.LocalReplicas)
         {
+            replica.LongWork.Early.DropUnused(_nowMicros);
             if (replica.LongWork.DefersTimeouts(_nowMicros))
             {
                 replica.TellLate(_nowMicros);

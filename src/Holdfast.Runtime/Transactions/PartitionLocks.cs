@@ -101,14 +101,15 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     /// <summary>Lets a request wait until something is unlocked.</summary>
     /// <param name="request">The request.</param>
     /// <param name="unixMs">The cluster's time: plain requests are as old as their arrival.</param>
-    public void Wait(in PendingRequest request, ulong unixMs)
+    /// <param name="letsReadsPass">Whether only writes to its names wait behind it.</param>
+    public void Wait(in PendingRequest request, ulong unixMs, bool letsReadsPass = false)
     {
         Request decoded = request.Decode();
         var id = new TransactionId(0, ++_lastWaiter);
         TransactionAge age = decoded.Operation.Row().IsStep ? StepRequest.BodyOf(decoded).Age
             : _ages.TryGetValue((request.Session, request.Id), out TransactionAge first) ? first
             : new TransactionAge(unixMs, _lastWaiter);
-        var claimer = new RequestNameHolder(_waitedFor, id, age);
+        var claimer = new RequestNameHolder(_waitedFor, id, age, letsReadsPass);
         RequestNames.Visit(decoded, ref claimer);
         _waiters.Add(new Waiter(request, id, age));
         if (ClientKey.Of(request.Session, decoded) is { } client)
@@ -134,6 +135,9 @@ internal sealed class PartitionLocks(PartitionReplica replica)
             _waitingClients.Add(ordered);
         }
     }
+
+    /// <summary>Something other than a lock that a request waited for has happened.</summary>
+    public void Wake() => HasFreed = _waiters.Count > 0;
 
     /// <summary>A step was proposed: one that prepares holds its names from here on, and one that finishes is in nobody's way any more.</summary>
     public void Proposed(ReadOnlySpan<byte> command)

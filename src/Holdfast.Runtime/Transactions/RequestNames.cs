@@ -84,12 +84,13 @@ internal static class RequestNames
     }
 }
 
-/// <summary>Holds the names of a request for somebody.</summary>
-internal readonly struct RequestNameHolder(NameLocks locks, TransactionId id, TransactionAge age) : INameVisitor
+/// <summary>Holds the names of a request for somebody. A shared hold is only in the way of writes.</summary>
+internal readonly struct RequestNameHolder(NameLocks locks, TransactionId id, TransactionAge age, bool isShared = false) : INameVisitor
 {
     /// <inheritdoc/>
-    public void Visit(ReadOnlySpan<byte> name, bool isWritten) => locks.Hold(id, age, name, isWritten);
+    public void Visit(ReadOnlySpan<byte> name, bool isWritten) => locks.Hold(id, age, name, isWritten && !isShared);
 
     /// <inheritdoc/>
-    public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) => locks.HoldRange(id, age, start, end, isWritten);
+    public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) =>
+        locks.HoldRange(id, age, start, end, isWritten && !isShared);
 }

@@ -67,6 +67,40 @@ public sealed class LongCallTests : IDisposable
     }
 
     [Fact]
+    public void A_write_that_ran_early_has_its_usual_effect_whatever_was_applied_meanwhile()
+    {
+        var script = new BulkScript(5);
+        var random = new SeededRandom(5);
+        (int reused, int repeated) = (0, 0);
+        for (int i = 0; i < 800; i++)
+        {
+            byte[] command = script.Next();
+            var early = new CommandLookahead(_sliced);
+            bool isLong = early.Begin(command);
+            while (isLong && !early.Step())
+            {
+                if (random.Chance(0.2))
+                {
+                    ApplyToBoth(random.Chance(0.005) ? Stored(Command.Flush()) : script.Next());
+                    _sliced.Reclaim(long.MaxValue);
+                }
+            }
+
+            ApplyToBoth(Stored(Command.Advance(_sliced.TimeMs + 1, 1)));
+            bool runsAgain = _sliced.Lookahead.Begin(command, early);
+            early.Clear();
+            reused += isLong && !runsAgain ? 1 : 0;
+            repeated += isLong && runsAgain ? 1 : 0;
+            ApplyToBoth(command);
+        }
+
+        Assert.InRange(reused, 30, 800);
+        Assert.InRange(repeated, 1, 800);
+        Assert.Equal(_plain.Checksum, _sliced.RecomputeChecksum());
+        AssertNothingLeaks();
+    }
+
+    [Fact]
     public void A_long_query_shows_the_moment_at_which_it_began_whatever_is_written_or_flushed_meanwhile()
     {
         var script = new BulkScript(3);

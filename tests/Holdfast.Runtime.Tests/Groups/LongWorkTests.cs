@@ -44,9 +44,10 @@ public sealed class LongWorkTests : IDisposable
     public void A_long_write_lets_other_partitions_go_on_keeps_its_leader_and_times_nobody_out(uint distance)
     {
         (uint leader, uint node) = (Leader, (Leader + distance) % 3);
-        Open(node).Submit(Call(2, Function.ZRemRangeByRank, ["a", "0", "1999"], timeoutMs: 200));
+        IRequestSession writer = Open(node);
+        writer.Submit(Call(2, Function.ZRemRangeByRank, ["a", "0", "1999"], timeoutMs: 200));
         _cluster.Steps(10);
-        Open(node).Submit([.. Put(3, "{a}later", "1", timeoutMs: 200), .. Call(4, Function.ZCard, ["a"], timeoutMs: 200)]);
+        writer.Submit([.. Put(3, "{a}later", "1", timeoutMs: 200), .. Call(4, Function.ZCard, ["a"], timeoutMs: 200)]);
         Open(node).Submit([.. Put(5, "b", "other"), .. Get(6, "b")]);
         _cluster.Until(() => _sink.Find(6) is not null);
         Assert.Equal("other", _sink.Find(6)!.Payload);
@@ -59,6 +60,60 @@ public sealed class LongWorkTests : IDisposable
         Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone, reply.Payload));
         Assert.Equal(Members - 2000, _sink.Find(4)!.Number);
         Assert.Equal(leader, Leader);
+    }
+
+    [Theory]
+    [InlineData(0U)]
+    [InlineData(1U)]
+    public void Only_writes_to_its_keys_and_its_own_connection_wait_for_a_long_write(uint distance)
+    {
+        uint node = (Leader + distance) % 3;
+        Await(node, 9, Put(9, "{a}begins-the-session", "1"));
+        Open(node).Submit([.. Call(2, Function.ZRemRangeByRank, ["a", "0", "1999"]), .. Put(3, "{a}behind", "1")]);
+        _cluster.Steps(10);
+        Open(node).Submit(Call(4, Function.ZAdd, ["a", "0", "lowest"]));
+        Await(node, 5, Put(5, "{a}other", "1"));
+        Await(node, 6, Get(6, "{a}other"));
+        Assert.Equal("1", _sink.Find(6)!.Payload);
+        Assert.DoesNotContain(_sink.Replies, reply => reply.Id is 2 or 3 or 4);
+        _cluster.Until(() => _sink.Replies.Count == 7);
+
+        Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone, reply.Payload));
+        Assert.Equal(Members - 1999, Await(node, 8, Call(8, Function.ZRange, ["a", "0", "0"])));
+        Assert.Contains("lowest", _sink.Find(8)!.Payload, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_keys_of_a_long_write_can_be_read_until_it_is_applied_and_the_leader_computes_it_once()
+    {
+        // The second write must start from the result of the first, which is not applied when it arrives.
+        Open(Leader).Submit([.. Call(2, Function.ZAdd, ["a", "2", "last"]), .. Call(3, Function.ZRemRangeByRank, ["a", "0", "1999"])]);
+        _cluster.Until(() => _sink.Find(2) is not null);
+        ulong id = 10;
+        for (; _sink.Find(3) is null; id += 2)
+        {
+            // Writes move the group's time, and would wait if the leader ran the command again.
+            Open(Leader).Submit([.. Put(id, "{a}other", "1"), .. Call(id + 1, Function.ZCard, ["a"])]);
+            _cluster.Steps(20);
+            Assert.True(_sink.Find(id + 1) is { Number: Members + 1 or Members - 1999 });
+        }
+
+        Assert.InRange(id, 20UL, ulong.MaxValue);
+        Assert.Equal(Members - 1999, Await(Leader, 4, Call(4, Function.ZCard, ["a"])));
+    }
+
+    [Fact]
+    public void Long_writes_to_the_same_key_from_several_nodes_all_take_effect()
+    {
+        for (uint node = 0; node < 3; node++)
+        {
+            Open(node).Submit(Call(2 + node, Function.ZRemRangeByRank, ["a", "0", "499"], timeoutMs: 200));
+        }
+
+        _cluster.Until(() => _sink.Replies.Count == 4);
+
+        Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone, reply.Payload));
+        Assert.Equal(Members - 1500, Await(Leader, 9, Call(9, Function.ZCard, ["a"])));
     }
 
     [Fact]
@@ -166,6 +221,13 @@ public sealed class LongWorkTests : IDisposable
     }
 
     private static byte[] CopyToB() => Encode(new Request { Operation = Operation.Copy, Key = "a"u8, Value = "b"u8 });
+
+    private long Await(uint node, ulong id, byte[] request)
+    {
+        Open(node).Submit(request);
+        _cluster.Until(() => _sink.Find(id) is not null);
+        return _sink.Find(id)!.Number;
+    }
 
     private IRequestSession Open(uint node)
     {
