@@ -20,6 +20,9 @@ internal sealed record AwaitedPop(ReplyShape Shape, KeyType Type, CallArguments 
 /// </summary>
 internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User user) : WaitingReply([.. pop.Call.Keys.Take(pop.WaitsFor).Distinct(BytesComparer.Instance)], user)
 {
+    /// <summary>Moves across partitions run one at a time, and a single push can wake thousands of them.</summary>
+    private const uint MoveTimeoutMs = 60_000;
+
     private HeldReply _result;
     private long _timeoutMs;
     private bool _isOfFirstKey;
@@ -81,7 +84,7 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
         }
 
         call.Id = IdOf(0);
-        session.Send(call);
+        session.Send(call, waitMs: IsBatch && pop.Call.Function == Function.LMove ? MoveTimeoutMs : 0);
     }
 
     /// <inheritdoc/>

@@ -51,6 +51,8 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     /// <summary>The flags of the last request.</summary>
     public RequestFlags LastFlags { get; private set; }
 
+    public uint LastBatchTimeoutMs { get; private set; }
+
     /// <summary>The value of the last request.</summary>
     public byte[] LastValue { get; private set; } = [];
 
@@ -148,6 +150,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     private byte[] Carry(Request request)
     {
         LastFlags = request.Flags;
+        LastBatchTimeoutMs = request.Operation == Operation.Batch ? request.TimeoutMs : LastBatchTimeoutMs;
         LastValue = request.Value.ToArray();
         bool hasKey = request.Operation.HasKey();
         string subject = hasKey ? Encoding.Latin1.GetString(request.Key) : $"{request.Partition}";

@@ -30,6 +30,16 @@ public sealed class BlockingTests : IDisposable
     }
 
     [Fact]
+    public void A_blocked_move_across_partitions_may_queue_behind_others_for_longer_than_a_command()
+    {
+        Assert.Equal("", _client.Send("BLMOVE jobs working LEFT RIGHT 0\r\n"));
+        _other.Send("RPUSH jobs a\r\n");
+
+        Assert.Equal("$1\r\na\r\n", _client.Send(""));
+        Assert.True(_node.Gate.LastBatchTimeoutMs > 10 * Limits.DefaultTimeoutMs);
+    }
+
+    [Fact]
     public void A_connection_that_drains_a_backlog_sends_one_request_for_each_pop_and_waits_again_at_its_end()
     {
         _other.Send("RPUSH q a b\r\n");
