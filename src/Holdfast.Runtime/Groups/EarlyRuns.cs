@@ -26,9 +26,6 @@ internal sealed class EarlyRuns(PartitionReplica replica)
     private Term _term;
     private long _nextNoticeMicros;
 
-    /// <summary>Whether some run has not finished.</summary>
-    public bool IsRunning => Current is not null;
-
     /// <summary>Whether <see cref="RunSlice"/> has something to do. It has not while earlier entries are still to be applied.</summary>
     public bool NeedsSlices => Current is { } run && IsLeading && (run.After is not { } after || replica.StateIndex >= after);
 

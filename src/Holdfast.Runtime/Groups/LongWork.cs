@@ -36,7 +36,7 @@ internal sealed class LongWork(PartitionReplica replica)
     public bool NeedsSlices => !replica.IsGone && (_isWriting || _reads.Count > 0 || Early.NeedsSlices);
 
     /// <summary>Whether requests of the partition are late because of a long write. It will end, so they are not failed.</summary>
-    public bool DefersTimeouts(long nowMicros) => _isWriting || Early.IsRunning || nowMicros < _timeoutsFromMicros;
+    public bool DefersTimeouts(long nowMicros) => _isWriting || Early.NeedsSlices || nowMicros < _timeoutsFromMicros;
 
     /// <summary>Whether the next entry may be applied now. If not, its long calls run first, and consensus delivers it again.</summary>
     public bool MayApply(in Entry entry)

@@ -117,6 +117,18 @@ public sealed class LongWorkTests : IDisposable
     }
 
     [Fact]
+    public void Requests_still_time_out_while_a_long_write_waits_for_entries_that_can_not_commit()
+    {
+        uint leader = Leader;
+        _cluster.Network.Loses = (from, lane, _) => from == _cluster[leader] && lane == Primitives.TransportLane.Entries;
+        Open(leader).Submit(Put(2, "{a}stuck", "1", timeoutMs: 200));
+        Open(leader).Submit(Call(3, Function.ZRemRangeByRank, ["a", "0", "1999"], timeoutMs: 200));
+
+        _cluster.Until(() => _sink.Replies.Count == 3);
+        Assert.Equal((FaultCode.Timeout, FaultCode.Timeout), (_sink.Find(2)!.Fault, _sink.Find(3)!.Fault));
+    }
+
+    [Fact]
     public void Writes_of_the_same_key_pass_a_long_read_and_do_not_show_in_it()
     {
         Open(Leader).Submit([.. Call(2, Function.ZRange, ["a", "0", "-1"]), .. Call(3, Function.ZAdd, ["a", "2", "newcomer"])]);
