@@ -80,7 +80,7 @@ internal abstract class PipelineConnection(World world, SimHost host, SeededRand
     /// <summary>Runs in the client: the command at a position has its reply.</summary>
     protected void Complete(int position, CommandOutcome outcome, string? reply)
     {
-        (Sent[position].Outcome, Sent[position].Reply) = (outcome, reply);
+        (Sent[position].Outcome, Sent[position].Reply, Sent[position].RepliedAt) = (outcome, reply, world.Now);
         Unanswered--;
         world.Record(TraceKind.Respond, host.Index, position, (ulong)outcome, Sent[position]);
     }

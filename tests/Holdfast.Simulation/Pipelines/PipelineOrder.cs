@@ -44,7 +44,8 @@ internal sealed class PipelineOrder
                 {
                     if (reached.GetValueOrDefault(scope) is { By: { } earlier } position && position.Revision >= until)
                     {
-                        return $"{command} took effect before revision {until}, and the earlier {earlier} at or after {position.Revision}";
+                        return $"{command} took effect before revision {until}, and the earlier {earlier} at or after {position.Revision}"
+                            + string.Concat(sent.Where(other => other.SentAt == command.SentAt).Select(other => $"\n  {other}"));
                     }
                 }
             }

@@ -41,6 +41,9 @@ internal sealed class PipelinedCommand(params string[] words)
     /// <summary>When it was sent, in virtual time.</summary>
     public long SentAt { get; set; }
 
+    /// <summary>When its reply arrived.</summary>
+    public long RepliedAt { get; set; }
+
     /// <summary>How it ended.</summary>
     public CommandOutcome Outcome { get; set; }
 
@@ -48,5 +51,6 @@ internal sealed class PipelinedCommand(params string[] words)
     public string? Reply { get; set; }
 
     /// <inheritdoc/>
-    public override string ToString() => $"{string.Join(' ', words)} at {SentAt} µs -> {Outcome} {Reply}";
+    public override string ToString() =>
+        $"{string.Join(' ', words)}{(HasToken ? " (token)" : "")} [{SentAt}..{RepliedAt} µs] -> {Outcome} {Reply}";
 }

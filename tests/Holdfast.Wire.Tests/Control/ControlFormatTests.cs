@@ -270,10 +270,14 @@ public class ControlFormatTests
         UserSecret.made_ms=3 Int64
         UserSecret.name=1 String
         UserSecret.used_ms=5 Int64
+        UserState.previous_session_key=4 Bytes
+        UserState.rotated_ms=5 Int64
         UserState.session_key=3 Bytes
         UserState.users=2 Message UserRecord repeated
         UserState.version=1 UInt64
+        UserUpdate.ends_sessions=6 Bool
         UserUpdate.removed=3 String
+        UserUpdate.rotated_ms=5 Int64
         UserUpdate.session_key=4 Bytes
         UserUpdate.user=2 Message UserRecord
         UserUpdate.version=1 UInt64
