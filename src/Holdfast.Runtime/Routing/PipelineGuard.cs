@@ -237,7 +237,9 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
         }
 
         _reads.Clear();
-        for (Forwarded? read = write.Earlier; read is { IsWrite: false }; read = read.Earlier)
+
+        // An overtaken read belongs before a write that has already left the line.
+        for (Forwarded? read = write.Earlier; read is { IsWrite: false, IsOvertaken: false }; read = read.Earlier)
         {
             _reads.Add(read);
         }

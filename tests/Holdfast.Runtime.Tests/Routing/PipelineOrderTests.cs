@@ -69,6 +69,24 @@ public sealed class PipelineOrderTests : IDisposable
     }
 
     [Fact]
+    public void A_lost_read_that_a_write_with_a_token_has_overtaken_is_not_answered_before_the_next_write()
+    {
+        uint leader = Leader;
+        IRequestSession session = Open(_cluster[Follower]);
+        LoseReplies(leader);
+        ulong read = Get(session, Key);
+        _cluster.Steps(20);
+        _cluster.Network.Loses = (_, _, _) => false;
+        session.Submit(Fakes.Requests.Encode(
+            new Request { Id = ++_id, Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(Key), Value = "1"u8, Token = "token"u8 }));
+        _cluster.Until(() => _sink.Find(_id) is not null);
+        Put(session, Key, "2");
+
+        _cluster.Until(() => _sink.Find(read) is not null);
+        Assert.Equal(Outcome.NotApplied, _sink.Find(read)!.Outcome);
+    }
+
+    [Fact]
     public void At_a_proxy_a_lost_read_fails_only_if_its_key_has_changed_since_the_next_write()
     {
         uint leader = Leader;
