@@ -20,13 +20,14 @@ internal sealed class NativeStore(HoldfastClientOptions options, KeyNames names)
         try
         {
             Answer answer = await _caller.CallAsync(CallOf(Store(round, asked)), cancellationToken);
-            return new ClientAnswer
+            ClientOperation done = new ClientAnswer
             {
                 Flags = answer.Flags,
                 Revision = answer.Revision,
                 Number = answer.Number,
                 Payload = Encoding.Latin1.GetString(answer.Payload),
             }.Complete(asked);
+            return done.Parts.Aggregate(done, (operation, part) => WithOwnKeyNames(round, operation, part.Call));
         }
         catch (HoldfastException failure)
         {
@@ -53,6 +54,19 @@ internal sealed class NativeStore(HoldfastClientOptions options, KeyNames names)
             Token = isRepeatable ? RandomNumberGenerator.GetBytes(TokenBytes) : default,
             Repeatable = isRepeatable,
         };
+    }
+
+    /// <summary>The result of LMPOP names a key, which the history knows without the run's prefix.</summary>
+    private ClientOperation WithOwnKeyNames(int round, ClientOperation batch, CollectionCall? call)
+    {
+        static string Encoded(ReadOnlySpan<byte> key) => Encoding.Latin1.GetString([.. BitConverter.GetBytes(key.Length), .. key]);
+
+        string Renamed(string result, string key) =>
+            result.Replace(Encoded(names.Of(round, key)), Encoded(Encoding.Latin1.GetBytes(key)), StringComparison.Ordinal);
+
+        return call?.Function != Function.LMPop
+            ? batch
+            : batch with { Told = [.. batch.Told.Select(told => told with { Value = call.Keys.Aggregate(told.Value, Renamed) })] };
     }
 
     /// <summary>An operation with the keys as the cluster has them.</summary>
