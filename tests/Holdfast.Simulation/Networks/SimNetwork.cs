@@ -119,7 +119,10 @@ public sealed class SimNetwork
     private long ArrivalOf(Connection connection, int from, int to, TransportLane lane)
     {
         long arrival = _world.Now + Latency(from, to, lane);
-        if (Happens(Conditions.Reordering, FaultKind.FrameReordering))
+
+        // The order of a pipeline relies on what ITransport promises: frames arrive in order while a connection lasts. All else survives without.
+        bool keepsOrder = lane == TransportLane.Requests && _world.Options.HasPipelines;
+        if (!keepsOrder && Happens(Conditions.Reordering, FaultKind.FrameReordering))
         {
             return arrival + _random.Next(500, 30_000);
         }
