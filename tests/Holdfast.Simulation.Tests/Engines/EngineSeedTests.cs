@@ -23,7 +23,9 @@ public class EngineSeedTests(ITestOutputHelper output)
         int seeds = Seeds;
         while (FaultPlan.DefaultKinds.Where(kind => faults[kind] == 0).ToArray() is { Length: > 0 } missing && seeds < MostSeeds)
         {
-            Judge(SeedRunner.Run(FirstSeed + (ulong)seeds++, new SimulationOptions { Faults = [.. missing.Union([FaultKind.Crash, FaultKind.PowerLoss])] }, new EngineFactory()));
+            FaultKind[] needed = missing.Contains(FaultKind.CrashInMove) ? [FaultKind.NodeJoins, FaultKind.ReplicaMove] : [];
+            FaultKind[] kinds = [.. missing.Union([FaultKind.Crash, FaultKind.PowerLoss, .. needed])];
+            Judge(SeedRunner.Run(FirstSeed + (ulong)seeds++, new SimulationOptions { Faults = kinds }, new EngineFactory()));
         }
 
         output.WriteLine($"{seeds} seeds");
