@@ -149,7 +149,9 @@ internal sealed partial class Forwarder(EngineOptions options, PeerTable peers, 
             request.Request.Session.Reply(reply);
         }
 
-        Complete(request, effect, reply.Revision);
+        // Batches and functions may make several changes, and report only the revision of the last.
+        bool isOneChange = request.Request.Operation is Operation.Put or Operation.Append or Operation.Increment;
+        Complete(request, effect, isOneChange ? reply.Revision : default);
     }
 
     /// <inheritdoc/>

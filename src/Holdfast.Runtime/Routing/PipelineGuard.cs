@@ -67,7 +67,7 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
     /// <summary>A write gets its final reply, which decides what becomes of the client's earlier requests.</summary>
     /// <param name="write">The write, still in its line.</param>
     /// <param name="effect">What the write did.</param>
-    /// <param name="revision">The revision in its reply, or zero.</param>
+    /// <param name="revision">The revision of its only change, or zero.</param>
     public void Settle(Forwarded write, WriteEffect effect, Revision revision)
     {
         // Parked reads stand at the front of the line, and depend on the first write behind them that isn't refused.

@@ -105,6 +105,26 @@ public sealed class PipelineOrderTests : IDisposable
     }
 
     [Fact]
+    public void At_a_proxy_a_lost_read_does_not_see_the_first_change_of_the_batch_behind_it()
+    {
+        uint leader = Leader;
+        IRequestSession session = Open(StartProxy());
+        var batch = new BatchBuilder();
+        batch.Add(new Request { Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(Key), Value = "1"u8 });
+        batch.Add(new Request { Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(OtherKey), Value = "1"u8 });
+        Request request = batch.ToRequest(Encoding.UTF8.GetBytes(Key));
+        LoseReplies(leader);
+        ulong read = Get(session, Key);
+        request.Id = ++_id;
+        session.Submit(Fakes.Requests.Encode(request));
+        _cluster.Until(() => ValueAt(leader, Key) == "1");
+        Interrupt(leader, dies: false);
+
+        _cluster.Until(() => _sink.Find(read) is not null);
+        Assert.Equal(Outcome.NotApplied, _sink.Find(read)!.Outcome);
+    }
+
+    [Fact]
     public void At_a_proxy_a_pipeline_that_never_reached_the_dead_leader_succeeds()
     {
         uint leader = Leader;
