@@ -6,7 +6,7 @@ namespace Holdfast.Access;
 /// <summary>Hides the names of keys that a user may not read, where diagnostics would show them.</summary>
 public static class KeyNames
 {
-    /// <summary>What is shown in place of such a name.</summary>
+    /// <summary>The text that replaces a hidden name.</summary>
     public const string Hidden = "(hidden)";
 
     private const string KeyspaceChannel = "__keyspace@";

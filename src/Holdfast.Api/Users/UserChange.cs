@@ -17,7 +17,7 @@ public enum UserChangeKind
     /// <summary>The user goes.</summary>
     Remove,
 
-    /// <summary>The key that signs browser sessions is replaced if it is due. Open sessions go on. Names no user.</summary>
+    /// <summary>The key that signs browser sessions is replaced if it is due. Open sessions stay valid.</summary>
     RotateSessionKey,
 
     /// <summary>The key that signs browser sessions is replaced, and all sessions end. Names no user.</summary>
