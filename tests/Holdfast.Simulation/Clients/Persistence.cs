@@ -22,6 +22,7 @@ internal sealed class Persistence
     private int _doubts;
     private bool _isOpening;
     private bool _lostSession;
+    private bool _usedUnknownSession;
 
     /// <summary>A write known by a session, or where that is null by a token.</summary>
     public Persistence(ClientOperation operation, WriteSession? session, string? token, SeededRandom random)
@@ -58,6 +59,7 @@ internal sealed class Persistence
         }
 
         _attempts++;
+        _usedUnknownSession = _session is { IsUnknown: true };
         identity = _identity;
         return _operation;
     }
@@ -116,7 +118,7 @@ internal sealed class Persistence
     }
 
     private ClientOperation Ended(ClientOperation told, OperationOutcome outcome) =>
-        told with { Outcome = outcome, InUnknownSession = _session is { IsUnknown: true }, Attempts = _attempts, Doubts = _doubts, LostSession = _lostSession };
+        told with { Outcome = outcome, InUnknownSession = _usedUnknownSession, Attempts = _attempts, Doubts = _doubts, LostSession = _lostSession };
 
     private static Fault FaultOf(ClientOperation told) =>
         new(told.Fault, told.Outcome == OperationOutcome.Unknown ? Outcome.Unknown : Outcome.NotApplied, "");

@@ -199,8 +199,12 @@ public sealed class SeedRunner : IDisposable
         CollectionKeys.Has(operation.Key) ? CollectionKeys.AllLike(operation.Key) :
         SharedKeys.IsBank(operation.Key) ? operation.Operation == Operation.List ? [] : [operation.Key] : operation.TakenApart().Select(part => part.Key);
 
-    /// <summary>Sessions end by the time of the cluster, which leaps where most clocks were wrong. Who waits for an answer then never learns what became of its write.</summary>
-    private bool EndedWithItsSession(ClientOperation operation) => operation.Fault == FaultCode.SessionExpired && _world.ClocksLostAt != long.MaxValue;
+    /// <summary>
+    /// A client that abandoned an attempt can't learn its outcome without the session. Sessions expire when most clocks jump, and some
+    /// clients deliberately use a session that they never opened, which the partition must refuse.
+    /// </summary>
+    private bool EndedWithItsSession(ClientOperation operation) =>
+        operation.Fault == FaultCode.SessionExpired && (_world.ClocksLostAt != long.MaxValue || operation.InUnknownSession);
 
     // Not all nodes may know the newest operations, and a batch over partitions waits for a level that is about to begin. A moment is lost when a leader goes back to its place, and who waits there for elements has to ask the next one.
     // So has one who waits at a node that has left the cluster, when its process ends.
