@@ -36,7 +36,8 @@ public static class RequestRights
         OperationRow row = request.Row();
         return !user.Commands.Allows(CommandWord.Of(row)) ? $"may not use '{row.Command}'"
             : request.Operation is Operation.Publish or Operation.Subscribe && !user.MayUseChannel(request.Key, (ChannelKind)request.Argument) ? "may not use this channel"
-            : !MayUseKeys(user.Keys, request, row) ? $"may not use '{row.Command}' on {(row.HasKey ? "this key" : "all these keys")}"
+            : !MayUseKeys(user.Keys, request, row)
+                ? $"may not use '{row.Command}' on {(row.HasKey ? "this key" : "at least one of these keys")}"
             : null;
     }
 

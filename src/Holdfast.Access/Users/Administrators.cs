@@ -22,7 +22,7 @@ public static class Administrators
             return null;
         }
 
-        string detail = $"without {string.Join(" and ", all.Select(Deed.Quote))}, {UserChange.LockoutWarning}; "
+        string detail = $"if {string.Join(" and ", all.Select(Deed.Quote))} lost administrator access, {UserChange.LockoutWarning}; "
             + "create another administrator first, or confirm the change with 'holdfast user ... --yes' (over HTTP: ?force=true)";
         return new Fault(FaultCode.BadRequest, Outcome.NotApplied, detail);
     }

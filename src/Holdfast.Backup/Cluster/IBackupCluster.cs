@@ -34,4 +34,4 @@ public sealed class BackupRefusedException(Fault fault) : Exception(fault.Detail
 /// <summary>The cluster no longer has changes that weren't backed up yet: a new copy of all pairs is needed.</summary>
 public sealed class ChangesLostException(int partition)
     : Exception($"partition {partition} dropped changes from its history before the backup could read them; "
-        + "--watch-history sets how much history is kept");
+        + "to keep more history, raise --watch-history");

@@ -48,8 +48,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             throw new BackupRefusedException(new Fault(
                 FaultCode.AlreadyExists,
                 Outcome.NotApplied,
-                "keys already exist in the range being restored: restore under another prefix with --into, or delete them first with "
-                + "--replace"));
+                "keys already exist where the backup would be restored: restore under another prefix with --into, "
+                + "or delete them first with --replace"));
         }
 
         IReadOnlyList<UserChange> users = (options.WithSettings ? plan.Users?.Users : null) ?? [];

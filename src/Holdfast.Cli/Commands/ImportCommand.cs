@@ -126,7 +126,7 @@ internal sealed class ImportCommand : ClientCommand
             progress.Clear();
             if (import.HasPostponedDeadlines)
             {
-                Warn("the imported keys will not expire until you import the rest of the append-only file");
+                Warn("expiration of the imported keys is suspended until you import the rest of the append-only file");
             }
         }
 
@@ -171,7 +171,7 @@ internal sealed class ImportCommand : ClientCommand
         if (target.Unanswered > 0)
         {
             yield return "a connection was lost before the replies arrived: "
-                + $"{Plural.Of(target.Unanswered, "command was", "commands were")} executed, with unknown results that may include errors";
+                + $"{Plural.Of(target.Unanswered, "command was", "commands were")} executed, but errors may have gone unreported";
         }
 
         if (import.CutOffLine is { } cut)

@@ -27,7 +27,7 @@ internal sealed class RestoreCommand : BackupCommand
 
     private static readonly Option<bool> Replace = new("--replace")
     {
-        Description = "First delete the existing keys in the range being restored",
+        Description = "Before restoring, delete the existing keys under the destination prefix, or all keys if there is no prefix",
     };
 
     private static readonly Option<bool> WithUsers = new("--users")
@@ -74,7 +74,7 @@ internal sealed class RestoreCommand : BackupCommand
     {
         Description =
             "Use a named restore point from 'backup list'. The names before-flushall, before-flushdb, before-clear and before-restore "
-            + "select the latest restore point saved before such an operation.",
+            + "select the state just before the most recent operation of that kind.",
         HelpName = "name",
     };
 
@@ -152,7 +152,7 @@ internal sealed class RestoreCommand : BackupCommand
             result is { Keys: 0, Deleted: > 0 }
                 ? "the backup has no matching keys at the chosen restore point; 'holdfast backup list' shows other restore points" : null,
             result is { Exact: false, Point: not null }
-                ? "this restore point was saved for a deletion, but lacks the last writes made before that deletion" : null,
+                ? "this restore point is incomplete: it lacks the last writes made before the keys were deleted" : null,
             result is { Exact: false, Point: null }
                 ? "part of the backup is missing, so only the changes before the missing part are included" : null,
             result.UndoProblem is { } problem ? $"the previous state could not be saved as a restore point: {problem}" : null,

@@ -58,7 +58,7 @@ internal sealed class VerifyCommand : Command
 
     private readonly Option<bool> _staleReads = new("--stale-reads")
     {
-        Description = "For tests only: make stale reads, which the checker must detect",
+        Description = "For tests only: read stale data on purpose, to show that the checker detects it",
         Hidden = true,
     };
 

@@ -109,7 +109,7 @@ internal sealed class WatchCommand : ClientCommand
         WatchEventKind.Flush => string.Create(CultureInfo.InvariantCulture, $"flush\tpartition {told.Partition}"),
         _ when told.Gap is { Reason: WatchGapReason.Epoch } => string.Create(
             CultureInfo.InvariantCulture,
-            $"gap\tpartition {told.Partition}: a recovery from quorum loss started a new history; "
+            $"gap\tpartition {told.Partition}: the change history was reset when the cluster was recovered from quorum loss; "
             + $"the watch continues with all changes after revision {told.Revision}"),
         _ => string.Create(CultureInfo.InvariantCulture,
             $"gap\tpartition {told.Partition}: changes up to revision {told.Revision} are no longer in the history"),

@@ -40,7 +40,7 @@ internal static class ComparisonText
         if (report.Written > 0)
         {
             output.WriteLine(
-                $"{Plural.Grouped(report.Written, "key was", "keys were")} modified during every comparison attempt: "
+                $"{Plural.Grouped(report.Written, "key was", "keys were")} modified too often to be compared: "
                 + $"compare again under lighter load, or after pausing writes.");
         }
 

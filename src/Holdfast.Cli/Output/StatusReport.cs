@@ -45,7 +45,8 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
             + $"{Plural.Of(Cluster.Replicas, "replica")}{leader}{DescribeLevel()}");
         foreach (LevelHoldInfo hold in Cluster.FeatureLevel?.HeldBackBy ?? [])
         {
-            output.WriteLine($"feature level {Cluster.FeatureLevel!.Newest} is waiting for node {hold.Node}, which {hold.Why}");
+            output.WriteLine(
+                $"the upgrade to feature level {Cluster.FeatureLevel!.Newest} is waiting for node {hold.Node}, which {hold.Why}");
         }
 
         if (Cluster.Leaders is { } leaders)

@@ -22,7 +22,7 @@ internal static class ServerSettings
         new(
             Subject.Cluster, "id",
             "Node ID, unique in the cluster, or a pod name such as holdfast-0",
-            "the ID in the data directory; a new node gets 0 or, with --join, an ID from the cluster"),
+            "the ID in the data directory; for a new node, 0, or an ID that the cluster assigns if --join is given"),
         null, Parsers.Optional<NodeNumber>(NodeNumber.TryParse), "a non-negative integer or a pod name such as holdfast-0");
 
     private static readonly Setting<int> Port = new(
@@ -204,7 +204,7 @@ internal static class ServerSettings
         "watch-history",
         new(
             Subject.Memory, "size[,time]",
-            "How much history of changes each partition keeps, so that watches can resume",
+            "Size and age limit of each partition's change history, from which watches resume",
             "64MiB,10m, or less if memory or disk is small"),
         null, Parsers.WatchHistory!, "a size of at least 64KiB with an optional duration, such as 64MiB or 64MiB,10m");
 
@@ -217,7 +217,7 @@ internal static class ServerSettings
         "max-feature-level",
         new(
             Subject.Cluster, "n",
-            "Highest feature level that the cluster may enable. Set this flag during an upgrade so that you can roll back.",
+            "Highest feature level (data format version) that the cluster may enable. Set it during an upgrade so that you can roll back.",
             "no limit"),
         null, Parsers.Optional(Parsers.Between(0, int.MaxValue)), "a non-negative integer");
 

@@ -68,7 +68,7 @@ internal sealed class MoveOrders
     private static string WaitFor(MoveReason reason) => reason switch
     {
         MoveReason.Repair => "waiting for lost replicas to be rebuilt",
-        MoveReason.Drain => "waiting for leaving nodes to be drained",
+        MoveReason.Drain => "waiting for other replicas to move off nodes that are being drained or removed",
         _ => "waiting for replicas to be spread over zones",
     };
 

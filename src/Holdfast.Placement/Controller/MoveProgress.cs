@@ -26,7 +26,7 @@ internal sealed class MoveProgress(PlacementRecord record, ClusterFacts facts, P
         IReadOnlyList<NodeId> wish = record.Wish.Partitions[(int)move.Partition.Value];
         if (!move.Copies.All(copy => facts.Exists(copy) && wish.Contains(copy.Node)))
         {
-            return ("waiting for cancellation: the move is no longer needed", new GiveUpMove(move.Partition, Failed: false));
+            return ("waiting to be cancelled, because the move is no longer needed", new GiveUpMove(move.Partition, Failed: false));
         }
 
         if (HasDrifted(move, group))

@@ -101,7 +101,8 @@ internal static class ScriptRows
         Group = "scripting",
         Since = since,
         Summary = summary,
-        Limits = "is limited to 10 million steps and 64 MiB of Lua memory, and cannot call DBSIZE, RANDOMKEY, FLUSHDB, FLUSHALL or SWAPDB",
+        Limits = "is limited to 10 million Lua steps and 64 MiB of Lua memory, "
+            + "and cannot call DBSIZE, RANDOMKEY, FLUSHDB, FLUSHALL or SWAPDB",
         Complexity = "Depends on the script that is executed.",
     };
 }

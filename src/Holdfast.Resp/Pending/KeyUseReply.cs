@@ -32,7 +32,7 @@ internal sealed class KeyUseReply(UseMeasure asked) : GatheredReply
         }
         else if ((reply.Flags & ReplyFlags.Found) != ReplyFlags.None)
         {
-            Fail("ERR key access time and frequency are unavailable: the script wrote the key, or a node runs an older version"u8);
+            Fail("ERR the key's access time and frequency are unknown: either this script wrote the key, or a node needs an upgrade"u8);
         }
 
         return false;

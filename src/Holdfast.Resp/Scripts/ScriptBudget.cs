@@ -44,7 +44,8 @@ internal sealed class ScriptBudget(IRespClock? clock) : ILuaMeter
         _cost += cost;
         if (_cost > MaxCost)
         {
-            throw new ScriptLimitException("the script exceeded its work limit for commands and library functions");
+            throw new ScriptLimitException(
+                "the script exceeded its work limit: its calls to commands and Lua library functions were too costly in total");
         }
 
         if (clock is not null && clock.MonotonicMicros is var nowMicros && nowMicros >= _nextCheckMicros)

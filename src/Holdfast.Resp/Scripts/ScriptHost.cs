@@ -179,7 +179,7 @@ internal sealed class ScriptHost
 
         if (bytes > _options.MaxCommandBytes)
         {
-            throw new ScriptLimitException($"the script called a command of more than {_options.MaxCommandBytes >> 20} MiB");
+            throw new ScriptLimitException($"the script called a command that is larger than {_options.MaxCommandBytes >> 20} MiB");
         }
 
         _command.Begin(call.Count);

@@ -11,7 +11,7 @@ internal static class LatencyReport
     private static readonly (string Stage, string Advice)[] Cures =
     [
         ("disk", "This node's disk is slow to sync. Check what else is using it, or move the data to a faster disk."),
-        ("log", "Writes waited for the log: an earlier sync was slow, or the write rate is too high for the disk."),
+        ("log", "Writes were queued for the write-ahead log: either an earlier sync was slow, or the write rate is too high for the disk."),
         ("majority", "Writes waited for other nodes to store them. Compare the nodes' disks in 'holdfast status', "
             + "and check the network between the nodes."),
         ("other-node", "Another node served these requests. Run 'holdfast slow' to see where that node spent the time."),

@@ -41,7 +41,7 @@ internal static class BackupDocs
 
     private static CallDoc Work(string summary, Shape result) => new(summary)
     {
-        Details = "The response is one line of JSON per second that reports progress. The last line contains the result, "
+        Details = "The response reports progress with one line of JSON every second. The last line contains the result, "
             + "or an `error` with problem details.",
         Answers = [new AnswerDoc(200, "Progress reports, then the result", LinesEndingWith(result))],
         Refusals = [.. OfPlace, .. Refusals.OfBodies, 501, 504, 507],

@@ -21,7 +21,7 @@ internal static class BulkDocs
     {
         Parameters = Parameters.OfWrite,
         Body = [ContentDoc.Json(Shape.Read(RestJson.Default.BoundedCollectionPairBody))],
-        Answers = [Stored, Stored with { Status = 206, What = "Some partitions rejected their keys" }],
+        Answers = [Stored, Stored with { Status = 206, What = "Only some keys were stored; `keys_failed` lists the others" }],
         Refusals = Refusals.OfConditions,
     };
 

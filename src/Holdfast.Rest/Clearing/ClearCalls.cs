@@ -61,7 +61,7 @@ internal sealed class ClearCalls(IRequestGate gate, GateCallPool calls)
         if (all == (prefix.Length > 0) || (all && call.Query.Has("prefix")) || condition != default)
         {
             return Problem.Of(FaultCode.BadRequest,
-                "To delete multiple keys, specify either a non-empty ?prefix= or ?all=true, and send no conditions.");
+                "To delete multiple keys, specify either a non-empty ?prefix= or ?all=true, and omit If-Match and If-None-Match.");
         }
 
         return prefix.Length > Limits.MaxKeyBytes

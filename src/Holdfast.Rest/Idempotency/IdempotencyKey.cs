@@ -33,7 +33,7 @@ internal readonly struct IdempotencyKey
         if (text.Length == 0 || text.Length > maxBytes || text.AsSpan().ContainsAnyExceptInRange('!', '~'))
         {
             return Problem.Of(FaultCode.BadRequest,
-                $"Idempotency-Key must appear only once and, for this request, have 1 to {maxBytes} visible ASCII characters.");
+                $"Idempotency-Key must appear only once. For this request, it must have 1 to {maxBytes} visible ASCII characters.");
         }
 
         key = new IdempotencyKey(System.Text.Encoding.ASCII.GetBytes(text));

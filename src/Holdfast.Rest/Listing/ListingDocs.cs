@@ -35,7 +35,8 @@ internal static class ListingDocs
         ParameterDoc.Query("end", "The end of the key range (exclusive)"),
         ParameterDoc.Query("after", "Continues after this key; pass `next` from the previous page"),
         ParameterDoc.Query(Folders.Parameter,
-            "Returns one item for all keys that are identical up to this delimiter. Repeat the parameter to use several delimiters",
+            "Groups keys like folders: with `/`, the keys `a/1` and `a/2` are returned as one item, `a/`. "
+            + "Repeat the parameter to use several delimiters",
             """{"type":"array","items":{"type":"string"}}"""),
         ParameterDoc.Number("limit", "Maximum number of items"),
         ParameterDoc.Flag("keys_only", "Omits the values"),

@@ -37,7 +37,8 @@ internal static class ClusterMetrics
             }
 
             list.Gauge("holdfast_moves_progress_ratio",
-                "Total progress of all replica moves, each counted from 0 to 1. If the total stops changing, the moves are stalled.",
+                "Sum of the progress of all replica moves, where each move goes from 0 to 1. "
+                + "If the sum stops changing, the moves are stalled.",
                 placement.Moves.Sum(static move => PercentOf(move.State)) / 100.0);
         }
     }

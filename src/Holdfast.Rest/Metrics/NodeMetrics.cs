@@ -98,8 +98,8 @@ public sealed class NodeMetrics
         text.Gauge("holdfast_leaders", "Number of partitions that this node leads.", self.Leaders);
         text.Gauge(
             "holdfast_replication_lag_entries",
-            "Largest lag of any replica of the partitions that this node leads, "
-            + "in committed entries that the replica has not yet written to disk.",
+            "Largest replica lag in the partitions that this node leads. "
+            + "Lag is the number of committed entries that a replica has not yet written to disk.",
             LedBy(view).SelectMany(static partition => partition.Replicas).Select(static replica => (double)replica.Lag).DefaultIfEmpty().Max());
     }
 

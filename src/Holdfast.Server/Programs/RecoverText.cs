@@ -35,8 +35,8 @@ internal static class RecoverText
             ? "nothing was changed; add --yes to recover from the surviving data. Writes that the surviving nodes lack are then lost "
                 + "permanently, even if a lost disk is found later"
         : elsewhere.Count > 0
-            ? $"done on this machine; before you start any node, run recover for {QuorumRecoveryPlan.NameOf(elsewhere)} too, with the same "
-                + $"reports"
+            ? "done on this machine; before you start any node, run 'holdfast recover' "
+              + $"for {QuorumRecoveryPlan.NameOf(elsewhere)} too, with the same reports"
         : "done; start the surviving nodes, then start the lost nodes with empty directories so that their replicas are rebuilt");
 
     private static string[] RowOf(QuorumRecoveryPlan plan, GroupOutlook group)
@@ -48,7 +48,7 @@ internal static class RecoverText
             : "";
         string next = group.Group.IsSystem ? $"continues from node {plan.NodeOf(group.Group)}"
             : group.Best is null ? $"ALL ITS KEYS ARE LOST; restarts empty on node {plan.NodeOf(group.Group)}"
-            : $"continues from node {plan.NodeOf(group.Group)}; later writes may be lost";
+            : $"continues with the data of node {plan.NodeOf(group.Group)}; newer writes may be lost";
         return [name, ListOf(group.Voters), group.Left.Count > 0 ? ListOf(group.Left) : "-", keys, written, next];
     }
 

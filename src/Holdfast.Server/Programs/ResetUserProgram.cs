@@ -20,7 +20,7 @@ public static class ResetUserProgram
             using var disk = new RealDisk(directory);
             output.WriteLine(ResetFile.Write(directory, user));
             error.WriteLine(
-                $"start the node to finish the reset: user '{user}' will have full access, and only the printed secret will work");
+                $"start the node to finish the reset: user '{user}' will have full access, and the secret above will be its only secret");
             return 0;
         }
         catch (DiskException locked) when (locked.Fault == DiskFault.Locked)

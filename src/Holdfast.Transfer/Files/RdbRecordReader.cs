@@ -82,7 +82,7 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
         {
             if (warnsOfExpiry)
             {
-                unknown.Add("expired keys (the .incr.aof file may extend their expiry)");
+                unknown.Add("expired keys (the .incr.aof file may give them a later expiry)");
             }
 
             return true;
@@ -133,8 +133,8 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
         if (start < end || await input.ReadAsync(buffer.AsMemory(0, 1), cancellationToken) > 0)
         {
             (goesOn ?? throw new RdbFormatException(reader.Offset,
-                "more data follows the RDB dump, as in an append-only file: pass the path of the file, because "
-                + "standard input can't be read twice"))(reader.Offset, line);
+                "the input looks like an append-only file with an RDB preamble, which must be read twice: "
+                + "pass the path of the file instead of using standard input"))(reader.Offset, line);
         }
     }
 }

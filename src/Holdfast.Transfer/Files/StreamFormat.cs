@@ -86,8 +86,9 @@ internal sealed class StreamFormat
             StreamPart.Entry when item.Id <= _last => $"the entry {item.Id} must have an ID above {_last}",
             StreamPart.Counters when item.Id < _last || item.Count < _from + _entries =>
                 "the stream's counters don't match its entries: the last ID or the entry count is too low",
-            StreamPart.Consumer when _from == 0 && !_groups.Contains(item.Group.ToArray()) => "a consumer's group is missing",
-            StreamPart.Pending when _from == 0 && !_consumers.Contains(consumer) => $"the consumer of the pending entry {item.Id} is missing",
+            StreamPart.Consumer when _from == 0 && !_groups.Contains(item.Group.ToArray()) => "a consumer belongs to an unknown group",
+            StreamPart.Pending when _from == 0 && !_consumers.Contains(consumer) =>
+                $"the pending entry {item.Id} belongs to an unknown consumer",
             _ => null,
         };
         if (problem is not null)

@@ -27,7 +27,7 @@ internal readonly record struct SourceKey(int Database, string Name)
         Database is < 0 or >= KeyDatabase.Count ? $"Holdfast has only {KeyDatabase.Count} databases"
         : Name.Length == 0 ? "the key is empty"
         : Name.Length + KeyDatabase.Prefix(Database).Length > Limits.MaxKeyBytes ? $"keys can have at most {Limits.MaxKeyBytes} bytes"
-        : Database == 0 && IsReserved ? "the name is reserved"
+        : Database == 0 && IsReserved ? "Holdfast reserves this key name"
         : null;
 
     private bool IsReserved =>

@@ -82,7 +82,7 @@ internal sealed class Replayer(IReplayTarget target, PostponedDeadlines later, S
         {
             skipReport.AddCommand(
                 command, $"Holdfast has only {KeyDatabase.Count} databases, "
-                + "so this SWAPDB can't copy the keys of a database beyond that limit; those keys are missing");
+                + "and this SWAPDB names a database beyond that limit; the keys of that database were not copied");
         }
 
         try

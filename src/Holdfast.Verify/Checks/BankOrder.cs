@@ -104,9 +104,9 @@ internal sealed class BankOrder
                 if ((part.Operation == Operation.Increment && sum != _states[place + 1][part.Key])
                     || (part.Flags == RequestFlags.IfRevision && revisions[place] != 0 && revisions[place] != part.IfRevision))
                 {
-                    return $"operation {i} of batch number {place} in the log of '{_bank}' "
-                        + $"does not match the state before that batch: {Describe(_states[place])}, "
-                        + $"with the log at revision {revisions[place]}\n  {change}";
+                    return $"batch {place} on '{_bank}': operation {i} "
+                        + $"does not match the state that the earlier batches left ({Describe(_states[place])}; "
+                        + $"log key at revision {revisions[place]})\n  {change}";
                 }
             }
         }
@@ -123,8 +123,8 @@ internal sealed class BankOrder
             seen.Remove(_log);
             if (seen.Count != state.Count || state.Any(pair => seen.GetValueOrDefault(pair.Key) != pair.Value))
             {
-                return $"a read of '{_bank}' returned values and a log that disagree; "
-                    + $"the log implies {Describe(state)}\n  {read}";
+                return $"a read of '{_bank}' returned values that do not match its log of committed batches; "
+                    + $"according to that log, the values should be {Describe(state)}\n  {read}";
             }
         }
 

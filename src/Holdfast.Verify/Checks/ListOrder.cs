@@ -62,7 +62,7 @@ internal static class ListOrder
             }
         }
 
-        return explained == places.Count ? null : $"'{key}' has a tag that no client appended\n  {longest.Source}";
+        return explained == places.Count ? null : $"'{key}' contains data that no client appended\n  {longest.Source}";
     }
 
     /// <summary>

@@ -51,12 +51,12 @@ internal static class WatchCompleteness
             {
                 if (!mayHaveGaps)
                 {
-                    return $"the watch reported no change for {write}";
+                    return $"the watch missed this write: {write}";
                 }
             }
             else if (change.Key != write.Key || change.Kind != KindOf(write) || !HasValueOf(write, change))
             {
-                return $"the watch reported {change} for {write}";
+                return $"the watch reported {change}, which does not match the write {write}";
             }
         }
 

@@ -33,7 +33,7 @@ internal sealed record Violation(int? Round, string Rule, string Details)
         nameof(SerialOrder) => "operations on several keys are not serializable",
         nameof(WatchCompleteness) => "a watch missed a change, or reported one that never happened",
         nameof(TransactionNames) => "a watch grouped changes into the wrong transactions",
-        nameof(PipelineOrder) => "a connection's commands did not each take effect exactly once and in the order sent",
+        nameof(PipelineOrder) => "a connection's commands were lost, repeated or reordered",
         Liveness => "the cluster did not recover after the faults ended",
         EqualReplicas => "replicas hold different data",
         _ => "the operations on a key are not linearizable",

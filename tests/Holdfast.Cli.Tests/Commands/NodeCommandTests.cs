@@ -104,8 +104,8 @@ public sealed class NodeCommandTests
 
         Assert.Equal(0, await _cli.RunAsync("node", "remove", "1", "--replicas", "3", "--dry-run"));
         Assert.Contains(
-            "nothing was changed\neach partition will have 3 replicas: one of them can be down or lost at a time "
-            + "without making the partition unavailable\n",
+            "nothing was changed\neach partition will have 3 replicas: one of them can be down or lost, "
+            + "and the partition stays available\n",
             _cli.Output, StringComparison.Ordinal);
     }
 

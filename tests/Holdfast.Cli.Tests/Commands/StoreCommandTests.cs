@@ -171,7 +171,7 @@ public sealed class StoreCommandTests
 
         Assert.Equal(
             "put\tk\\t\tv\ndelete\tk\nflush\tpartition 1\ngap\tpartition 1: changes up to revision 9 are no longer in the history\n"
-                + "gap\tpartition 2: a recovery from quorum loss started a new history; "
+                + "gap\tpartition 2: the change history was reset when the cluster was recovered from quorum loss; "
                 + "the watch continues with all changes after revision 3\n",
             _cli.Output);
         Assert.Equal("T0", _cli.Client.LastWatch!.From);
@@ -364,7 +364,8 @@ public sealed class StoreCommandTests
         Assert.Equal(0, await _cli.RunAsync("status"));
 
         Assert.Contains(
-            ", system leader 1, feature level 0\nfeature level 1 is waiting for node 1, which was started with --max-feature-level 0\n",
+            ", system leader 1, feature level 0\n"
+            + "the upgrade to feature level 1 is waiting for node 1, which was started with --max-feature-level 0\n",
             _cli.Output, StringComparison.Ordinal);
     }
 

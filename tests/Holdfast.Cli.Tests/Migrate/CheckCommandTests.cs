@@ -43,8 +43,10 @@ public sealed class CheckCommandTests : IDisposable
             [
                 "missing 1 command LOLWUT (2×)",
                 "missing database 17 it has 1 key, but Holdfast's highest database number is 15",
-                "differs SWAPDB renames every key",
-                "differs maxmemory-policy allkeys-lru no key was evicted so far. Holdfast evicts only if all nodes are started with --maxmemory-policy allkeys-lru and a --max-memory, such as 200MiB",
+                "differs SWAPDB works by renaming every key",
+                "differs maxmemory-policy allkeys-lru no key was evicted so far. "
+                + "Holdfast evicts only if all nodes are started with --maxmemory-policy allkeys-lru "
+                + "and a --max-memory limit, such as 200MiB",
                 "differs 2 admin commands ",
                 "differs keyspace notifications in Holdfast, notifications report what happened to a key",
                 "differs 1 user shop: they are not migrated, nor are",

@@ -160,7 +160,7 @@ public sealed class CompareCommandTests : IAsyncLifetime, IDisposable
         });
 
         Assert.Equal(3, pauses);
-        Assert.Contains("1 key was modified during every comparison attempt", Plain(run), StringComparison.Ordinal);
+        Assert.Contains("1 key was modified too often to be compared", Plain(run), StringComparison.Ordinal);
         Assert.Contains("Nothing differs", Plain(run), StringComparison.Ordinal);
     }
 

@@ -92,7 +92,7 @@ public sealed class FollowTests : IDisposable
         await SameAsync(cluster, old);
         await end.CancelAsync();
         await last;
-        Assert.Contains("starting at the saved position", lastRun.Output, StringComparison.Ordinal);
+        Assert.Contains("resuming from where it stopped", lastRun.Output, StringComparison.Ordinal);
     }
 
     [RedisFact]

@@ -40,7 +40,7 @@ public sealed class HoldfastFollowerTests
             Assert.True(await run.RunAsync("migrate", "switch", "--endpoint", node.Endpoint.ToString()) == 0, run.Error);
             Assert.Contains("had acknowledged", run.Output, StringComparison.Ordinal);
         });
-        Assert.Contains("starting at the saved position", said, StringComparison.Ordinal);
+        Assert.Contains("resuming from where it stopped", said, StringComparison.Ordinal);
         await SameAsync(from, to);
         Assert.Equal("7", await to.AskAsync("FCALL", "buy", "0"));
 

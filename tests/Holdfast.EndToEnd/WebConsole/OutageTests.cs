@@ -21,7 +21,7 @@ public sealed class OutageTests(Browser browser, ITestOutputHelper output)
         await ExpectStateAsync(page, Whole);
 
         await cluster[2].KillAsync();
-        await ExpectStateAsync(page, "At risk: all keys are available, but 16 of 16 partitions have 2 of 3 replicas");
+        await ExpectStateAsync(page, "At risk: all keys are available, but 16 of 16 partitions have only 2 of 3 replicas");
         await Expect(page.GetByRole(AriaRole.Heading, new() { Name = "Node 2 has been unreachable since" })).ToBeVisibleAsync();
         await Expect(page).ToHaveTitleAsync("At risk: Overview · Holdfast");
 
@@ -30,7 +30,7 @@ public sealed class OutageTests(Browser browser, ITestOutputHelper output)
 
         await cluster[0].KillAsync();
         await Expect(page.GetByText($"This page lost its connection to {cluster.AddressOf(0)}")).ToBeVisibleAsync();
-        await ExpectStateAsync(page, "At risk: all keys are available, but 16 of 16 partitions have 2 of 3 replicas");
+        await ExpectStateAsync(page, "At risk: all keys are available, but 16 of 16 partitions have only 2 of 3 replicas");
 
         await cluster[1].KillAsync();
         await ExpectStateAsync(page, "Outage: no key can be read or written");

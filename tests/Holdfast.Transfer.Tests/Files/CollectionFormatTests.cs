@@ -45,8 +45,9 @@ public class CollectionFormatTests
     [InlineData("""{"key":"k","stream":[{"id":"2-0","fields":["a",1]},{"id":"2-0","fields":["a",1]}]}""", "must have an ID above 2-0")]
     [InlineData("""{"key":"k","stream":[{"id":"2-0","fields":["a",1]},{"part":"counters","last_id":"1-0","max_deleted_id":"0-0"}]}""", "match its entries: the last ID or the entry count is too low")]
     [InlineData("""{"key":"k","stream":[{"part":"group","group":"g","last_id":"0"},{"id":"2-0","fields":["a",1]}]}""", "must be in this order")]
-    [InlineData("""{"key":"k","stream":[{"part":"consumer","group":"g","consumer":"c"}]}""", "group is missing")]
-    [InlineData("""{"key":"k","stream":[{"part":"pending","group":"g","consumer":"c","id":"1-0"}]}""", "consumer of the pending entry 1-0 is missing")]
+    [InlineData("""{"key":"k","stream":[{"part":"consumer","group":"g","consumer":"c"}]}""", "belongs to an unknown group")]
+    [InlineData("""{"key":"k","stream":[{"part":"pending","group":"g","consumer":"c","id":"1-0"}]}""",
+        "pending entry 1-0 belongs to an unknown consumer")]
     public async Task What_is_no_collection_is_refused(string line, string why)
     {
         BadLineException refused = await Assert.ThrowsAsync<BadLineException>(() => ReadAsync(line));

@@ -25,7 +25,7 @@ public class BankOrderTests
 
         Assert.Null(BankOrder.Check(Bank, [lost, Read(3, ("", null, null))]));
         Assert.Null(BankOrder.Check(Bank, [lost, Read(3, ("a;", "-5", "5"))]));
-        Assert.Contains("values and a log that disagree", BankOrder.Check(Bank, [lost, Read(3, ("", "-5", "5"))]));
+        Assert.Contains("do not match its log", BankOrder.Check(Bank, [lost, Read(3, ("", "-5", "5"))]));
     }
 
     [Theory]
@@ -37,13 +37,13 @@ public class BankOrderTests
     {
         ClientOperation end = Read(9, ("a;", "-5", "5"));
 
-        Assert.Contains("values and a log that disagree", BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 5), Read(2, (log, from, to)), end]));
-        Assert.Contains("values and a log that disagree", BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 5), Page(2, (log, from, to)), end]));
+        Assert.Contains("do not match its log", BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 5), Read(2, (log, from, to)), end]));
+        Assert.Contains("do not match its log", BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 5), Page(2, (log, from, to)), end]));
     }
 
     [Fact]
     public void A_sum_that_is_not_that_of_the_place_is_found() =>
-        Assert.Contains("number 0", BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 6), Read(2, ("a;", "-5", "5"))]));
+        Assert.Contains("batch 0 on", BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 6), Read(2, ("a;", "-5", "5"))]));
 
     [Fact]
     public void A_batch_that_was_done_though_it_must_fail_is_found()
@@ -65,7 +65,7 @@ public class BankOrderTests
         ClientOperation end = Read(9, ("a;b;", "-6", "6"));
 
         Assert.Null(BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 5, revision: 7), second, end]));
-        Assert.Contains("number 1", BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 5, revision: 8), second, end]));
+        Assert.Contains("batch 1 on", BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 5, revision: 8), second, end]));
     }
 
     private static ClientOperation Checked(ClientOperation change, ulong revision) => change with

@@ -17,9 +17,9 @@ public sealed class WatchCompletenessTests
     public void Who_watches_some_keys_is_told_all_changes_of_these_in_order()
     {
         Assert.Null(Check(Some(Told(2, "b"), Told(4, "a"))));
-        Assert.Contains("the watch reported no change for", Check(Some(Told(2, "b"))), StringComparison.Ordinal);
+        Assert.Contains("the watch missed this write", Check(Some(Told(2, "b"))), StringComparison.Ordinal);
         Assert.Contains("revision 4 was followed by", Check(Some(Told(4, "a"), Told(2, "b"))), StringComparison.Ordinal);
-        Assert.Matches("the watch reported (?!no change).+ for ", Check(Some(Told(4, "b"))));
+        Assert.Matches("the watch reported .+, which does not match the write ", Check(Some(Told(4, "b"))));
     }
 
     private static WatchedPartition Some(params WatchedChange[] changes) => new(default, changes, 0) { HasAllKeys = false };

@@ -58,7 +58,7 @@ export function lossOf(cluster: Cluster, node: number): string {
   const risk = atLimit === 0 ? '' : atLimit === running.length ? (atLimit === 1
     ? ', and becomes unavailable if it loses another replica'
     : '; each becomes unavailable if it loses another replica')
-    : `, and ${atLimit} of them ${atLimit === 1 ? 'stops' : 'stop'} working if another replica is lost`;
+    : `, and ${atLimit} of them ${atLimit === 1 ? 'becomes' : 'become'} unavailable if another replica is lost`;
   return [first, short && `${short}${risk}.`].filter(Boolean).join(' ');
 }
 

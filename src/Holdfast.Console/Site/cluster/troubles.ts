@@ -78,13 +78,13 @@ const TELL: Readonly<Record<string, Tell>> = {
       standsAlone: true,
       effect: 'Nodes, users and the placement of partitions can’t be changed.',
       fix: `Start at least ${missing === 1 ? 'one' : missing} of the unreachable nodes (${down}). If they are running, fix the network: `
-        + 'they may still be working without this node.',
+        + 'those nodes may still be serving clients without this node.',
       itself: 'Changes are possible again about a second after a majority is up.',
       acts: [['Show the nodes', '#/nodes']],
     };
   },
   'no-system-leader': () => ({
-    title: 'The system group has had no leader',
+    title: 'The system group, which stores the cluster’s metadata, has had no leader',
     effect: 'Keys can be read and written. Nodes, users and the placement of partitions can’t be changed.',
     fix: 'Wait a few seconds for an election. If the problem persists, check the node logs.',
     itself: 'The nodes usually elect a leader of the system group within a second.',
@@ -136,7 +136,8 @@ const TELL: Readonly<Record<string, Tell>> = {
     itself: 'The keys are unlocked about two seconds after that partition elects a leader.',
   }),
   'replica-differs': () => ({
-    title: 'A replica has differed from the others',
+    title: 'A replica’s data differs from the other replicas',
+    standsAlone: true,
     itself: 'This replica is being rebuilt from the other replicas, which serve the partition in the meantime.',
   }),
   'replica-rebuilt': () => ({
@@ -145,7 +146,7 @@ const TELL: Readonly<Record<string, Tell>> = {
     itself: 'This notice disappears ten minutes after the rebuild.',
   }),
   'replica-differs-again': () => ({
-    title: 'A replica’s data has differed from the other replicas three times',
+    title: 'For the third time, a replica’s data differs from the other replicas',
     standsAlone: true,
     itself: 'The other replicas serve the partition. '
       + 'The differing replica still votes, but serves no requests until its node is restarted.',
@@ -157,21 +158,21 @@ const TELL: Readonly<Record<string, Tell>> = {
     command: `holdfast export keys.jsonl --endpoint ${new URL(currentBase()).host}${location.protocol === 'https:' ? ' --tls' : ''}`,
     itself: 'The replicas keep serving requests, so the result of a read depends on which replica is the leader.',
   }),
-  'address-changed': () => ({ title: 'A node’s address has differed from its registered address' }),
-  'setting-ignored': () => ({ title: 'A setting of a node has been ignored' }),
+  'address-changed': () => ({ title: 'A node is not running at its registered address', standsAlone: true }),
+  'setting-ignored': () => ({ title: 'A node is ignoring one of its settings', standsAlone: true }),
   'fails-on-purpose': () => ({ title: 'A node has been injecting faults for a test' }),
   'older-copy': () => ({
     title: 'A node has been running on an outdated copy of its data',
     itself: 'The node is excluded to protect acknowledged writes. The cluster keeps working if the other nodes form a majority.',
   }),
-  'contradiction': () => ({ level: 'bad', title: 'Two nodes have had conflicting logs' }),
+  'contradiction': () => ({ level: 'bad', title: 'The Raft logs of two nodes conflict', standsAlone: true }),
   'backup-failing': ({ about: { backup } }, { what }) => ({
     title: 'Backups have been failing',
     effect: `Data written ${backup?.until ? `after ${clock(new Date(backup.until))}` : 'so far'} is not backed up. ${sentence(what)}`,
     acts: [['Show the backups', '#/backups']],
   }),
   'backup-paused': () => ({ title: 'Backups have been paused', acts: [['Show the backups', '#/backups']] }),
-  'other-secret': () => ({ title: 'A node has had a different cluster secret',
+  'other-secret': () => ({ title: 'Two nodes have different cluster secrets', standsAlone: true,
     itself: 'The nodes reject each other’s messages until they have the same secret.' }),
   'no-secret': () => ({
     title: 'A node has been running without the cluster’s secret',

@@ -49,7 +49,7 @@ function risk(cluster: Cluster): Verdict {
   return {
     level: 'warn',
     word: 'At risk',
-    text: `all keys are available, but ${short.length} of ${partitions.length} partitions have ${least} of ${replicas} replicas`,
+    text: `all keys are available, but ${short.length} of ${partitions.length} partitions have only ${least} of ${replicas} replicas`,
     more: `No data is lost. ${problems.length > 0 ? needs(cluster) : isDown ? '' : 'The other replicas are catching up.'}`,
   };
 }

@@ -39,7 +39,7 @@ internal sealed class DirectoryGuard(
     private bool _isSavingPeerMarks;
 
     public static string Describe(DirectoryMark mark) =>
-        string.Create(CultureInfo.InvariantCulture, $"at start count {mark.Starts} and log batch {mark.Written}");
+        string.Create(CultureInfo.InvariantCulture, $"at startup number {mark.Starts}, log write {mark.Written}");
 
     /// <summary>Called once the node knows its cluster.</summary>
     public void Start()
@@ -86,9 +86,9 @@ internal sealed class DirectoryGuard(
 
         _isRejected = true;
         string message = $"the data directory of node {node.Id} is an outdated copy: {evidence}. "
-            + "The copy lacks votes and writes that the node acknowledged later. Restore the node's latest directory, "
-            + "or restart the node with this copy. If you restart with this copy, "
-            + "the data is rebuilt from the other nodes, provided that they form a majority";
+            + "The copy lacks votes and writes that the node acknowledged later. Restore the node's latest directory. "
+            + "If you no longer have it, restart the node: "
+            + "its data is then rebuilt from the other nodes, provided that they form a majority";
         manifest.TrySave(
             next => next.Damage = $"it is an outdated copy: {evidence}",
             _ => throw new NodeStoppedException(message) { IsOlderCopy = true });

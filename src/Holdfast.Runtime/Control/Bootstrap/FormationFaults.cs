@@ -21,11 +21,12 @@ internal static class FormationFaults
         $"nodes {one.Address} and {other.Address} both have id {one.Id}; give each node a unique --id");
 
     public static NodeStoppedException OtherLists(Member self, Member teller, Member stranger) => new(
-        $"the lists of nodes disagree: {teller.Address} lists {stranger.Address} (node {stranger.Id}), but {self.Address} does not; "
-            + "start all nodes with the same --peers");
+        $"the nodes have different --peers lists: {teller.Address} lists {stranger.Address} (node {stranger.Id}), "
+        + $"but {self.Address} does not; start all nodes with the same --peers");
 
     public static NodeStoppedException Disagreement(Member self, ClusterSettings settings, int peers, Hello other) => new(
-        $"nodes {self.Address} and {other.Sender.Address} disagree on the cluster to form: this node has {Describe(settings, peers)}; "
+        $"nodes {self.Address} and {other.Sender.Address} disagree on the new cluster's settings: "
+        + $"this node has {Describe(settings, peers)}; "
         + $"the other node has {Describe(other.Settings, (int)other.PeerCount)}. Start all nodes with the same settings and --peers, "
         + "and empty the data directory of any node that already accepted different settings");
 

@@ -26,8 +26,8 @@ internal static class LostEntries
             {
                 return string.Create(
                     CultureInfo.InvariantCulture,
-                    $"in term {led.Term}, the node told node {peer} that it had entry {match} of group {led.Group}, "
-                    + $"but its log ends at entry {raft.LastIndex} in term {raft.Term}");
+                    $"in term {led.Term}, this node acknowledged entry {match} of Raft group {led.Group} to node {peer}, "
+                    + $"but this node's log now ends at entry {raft.LastIndex} in term {raft.Term}");
             }
         }
 

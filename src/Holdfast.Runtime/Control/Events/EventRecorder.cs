@@ -169,7 +169,7 @@ internal sealed class EventRecorder(
         if (node.FeatureLevel > _notedLevel)
         {
             _notedLevel = node.FeatureLevel;
-            string text = $"The cluster is at feature level {_notedLevel}, because all nodes run a version that supports this level";
+            string text = $"The cluster is at feature level {_notedLevel}, now that all nodes support this level";
             Add(_shared, new Occurrence($"level/{_notedLevel}", text));
         }
     }

@@ -106,7 +106,7 @@ internal sealed class JoinHandler(
             proposer.Propose(new SystemCommand { Map = map });
         }
 
-        Defer(hello, waitsFor.Length > 0 ? waitsFor : "the system group has not registered the node yet");
+        Defer(hello, waitsFor.Length > 0 ? waitsFor : "the node is not registered in the cluster's metadata yet");
     }
 
     private void Defer(Hello hello, string waitsFor) => formation.Answer(hello, map: null, node.FeatureLevel, waitsFor);
@@ -121,7 +121,7 @@ internal sealed class JoinHandler(
 
         if (!GroupReports.CanDoWithout(GroupReports.Of(groups.System!), member))
         {
-            return "replacing the node would leave the system group without a quorum";
+            return "replacing the node would leave the system group (cluster metadata) without a quorum";
         }
 
         for (uint i = 0; i < node.Map!.Partitions.Count; i++)

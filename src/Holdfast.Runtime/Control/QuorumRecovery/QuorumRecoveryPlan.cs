@@ -96,17 +96,18 @@ public sealed class QuorumRecoveryPlan
         return survivors.DistinctBy(survivor => survivor.Formation.ClusterId).Skip(1).Any() ? "these directories belong to different clusters"
             : here.Distinct().Count() < here.Length ? "two of these directories belong to the same node; omit the older one"
             : survivors.FirstOrDefault(survivor => !nodes.Any(node => node.Member.Id == survivor.Self.Id && node.Member.Incarnation == survivor.Self.Incarnation)) is { } replaced
-                ? Text($"the specified directory of node {replaced.Self.Id} was replaced and is no longer part of the cluster; omit it")
+                ? Text($"node {replaced.Self.Id} was replaced, so the specified directory is no longer part of the cluster; omit it")
             : lost.Except(nodes.Select(node => node.Member.Id)).ToArray() is [uint unknown, ..] ? Text($"there is no node {unknown} in this cluster")
             : lost.Intersect(here).ToArray() is [uint present, ..]
                 ? Text($"node {present} is listed in --lost, but its directory was also specified")
             : missing.Length > 0
-                ? $"missing {NameOf(missing)}: for each missing node, specify its directory or report, "
-                    + "or list it in --lost if it is permanently lost"
+                ? $"missing {NameOf(missing)}: pass each missing node's directory with --data or its report with --report. "
+                  + "If a node is permanently lost, list it in --lost"
             : survivors.Max(survivor => survivor.FeatureLevel) < FeatureLevels.ReplicaMoves
-                ? "the cluster is still at the feature level of version 0.1, which does not support recovery from quorum loss"
+                ? "the cluster still uses the data formats of Holdfast 0.1, which do not support recovery from quorum loss"
             : Groups.All(group => group.HasMajority)
-                ? "no recovery is needed: these nodes form a majority of every group; start them, and the cluster resumes without data loss"
+                ? "no recovery is needed: these nodes form a majority of every Raft group; "
+                  + "start them, and the cluster resumes without data loss"
             : null;
     }
 

@@ -101,8 +101,8 @@ internal sealed class LevelRaiser(
                 _ => "runs an older version",
             }
             : tally.Supported < FeatureLevels.Newest || tally.PreparedOf(member.Id) >= FeatureLevels.Newest ? null
-            : peers.IsUp(new NodeId(member.Id)) ? "is preparing its data directory"
-            : "is down, and must be started so that it can prepare its data directory";
+            : peers.IsUp(new NodeId(member.Id)) ? "is preparing its data directory for that level"
+            : "is down; start it so that it can prepare its data directory for that level";
         return reason is null ? null : new LevelHoldView(member.Id, supported, reason);
     }
 }

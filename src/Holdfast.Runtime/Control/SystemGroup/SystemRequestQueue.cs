@@ -114,7 +114,7 @@ internal abstract class SystemRequestQueue(NodeId self, ISystemGroup group, Raft
         {
             return Fail(change, MayTakeEffect(change)
                 ? new Fault(FaultCode.Timeout, Outcome.Unknown,
-                    "the system group did not commit the change before the timeout; it may still be applied")
+                    "the change to the cluster's metadata was not committed before the timeout; it may still be applied")
                 : new Fault(FaultCode.Timeout, Outcome.NotApplied, "the system group has no leader"));
         }
 

@@ -53,7 +53,7 @@ internal sealed class Readiness(
         {
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{behind} of {totals.ReplicaCount} partitions to reach their leader{DescribeDownPeers()}");
+                $"{behind} of {totals.ReplicaCount} partitions to catch up with a leader{DescribeDownPeers()}");
         }
 
         return IsNewClusterBelowItsLevel() ? "the new cluster to enable the features that its nodes support" : null;

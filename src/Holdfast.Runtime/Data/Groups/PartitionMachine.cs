@@ -125,7 +125,7 @@ internal sealed partial class PartitionMachine(
             RetryAfterMs = result.Status == ApplyStatus.TransactionOver ? 0 : RetryAfterOf(fault),
             Payload = fault == FaultCode.None ? _page.WrittenSpan
                 : result.Status == ApplyStatus.TransactionOver
-                    ? "the transaction has already ended, or the node clocks differ by several minutes"u8
+                    ? "the transaction was rejected: either it has already ended, or the nodes' clocks differ by several minutes"u8
                 : result.Status == ApplyStatus.BatchTooLarge ? BatchWorkExceeded
                 : fault == FaultCode.ConditionFailed ? "the key's revision or the lock's token does not match the condition"u8
                 : Detail(fault),

@@ -57,7 +57,7 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
         if (IsLogHeld)
         {
             return Full(FaultCode.DiskFull,
-                "the disk has no space for the log; wait until a snapshot lets the node trim the log, or add disk space");
+                "the disk has no space for the log; add disk space, or wait until the node writes a snapshot and trims the log");
         }
 
         WriteNeed need = WriteNeeds.Of(request);

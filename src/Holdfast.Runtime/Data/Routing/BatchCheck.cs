@@ -80,7 +80,7 @@ internal static class BatchCheck
             bool isCheck = operation.Row().IsCheck;
             if (isSequential && afterChecks && isCheck)
             {
-                return RequestCheck.Fault(FaultCode.BadRequest, "checks must come first in a sequential batch");
+                return RequestCheck.Fault(FaultCode.BadRequest, "in a sequential batch, checks must come before all other operations");
             }
 
             afterChecks |= !isCheck && operation.Operation != Operation.Cut;
@@ -135,7 +135,7 @@ internal static class BatchCheck
         if (!row.IsOfBatch || operation.Operation == Operation.Effects || !operation.Session.IsNone || !operation.Token.IsEmpty)
         {
             return RequestCheck.Fault(FaultCode.BadRequest,
-                "a batch can contain only key operations, and they can't have their own session or idempotency key");
+                "a batch can contain only operations on keys; an operation in a batch can't have its own session or idempotency key");
         }
 
         return RequestCheck.RefuseOperation(operation, row, maxValueBytes);

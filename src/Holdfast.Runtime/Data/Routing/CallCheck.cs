@@ -22,7 +22,7 @@ internal static class CallCheck
         if (request.Operation.IsWrite() != row.IsWrite)
         {
             return RequestCheck.Fault(FaultCode.BadRequest,
-                "a command that writes must be sent with the operation Call, and a read-only command with the operation Query");
+                "wrong operation for this command: use Call for a command that writes, and Query for a read-only command");
         }
 
         ArgumentReader arguments = body.Arguments;

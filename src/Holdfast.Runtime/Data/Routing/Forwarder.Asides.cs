@@ -44,7 +44,7 @@ internal sealed partial class Forwarder
     {
         if (sent.Request.Operation is Operation.Decide or Operation.Batch)
         {
-            AnswerUnknown(sent, "the leader that decides the transaction did not reply; the transaction may have been committed");
+            AnswerUnknown(sent, "the transaction's coordinator did not reply; the transaction may have been committed");
         }
         else
         {

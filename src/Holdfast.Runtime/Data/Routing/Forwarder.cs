@@ -168,8 +168,8 @@ internal sealed partial class Forwarder(
     {
         if (request.MayBeApplied)
         {
-            Fail(request, "the reply to the write was lost, "
-                + "and the write was not retried because the retry could be applied after a later write on this connection");
+            Fail(request, "the reply to the write was lost; "
+                + "the write was not retried, because a retry could run after a later write from this connection");
             return;
         }
 

@@ -105,7 +105,7 @@ internal static class RequestCheck
 
         if (request.Operation == Operation.RaiseRevision && request.Revision.Value > MostRaised)
         {
-            return Fault(FaultCode.BadRequest, "the revision can't be raised to such a high value");
+            return Fault(FaultCode.BadRequest, "the revision can't be raised above 2^52");
         }
 
         return RefuseKey(request, row) ?? (row.IsWrite && request.Value.Length > maxValueBytes

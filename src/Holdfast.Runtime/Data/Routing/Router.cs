@@ -334,14 +334,14 @@ internal sealed partial class Router : IRequestRouter
         if (request.IsInOrder && !session.IsForwarder)
         {
             session.Refuse(_options.Self, request.Id, FaultCode.BadRequest, Outcome.NotApplied,
-                "only cluster nodes can send ordered forwarded writes");
+                "only cluster nodes can set the in-order flag on a request");
             return false;
         }
 
         if (request.Operation.Row().IsStep && !session.IsForwarder && !session.IsOfTransactions)
         {
             session.Refuse(
-                _options.Self, request.Id, FaultCode.BadRequest, Outcome.NotApplied, "only cluster nodes can send transaction steps");
+                _options.Self, request.Id, FaultCode.BadRequest, Outcome.NotApplied, "only nodes can send two-phase commit requests");
             return false;
         }
 

@@ -14,12 +14,12 @@ internal static class StepCheck
     {
         if (step.Partition.Value >= ranges.Partitions || !TransactionBody.TryRead(step.Value, out TransactionBody body))
         {
-            return RequestCheck.Fault(FaultCode.BadRequest, "the transaction step is malformed or names no valid partition");
+            return RequestCheck.Fault(FaultCode.BadRequest, "the two-phase commit request is malformed, or its partition does not exist");
         }
 
         if (!body.Members.IsEmpty && RoundMember.CountOperations(body.Members) != Count(body.Operations))
         {
-            return RequestCheck.Fault(FaultCode.BadRequest, "a merged commit's list of transactions doesn't match its operations");
+            return RequestCheck.Fault(FaultCode.BadRequest, "the commit request is malformed: its operation counts don't add up");
         }
 
         if (body.Operations.IsEmpty)

@@ -44,12 +44,12 @@ internal static class CallScreening
                 return true;
             case ReceiptState.Expired:
                 call.Refuse(services.Self, FaultCode.SessionExpired, Outcome.NotApplied,
-                    "the session of the node that forwarded the script has expired");
+                    "the script was forwarded by a node whose session with this partition has expired");
                 return true;
             case ReceiptState.NoRoom:
                 call.Refuse(
                     services.Self, FaultCode.Overloaded, Outcome.NotApplied,
-                    "the partition has reached its limit of results stored for retries; retry later", ReplyFlags.NotKept);
+                    "the partition can't store more results for deduplicating retried requests; retry later", ReplyFlags.NotKept);
                 return true;
             default:
                 // An earlier attempt could otherwise commit after this one has replied that it changed nothing.

@@ -137,7 +137,7 @@ internal sealed class ScriptCall(EngineSession session, ulong id, IKeyProgram? p
     /// <summary>Fails the call because its deadline has passed before it was committed.</summary>
     public void RefuseLate(NodeId self) => Refuse(self, FaultCode.Timeout, Outcome.NotApplied, HasMissedKeys
         ? "the script timed out while reading keys that it did not declare; pass them in KEYS"
-        : "the script timed out: its keys were unavailable or kept changing, or it used too many keys to commit in time");
+        : "the script timed out; possible causes: its keys were unavailable, its keys kept changing, or it used too many keys");
 
     private void Restart(ScriptStatus status)
     {

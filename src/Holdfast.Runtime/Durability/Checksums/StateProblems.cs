@@ -24,8 +24,8 @@ internal static class StateProblems
             yield return new NodeProblem
             {
                 Code = "replica-differs-again",
-                What = $"{node} stopped serving {again} because its replica differs from the other replicas again, "
-                    + "even after being rebuilt",
+                What = $"{node} stopped serving {again} because its replica, which was already rebuilt, "
+                    + "differs from the other replicas again",
                 Remedy = "test the memory and disk of that machine, then restart the node to rebuild the replica again",
             };
         }

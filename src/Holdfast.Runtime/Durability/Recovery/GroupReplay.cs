@@ -89,7 +89,7 @@ internal sealed class GroupReplay(Manifest manifest, EngineOptions options)
         {
             // The log goes on from there, and what the replica promised is in it.
             recovered.IsSpoiled = true;
-            Spoiled.Add(group, $"{damage}; the other replicas still have this data");
+            Spoiled.Add(group, $"{damage}; this replica will be rebuilt from the other replicas");
         }
         else
         {
@@ -237,7 +237,7 @@ internal sealed class GroupReplay(Manifest manifest, EngineOptions options)
     {
         if (recovered.SnapshotIndex < restart.Index)
         {
-            Note((Stage.Log, group, $"the log of group {group} continues from a snapshot at {restart}, which is missing"));
+            Note((Stage.Log, group, $"the log of group {group} starts after a snapshot at {restart}, but that snapshot is missing"));
             return;
         }
 

@@ -43,8 +43,8 @@ internal sealed class LogRecovery(IDisk disk, LogOptions options, IRecordVisitor
             $"{scan.Segment.Path} has a newer format than this Holdfast version supports (up to format {LogFormat.Version}); "
                 + "start the newer version that wrote it",
         SegmentHeaderState.Foreign =>
-            $"{scan.Segment.Path} was copied from another data directory: it belongs to log lane {scan.Header.Lane} of directory "
-                + $"{scan.Header.Incarnation}, not to lane {options.Lane} of directory {options.Incarnation}",
+            $"{scan.Segment.Path} was copied from another data directory: it belongs to log {scan.Header.Lane} of directory "
+                + $"{scan.Header.Incarnation}, not to log {options.Lane} of directory {options.Incarnation}",
         _ => null,
     };
 

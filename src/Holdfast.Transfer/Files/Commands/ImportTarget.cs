@@ -222,7 +222,7 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
         if (!_hasBegun && !HasStartLine && found?.Split(' ')[0] is { } line)
         {
             throw new TransferException("an earlier import of this file was interrupted or is still running: " + (line == "0"
-                ? "that import is in the middle of a large command and can't be resumed. "
+                ? "that import executed only part of a large command, so it can't be resumed. "
                     + "Delete the keys that it wrote, then start over with --from-line 1"
                 : $"that import executed all commands before line {line}. "
                     + $"Resume with --from-line {line}, or start over with --from-line 1"));

@@ -206,7 +206,7 @@ internal sealed class CopyTarget : IAsyncDisposable
         {
             return _record.AsSpan().SequenceEqual(before) ? null
                 : throw new CopyConflictException(
-                    $"another process is writing to the copy at {_link.Name}: run only one such process at a time");
+                    $"another process is already copying data to {_link.Name}: run only one at a time");
         }
 
         return [.. commands.Zip(outcome.Replies).Where(pair => pair.Second.IsError).Select(pair => (pair.First.Key, pair.Second.Text!))];

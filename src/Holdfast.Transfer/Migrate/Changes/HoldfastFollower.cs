@@ -58,7 +58,7 @@ internal sealed class HoldfastFollower(TimeProvider clock, IHoldfastClient clust
 
         if (target.Record is { } record && WatchToken.TryParse(CopyPosition.TokenOf(record.Place), out WatchToken? token) && token.Cluster == WatchToken.FingerprintOf(from.Id ?? ""))
         {
-            progress.Log($"the cluster follows {_from} again, starting at the saved position");
+            progress.Log($"the cluster follows {_from} again, resuming from where it stopped");
             return;
         }
 

@@ -87,7 +87,7 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         foreach ((string type, long count, SampledKey example) in sample.UnknownTypes)
         {
             yield return Missing($"the type {type}",
-                $"{Plural.Grouped(count, "key has", "keys have")} this type in a sample of {sample.Count:N0} keys; for example "
+                $"{Plural.Grouped(count, "key has", "keys have")} this type, out of {sample.Count:N0} sampled keys; for example "
                 + $"{PlainText.Of(example.Name)}");
         }
 
@@ -123,7 +123,7 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
                 $"maxmemory-policy {policy}",
                 $"{(evicted == 0 ? "no key was" : Plural.Grouped(evicted, "key was", "keys were"))} evicted so far. "
                 + $"Holdfast evicts only if all nodes are started with "
-                + $"--maxmemory-policy {policy} and a --max-memory, such as {Math.Max(1, Info.Number("maxmemory") >> 20)}MiB");
+                + $"--maxmemory-policy {policy} and a --max-memory limit, such as {Math.Max(1, Info.Number("maxmemory") >> 20)}MiB");
         }
     }
 
@@ -139,7 +139,7 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         if (Info.Text("redis_mode") == "cluster" || Info.Number("cluster_enabled") == 1)
         {
             yield return Differs("Redis Cluster",
-                "this node reports only its own keys and clients: run this check on each primary. Cluster-aware clients "
+                "this Redis node reports only its own keys and clients: run this check on each primary. Cluster-aware clients "
                 + "can use Holdfast's cluster port");
         }
 
@@ -194,7 +194,7 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         if (Info.Modules.Count > 0)
         {
             yield return Fine(Plural.Grouped(Info.Modules.Count, "module"),
-                $"{string.Join(", ", Info.Modules)}: any module commands and types that are in use are listed above");
+                $"{string.Join(", ", Info.Modules)}: if applications use commands or types from modules, this report lists them above");
         }
     }
 }

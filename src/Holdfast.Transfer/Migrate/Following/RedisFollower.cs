@@ -136,7 +136,7 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
             {
                 await applier.SetAsync(
                     record => record with { State = MigrationState.Following, Place = start.ToString() }, cancellationToken);
-                progress.Log($"the cluster follows {server} again, starting at the saved position");
+                progress.Log($"the cluster follows {server} again, resuming from where it stopped");
             }
 
             var changes = new ChangeReader(spool, start.Position, clock);

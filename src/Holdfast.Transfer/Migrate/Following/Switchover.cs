@@ -87,7 +87,7 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
         string since = await WatchPosition.NowAsync(client, cancellationToken);
         string took = clock.GetElapsedTime(began).TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture);
         await EndAsync(since,
-            $"had received all changes {took} s after the last write on {writer}",
+            $"had received all changes {took} s after writes were paused on {writer}",
             record => record with { Place = through.ToString() }, cancellationToken);
     }
 

@@ -67,7 +67,8 @@ public static class SvgReport
             $"{Plural.Of(report.Clients, "client")}, pipeline {report.Pipeline}, {Plural.Grouped(report.Keys, "key")} ");
         text.Append(CultureInfo.InvariantCulture, $"({report.Distribution}), values of {report.ValueBytes:N0} bytes; {report.Failed:N0} errors; ");
         text.Append(report.Rate is { } rate
-            ? string.Create(CultureInfo.InvariantCulture, $"open loop at {rate:N0}/s") : "closed loop: latencies understate stalls");
+            ? string.Create(CultureInfo.InvariantCulture, $"open loop at {rate:N0}/s")
+            : "closed loop (no --rate): latencies understate stalls");
         return text.ToString();
     }
 

@@ -48,7 +48,7 @@ public static class TextReport
     {
         if (report.Unsent > 0)
         {
-            output.WriteLine(Line($"{report.Unsent:N0} scheduled operations were never sent; the time they waited counts as latency"));
+            output.WriteLine(Line($"{report.Unsent:N0} scheduled operations were never sent; the latencies include their wait"));
             output.WriteLine("the cluster is too slow for this rate, or --clients is too low");
         }
 

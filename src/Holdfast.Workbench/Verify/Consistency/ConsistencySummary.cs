@@ -35,7 +35,7 @@ internal sealed record ConsistencySummary(OperationStats Clients, IReadOnlySet<s
         string[] untested = [.. LocalFaults.Names.Except(Faults), "clock jumps, disk corruption, nodes joining or leaving"];
         output.WriteLine($"longest wait  {Clients.LongestWait.TotalSeconds:0.0} s without a reply to any client");
         output.WriteLine($"checked       {CheckedKeys:N0} keys, and {WatchedChanges:N0} changes that a watch received{undecided}");
-        output.WriteLine($"pipelines     {PipelinedCommands:N0} commands checked for execution in the order sent");
+        output.WriteLine($"pipelines     {PipelinedCommands:N0} commands checked to have run in the order sent");
         output.WriteLine($"not tested    {string.Join(", ", untested)}");
         output.WriteLine("              key expiration, blocking commands");
         output.WriteLine();

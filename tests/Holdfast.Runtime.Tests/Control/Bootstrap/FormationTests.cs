@@ -125,7 +125,7 @@ public sealed class FormationTests : IDisposable
         StartWith("node0:1,node1:1", 3);
 
         NodeStoppedException stopped = Assert.Throws<NodeStoppedException>(() => _cluster.Steps(8000));
-        Assert.Contains("the lists of nodes disagree", stopped.Message, StringComparison.Ordinal);
+        Assert.Contains("the nodes have different --peers lists", stopped.Message, StringComparison.Ordinal);
     }
 
     [Fact]

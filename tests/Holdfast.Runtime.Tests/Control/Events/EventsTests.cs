@@ -18,7 +18,8 @@ public sealed class EventsTests : IDisposable
     public void All_nodes_tell_the_same_of_a_new_cluster_and_go_on_after_a_restart()
     {
         _cluster.Until(() => Ids().All(id => WhatOf(id).Count == 2));
-        Assert.All(Ids(), id => Assert.Equal([$"The cluster is at feature level {FeatureLevels.Newest}, because all nodes run a version that supports this level", "The cluster was formed by 3 nodes"], WhatOf(id)));
+        string levelEvent = $"The cluster is at feature level {FeatureLevels.Newest}, now that all nodes support this level";
+        Assert.All(Ids(), id => Assert.Equal([levelEvent, "The cluster was formed by 3 nodes"], WhatOf(id)));
         ulong[] ids = [.. EventsOf(0).Select(happened => happened.Id)];
 
         foreach (uint id in Ids())

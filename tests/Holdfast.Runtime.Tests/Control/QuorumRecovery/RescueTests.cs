@@ -179,7 +179,7 @@ public sealed class RescueTests : IDisposable
 
         _cluster.Crash(0);
         _cluster.Crash(1);
-        Assert.Contains("these nodes form a majority of every group", Plan([0, 1], [2, 3, 4]).Refusal, StringComparison.Ordinal);
+        Assert.Contains("these nodes form a majority of every Raft group", Plan([0, 1], [2, 3, 4]).Refusal, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -187,7 +187,7 @@ public sealed class RescueTests : IDisposable
     [InlineData("there is no node 7", new uint[] { 0, 1 }, new uint[] { 2, 3, 4, 7 })]
     [InlineData("node 1 is listed in --lost, but its directory was also specified", new uint[] { 0, 1 }, new uint[] { 1, 2, 3, 4 })]
     [InlineData("two of these directories belong to the same node", new uint[] { 0, 0, 1 }, new uint[] { 2, 3, 4 })]
-    [InlineData("these nodes form a majority of every group", new uint[] { 0, 1, 2, 3 }, new uint[] { 4 })]
+    [InlineData("these nodes form a majority of every Raft group", new uint[] { 0, 1, 2, 3 }, new uint[] { 4 })]
     public void What_would_lose_more_than_it_has_to_is_refused(string why, uint[] left, uint[] lost)
     {
         CrashAll();

@@ -32,7 +32,8 @@ function judge({ about: { backup }, problems }: Cluster, isPaused: boolean): rea
     : 'There is no backup yet.'];
   if (problems.some(({ code }) => code === FAILING)) return ['warn', 'The cluster is not being backed up', null];
   if (!backup) return ['warn', 'No node is taking backups',
-    'Backups resume when the system group has a leader. If it already has one, that node was started without --backups.'];
+    'Backups run on the leader of the system group, which stores the cluster’s metadata. '
+    + 'Either that group has no leader, or its leader was started without --backups.'];
   if (!backup.until) return ['wait', 'The first backup is being taken', null];
   return ['ok', 'The cluster is backed up', backup.checked ? null : 'No backup has been verified yet. Verification runs automatically.'];
 }

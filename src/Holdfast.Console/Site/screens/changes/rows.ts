@@ -62,14 +62,14 @@ function describe(mark: Mark, seen: Date): Child {
       return 'There were too many changes to show, so this page skipped '
         + `${mark.count > 0 ? `up to ${plural(mark.count, 'change')}` : 'some'}. Use a longer prefix to see fewer changes.`;
     case 'rested': return `${mark.isPause ? 'Paused' : 'This page was hidden'} from ${clock(mark.from)} to ${clock(seen)}. `
-      + 'The changes above were received afterwards.';
+      + 'The changes from that period were fetched afterwards, and are listed above.';
     case 'widened': return ['Until this point, only keys with the prefix ', h('code', spell(mark.prefix)), ' were watched.'];
   }
 }
 
 function describeGaps(gaps: readonly Gap[]): string {
   const why = gaps.some((gap) => gap.reason === 'epoch')
-    ? 'A recovery from quorum loss started a new history.'
+    ? 'The change history was reset when the cluster was recovered from quorum loss.'
     : 'The cluster keeps about 10 minutes of changes, or less under heavy write load.';
   const [first] = gaps;
   if (gaps.length === 1 && first) return `Partition ${first.partition}, revisions ${num(first.from + 1)} to ${num(first.to)}. ${why}`;

@@ -6,7 +6,9 @@ import { icon } from '../../view/icons.js';
 import { clock, sentence, span } from '../../view/text.js';
 
 const MOST_SHOWN = 6;
-const DONE: Readonly<Record<string, string>> = { 'add-node': 'has joined', 'drain-node': 'was drained', 'remove-node': 'was removed', 'replace-node': 'has its replicas again' };
+const DONE: Readonly<Record<string, string>> = {
+  'add-node': 'has joined', 'drain-node': 'was drained', 'remove-node': 'was removed', 'replace-node': 'was rebuilt',
+};
 const FAILED: Readonly<Record<string, string>> = {
   'add-node': 'did not join', 'drain-node': 'was not drained', 'remove-node': 'was not removed', 'replace-node': 'was not replaced',
 };

@@ -81,7 +81,7 @@ function describe(cluster: Cluster, wish: Departure, node: NodeBody, { plan }: O
     forecast(cluster, plan), promises(cluster, plan, wish.kind === 'keep' ? undefined : node),
     wish.kind !== 'keep' && plan.length > 0 && h('p', wish.kind === 'remove' && wish.replicas !== undefined
       ? 'You can cancel the removal until it finishes. Cancelling keeps the node, '
-          + 'but does not restore the replica count.' : 'You can cancel this operation at any time until it finishes.'),
+          + 'but the number of replicas per partition stays reduced.' : 'You can cancel this operation at any time until it finishes.'),
   ];
 }
 

@@ -32,7 +32,7 @@ export function lead(page: Page, id: number, to: number, live: Live): () => Chil
     if (!partition?.replicas.some((replica) => replica.node === to)) return [inset('bad', `Node ${to} has no replica of partition ${id}.`), acts(close(live))];
     if (page.cluster.placement.paused) return paused(live);
     const what = partition.leader === null ? `Partition ${id} has no leader now.`
-      : `Node ${partition.leader} transfers the leadership of partition ${id} to node ${to}.`;
+      : `Node ${partition.leader} will transfer the leadership of partition ${id} to node ${to}.`;
     return [
       h('p', h('b', what), ' Nothing has started yet.'),
       h('ul.fine', good('No data is copied. Reads and writes pause briefly but don’t fail.'),

@@ -24,7 +24,7 @@ export function openDoor(users: readonly User[], session: Session, { makeAdmin, 
   const isAdmin = session.user !== DEFAULT && may(session, 'users');
   const programs = others.filter((user) => user.secrets.length > 0);
   const used = programs.filter((user) => user.secrets.some((secret) => secret.last_used)).length;
-  const text = 'Anyone with access to a node’s machine can do everything without logging in. '
+  const text = 'Anyone with access to a node’s machine has full access to the cluster without logging in. '
     + 'Follow these steps to require a login. Existing clients are not affected until the last step.';
   return panel('This cluster does not require a login', { text }, h('ol.steps',
     step(1, admins.length > 0, 'Create an administrator',

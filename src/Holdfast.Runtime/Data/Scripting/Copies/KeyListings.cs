@@ -64,8 +64,8 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
         if (_names > MaxNames)
         {
             // The digest covers only a part of the range, so the run could never commit.
-            workspace.Problem ??= "the script called KEYS with a pattern whose prefix matches more than a million keys; "
-                + "use a longer prefix";
+            workspace.Problem ??= "the script's KEYS call would scan more than a million keys; "
+                + "start the pattern with a longer literal prefix";
             return Refuse("too many keys"u8);
         }
 

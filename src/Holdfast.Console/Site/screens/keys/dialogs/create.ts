@@ -31,7 +31,7 @@ export function createKey(beside: Key, created: (key: Key) => void): void {
     const key = typedKey(name, beside);
     const expires = expiryOf(expiry, null);
     nameFault = key === NO_KEY ? 'The key must not be empty.' : null;
-    fault = typeof expires === 'string' ? refusal('This can’t be created yet.', expires) : null;
+    fault = typeof expires === 'string' ? refusal('The key can’t be created yet.', expires) : null;
     if (nameFault === null && typeof expires !== 'string') await write(key, expires, live);
     if (!isDone) live.draw();
   };

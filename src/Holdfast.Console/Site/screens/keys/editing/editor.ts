@@ -152,7 +152,7 @@ export class Editor {
   }
 
   private refuse(why: string): void {
-    this.show(refusal('This can’t be saved yet.', why));
+    this.show(refusal('The key can’t be saved yet.', why));
   }
 
   private show(fault: Child): void {

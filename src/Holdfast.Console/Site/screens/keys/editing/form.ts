@@ -42,8 +42,8 @@ export const form = ({ text, shape, expiry, expires, basis, isOutdated, isSaving
   h('div.row', { key: 'acts' },
     h('span.row', h('label', { for: 'edit-expiry' }, 'Expires'), expiryFields('edit-expiry', expiry, expires, choose)),
     h('span.row.push', h('span.dim', basis === 'absent'
-      ? 'Saved only if the key still does not exist'
-      : `Saved only if the key is still at revision ${num(basis)}`),
+      ? 'Will be saved only if the key still does not exist'
+      : `Will be saved only if the key is still at revision ${num(basis)}`),
       button('Cancel', { onclick: leave }), button('Save', { kind: 'primary', 'aria-busy': isSaving && 'true', onclick: save }))),
 ];
 
@@ -54,7 +54,7 @@ function hintFor(text: string, { form: written, isCompactJson }: Shape): Child {
   if (written === 'hex') return 'These are the bytes of the value, in hexadecimal.';
   if (!isCompactJson) return null;
   return text.length > MOST_CHECKED || readJson(text)
-    ? 'Saved as compact JSON, as before.'
+    ? 'The value will be saved as compact JSON, its original format.'
     : h('span.warn', icon('warn'), ' The value is no longer valid JSON. You can still save it.');
 }
 

@@ -29,7 +29,7 @@ export function entriesPanel(stream: OpenStream, mayDelete: boolean): Child {
         textButton('Reload', () => stream.goTo()))),
     page.entries.length > 0
       ? table(['ID', 'Fields', ...(mayDelete ? [ACTIONS] : [])], page.entries.map(row), { 'aria-label': 'Entries' })
-      : blank('search', 'No entry is that old', 'All entries of this stream are newer.'));
+      : blank('search', 'No entries at or before that ID or time', 'All entries of this stream are newer.'));
 }
 
 function seek(stream: OpenStream): HTMLElement {

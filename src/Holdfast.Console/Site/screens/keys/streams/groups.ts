@@ -32,7 +32,7 @@ export function groupsPanels(stream: OpenStream, mayWrite: boolean): Child {
 
 /** Commands over HTTP can't say a name that is no text. */
 const nameCell = (name: Key, isChosen: boolean, choose: () => void): HTMLElement => h('td.name', textOf(name) === null
-  ? [h('span.mono', spelled(name)), h('small', 'Binary names can’t be opened here')]
+  ? [h('span.mono', spelled(name)), h('small', 'The console can’t open a name that is not text')]
   : pick(spelled(name), choose, isChosen));
 
 const more = (shown: number, count: number, what: string, showMore: () => void): Child =>

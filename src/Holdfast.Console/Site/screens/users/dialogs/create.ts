@@ -61,7 +61,7 @@ export function createUser({ role, kind: first = 'program', made }: { role: Role
     fault,
     choice('For', [['program', 'An application'], ['person', 'A person']], kind, (next) => { kind = next; opened.draw(); }),
     field('Name', plainInput('user-name', name, (text) => { name = text.trim(); }, { placeholder: kind === 'program' ? 'billing-worker' : 'ada', autofocus: true }),
-      { fault: nameFault, hint: kind === 'program' && 'Name the user after the application, not after the application’s maintainer' }),
+      { fault: nameFault, hint: kind === 'program' && 'Use the name of the application, not the name of a person' }),
     may.render(),
     kind === 'program'
       ? field('Secret expires', lifetimes('user-ttl', ttl, (next) => { ttl = next; }))

@@ -55,7 +55,7 @@ export function showLogins({ users, name, session, changed, closed }: Logins): L
     if (effects.length === 0 && !replaces) return void act(`Give ${name} a secret`, add);
     confirm({
       title: replaces ? `Replace the secret ${label}` : `Give ${name} a secret`,
-      text: replaces && 'The old secret stops working immediately. To keep it valid for a while, give the new secret a different name.',
+      text: replaces && 'The old secret stops working immediately. To keep the old secret valid too, give the new secret a different name.',
       effects,
       word: name,
       run: add,
