@@ -64,8 +64,9 @@ internal sealed class TokenLog
             int count = counts.GetValueOrDefault(name);
             if (fate == Fate.Done ? count != 1 : count > (fate == Fate.Unknown ? 1 : 0))
             {
+                string outcome = fate switch { Fate.Done => "was acknowledged", Fate.Refused => "was refused", _ => "was sent once" };
                 yield return string.Create(CultureInfo.InvariantCulture,
-                    $"write {name} appears {count} times, but its outcome was '{fate}'");
+                    $"write {name} {outcome}, but appears {count} times in the stored value");
             }
         }
     }

@@ -21,9 +21,9 @@ public sealed class TokenLogTests
 
     [Theory]
     [InlineData("9.4,5.1,", "a write with token 5 took effect after a write with token 9")]
-    [InlineData("5.1,", "write 9.4 appears 0 times, but its outcome was 'Done'")]
-    [InlineData("5.1,9.4,9.4,", "write 9.4 appears 2 times, but its outcome was 'Done'")]
-    [InlineData("5.1,5.3,9.4,", "write 5.3 appears 1 times, but its outcome was 'Refused'")]
+    [InlineData("5.1,", "write 9.4 was acknowledged, but appears 0 times in the stored value")]
+    [InlineData("5.1,9.4,9.4,", "write 9.4 was acknowledged, but appears 2 times in the stored value")]
+    [InlineData("5.1,5.3,9.4,", "write 5.3 was refused, but appears 1 times in the stored value")]
     [InlineData("5.1,9.4,10.1,", "no client wrote '10.1'")]
     public void A_write_that_is_late_lost_doubled_refused_or_nobody_s_is_found(string text, string broken) => Assert.Equal([broken], _log.Check(text));
 }
