@@ -7,7 +7,10 @@ namespace Holdfast.Primitives;
 public static class FeatureLevels
 {
     /// <summary>The highest level that this program knows.</summary>
-    public const uint Newest = 14;
+    public const uint Newest = 15;
+
+    /// <summary>The first level at which logs may hold the commands and options that Redis added after 7.0.</summary>
+    public const uint NewerRedis = 15;
 
     /// <summary>The first level at which logs may hold calls of functions: those on strings and bitmaps.</summary>
     public const uint Functions = 1;
