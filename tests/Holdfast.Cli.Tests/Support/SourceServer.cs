@@ -80,7 +80,7 @@ internal sealed class SourceServer : IDisposable
     private static string? ProgramOf(SourceKind kind) => kind switch
     {
         SourceKind.Redis7 => RedisServer.Program,
-        SourceKind.Redis8 => Environment.GetEnvironmentVariable("REDIS8_SERVER"),
-        _ => Environment.GetEnvironmentVariable("VALKEY_SERVER"),
+        SourceKind.Redis8 => RedisServer.Redis8Program,
+        _ => RedisServer.ValkeyProgram,
     };
 }

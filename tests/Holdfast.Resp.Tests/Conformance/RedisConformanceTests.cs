@@ -7,8 +7,8 @@ namespace Holdfast.Resp.Tests.Conformance;
 /// <summary>The same bytes to a real Redis 7.0 and to a session: the same bytes come back.</summary>
 public sealed class RedisConformanceTests
 {
-    private const string Marker = "ECHO the-end\r\n";
-    private const string MarkerReply = "$7\r\nthe-end\r\n";
+    private const string Marker = Comparison.Marker;
+    private const string MarkerReply = Comparison.MarkerReply;
 
     private static readonly string[] Corpus =
     [
@@ -245,35 +245,6 @@ public sealed class RedisConformanceTests
         Compare("", [.. lines.Select(line => line[..^2])]);
     }
 
-    private static void Compare(string preamble, string[] lines, int partitions = 4)
-    {
-        using RedisServer redis = new();
-        using Socket socket = redis.Connect();
-        using FakeConnection client = new FakeNode(partitions).Connect();
-        RedisServer.Exchange(socket, preamble + Marker, MarkerReply);
-        client.Send(preamble + Marker);
-        List<string> differences = [];
-        bool silent = false;
-        foreach (string line in lines)
-        {
-            silent = line == "CLIENT REPLY OFF" || (silent && line != "CLIENT REPLY ON");
-            string input = line + "\r\n" + Marker;
-            if (silent || line == "CLIENT REPLY SKIP")
-            {
-                // No marker comes back either: what follows shows whether both kept silent.
-                socket.Send(System.Text.Encoding.Latin1.GetBytes(line + "\r\n"));
-                client.Send(line + "\r\n");
-                continue;
-            }
-
-            string expected = RedisServer.Exchange(socket, input, MarkerReply);
-            string actual = client.Send(input);
-            if (expected + MarkerReply != actual)
-            {
-                differences.Add($"> {line}\nredis: {expected}\nours:  {actual}");
-            }
-        }
-
-        Assert.True(differences.Count == 0, string.Join('\n', differences));
-    }
+    private static void Compare(string preamble, string[] lines, int partitions = 4) =>
+        Comparison.WithRedis7(preamble, lines, partitions);
 }

@@ -28,6 +28,18 @@ public sealed class RedisTheoryAttribute : TheoryAttribute
     }
 }
 
+/// <summary>A theory that needs Redis 8 and Valkey; skipped, with the reason, where they are not installed.</summary>
+public sealed class NewerRedisTheoryAttribute : TheoryAttribute
+{
+    public NewerRedisTheoryAttribute()
+    {
+        if (!File.Exists(RedisServer.Redis8Program) || !File.Exists(RedisServer.ValkeyProgram))
+        {
+            Skip = "Redis 8 or Valkey is not installed; test.sh installs them, and sets REDIS8_SERVER and VALKEY_SERVER";
+        }
+    }
+}
+
 /// <summary>A real Redis of its own, reached through a Unix socket in a temporary directory, and through a port if its settings name one.</summary>
 public sealed class RedisServer : IDisposable
 {
@@ -36,8 +48,13 @@ public sealed class RedisServer : IDisposable
 
     /// <param name="settings">Further settings, as the program takes them: <c>--port 6379</c>.</param>
     public RedisServer(params string[] settings)
+        : this(Program!, settings)
     {
-        ProcessStartInfo start = new(Program!) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = _directory };
+    }
+
+    private RedisServer(string program, string[] settings)
+    {
+        ProcessStartInfo start = new(program) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = _directory };
         foreach (string argument in new[] { "--port", "0", "--unixsocket", SocketPath, "--save", "", "--appendonly", "no", "--databases", "16" }.Concat(settings))
         {
             start.ArgumentList.Add(argument);
@@ -52,7 +69,15 @@ public sealed class RedisServer : IDisposable
 
     public static string? Program { get; } = new[] { "/usr/bin/redis-server", "/usr/local/bin/redis-server" }.FirstOrDefault(File.Exists);
 
+    public static string? Redis8Program { get; } = Environment.GetEnvironmentVariable("REDIS8_SERVER");
+
+    public static string? ValkeyProgram { get; } = Environment.GetEnvironmentVariable("VALKEY_SERVER");
+
     private string SocketPath => Path.Combine(_directory, "redis.sock");
+
+    public static RedisServer StartRedis8(params string[] settings) => new(Redis8Program!, settings);
+
+    public static RedisServer StartValkey(params string[] settings) => new(ValkeyProgram!, settings);
 
     public void Dispose()
     {
