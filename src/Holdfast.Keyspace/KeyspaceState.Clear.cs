@@ -135,6 +135,7 @@ public sealed partial class KeyspaceState
         if (_state.Count > 0)
         {
             NoteRemoval(ChangeKind.Flush, NextRevision(), []);
+            _state.Loan?.Recall();
             LeaveEndedCuts();
             RecordTable flushed = _state;
             _state = new RecordTable(_arena, _hasher, _history.Chains);

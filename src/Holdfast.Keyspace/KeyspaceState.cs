@@ -197,6 +197,7 @@ public sealed partial class KeyspaceState : IDisposable
     /// <summary>Frees everything, in time proportional to the pages held, not the keys. Ends a snapshot that is going on.</summary>
     public void Dispose()
     {
+        _state.Loan?.Recall();
         Lookahead.Clear();
         Array.ForEach([.. _longCalls], static call => call.Dispose());
         _walk?.Dispose();

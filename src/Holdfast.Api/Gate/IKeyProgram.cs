@@ -14,14 +14,14 @@ public interface IKeyProgram
     /// <summary>The caller's next program, which may run right after this one and share its commit.</summary>
     IKeyProgram? Following => null;
 
-    /// <summary>Runs, on the engine's thread. Only the last run counts.</summary>
+    /// <summary>Runs on the engine's thread, or on another while that one waits. Only the last run counts.</summary>
     void Run(IKeyCopies copies);
 }
 
 /// <summary>The copies that an <see cref="IKeyProgram"/> works on; valid during its run.</summary>
 public interface IKeyCopies
 {
-    /// <summary>Whether the run must end because data is missing on this engine. Its results are then discarded.</summary>
+    /// <summary>Whether the run must end because it lacks data or was interrupted. Its results are then discarded.</summary>
     bool LacksKey { get; }
 
     /// <summary>Whether the running program has called <see cref="GiveUp"/>.</summary>
@@ -35,6 +35,13 @@ public interface IKeyCopies
 
     /// <summary>Stays the same from one run to the next if the later run has only learned that further keys don't exist.</summary>
     ulong Version { get; }
+
+    /// <summary>
+    /// A long program calls this often, between requests. It may pause while the engine and other programs run (docs/adr/0060).
+    /// </summary>
+    /// <param name="cost">The estimated nanoseconds of the program's run so far.</param>
+    /// <returns>False if the run is interrupted and must end.</returns>
+    bool MayContinue(long cost) => true;
 
     /// <summary>The program ends without effect: nothing that it did counts.</summary>
     void GiveUp();

@@ -8,7 +8,7 @@ public sealed partial class KeyspaceState
 {
     private bool _hasBorrowed;
 
-    /// <summary>Gives a key a value of another keyspace of the same cluster, which must not change until <see cref="GiveBack"/>.</summary>
+    /// <summary>Gives a key another keyspace's value. Without a loan, that must not change until <see cref="GiveBack"/>.</summary>
     public void Borrow(Slot slot, ReadOnlySpan<byte> key, scoped in ValueView lent, ulong deadlineMs)
     {
         var target = new Target(this, slot, key);

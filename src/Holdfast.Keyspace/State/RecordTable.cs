@@ -50,6 +50,9 @@ internal sealed class RecordTable
     /// <summary>After a flush: how many still read it as it was then, a snapshot walk and cuts.</summary>
     public int Readers { get; set; }
 
+    /// <summary>Must be recalled before the heap is given up.</summary>
+    public KeyspaceLoan? Loan { get; set; }
+
     public long Count { get; private set; }
 
     /// <summary>How many keys are in a numbered database.</summary>

@@ -11,16 +11,21 @@ namespace Holdfast.Resp.Scripts;
 /// <param name="budget">Limits the reply: a small table that holds the same table or string many times makes a huge one.</param>
 internal struct LuaReply(RespWriter writer, bool keepsBooleans, ArrayBufferWriter<byte> output, ScriptBudget budget)
 {
-    private const int MostNested = 200;
+    /// <summary>A table at this depth becomes an error.</summary>
+    public const int MaxDepth = 200;
+
+    private const int MeasuredFromBytes = 256 * 1024;
     private const int ChargeEveryBytes = 16 * 1024;
     private const int ChargedPlaces = 64;
 
     private int _chargedBytes;
+    private LuaValue _unmeasured;
 
     /// <summary>Writes a value.</summary>
     /// <exception cref="ScriptLimitException">The reply is too long.</exception>
     public void Write(in LuaValue value)
     {
+        _unmeasured = value;
         Write(value, depth: 0);
         Charge();
     }
@@ -36,6 +41,11 @@ internal struct LuaReply(RespWriter writer, bool keepsBooleans, ArrayBufferWrite
         if (output.WrittenCount - _chargedBytes >= ChargeEveryBytes)
         {
             Charge();
+            if (_chargedBytes >= MeasuredFromBytes && !_unmeasured.IsNil)
+            {
+                new ReplySize(budget).Add(_unmeasured, depth: 0);
+                _unmeasured = default;
+            }
         }
 
         switch (value.Type)
@@ -52,7 +62,7 @@ internal struct LuaReply(RespWriter writer, bool keepsBooleans, ArrayBufferWrite
             case LuaType.Boolean when value.IsTrue:
                 writer.Integer(1);
                 break;
-            case LuaType.Table when depth < MostNested:
+            case LuaType.Table when depth < MaxDepth:
                 Write(value.Table!, value, depth);
                 break;
             case LuaType.Table:

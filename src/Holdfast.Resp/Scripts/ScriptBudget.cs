@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Lua;
 
 namespace Holdfast.Resp.Scripts;
@@ -5,12 +6,16 @@ namespace Holdfast.Resp.Scripts;
 /// <summary>A script went past a limit of its <see cref="ScriptBudget"/>. It can't catch that.</summary>
 internal sealed class ScriptLimitException(string message) : Exception(message);
 
+/// <summary>The run ends and is discarded, because it lacks a key or the engine has interrupted it. A script can't catch that.</summary>
+internal sealed class RunDiscardedException : Exception;
+
 /// <summary>
 /// Counts all that one run of a script causes besides Lua's own steps and memory; the scripts of a transaction share one. It knows nothing
 /// of how scripts get at their keys (docs/adr/0050).
 /// </summary>
 /// <param name="clock">Limits CPU time, in case the cost is underestimated. Null where all nodes must reach the same verdict.</param>
-internal sealed class ScriptBudget(IRespClock? clock) : ILuaMeter
+/// <param name="copies">Learns of the cost as it grows, and may pause or interrupt the run.</param>
+internal sealed class ScriptBudget(IRespClock? clock, IKeyCopies? copies = null) : ILuaMeter
 {
     /// <summary>
     /// In estimated nanoseconds. The estimates are lower bounds, so no script that takes less than a second is ended by it.
@@ -24,6 +29,7 @@ internal sealed class ScriptBudget(IRespClock? clock) : ILuaMeter
     // Reading the CPU time is a system call, which short scripts never make.
     private const long CpuCheckMicros = 10_000;
 
+    private const int ReportedCost = 500_000;
     private const int CommandCost = 300;
     private const int MessageCost = 2_000;
     private const int BytesPerNanosecond = 8;
@@ -32,11 +38,21 @@ internal sealed class ScriptBudget(IRespClock? clock) : ILuaMeter
     private long? _cpuStartMicros;
     private long _cpuMicros;
     private long _cost;
+    private long _reportAtCost = ReportedCost;
     private long _dataBytes;
     private long _outputBytes;
 
     /// <summary>The nanoseconds that the run has taken so far: as estimated, or as measured if that is more.</summary>
     public long Cost => Math.Max(_cost, _cpuMicros * 1_000);
+
+    /// <summary>Ends the script if so many bytes of output are too many.</summary>
+    public static void RequireOutputFits(long bytes)
+    {
+        if (bytes > MaxOutputBytes)
+        {
+            throw new ScriptLimitException("the script's result and published messages exceed the limit of 128 MiB");
+        }
+    }
 
     /// <inheritdoc/>
     public void Charge(long cost)
@@ -56,6 +72,15 @@ internal sealed class ScriptBudget(IRespClock? clock) : ILuaMeter
             if (_cpuMicros > MaxCpuMicros)
             {
                 throw new ScriptLimitException("the script took more than 2 seconds of CPU time");
+            }
+        }
+
+        if (Cost >= _reportAtCost && copies is not null)
+        {
+            _reportAtCost = Cost + ReportedCost;
+            if (!copies.MayContinue(Cost))
+            {
+                throw new RunDiscardedException();
             }
         }
     }
@@ -86,11 +111,7 @@ internal sealed class ScriptBudget(IRespClock? clock) : ILuaMeter
     public void ChargeOutput(long bytes)
     {
         _outputBytes += bytes;
-        if (_outputBytes > MaxOutputBytes)
-        {
-            throw new ScriptLimitException("the script's result and published messages exceed the limit of 128 MiB");
-        }
-
+        RequireOutputFits(_outputBytes);
         Charge(bytes);
     }
 }

@@ -24,6 +24,7 @@ internal sealed class ScriptHost
     private LuaState _lua;
     private FunctionRegister _register;
     private ScriptCalls _calls;
+    private ScriptHost? _spare;
     private ScriptRun? _run;
     private IKeyCopies? _copies;
     private ScriptBudget? _budget;
@@ -39,6 +40,13 @@ internal sealed class ScriptHost
     /// <summary>Runs a script on copies, and writes what it gives as a reply. When it lacks a key, what is written means nothing.</summary>
     public void Run(ScriptRun run, IKeyCopies copies, ScriptBudget budget, ArrayBufferWriter<byte> result)
     {
+        if (_run is not null)
+        {
+            // A long script is paused in this interpreter.
+            (_spare ??= new ScriptHost(_options, _server)).Run(run, copies, budget, result);
+            return;
+        }
+
         (_run, _copies, _budget, _repliesInResp3) = (run, copies, budget, false);
         var writer = new RespWriter(result, run.Resp3);
         try
@@ -59,9 +67,9 @@ internal sealed class ScriptHost
             result.ResetWrittenCount();
             writer.Error($"ERR {exceeded.Message}; none of its changes were applied");
         }
-        catch (KeyLackingException)
+        catch (RunDiscardedException)
         {
-            // It runs again once the key is there.
+            // The engine runs it again, or has already replied.
         }
         catch (Exception fault) when (fault is not EngineFailedException)
         {
@@ -154,7 +162,7 @@ internal sealed class ScriptHost
         ReadOnlySpan<byte> reply = _calls.Call(_command.Encoded, _repliesInResp3, isResultUsed: !call.DiscardsResults, _budget!);
         if (_copies!.LacksKey)
         {
-            throw new KeyLackingException();
+            throw new RunDiscardedException();
         }
 
         if (reply[0] == (byte)'-')
@@ -273,7 +281,4 @@ internal sealed class ScriptHost
 
         call.Push(_run!.Login.IsUnchecked || (CommandRights.Of(_run.Login.User)[spec.Number] && CommandRights.FindForbiddenKey(_run.Login.User, spec, _command.Command) is null));
     }
-
-    /// <summary>The run ends because this engine lacks a key. It can't catch that.</summary>
-    private sealed class KeyLackingException : Exception;
 }

@@ -93,7 +93,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <inheritdoc/>
     public void Run(IKeyCopies copies)
     {
-        ScriptBudget budget = NewBudget();
+        ScriptBudget budget = NewBudget(copies);
         Run(copies, budget);
         Cost = budget.Cost;
     }
@@ -129,7 +129,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     }
 
     /// <summary>A budget for one run.</summary>
-    public ScriptBudget NewBudget() => new(caller.Server().Clock);
+    public ScriptBudget NewBudget(IKeyCopies copies) => new(caller.Server().Clock, copies);
 
     /// <summary>Runs within a budget that it may share with other scripts.</summary>
     public void Run(IKeyCopies copies, ScriptBudget budget)

@@ -47,7 +47,7 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
             }
 
             done = script.OperationBytes;
-            script.Run.Run(copies, _budget ??= script.Run.NewBudget());
+            script.Run.Run(copies, _budget ??= script.Run.NewBudget(copies));
             if (copies.LacksKey)
             {
                 return;

@@ -86,7 +86,8 @@ internal sealed partial class Router : IRequestRouter
         + Scripts.Count + _batches.Count;
 
     /// <summary>Whether sessions have replies that <see cref="Deliver"/> has not given out, or reads that wait for the next turn alone.</summary>
-    public bool HasUndelivered => _withReplies.Count > 0 || Postponed.WaitForTurn || _replicaReads.HasReplies || Scripts.HasWork;
+    public bool HasUndelivered => _withReplies.Count > 0 || Postponed.WaitForTurn || _replicaReads.HasReplies || Scripts.HasWork
+        || Scripts.Lane.HasWork;
 
     /// <inheritdoc/>
     public PostponedReads Postponed { get; } = new();
@@ -144,6 +145,7 @@ internal sealed partial class Router : IRequestRouter
     {
         _toDeliver = TurnBytes;
         Postponed.BeginTurn();
+        Scripts.Lane.BeginTurn();
         if (_hasWritesBehindReads)
         {
             _hasWritesBehindReads = false;

@@ -12,6 +12,9 @@ internal sealed class ProgramPace
     /// <summary>Enough for several rounds of commits.</summary>
     private const long PauseMicros = 50_000;
 
+    /// <summary>Lets fewer interrupted runs share a tick: a flood of runaway scripts would fill every tick with them.</summary>
+    private const int InterruptedWeight = 5;
+
     private long _cost;
     private long? _resumeMicros;
 
@@ -19,7 +22,7 @@ internal sealed class ProgramPace
     public bool HasRoom => _cost < MaxCostPerTick;
 
     /// <summary>A run has cost so much.</summary>
-    public void Add(long cost) => _cost += cost;
+    public void Add(long cost, bool isInterrupted) => _cost += isInterrupted ? cost * InterruptedWeight : cost;
 
     /// <summary>Time has passed. The pause is counted from the first tick after the expensive runs.</summary>
     public void Tick(long nowMicros)

@@ -72,16 +72,27 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         workspace.BeginScript();
         bool hadMisses = workspace.HasMisses;
         bool hasReturned = TryInvoke(script);
-        services.Pace.Add(script.Cost);
+        services.Pace.Add(workspace.Slices is null ? script.Cost : 0, workspace.IsInterrupted);
         if (workspace.HasMisses)
         {
             call.HasMissedKeys |= !hadMisses;
             return hasReturned && !workspace.LacksKey && !workspace.IsGivenUp;
         }
 
+        if (workspace.IsInterrupted)
+        {
+            OnInterrupted(call, script);
+            return false;
+        }
+
         if (!hasReturned)
         {
             return Fail(call, FaultCode.InvalidArgument, ScriptRunner.InternalError);
+        }
+
+        if (workspace.Slices?.TryValidate() == false)
+        {
+            return false;
         }
 
         if (workspace.Problem is not null || !call.TryWriteResult(script, _result)
@@ -93,6 +104,24 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         call.Accept(hasWritten);
         Spanning += workspace.IsSpanning ? 1 : 0;
         return !(workspace.IsGivenUp && workspace.Pending.Count > 0);
+    }
+
+    private static void OnInterrupted(ScriptCall call, IKeyProgram script)
+    {
+        if (script != call.Program || call.IsLong)
+        {
+            return;
+        }
+
+        if (call is { NeedsReceipt: true, IsRetry: false })
+        {
+            // The call starts its node's session, and that node forwards no other write until it has the reply. It sends the call again.
+            call.Decline(ScriptStatus.NotLoaded);
+        }
+        else
+        {
+            (call.IsLong, call.RunsAlone) = (true, true);
+        }
     }
 
     // A script works on copies and submits nothing, so its failure leaves the replicated state sound.

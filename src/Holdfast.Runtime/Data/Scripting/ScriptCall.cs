@@ -57,6 +57,9 @@ internal sealed class ScriptCall(EngineSession session, ulong id, IKeyProgram? p
     /// <summary>Whether only its first script runs, in a round of its own, to find out which script a commit was refused for.</summary>
     public bool RunsAlone { get; set; }
 
+    /// <summary>Whether its first script runs in slices. It then also <see cref="RunsAlone"/>.</summary>
+    public bool IsLong { get; set; }
+
     /// <summary>Whether the last run has reached it, so that it has a reply once that run is committed.</summary>
     public bool HasRun { get; private set; }
 
@@ -137,6 +140,7 @@ internal sealed class ScriptCall(EngineSession session, ulong id, IKeyProgram? p
     /// <summary>Fails the call because its deadline has passed before it was committed.</summary>
     public void RefuseLate(NodeId self) => Refuse(self, FaultCode.Timeout, Outcome.NotApplied, HasMissedKeys
         ? "the script timed out while reading keys that it did not declare; pass them in KEYS"
+        : IsLong ? "the long script timed out: it waited for other long scripts, or its keys kept changing"
         : "the script timed out; possible causes: its keys were unavailable, its keys kept changing, or it used too many keys");
 
     private void Restart(ScriptStatus status)

@@ -1,7 +1,6 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Scripting.Copies;
 
 namespace Holdfast.Runtime.Data.Scripting;
@@ -23,7 +22,11 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private const int MaxScripts = 1_024;
     private const int PromptAttempts = 3;
 
+    /// <summary>In estimated nanoseconds. A script that costs more starts again in slices (docs/adr/0060).</summary>
+    private const long MaxShortScriptCost = 20_000_000;
+
     private readonly RoundKeys _keys = new(services, number, calls);
+    private readonly LongScript? _long = calls[0].IsLong ? new(services, number) : null;
     private long _slowMicros = services.NowMicros + SlowMicros;
     private Phase _phase;
     private long _deadlineMicros = calls.Min(static call => call.DeadlineMicros);
@@ -38,6 +41,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     {
         Resting,
         Waiting,
+        Running,
         Confirming,
         Committing,
         Settling,
@@ -50,19 +54,19 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     public bool IsDone => _phase == Phase.Done;
 
     /// <summary>Whether the next round of its line should wait, because it would most likely conflict with this one.</summary>
-    public bool HoldsLine => _phase is not (Phase.Confirming or Phase.Done) && !IsSlow;
+    public bool HoldsLine => _phase is not (Phase.Confirming or Phase.Done) && !IsSlow && (_long is null || _phase == Phase.Settling);
 
     private bool IsSlow => services.NowMicros >= _slowMicros;
 
     /// <summary>Takes the next steps that are possible. Returns whether it has run scripts or ended.</summary>
     public bool Advance()
     {
-        if (_phase is Phase.Resting or Phase.Waiting)
+        if (_phase is Phase.Resting or Phase.Waiting or Phase.Running)
         {
             RemoveEnded();
         }
 
-        if (_phase == Phase.Resting && services.NowMicros >= _attemptMicros && services.Clock.IsSettled)
+        if (_phase == Phase.Resting && services.NowMicros >= _attemptMicros && services.Clock.IsSettled && _long?.TryClaim() != false)
         {
             (_phase, _attemptMicros) = (Phase.Waiting, services.NowMicros);
             _keys.BeginAttempt(++_attempts, _deadlineMicros);
@@ -74,7 +78,8 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         }
 
         bool hasRun = _phase == Phase.Waiting && TryRun();
-        if (services.NowMicros - _attemptMicros >= SlowMicros)
+        hasRun |= _phase == Phase.Running && TryFinishSlices();
+        if (services.NowMicros - _attemptMicros >= SlowMicros && _long?.OnSlow() != false)
         {
             services.Reservations.Release(number);
         }
@@ -91,7 +96,11 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     }
 
     /// <summary>Frees what the round holds when its engine stops.</summary>
-    public void Dispose() => _keys.Dispose();
+    public void Dispose()
+    {
+        _long?.Dispose();
+        _keys.Dispose();
+    }
 
     private bool TryRun()
     {
@@ -119,13 +128,48 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             return false;
         }
 
-        Run();
+        if (_long?.TryClaim() == false)
+        {
+            Rest();
+        }
+        else if (_long is { IsSliced: true })
+        {
+            _long.Start(_keys.NewWorkspace(), calls);
+            _phase = Phase.Running;
+        }
+        else
+        {
+            Run();
+        }
+
+        return true;
+    }
+
+    private bool TryFinishSlices()
+    {
+        if (_long!.Step(out bool mustRestart) is not { } ended)
+        {
+            return false;
+        }
+
+        (_phase, _attemptMicros) = (Phase.Waiting, services.NowMicros);
+        if (mustRestart)
+        {
+            _keys.Learn(ended.Workspace.Keys, ended.Workspace.Listings.Ranges);
+            Rest();
+        }
+        else
+        {
+            Finish(ended.Run, ended.Workspace);
+        }
+
         return true;
     }
 
     private void Run()
     {
         Workspace workspace = _keys.NewWorkspace();
+        workspace.MaxScriptCost = _long is null ? MaxShortScriptCost : long.MaxValue;
         var run = new RoundRun(services, workspace, _maxScripts);
 
         // The copies refer to fetched contents, which end with the attempt. The steps below use only the lists of keys.
@@ -134,6 +178,11 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             run.Execute(calls);
         }
 
+        Finish(run, workspace);
+    }
+
+    private void Finish(RoundRun run, Workspace workspace)
+    {
         if (_keys.MustRunAgain(workspace))
         {
             // A script that keeps finding new keys may never settle, so it goes on alone.
@@ -157,47 +206,24 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         {
             Complete();
         }
-        else if (run.Commit.HasEffects || !TryConfirm(workspace))
+        else if (!run.Commit.HasEffects && ReadConfirmation.TryStart(services, workspace, _deadlineMicros, OnConfirmed))
+        {
+            _phase = Phase.Confirming;
+            _keys.EndAttempt();
+        }
+        else
         {
             Commit(run, workspace);
         }
     }
 
-    /// <summary>
-    /// A run that only read, at leaders that had applied all they had committed, saw the newest state of one instant, provided that they
-    /// were still the leaders. That takes no entry to confirm.
-    /// </summary>
-    private bool TryConfirm(Workspace workspace)
-    {
-        PartitionReplica?[] replicas =
-            [.. workspace.Keys.Select(static key => key.Replica).Union(workspace.Listings.Ranges.Select(static range => range.Replica))];
-        if (workspace.NeedsCommit || !Array.TrueForAll(replicas, IsCurrentLeader))
-        {
-            return false;
-        }
-
-        (int open, bool isConfirmed) = (replicas.Length, true);
-        _phase = Phase.Confirming;
-        _keys.EndAttempt();
-        foreach (PartitionReplica? replica in replicas)
-        {
-            ulong term = replica!.Raft.Term.Value;
-            var confirmation = new Request { Operation = Operation.ReadIndex, Partition = replica.Group.Partition };
-            services.Send(confirmation, _deadlineMicros, (in Reply reply) =>
-            {
-                isConfirmed &= reply.Fault == FaultCode.None && reply.ServedBy == services.Self && reply.Revision.Value == term;
-                if (--open == 0 && _phase == Phase.Confirming)
-                {
-                    OnConfirmed(isConfirmed);
-                }
-            });
-        }
-
-        return true;
-    }
-
     private void OnConfirmed(bool isConfirmed)
     {
+        if (_phase != Phase.Confirming)
+        {
+            return;
+        }
+
         if (isConfirmed)
         {
             Complete();
@@ -207,9 +233,6 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             Rest();
         }
     }
-
-    private static bool IsCurrentLeader(PartitionReplica? replica) =>
-        replica is { Serves: true } && replica.AppliedTerm == replica.Raft.Term && replica.StateIndex >= replica.Raft.Commit;
 
     private void Commit(RoundRun run, Workspace workspace)
     {
@@ -273,6 +296,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private void OnConflict(SentCommit sent)
     {
         _keys.Learn(sent.Keys, sent.Ranges);
+        _long?.OnConflict(isLocal: sent.Ranges.Exists(static range => range.Replica is { Serves: true }));
         _maxScripts = sent.DependsOnDeadlines && _attempts >= PromptAttempts ? 1 : _maxScripts;
         Rest();
         _attemptMicros = _attempts < PromptAttempts ? services.NowMicros : _attemptMicros;
@@ -353,10 +377,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     {
         calls.Clear();
         _phase = Phase.Done;
+        _long?.Dispose();
         _keys.EndAttempt();
     }
-
-    /// <summary>What a round needs to know of its batch when the reply arrives.</summary>
-    private sealed record SentCommit(
-        byte[][] WrittenKeys, int Scripts, bool IsNested, bool DependsOnDeadlines, List<ScriptKey> Keys, List<ListedRange> Ranges);
 }

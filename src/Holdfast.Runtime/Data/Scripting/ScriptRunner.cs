@@ -54,6 +54,9 @@ internal sealed class ScriptRunner : IDisposable
     /// <summary>Whether <see cref="Run"/> has something to do that waits for no input.</summary>
     public bool HasWork => _hasNewCalls || _services.Requests.HasUnsent || Reservations.HasReleased;
 
+    /// <summary>Admits the slices of long scripts.</summary>
+    public LongScriptLane Lane => _services.Lane;
+
     /// <summary>The engine's time.</summary>
     public void SetTime(long nowMicros) => _services.NowMicros = nowMicros;
 

@@ -36,6 +36,8 @@ internal sealed class ScriptServices
 
     public ProgramPace Pace { get; } = new();
 
+    public LongScriptLane Lane { get; } = new();
+
     /// <summary>The engine's time.</summary>
     public long NowMicros { get; set; }
 

@@ -222,6 +222,22 @@ public sealed class LeaderScriptTests : IDisposable
     }
 
     [Fact]
+    public void A_script_that_follows_a_slow_commit_on_the_same_undeclared_keys_runs_once()
+    {
+        Start();
+        const string Script = "!a +a +b +c +d +e +f";
+        uint runner = LeaderOf("a");
+        _cluster.Network.Bandwidth = (_, _) => 0;
+        Begin(runner, Script);
+        _cluster.Steps(300);
+        _cluster.Network.Bandwidth = (_, _) => long.MaxValue;
+        AllAnswered();
+        int before = Runs;
+
+        Assert.Equal((12, before + 1), (Call(runner, Script), Runs));
+    }
+
+    [Fact]
     public void A_script_that_lists_keys_sees_those_that_another_has_just_created()
     {
         Start();

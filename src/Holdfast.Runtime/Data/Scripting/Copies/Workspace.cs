@@ -10,7 +10,7 @@ namespace Holdfast.Runtime.Data.Scripting.Copies;
 
 /// <summary>
 /// The keys as the scripts of one run see them. Reads go to this engine's replicas. A key is copied when it is first written, and large
-/// collections share their blocks with the replica. It lives within one turn of the engine, so no replica changes meanwhile.
+/// collections share their blocks with the replica. No replica changes meanwhile, unless the run has <see cref="Slices"/>.
 /// </summary>
 /// <remarks>
 /// A key that has to be fetched is taken as absent, and the run goes on for a while to find further ones. It is then discarded.
@@ -73,8 +73,16 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Whether the run saw something that only a commit can confirm, such as a key that has expired but is still stored.</summary>
     public bool NeedsCommit { get; set; }
 
+    /// <summary>Pauses the run, if it is long.</summary>
+    public SlicedRun? Slices { get; set; }
+
+    /// <summary>Without <see cref="Slices"/>, a script is interrupted at this cost.</summary>
+    public long MaxScriptCost { get; set; }
+
+    public bool IsInterrupted { get; private set; }
+
     /// <inheritdoc/>
-    public bool LacksKey => _requestsAfterMiss < 0 || Problem is not null;
+    public bool LacksKey => _requestsAfterMiss < 0 || Problem is not null || IsInterrupted;
 
     /// <inheritdoc/>
     public bool IsGivenUp { get; private set; }
@@ -103,6 +111,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     /// <inheritdoc/>
     public void GiveUp() => IsGivenUp = true;
+
+    /// <inheritdoc/>
+    public bool MayContinue(long cost) => !(IsInterrupted |= !(Slices?.MayContinue(cost) ?? cost < MaxScriptCost));
 
     /// <summary>Whether a change in the history of <see cref="State"/> only copied a key.</summary>
     public bool IsCopy(Revision revision) => _realRevisions.ContainsKey(revision);
@@ -274,7 +285,8 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         {
             state.TryGet(slot, name, out ValueView value);
             (key.Revision, key.DeadlineMs, key.PartitionMs) = (value.Revision, value.DeadlineMs, state.TimeMs);
-            Miss(key, !state.IsReadable(name));
+            Slices?.LoanOf(state);
+            Miss(key, Slices is not { HasPaused: true } && !state.IsReadable(name));
         }
         else if (_sources.Find(key.Name) is { } fetched)
         {
@@ -329,10 +341,15 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             return;
         }
 
-        if (kind == CopyKind.Content)
+        if (kind == CopyKind.Content && !(key.Replica?.Machine.State ?? _sources.Contents!).TryGet(key.Slot, key.Name, out value))
         {
-            KeyspaceState source = key.Replica?.Machine.State ?? _sources.Contents!;
-            Invariant.Require(source.TryGet(key.Slot, key.Name, out value), "a key stays as it is during a run");
+            Invariant.Require(Slices is { HasPaused: true }, "a key stays as it is during a run without pauses");
+            return;
+        }
+
+        if (key.Replica is not null)
+        {
+            Slices?.LoanOf(key.Replica.Machine.State).Pin(value);
         }
 
         Scratch.State.Borrow(key.Slot, key.Name, value, key.DeadlineMs);

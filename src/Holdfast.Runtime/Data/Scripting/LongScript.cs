@@ -1,0 +1,74 @@
+using Holdfast.Runtime.Data.Scripting.Copies;
+
+namespace Holdfast.Runtime.Data.Scripting;
+
+/// <summary>
+/// The attempts of a round that consists of one long script. Each conflict makes the next attempt more intrusive, so that the script
+/// can't starve: first it holds back the writes to its keys, and then it runs without pauses (docs/adr/0060).
+/// </summary>
+internal sealed class LongScript(ScriptServices services, ulong round) : IDisposable
+{
+    private const int MaxSlicedConflicts = 2;
+
+    private SlicedRun? _run;
+    private bool _hasConflicted;
+    private int _localConflicts;
+
+    /// <summary>Whether the next run has pauses.</summary>
+    public bool IsSliced => _localConflicts < MaxSlicedConflicts;
+
+    /// <summary>Whether it is this script's turn.</summary>
+    public bool TryClaim() => services.Lane.TryClaim(round);
+
+    /// <summary>Prepares a run in slices.</summary>
+    public void Start(Workspace workspace, List<ScriptCall> calls) => _run = new SlicedRun(services, workspace, calls);
+
+    /// <summary>Continues the run, and returns it once it has ended.</summary>
+    /// <param name="mustRestart">Whether it was in vain, so that a new attempt is needed.</param>
+    public SlicedRun? Step(out bool mustRestart)
+    {
+        SlicedRun run = _run!;
+        bool hasEnded = run.Step();
+        mustRestart = run.IsClosed || run.HasConflict;
+        if (!hasEnded)
+        {
+            return null;
+        }
+
+        EndRun();
+        if (run.HasConflict)
+        {
+            OnConflict(run.HasLocalConflict);
+        }
+
+        return run;
+    }
+
+    /// <summary>Something that the script read has changed.</summary>
+    /// <param name="isLocal">Whether that is led here. Otherwise a run without pauses would have the same conflict.</param>
+    public void OnConflict(bool isLocal) => (_hasConflicted, _localConflicts) = (true, _localConflicts + (isLocal ? 1 : 0));
+
+    /// <summary>The attempt takes long. Returns whether the writes that wait for it should go ahead.</summary>
+    public bool OnSlow()
+    {
+        if (_run is null)
+        {
+            services.Lane.Release(round);
+        }
+
+        return _run is null || !_hasConflicted;
+    }
+
+    /// <summary>Ends the run, if any, and lets the next long script start.</summary>
+    public void Dispose()
+    {
+        EndRun();
+        services.Lane.Release(round);
+    }
+
+    private void EndRun()
+    {
+        _run?.Dispose();
+        _run = null;
+    }
+}

@@ -1,0 +1,43 @@
+using Holdfast.Api;
+using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Scripting.Copies;
+
+namespace Holdfast.Runtime.Data.Scripting;
+
+/// <summary>
+/// A run that only read, at leaders that had applied all they had committed, saw the newest state of one instant, provided that they
+/// were still the leaders. That takes no entry to confirm.
+/// </summary>
+internal static class ReadConfirmation
+{
+    /// <summary>Starts to confirm a run that has just ended. False if it needs a commit instead.</summary>
+    public static bool TryStart(ScriptServices services, Workspace workspace, long deadlineMicros, Action<bool> onDone)
+    {
+        PartitionReplica?[] replicas =
+            [.. workspace.Keys.Select(static key => key.Replica).Union(workspace.Listings.Ranges.Select(static range => range.Replica))];
+        if (workspace.NeedsCommit || !Array.TrueForAll(replicas, IsCurrentLeader))
+        {
+            return false;
+        }
+
+        (int open, bool isConfirmed) = (replicas.Length, true);
+        foreach (PartitionReplica? replica in replicas)
+        {
+            ulong term = replica!.Raft.Term.Value;
+            var confirmation = new Request { Operation = Operation.ReadIndex, Partition = replica.Group.Partition };
+            services.Send(confirmation, deadlineMicros, (in Reply reply) =>
+            {
+                isConfirmed &= reply.Fault == FaultCode.None && reply.ServedBy == services.Self && reply.Revision.Value == term;
+                if (--open == 0)
+                {
+                    onDone(isConfirmed);
+                }
+            });
+        }
+
+        return true;
+    }
+
+    private static bool IsCurrentLeader(PartitionReplica? replica) =>
+        replica is { Serves: true } && replica.AppliedTerm == replica.Raft.Term && replica.StateIndex >= replica.Raft.Commit;
+}

@@ -1,0 +1,149 @@
+using Holdfast.Keyspace;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Scripting.Copies;
+
+namespace Holdfast.Runtime.Data.Scripting;
+
+/// <summary>
+/// One run of a long script, which pauses after each slice of work (docs/adr/0060). The replicas change during the pauses, so the run
+/// counts only if its keys are still what they were when it started.
+/// </summary>
+internal sealed class SlicedRun : IDisposable
+{
+    /// <summary>In estimated nanoseconds.</summary>
+    private const long SliceCost = 4_000_000;
+
+    private readonly ScriptServices _services;
+    private readonly Coroutine _coroutine;
+    private readonly Dictionary<KeyspaceState, KeyspaceLoan> _loans = [];
+    private long _pauseCost = SliceCost;
+
+    /// <summary>A run that has not started yet. It owns the workspace.</summary>
+    public SlicedRun(ScriptServices services, Workspace workspace, List<ScriptCall> calls)
+    {
+        (_services, Workspace, Run) = (services, workspace, new RoundRun(services, workspace, maxScripts: 1));
+        _coroutine = new Coroutine(() => Run.Execute(calls));
+        workspace.Slices = this;
+        for (uint i = 0; i < services.Table.Ranges!.Partitions; i++)
+        {
+            if (services.Table.LocalReplica(new PartitionId(i)) is { } replica)
+            {
+                LoanOf(replica.Machine.State);
+            }
+        }
+    }
+
+    public Workspace Workspace { get; }
+
+    public RoundRun Run { get; }
+
+    /// <summary>Whether the engine has run since the script started.</summary>
+    public bool HasPaused { get; private set; }
+
+    /// <summary>Whether the copies are gone, because a replica was flushed, replaced or removed, or because the run has ended.</summary>
+    public bool IsClosed { get; private set; }
+
+    /// <summary>Whether the script has run to its end in vain, because a key changed meanwhile.</summary>
+    public bool HasConflict { get; private set; }
+
+    /// <summary>Whether a key that is led here was among those, so that a run without pauses would have avoided it.</summary>
+    public bool HasLocalConflict { get; private set; }
+
+    /// <summary>Runs a slice, unless this turn had one. True once the run is over.</summary>
+    public bool Step()
+    {
+        bool isOver = IsClosed || (_services.Lane.TryTakeSlice() && _coroutine.Resume());
+        _services.Lane.IsPaused = !isOver;
+        return isOver;
+    }
+
+    /// <summary>Called by the script with its cost so far. Pauses if the slice is used up; false if the script must end.</summary>
+    public bool MayContinue(long cost)
+    {
+        if (cost >= _pauseCost && !IsClosed)
+        {
+            (_pauseCost, HasPaused) = (cost + SliceCost, true);
+            _coroutine.Yield();
+        }
+
+        return !IsClosed;
+    }
+
+    /// <summary>Must be called for each replica's state before the run uses it.</summary>
+    public KeyspaceLoan LoanOf(KeyspaceState state)
+    {
+        if (!_loans.TryGetValue(state, out KeyspaceLoan? loan))
+        {
+            _loans.Add(state, loan = new KeyspaceLoan(state, Close));
+        }
+
+        return loan;
+    }
+
+    /// <summary>Called when the script has ended. False if it has to run again.</summary>
+    public bool TryValidate()
+    {
+        if (!HasPaused)
+        {
+            return true;
+        }
+
+        if (Workspace.IsGivenUp)
+        {
+            // It has no effect and returns no data. Another run would only hold up the writers of its keys.
+            Workspace.Keys.Clear();
+            Workspace.Listings.Ranges.Clear();
+            return true;
+        }
+
+        foreach (ScriptKey key in Workspace.Keys)
+        {
+            if (key.Replica is { } replica && HasChanged(key, replica.Machine.State))
+            {
+                HasConflict = true;
+                HasLocalConflict |= replica.Serves;
+            }
+        }
+
+        Workspace.NeedsCommit |= Workspace.Listings.Ranges.Count > 0;
+        return !HasConflict;
+    }
+
+    /// <summary>Ends the script if it is paused, and frees its copies.</summary>
+    public void Dispose()
+    {
+        Close();
+        while (_coroutine.IsSuspended)
+        {
+            _coroutine.Resume();
+        }
+
+        _coroutine.Dispose();
+        _services.Lane.IsPaused = false;
+    }
+
+    // A key that is newer than the run may hold a timestamp that lies after the script's TIME, even if the script read it only later.
+    private bool HasChanged(ScriptKey key, KeyspaceState state)
+    {
+        state.TryGet(key.Slot, key.Name, out ValueView now);
+        Revision revision = Workspace.IsPast(now.DeadlineMs) ? Revision.None : now.Revision;
+        return revision != key.Revision || revision > LoanOf(state).Start || !state.IsReadable(key.Name)
+            || (key.DeadlineMs != 0 && key.DeadlineMs <= _services.Clock.UnixMs);
+    }
+
+    // A script pauses only between commands, so its copies can be freed under it.
+    private void Close()
+    {
+        if (IsClosed)
+        {
+            return;
+        }
+
+        IsClosed = true;
+        Workspace.Dispose();
+        foreach (KeyspaceLoan loan in _loans.Values)
+        {
+            loan.Dispose();
+        }
+    }
+}

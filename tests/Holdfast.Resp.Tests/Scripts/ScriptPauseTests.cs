@@ -1,0 +1,110 @@
+using System.Buffers;
+using Holdfast.Api;
+using Holdfast.Resp.Tests.Fakes;
+
+namespace Holdfast.Resp.Tests.Scripts;
+
+/// <summary>Whatever keeps a script busy, the engine can interrupt and pause it. The fake clock stands still.</summary>
+public sealed class ScriptPauseTests : IDisposable
+{
+    private const string Spin = "local function spin() for i = 1, 10000 do end end ";
+
+    private readonly FakeNode _node = new();
+    private readonly FakeConnection _client;
+
+    public ScriptPauseTests() => _client = _node.Connect();
+
+    public void Dispose() => _client.Dispose();
+
+    [Theory]
+    [InlineData("for i = 1, 500 do spin() end")]
+    [InlineData("for i = 1, 500 do pcall(spin) end")]
+    [InlineData("coroutine.wrap(function() for i = 1, 500 do spin() end end)()")]
+    [InlineData("local t = {} for i = 1, 100 do t[i] = -i end table.sort(t, function(a, b) spin() return a < b end)")]
+    [InlineData("string.gsub(string.rep('a', 500), '.', spin)")]
+    [InlineData("for i = 1, 70000 do redis.call('time') end")]
+    public void A_long_script_takes_effect_once_and_another_script_can_run_in_its_pauses(string body)
+    {
+        IKeyProgram? other = null;
+        _node.Gate.ChangeProgram = program => other = program;
+        _client.Call("EVAL", "return ARGV[1]", "0", "other");
+        List<int> reports = [];
+        _node.Gate.ChangeProgram = program => new Observed(program, reports, other);
+
+        string reply = _client.Call("EVAL", $"{Spin} redis.call('incr', 'n') {body} return ARGV[1] .. redis.call('incr', 'n')", "0", "own");
+
+        Assert.Equal("$4\r\nown2\r\n", reply);
+        Assert.Equal(2, reports.Count);
+        Assert.True(reports[0] >= 20 && reports[1] > reports[0], $"reports: {reports[0]}, {reports[1]}");
+    }
+
+    [Fact]
+    public void A_transaction_with_a_long_script_takes_effect_once()
+    {
+        _client.Call("MULTI");
+        _client.Call("INCR", "n");
+        _client.Call("EVAL", "for i = 1, 5e6 do end return redis.call('incr', 'n')", "0");
+        _client.Call("INCR", "n");
+        Assert.Equal("*3\r\n:1\r\n:2\r\n:3\r\n", _client.Call("EXEC"));
+    }
+
+    [Theory]
+    [InlineData("local t = {1} for i = 1, 40 do t = {t, t} end return t")]
+    [InlineData("local t = {} t[1] = t t[2] = t return t")]
+    [InlineData("local t = {} for i = 1, 40 do t = {map = {a = t, b = t}} end return t")]
+    [InlineData("local t = 1 for i = 1, 4 do local u = {} for j = 1, 1000 do u[j] = t end t = u end return t")]
+    public void A_reply_of_exponential_size_is_refused_before_the_script_counts_as_long(string script)
+    {
+        List<int> reports = [];
+        _node.Gate.ChangeProgram = program => new Observed(program, reports, between: null);
+
+        Assert.StartsWith("-ERR the script's result and published", _client.Call("EVAL", script, "0"), StringComparison.Ordinal);
+        Assert.InRange(Assert.Single(reports), 0, 2);
+    }
+
+    [Fact]
+    public void A_large_reply_that_repeats_a_table_is_written_whole()
+    {
+        string expected = "*1\r\n:1\r\n";
+        for (int i = 0; i < 16; i++)
+        {
+            expected = $"*2\r\n{expected}{expected}";
+        }
+
+        Assert.Equal(expected, _client.Call("EVAL", "local t = {1} for i = 1, 16 do t = {t, t} end return t", "0"));
+    }
+
+    /// <summary>Counts how often each run reports its cost, and runs another program each time.</summary>
+    private sealed class Observed(IKeyProgram program, List<int> reports, IKeyProgram? between) : IKeyProgram, IKeyCopies
+    {
+        private IKeyCopies _copies = null!;
+
+        public bool LacksKey => _copies.LacksKey;
+
+        public bool IsGivenUp => _copies.IsGivenUp;
+
+        public long Cost => _copies.Cost;
+
+        public long MemoryBytes => _copies.MemoryBytes;
+
+        public ulong Version => _copies.Version;
+
+        public void Run(IKeyCopies copies)
+        {
+            _copies = copies;
+            reports.Add(0);
+            program.Run(this);
+        }
+
+        public bool MayContinue(long cost)
+        {
+            reports[^1]++;
+            between?.Run(_copies);
+            return _copies.MayContinue(cost);
+        }
+
+        public void GiveUp() => _copies.GiveUp();
+
+        public void CarryOut(ReadOnlySpan<byte> requests, IBufferWriter<byte> replies) => _copies.CarryOut(requests, replies);
+    }
+}
