@@ -41,7 +41,7 @@ public sealed partial class KeyspaceState
 
             foreach (Record record in doomed[..count])
             {
-                Delete(record, revisionPerKey || Revision == before ? NextRevision() : Revision, ref result);
+                Delete(_state.PlaceOf(record), record, revisionPerKey || Revision == before ? NextRevision() : Revision, ref result);
             }
 
             // What lies before the last spared key is gone or spared, and that key's record is still there to seek by.
@@ -81,12 +81,12 @@ public sealed partial class KeyspaceState
         Deletions.Add(new BulkDeletion(kind, start, before.Value, TimeMs, keys, transaction) { HasDeleted = Revision != before });
     }
 
-    private void Delete(Record record, Revision revision, ref ApplyResult result)
+    internal void Delete(KeyPlace place, Record record, Revision revision, ref ApplyResult result)
     {
         Meter.Add(WorkMeter.TreeSteps);
         result.Deleted += IsPast(record) ? 0 : 1;
         NoteRemoval(ChangeKind.Delete, revision, record.Key);
-        Remove(_state.PlaceOf(record), record, show: false);
+        Remove(place, record, show: false);
     }
 
     // At once where no other database has keys; else key by key.
@@ -95,38 +95,11 @@ public sealed partial class KeyspaceState
         if (_state.CountIn(database) == _state.Count)
         {
             Flush(ref result);
-            return;
         }
-
-        Span<Record> doomed = stackalloc Record[ClearBatch];
-        Record lastSpared = Record.None;
-        for (int count = ClearBatch; count == ClearBatch;)
+        else
         {
-            count = 0;
-            TreeCursor cursor = lastSpared.IsNone ? _state.Seek(KeyDatabase.Prefix(database), exclusive: false) : _state.Seek(lastSpared.Key, exclusive: true);
-            for (; count < ClearBatch && !cursor.Current.IsNone; cursor.MoveNext())
-            {
-                if (KeyDatabase.Of(cursor.Current.Key) == database)
-                {
-                    doomed[count++] = cursor.Current;
-                }
-                else if (database > 0)
-                {
-                    break;
-                }
-                else
-                {
-                    lastSpared = cursor.Current;
-                }
-            }
-
-            foreach (Record record in doomed[..count])
-            {
-                Delete(record, NextRevision(), ref result);
-            }
+            DatabaseFlush.Run(this, database, ref result);
         }
-
-        result.Revision = Revision;
     }
 
     private void Flush(ref ApplyResult result)
