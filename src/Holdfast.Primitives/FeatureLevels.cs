@@ -71,6 +71,9 @@ public static class FeatureLevels
     /// <summary>The first level at which scripts are forwarded to a leader, and batches may hold their effects.</summary>
     public const uint LeaderScripts = 14;
 
+    /// <summary>The first level at which a leader declines a pop that would overtake blocked clients.</summary>
+    public const uint GuardedPops = 15;
+
     /// <summary>The first level at which keys may hold streams.</summary>
     public const uint Streams = 10;
 

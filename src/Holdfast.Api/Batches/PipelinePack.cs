@@ -24,7 +24,7 @@ public sealed class PipelinePack
     /// </summary>
     public static bool IsPack(in Request batch) => batch.Argument == Mark && (batch.Flags & RequestFlags.Sequential) != RequestFlags.None;
 
-    /// <summary>Adds a request on a key, or a batch whose operations can't fail.</summary>
+    /// <summary>Adds a request on a key, or a batch that can't fail as a whole.</summary>
     public void Add(Request request)
     {
         if (request.Operation != Operation.Batch)

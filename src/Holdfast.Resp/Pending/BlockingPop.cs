@@ -15,8 +15,9 @@ namespace Holdfast.Resp.Pending;
 internal sealed record AwaitedPop(ReplyShape Shape, KeyType Type, CallArguments Call, int WaitsFor);
 
 /// <summary>
-/// The reply to a command that takes elements and waits while there are none. It takes them with an ordinary write. While a connection
-/// drains a backlog, that write is its only request. Otherwise it queues first, which keeps blocked clients in order and writes no log.
+/// The reply to a command that takes elements and waits while there are none. It takes them with an ordinary write, which is its
+/// only request if there are elements and no other client waits for them. Otherwise it queues for its turn, which keeps blocked clients in
+/// order and writes no log.
 /// </summary>
 internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User user) : WaitingReply([.. pop.Call.Keys.Take(pop.WaitsFor).Distinct(BytesComparer.Instance)], user)
 {
@@ -42,6 +43,11 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
         if (session.Backlogs.FirstOf(Keys) is { } key)
         {
             Pop(session, key);
+        }
+        else if (session.Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.GuardedPops && session.Router.HasLeader(Keys[0]))
+        {
+            // Without a leader, a write would wait beyond the command's own timeout.
+            Pop(session, key: 0, isGuarded: true);
         }
         else
         {
@@ -81,6 +87,12 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
     /// <inheritdoc/>
     protected override void TakeOwn(RespSession session, int part, in Reply reply)
     {
+        if (GuardedPop.IsDeclined(reply))
+        {
+            Await(session);
+            return;
+        }
+
         if (reply.Fault == FaultCode.ConditionFailed && reply.Number >= 0 && reply.Number < _key)
         {
             // An earlier key has elements, and they go first.
@@ -107,7 +119,7 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
 
     // Across partitions, a pop from the first key needs no transaction. One from a later key checks that the earlier ones are absent,
     // which makes it an ordinary transaction that can be merged with those of other workers (docs/adr/0057).
-    private void Pop(RespSession session, int? key)
+    private void Pop(RespSession session, int? key, bool isGuarded = false)
     {
         bool isMove = pop.Call.Function == Function.LMove;
         _key = isOverPartitions && !isMove && key <= MaxChecks ? key : null;
@@ -125,7 +137,7 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
             call.Flags |= RequestFlags.WithoutRevisions;
         }
 
-        call.Id = IdOf(0);
+        (call.Id, call.Argument) = (IdOf(0), isGuarded ? GuardedPop.Mark : 0);
         session.Send(call, waitMs: IsBatch && isMove ? MoveTimeoutMs : 0);
     }
 

@@ -21,6 +21,6 @@ internal interface ICommandHost
     /// <summary>Executes an authorized command as if the client had just sent it.</summary>
     void Execute(CommandSpec spec, in RespCommand command);
 
-    /// <summary>Sends a request of the current command.</summary>
-    void Send(Request request);
+    /// <summary>Sends EXEC's batch, and keeps later commands behind it if it spans partitions.</summary>
+    void SendBatch(Request batch, bool isOverPartitions);
 }

@@ -67,6 +67,10 @@ internal sealed class KeyRouter(SessionContext context, ReplyQueue replies)
         return -1;
     }
 
+    /// <summary>Whether the leader of a key's partition is known.</summary>
+    public bool HasLeader(ReadOnlySpan<byte> key) =>
+        context.Server.Routes is { } routes && routes.LeaderOf(routes.PartitionOf(routes.SlotOf(key))) is not null;
+
     /// <summary>Whether a request is sent as a stale read. It isn't if this node leads the partition: a fresh read is as fast.</summary>
     public bool IsStaleRead(in Request request, Transaction? transaction) =>
         MayReadStale(transaction)

@@ -6,14 +6,14 @@ using Holdfast.Resp.Transactions;
 namespace Holdfast.Resp;
 
 /// <summary>
-/// Keeps a pipeline in order around its writes over several partitions (docs/adr/0057). Such a write and its neighbors are sent as one
-/// sequential batch, a <i>pack</i>, which takes one round of commits. Where that isn't possible, the write is sent after the replies to
+/// Keeps a pipeline in order around its batches over several partitions (docs/adr/0057). Such a batch and its neighbors are sent as one
+/// sequential batch, a <i>pack</i>, which takes one round of commits. Where that isn't possible, the batch is sent after the replies to
 /// the requests before it, and those behind it wait for its reply.
 /// </summary>
 internal sealed class PipelinePacker
 {
     /// <summary>
-    /// After a pack was refused, so many writes over partitions are sent by themselves. The next would probably be refused too.
+    /// After a pack was refused, so many batches over partitions are sent by themselves. The next would probably be refused too.
     /// </summary>
     private const int PauseAfterRefusal = 64;
 
@@ -27,12 +27,12 @@ internal sealed class PipelinePacker
     /// <summary>Whether new requests must be added here to stay in order.</summary>
     public bool IsActive => _held.Count + _inFlight.Count > 0;
 
-    /// <summary>Adds the connection's next request. One that <paramref name="isSpread"/> is a batch of unconditional writes.</summary>
+    /// <summary>Adds the connection's next request. One that <paramref name="isSpread"/> is a batch over partitions.</summary>
     public void Add(in Request request, bool isSpread)
     {
         var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
         request.Write(encoded);
-        _held.Add(new Held(encoded.WrittenMemory, request.Id, isSpread, isSpread || CanPack(request)));
+        _held.Add(new Held(encoded.WrittenMemory, request.Id, isSpread, CanPack(request)));
     }
 
     /// <summary>Writes the requests that can be sent now.</summary>
@@ -104,12 +104,32 @@ internal sealed class PipelinePacker
         Operation.Get or Operation.Put or Operation.Append or Operation.Delete or Operation.Increment or Operation.Expire
             or Operation.Deadline => true,
         Operation.Measure => request.Argument == 0,
-        Operation.Call => request.Row().IsOfBatch,
+        Operation.Call => request.Row() is { IsOfBatch: true, IsCheck: false },
+        Operation.Batch => CanPackBatch(request),
         Operation.Query => CallBody.FunctionOf(request.Value) is Function.GetBit or Function.HGet or Function.HMGet or Function.HLen
             or Function.HExists or Function.LLen or Function.SCard or Function.SIsMember or Function.SMIsMember or Function.ZCard
             or Function.ZScore or Function.ZMScore or Function.ZRank or Function.ZRevRank or Function.XLen,
         _ => false,
     };
+
+    // Nothing may fail the batch as a whole, since its operations become part of a sequential one.
+    private static bool CanPackBatch(in Request batch)
+    {
+        bool isSequential = (batch.Flags & RequestFlags.Sequential) != RequestFlags.None;
+        ReadOnlySpan<byte> rest = batch.Value;
+        for (; Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; rest = rest[used..])
+        {
+            bool fits = isSequential
+                ? operation.Row() is { HasKey: true, IsCheck: false }
+                : operation is { Operation: Operation.Put, Flags: RequestFlags.None };
+            if (!fits)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     private static Reply TakeReply(scoped in Request request, scoped ref ReadOnlySpan<byte> items)
     {

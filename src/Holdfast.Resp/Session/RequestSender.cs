@@ -26,8 +26,8 @@ internal sealed class RequestSender(IRequestSession gate)
     public bool HoldsAllFrom(ulong command) =>
         Request.TryRead(_buffer.Written, out Request first, out _) == OperationStatus.Done && first.Id == RequestId.Of(command, 0);
 
-    /// <summary>Adds a write over partitions. It and the requests that are not submitted yet go through the packer.</summary>
-    public void SendSpread(in Request write)
+    /// <summary>Adds a batch over partitions. It and the requests that are not submitted yet go through the packer.</summary>
+    public void SendSpread(in Request batch)
     {
         _packer ??= new();
         ReadOnlySpan<byte> rest = _buffer.Written;
@@ -37,7 +37,7 @@ internal sealed class RequestSender(IRequestSession gate)
         }
 
         _buffer.Clear();
-        _packer.Add(write, isSpread: true);
+        _packer.Add(batch, isSpread: true);
     }
 
     /// <summary>Adds a request, after submitting the earlier ones if the batch would be too large.</summary>

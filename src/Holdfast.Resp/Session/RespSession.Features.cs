@@ -111,7 +111,7 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     void ICommandHost.Execute(CommandSpec spec, in RespCommand command) => Execute(spec, command, command);
 
     /// <inheritdoc/>
-    void ICommandHost.Send(Request request) => Send(request);
+    void ICommandHost.SendBatch(Request batch, bool isOverPartitions) => SendOrdered(batch, isOverPartitions);
 
     /// <inheritdoc/>
     void IPushHost.Abort(DisconnectReason reason) => Abort(reason);

@@ -43,14 +43,10 @@ public sealed partial class RespSession
         }
 
         request.Id = RequestId.Of(Replies.Next, 0);
-        if (HasKeysOverPartitions && !_isPacked)
-        {
-            Replies.HoldBackUntil(Replies.Next);
-        }
 
         // A batch counts as a write operation, but a read-only command can use one too.
         Replies.Add(request.Operation.IsWrite() && Replies.Spec!.IsWrite).Shape = shape;
-        Send(request, isPacked: _isPacked && HasKeysOverPartitions);
+        SendOrdered(request, HasKeysOverPartitions);
     }
 
     /// <summary>Sends the current command's operations as one atomic batch. In a transaction, they join its batch.</summary>
@@ -89,7 +85,7 @@ public sealed partial class RespSession
     /// <param name="request">The request.</param>
     /// <param name="mayBeStale">Whether any replica may serve it, if the client allows stale reads.</param>
     /// <param name="waitMs">How long it may block, in addition to the usual timeout.</param>
-    /// <param name="isPacked">Whether it is a write over partitions that the packer keeps in order.</param>
+    /// <param name="isPacked">Whether it is a batch over partitions that the packer keeps in order.</param>
     internal void Send(Request request, bool mayBeStale = true, uint waitMs = 0, bool isPacked = false)
     {
         request.TimeoutMs = Options.RequestTimeoutMs + waitMs;
@@ -115,15 +111,26 @@ public sealed partial class RespSession
         }
     }
 
-    /// <summary>Whether a command must wait for the replies to earlier ones. An MSET needn't if it can be packed with them.</summary>
+    // The engine keeps order only within a partition. Across partitions, either the packer does or later commands wait.
+    private void SendOrdered(Request request, bool isOverPartitions)
+    {
+        if (isOverPartitions && !_isPacked)
+        {
+            Replies.HoldBackUntil(RequestId.Command(request.Id));
+        }
+
+        Send(request, isPacked: isOverPartitions && _isPacked);
+    }
+
+    /// <summary>Whether a command must wait for the replies to earlier ones. MSET and EXEC needn't if they can be packed.</summary>
     private bool WaitsForEarlier(CommandSpec spec)
     {
-        bool isPlain = !InTransaction && spec is
+        bool isPlain = InTransaction ? _transactions!.IsPlain(spec) : spec is
         {
             Keys.First: > 0, Channels: null, MayBlock: false, RunsScript: false, ComesAfterReplies: false, BeginsWatch: false,
-        };
+        } || spec.Handler == TransactionCommands.Multi;
         _firstPlain = _wasPlain ? _firstPlain : Replies.Next;
-        _isPacked = HasKeysOverPartitions && isPlain && spec.Handler == BatchCommands.MSet && CanPack();
+        _isPacked = HasKeysOverPartitions && isPlain && (InTransaction || spec.Handler == BatchCommands.MSet) && CanPack();
         if (Replies.Count > 0 && !_isPacked
             && (HasKeysOverPartitions || StartsAfterReplies(spec) || (!isPlain && _requests.Packer is not null)))
         {

@@ -19,7 +19,6 @@ internal sealed class TransactionExecutor(
     private const string MixedDatabases = "ERR a transaction can't combine SELECT with a command that operates on a whole database";
 
     private User? _userAtMulti;
-    private int _databaseBeforeExec;
     private bool _hasSelect;
     private bool _usesAllKeys;
 
@@ -36,6 +35,9 @@ internal sealed class TransactionExecutor(
     /// <summary>While EXEC runs a command that reads all keys: the keyspace at that command's position. Otherwise null.</summary>
     public Moment? Snapshot => _incomplete?.Moment;
 
+    // Without a queued SELECT, later commands run before EXEC's reply arrives, and one of them may select another database.
+    private int? DatabaseToRestore => _hasSelect ? context.Client.Database : null;
+
     /// <summary>Starts queuing commands (MULTI).</summary>
     public void Begin()
     {
@@ -44,6 +46,13 @@ internal sealed class TransactionExecutor(
         (_hasSelect, _usesAllKeys) = (false, false);
         Current.Open();
     }
+
+    /// <summary>
+    /// Whether a command of the open transaction can be packed with its neighbors in the pipeline: it is only queued, or it is an EXEC
+    /// that sends an unconditional batch and does nothing else.
+    /// </summary>
+    public bool IsPlain(CommandSpec spec) => spec.InTransaction != TransactionRule.AtOnce
+        || (spec.Handler == TransactionCommands.Exec && !_hasSelect && !Current.IsWatching && Current.Queue!.IsOnlyBatch);
 
     /// <summary>Queues a command and replies QUEUED, or replies with an error and makes EXEC fail.</summary>
     public void Queue(CommandSpec spec, in RespCommand command)
@@ -146,7 +155,7 @@ internal sealed class TransactionExecutor(
     }
 
     /// <summary>Undoes the SELECT of a transaction that was not applied.</summary>
-    public void OnAborted() => context.Client.Database = _databaseBeforeExec;
+    public void OnAborted(int? databaseBefore) => context.Client.Database = databaseBefore ?? context.Client.Database;
 
     /// <summary>
     /// Continues an incomplete reply of EXEC until a command is pending. The commands that run after the batch write ordinary replies,
@@ -239,10 +248,10 @@ internal sealed class TransactionExecutor(
             return;
         }
 
-        TransactionReply reply = new(this, queue) { Number = replies.Next, IsWrite = Current.IsWrite, Outstanding = 1 };
-        replies.Add(reply, exclusive: Current.IsOverPartitions || _hasSelect);
+        TransactionReply reply = new(this, queue, DatabaseToRestore) { Number = replies.Next, IsWrite = Current.IsWrite, Outstanding = 1 };
+        replies.Add(reply, exclusive: _hasSelect);
         batch.Id = RequestId.Of(reply.Number, 0);
-        host.Send(batch);
+        host.SendBatch(batch, Current.IsOverPartitions);
         ApplyQueuedDatabase();
     }
 
@@ -258,15 +267,12 @@ internal sealed class TransactionExecutor(
         var run = new TransactionRun(Current.Operations, firstKey, queue.Scripts);
         List<byte[]> keys = firstKey.Length > 0 ? [firstKey] : [];
         keys.AddRange(queue.Scripts.SelectMany(script => script.Run.KeyNames));
-        host.Scripts.Start(run, keys, new TransactionReply(this, queue) { Number = replies.Next, IsWrite = Current.IsWrite, Run = run });
+        TransactionReply reply = new(this, queue, DatabaseToRestore) { Number = replies.Next, IsWrite = Current.IsWrite, Run = run };
+        host.Scripts.Start(run, keys, reply);
         ApplyQueuedDatabase();
     }
 
-    private void ApplyQueuedDatabase()
-    {
-        _databaseBeforeExec = context.Client.Database;
-        context.Client.Database = QueuedDatabase;
-    }
+    private void ApplyQueuedDatabase() => context.Client.Database = QueuedDatabase;
 
     private void SetIncomplete(TransactionQueue? queue, byte[] results)
     {

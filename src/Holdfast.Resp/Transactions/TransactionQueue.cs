@@ -36,6 +36,9 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Whether some are carried out by themselves when their turn in the reply comes.</summary>
     public bool HasOfAll => _ofAll.Count > 0;
 
+    /// <summary>Whether EXEC has nothing to run besides the operations of its batch.</summary>
+    public bool IsOnlyBatch => _scripts.Count + _late.Count + _ofAll.Count == 0;
+
     /// <summary>Whether one of them deletes all keys of the node, once the others are done. Commands on all keys that follow it show what is there then.</summary>
     public bool IsFlushedLast { get; private set; }
 

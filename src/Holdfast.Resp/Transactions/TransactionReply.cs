@@ -6,7 +6,7 @@ using Holdfast.Resp.Scripts;
 namespace Holdfast.Resp.Transactions;
 
 /// <summary>The reply of EXEC: one for each queued command, up to the first one that is carried out by itself; null when a watched key had changed.</summary>
-internal sealed class TransactionReply(TransactionExecutor executor, TransactionQueue queue) : GatheredReply
+internal sealed class TransactionReply(TransactionExecutor executor, TransactionQueue queue, int? databaseBefore) : GatheredReply
 {
     private HeldReply _items;
     private bool _checkFailed;
@@ -26,11 +26,11 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
         _checkFailed = reply.Fault == FaultCode.ConditionFailed || Run is { IsOvertaken: true };
         if (_checkFailed)
         {
-            executor.OnAborted();
+            executor.OnAborted(databaseBefore);
         }
         else if (Run is { Failure.IsEmpty: false })
         {
-            executor.OnAborted();
+            executor.OnAborted(databaseBefore);
             Fail(Run.Failure.Span);
             return false;
         }

@@ -46,6 +46,9 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     /// <summary>The operations submitted so far, each with its key or its partition's number.</summary>
     public List<string> Log { get; } = [];
 
+    /// <summary>How many requests there were, including those to wait.</summary>
+    public int Requests { get; private set; }
+
     /// <summary>How many hand-overs there were.</summary>
     public int Submits { get; private set; }
 
@@ -161,6 +164,11 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             return Encode(new Reply { Id = request.Id, Fault = fault.Code, Outcome = fault.Outcome, Payload = Encoding.UTF8.GetBytes(fault.Detail) });
         }
 
+        if (GuardedPop.IsGuarded(request) && !Waiters.IsFree(subject))
+        {
+            return Encode(GuardedPop.Declined with { Id = request.Id });
+        }
+
         if (request.Operation == Operation.SetUser)
         {
             return Encode(new Reply { Id = request.Id, Outcome = Outcome.Done });
@@ -203,6 +211,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             {
                 Assert.Equal(OperationStatus.Done, Request.TryRead(requests, out Request request, out int consumed));
                 requests = requests[consumed..];
+                gate.Requests++;
                 if (request.Operation == Operation.Changes && request.Flags.HasFlag(RequestFlags.Stale))
                 {
                     _polls.Add((request.Id, request.Partition, request.Revision, request.Flags));

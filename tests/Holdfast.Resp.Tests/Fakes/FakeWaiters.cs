@@ -14,6 +14,10 @@ internal sealed class FakeWaiters(Func<string, (KeyType Type, long Length)> meas
     /// <summary>How many wait.</summary>
     public int Count => _waiters.Count;
 
+    /// <summary>Whether a key exists, and nobody waits for it or has a turn.</summary>
+    public bool IsFree(string key) =>
+        measure(key).Length > 0 && !_waiters.Exists(waiter => waiter.Key == key) && !_turns.Exists(turn => turn.Key == key);
+
     /// <summary>Takes a request to wait, or not to any more.</summary>
     public void Carry(in Request request, List<byte[]> replies)
     {

@@ -4,7 +4,7 @@ using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Session;
 
-/// <summary>An MSET over partitions is sent in one batch with its neighbors in the pipeline.</summary>
+/// <summary>An MSET or EXEC over partitions is sent in one batch with its neighbors in the pipeline.</summary>
 public sealed class PipelinePackTests : IDisposable
 {
     private readonly FakeShards _shards = new();
@@ -23,6 +23,8 @@ public sealed class PipelinePackTests : IDisposable
 
     private string MSet => $"MSET {_one} 2 {_two} 2\r\n";
 
+    private string Exec => $"MULTI\r\nSADD {_one} default\r\nLPUSH {_two} job\r\nEXEC\r\n";
+
     public void Dispose() => _client.Dispose();
 
     [Fact]
@@ -38,6 +40,48 @@ public sealed class PipelinePackTests : IDisposable
 
         Assert.Equal(string.Concat(Enumerable.Repeat(Replies, 10)), _client.Send(string.Concat(Enumerable.Repeat(ten, 10))));
         Assert.StartsWith("Sequential: ", Assert.Single(_node.Gate.Log), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_first_100_mixed_commands_of_a_connection_take_two_rounds()
+    {
+        string ten = $"{MSet}MULTI\r\nINCR {_one}\r\nGET {_two}\r\nEXEC\r\nMGET {_one} {_two}\r\nEXISTS {_one} {_two}\r\n"
+            + $"GET {_one}\r\nUNLINK {_one} {_two}\r\nDEL {_one} {_two}\r\n";
+        const string Replies = "+OK\r\n+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n:3\r\n$1\r\n2\r\n"
+            + "*2\r\n$1\r\n3\r\n$1\r\n2\r\n:2\r\n$1\r\n3\r\n:2\r\n:0\r\n";
+
+        Assert.Equal(string.Concat(Enumerable.Repeat(Replies, 10)), _client.Send(string.Concat(Enumerable.Repeat(ten, 10))));
+        Assert.Equal(2, _node.Gate.Requests);
+    }
+
+    [Fact]
+    public void A_pipeline_of_100_transactions_is_one_round()
+    {
+        _client.Send(string.Concat(Enumerable.Repeat(Exec, 20)));
+        int before = _node.Gate.Requests;
+
+        string replies = _client.Send(string.Concat(Enumerable.Repeat(Exec, 100)));
+
+        Assert.Equal(string.Concat(Enumerable.Range(21, 100).Select(n => $"+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n:0\r\n:{n}\r\n")), replies);
+        Assert.Equal(1, _node.Gate.Requests - before);
+    }
+
+    [Fact]
+    public void A_transaction_with_a_watch_is_sent_alone_and_fails_alone()
+    {
+        string replies = _client.Send($"WATCH {_one}\r\n{MSet}MULTI\r\nINCR {_one}\r\nINCR {_two}\r\nEXEC\r\n{MSet}GET {_two}\r\n");
+
+        Assert.EndsWith("*-1\r\n+OK\r\n$1\r\n2\r\n", replies, StringComparison.Ordinal);
+        Assert.Contains($"Sequential: Check {_one}, Increment {_one}, Increment {_two}", _node.Gate.Log);
+    }
+
+    [Fact]
+    public void An_aborted_transaction_does_not_undo_a_later_SELECT()
+    {
+        _client.Send("WATCH k\r\nSET k 1\r\n");
+
+        Assert.EndsWith("*-1\r\n+OK\r\n", _client.Send("MULTI\r\nINCR k\r\nEXEC\r\nSELECT 1\r\n"), StringComparison.Ordinal);
+        Assert.Equal("$-1\r\n", _client.Send("GET k\r\n"));
     }
 
     [Fact]
@@ -101,10 +145,11 @@ public sealed class PipelinePackTests : IDisposable
             "LPUSH K a", "RPOP K", "LLEN K", "LSET K 5 x", "LTRIM K 0 1", "SADD K m", "SISMEMBER K m", "ZADD K 1 m", "ZSCORE K m",
             "ZRANK K m", "XADD K 1-* f v", "XLEN K", "XTRIM K MAXLEN 1", "SETBIT K 3 1", "GETBIT K 3", "RENAME K K", "MSETNX K 1 K 2",
             "OBJECT REFCOUNT K", "OBJECT ENCODING K", "DUMP K", "SORT K ALPHA", "PING", "SELECT 1", "SELECT 0", "MSET K", "NOSUCH",
+            "MULTI", "MULTI", "MULTI", "EXEC", "EXEC", "EXEC", "EXEC", "EXEC", "EXEC", "DISCARD", "WATCH K", "UNWATCH",
         ];
         var random = new SeededRandom(1);
         using FakeConnection single = new FakeNode(4, _shards, _shards).Connect();
-        for (int i = 0; i < 600; i++)
+        for (int i = 0; i < 1_500; i++)
         {
             string[] commands = [.. Enumerable.Range(0, 8).Select(_ => random.Chance(0.2) ? forms[0] : forms[random.Next(forms.Length)])
                 .Select(form => string.Join(' ', form.Split(' ').Select(word => word == "K" ? $"k{random.Next(12)}" : word)) + "\r\n")];

@@ -86,7 +86,7 @@ internal sealed class BatchClient(TestCluster cluster)
         return sink.Reply!;
     }
 
-    private BatchSink Begin(uint node, byte[] request)
+    public BatchSink Begin(uint node, byte[] request)
     {
         var sink = new BatchSink();
         cluster[node].Engine.Open(sink).Submit(request);

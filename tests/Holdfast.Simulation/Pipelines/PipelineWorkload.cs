@@ -24,7 +24,7 @@ internal sealed class PipelineWorkload(SeededRandom random)
     public List<PipelinedCommand> Mixed() => Draw(() => random.Next(20) switch
     {
         0 or 1 or 7 => [.. Enumerable.Range(0, 1 + random.Next(3)).Select(_ => Script())],
-        2 => Transaction(),
+        2 or 8 => [.. Enumerable.Range(0, 1 + random.Next(3)).SelectMany(_ => Transaction())],
         3 or 4 => SetAndPublish(),
         5 => PushReadDelete(),
         6 => PushAndBlock(),
@@ -103,7 +103,16 @@ internal sealed class PipelineWorkload(SeededRandom random)
     private PipelinedCommand[] Transaction()
     {
         (string[] keys, string value) = (TwoKeys(), NextValue());
-        return [new("MULTI"), new("SET", keys[0], value), new("SET", keys[1], value), new("EXEC") { Writes = keys, Value = value, MayBeSpread = true }];
+        return random.Next(4) switch
+        {
+            0 => [new("MULTI"), new("SET", keys[0], value), new("EXEC") { Writes = [keys[0]], Value = value }],
+            1 => [new("MULTI"), new("GET", keys[0]), new("STRLEN", keys[1]), new("EXEC") { Reads = keys[0], MayBeSpread = true }],
+            _ =>
+            [
+                new("MULTI"), new("SET", keys[0], value), new("SET", keys[1], value),
+                new("EXEC") { Writes = keys, Value = value, MayBeSpread = true },
+            ],
+        };
     }
 
     private PipelinedCommand[] SetAndPublish()
@@ -126,9 +135,15 @@ internal sealed class PipelineWorkload(SeededRandom random)
         string element = NextValue();
         string list = $"pipe-list-{element}";
         PipelinedCommand push = new("RPUSH", list, element);
-        PipelinedCommand pop = new(random.Chance(0.5) ? ["BLPOP", list, "1"] : ["BLPOP", "pipe-empty", list, "1"])
+        string[] words = random.Next(4) switch
         {
-            Expected = $"{list} {element}",
+            0 => ["BLMOVE", list, $"pipe-moved-{element}", "LEFT", "RIGHT", "1"],
+            1 => ["BLPOP", "pipe-empty", list, "1"],
+            _ => ["BLPOP", list, "1"],
+        };
+        PipelinedCommand pop = new(words)
+        {
+            Expected = words[0] == "BLMOVE" ? element : $"{list} {element}",
             Given = [push],
         };
 

@@ -104,7 +104,9 @@ internal sealed class RespPipeline(World world, SimHost host, SeededRandom rando
     {
         while (_replies.TryRead(ref bytes, out RedisReply? reply))
         {
-            string? value = TextOf(reply);
+            // A transaction that reads a key does so in its first command.
+            bool isReadingExec = reply.Items.Count > 0 && _answered < Sent.Count && Sent[_answered] is { Words: ["EXEC"], Reads: not null };
+            string? value = TextOf(isReadingExec ? reply.Items[0] : reply);
             if (value?.StartsWith("message ", StringComparison.Ordinal) == true)
             {
                 OnMessage!(value.Split(' ')[^1]);
@@ -116,7 +118,7 @@ internal sealed class RespPipeline(World world, SimHost host, SeededRandom rando
             else
             {
                 // A blocking pop whose partition has no leader times out, although there is an element.
-                bool hasTimedOut = value is null && Sent[_answered] is { Words: ["BLPOP", ..], Expected: not "" };
+                bool hasTimedOut = value is null && Sent[_answered] is { Words: ["BLPOP" or "BLMOVE", ..], Expected: not "" };
                 Complete(_answered++, hasTimedOut ? CommandOutcome.NotApplied : CommandOutcome.Done, value);
             }
         }

@@ -58,6 +58,30 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
         Serve(line, nowMicros);
     }
 
+    /// <summary>Whether a <see cref="GuardedPop"/> has something to take, and can't overtake a client that waits or has a turn.</summary>
+    public bool Admits(in Request pop, PartitionBy partitionBy)
+    {
+        if (pop.Operation == Operation.Batch || !CallBody.TryRead(pop.Value, out CallBody call) || call.Function == Function.LMove)
+        {
+            return Find(pop.Key) is null && Exists(pop.Key, partitionBy);
+        }
+
+        bool anyExists = false;
+        ArgumentReader keys = call.Arguments;
+        for (int i = 0; i < call.KeyCount; i++)
+        {
+            ReadOnlySpan<byte> key = keys.Next();
+            if (Find(key) is not null)
+            {
+                return false;
+            }
+
+            anyExists = anyExists || Exists(key, partitionBy);
+        }
+
+        return anyExists;
+    }
+
     /// <summary>Tells those whose turn has come with what was applied since the last call.</summary>
     public void Serve(long nowMicros)
     {
@@ -107,6 +131,8 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
     // Who comes for the first time is told at once of what can't be taken from: that is an error, which the write gives.
     private bool HoldsOther(in Request request, Slot slot, in ElementWait wait) =>
         !wait.HasWaited && wait.Type is not (null or KeyType.Stream) && machine.State.TryGet(slot, request.Key, out var value) && value.Type != wait.Type;
+
+    private bool Exists(ReadOnlySpan<byte> key, PartitionBy partitionBy) => machine.State.TryGet(SlotHash.Of(key, partitionBy), key, out _);
 
     private WaitQueue? Find(ReadOnlySpan<byte> key) =>
         _lines.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out WaitQueue? line) ? line : null;

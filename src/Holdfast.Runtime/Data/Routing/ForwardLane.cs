@@ -256,7 +256,8 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
     /// Whether a reply is the result of executing the request. A refusal before the log says nothing of earlier attempts, nor that the
     /// partition knows the session. Malformed requests are refused on this node, so from the leader those faults are results.
     /// </summary>
-    public static bool IsResult(in Reply reply) => reply.Outcome == Outcome.Done || reply.Fault.Row().IsResult;
+    public static bool IsResult(in Reply reply) =>
+        reply.Outcome == Outcome.Done || (reply.Fault.Row().IsResult && !GuardedPop.IsDeclined(reply));
 
     private ForwardVerdict JudgeWrite(Forwarded forwarded, in Reply reply, long nowMicros)
     {

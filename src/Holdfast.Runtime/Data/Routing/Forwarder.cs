@@ -312,6 +312,11 @@ internal sealed partial class Forwarder(
         {
             Request.SetArgument(request.Bytes, 1);
         }
+        else if (forwarded.MayBeApplied && GuardedPop.IsGuarded(request.Decode()))
+        {
+            // Only the log can tell whether an earlier attempt has taken an element.
+            Request.SetArgument(request.Bytes, 0);
+        }
 
         Request.Forward(request.Bytes, number, (uint)Math.Max(1, (request.DeadlineMicros - _nowMicros) / 1000), session, output);
     }

@@ -97,6 +97,12 @@ internal sealed partial class Router
             return true;
         }
 
+        if (GuardedPop.IsGuarded(request) && !replica.Elements.Admits(request, _table.PartitionBy))
+        {
+            session.Reply(GuardedPop.Declined with { Id = request.Id, ServedBy = _options.Self, Partition = replica.Group.Partition });
+            return true;
+        }
+
         uint missing = LevelCheck.Missing(request, isSpread, replica.Machine.State.FeatureLevel);
         if (request.Operation.Row().IsStep && missing > 0)
         {

@@ -66,6 +66,54 @@ public sealed class ElementWaitTests : IDisposable
         Assert.Null(_sink.Find(second));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_guarded_pop_is_logged_only_if_there_is_an_element_that_no_other_client_waits_for(int node)
+    {
+        ulong Entries() => Replicas().Max(replica => replica.Raft.LastIndex.Value);
+        FaultCode Pop() => Finish(BeginGuardedPop(node));
+        _cluster.Until(() => Replicas().All(replica => replica.Machine.State.FeatureLevel == Primitives.FeatureLevels.Newest));
+        ulong before = Entries();
+        Assert.Equal((FaultCode.ConditionFailed, before), (Pop(), Entries()));
+
+        ulong blocked = Wait(ticket: 1, node: 0);
+        _cluster.Steps(20);
+        Push("a");
+        _cluster.Until(() => IsTurn(blocked));
+        before = Entries();
+        Assert.Equal((FaultCode.ConditionFailed, before), (Pop(), Entries()));
+
+        GiveUp(ticket: 1);
+        _cluster.Steps(20);
+        Assert.Equal((FaultCode.None, before + 1), (Pop(), Entries()));
+    }
+
+    [Fact]
+    public void A_guarded_pop_of_the_last_element_gets_it_whenever_the_leader_dies()
+    {
+        for (int steps = 0; steps < 8; steps++)
+        {
+            uint leader = Replicas().Single(replica => replica.IsLeader).Raft.Id.Node.Value;
+            int node = (int)(leader + 1) % 4;
+            _sessions[node] = _cluster[(uint)node].Engine.Open(_sink);
+            _sessions[node].Submit(Fakes.Requests.Call(++_id, Function.RPush, ["q", $"job{steps}"], timeoutMs: Long));
+            Assert.Equal(FaultCode.None, Finish(_id));
+
+            ulong pop = BeginGuardedPop(node);
+            _cluster.Steps(steps);
+            _cluster.Crash(leader);
+
+            Assert.Equal(FaultCode.None, Finish(pop));
+            Assert.Contains($"job{steps}", _sink.Find(pop)!.Payload, StringComparison.Ordinal);
+            _cluster.Restart(leader);
+            _cluster.Until(() => _cluster.HasLeaders(1));
+            _cluster.Steps(200);
+        }
+    }
+
     [Fact]
     public void Who_does_not_come_for_its_element_leaves_it_to_the_next()
     {
@@ -167,6 +215,20 @@ public sealed class ElementWaitTests : IDisposable
         _sessions[0].Submit(Fakes.Requests.Encode(new Request { Id = ++_id, Operation = Operation.Await, Key = "q"u8, Argument = Long }));
         _cluster.Until(() => _sink.Find(_id) is not null);
         Assert.Equal(FaultCode.BadRequest, _sink.Find(_id)!.Fault);
+    }
+
+    private ulong BeginGuardedPop(int node)
+    {
+        byte[] pop = Fakes.Requests.Call(++_id, Function.LMPop, ["q", "LEFT"], timeoutMs: Long);
+        Request.SetArgument(pop, GuardedPop.Mark);
+        _sessions[node].Submit(pop);
+        return _id;
+    }
+
+    private FaultCode Finish(ulong id)
+    {
+        _cluster.Until(() => _sink.Find(id) is not null);
+        return _sink.Find(id)!.Fault;
     }
 
     private bool IsTurn(ulong wait) => _sink.Find(wait) is { IsDone: true } reply && (reply.Flags & ReplyFlags.Found) != ReplyFlags.None;

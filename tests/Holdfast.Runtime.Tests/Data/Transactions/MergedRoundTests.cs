@@ -235,6 +235,26 @@ public sealed class MergedRoundTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    public void The_ids_in_a_pack_from_a_native_client_cannot_name_the_changes_of_its_neighbors()
+    {
+        // The first transaction holds the keys, so the others are merged. The pack's own numbers end at 2.
+        var operations = new BatchBuilder();
+        operations.Add(new Item(Operation.Put, A).ToRequest() with { Id = 3 });
+        operations.Add(new Item(Operation.Put, B).ToRequest() with { Id = 4 });
+        _ = Request.TryRead(Pack(Both()), out Request pack, out _);
+        pack.Value = operations.ToRequest("k"u8).Value;
+        uint home = (uint)_scene.Cluster.LeaderOf(0)!;
+        BatchSink Neighbor() => Client.Add(Operation.Put, A, "").Add(Operation.Put, B, "").Begin(home, A);
+
+        BatchSink[] all = [Neighbor(), Client.Begin(home, Fakes.Requests.Encode(pack)), Neighbor(), Neighbor()];
+
+        Assert.All(all, sink => Assert.Equal(FaultCode.None, Client.Wait(sink).Fault));
+        string[] atHome = [.. Client.Changes(0, 0, after: 3).Select(change => change.Split(' ')[1])];
+        Assert.Equal(4, atHome.Distinct().Count());
+        Assert.Equal(atHome, Client.Changes(0, 7, after: 3).Select(change => change.Split(' ')[1]));
+    }
+
+    [Fact]
     public void A_pack_is_answered_only_after_all_partitions_have_applied_it()
     {
         Client.Exchange(1, Pack(Put(C), Both(), Put(B)));
