@@ -19,17 +19,23 @@ public ref struct KeyPrefetch(KeyspaceState keyspace)
     private bool _hasCommands;
 
     /// <summary>Adds the key of a stored command. One without a key, or that can't be decoded, is passed over.</summary>
-    public void Add(ReadOnlySpan<byte> command)
+    public void Add(scoped ReadOnlySpan<byte> command)
     {
-        if (CommandCodec.TryDecode(command, out Command decoded, out _) && !decoded.Key.IsEmpty)
+        if (CommandCodec.TryDecodeOuter(command, out Command decoded) && !decoded.Key.IsEmpty)
         {
-            _hasCommands = true;
-            Add(decoded.Slot, decoded.Key);
+            AddForWrite(decoded.Slot, decoded.Key);
         }
     }
 
+    /// <summary>Adds a key that may be written.</summary>
+    public void AddForWrite(Slot slot, scoped ReadOnlySpan<byte> key)
+    {
+        _hasCommands = true;
+        Add(slot, key);
+    }
+
     /// <summary>Adds a key.</summary>
-    public void Add(Slot slot, ReadOnlySpan<byte> key) => _places[_count++] = keyspace.PlaceOf(slot, key);
+    public void Add(Slot slot, scoped ReadOnlySpan<byte> key) => _places[_count++] = keyspace.PlaceOf(slot, key);
 
     /// <summary>Has their memory fetched; gives how many of them have a record, all but never too many.</summary>
     public readonly int Run() => keyspace.Prefetch(((ReadOnlySpan<KeyPlace>)_places)[.._count], _hasCommands);

@@ -281,7 +281,7 @@ public sealed partial class KeyspaceState
         KeyChanged?.Invoke(key);
     }
 
-    private bool IsValidKey(ReadOnlySpan<byte> key) => !key.IsEmpty && key.Length <= _options.MaxKeyBytes;
+    internal bool IsValidKey(ReadOnlySpan<byte> key) => !key.IsEmpty && key.Length <= _options.MaxKeyBytes;
 
     internal Revision NextRevision() => Revision = Revision.Next;
 

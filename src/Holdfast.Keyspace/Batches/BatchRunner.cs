@@ -36,8 +36,15 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
     }
 
     /// <summary>As <see cref="Run"/>, for a step of a merged round: each member has its own mode, and its own id in the history.</summary>
-    public int RunMembers(in Command batch, scoped TransactionBody step, bool keepsItems, ref ApplyResult result)
+    public int RunMembers(in Command batch, scoped TransactionBody step, BatchUse use, bool keepsItems, ref ApplyResult result)
     {
+        // A follower runs a trial only to learn whether it fails, and a commit only for its writes.
+        if (!keepsItems && use == BatchUse.Trial && CannotFail(batch))
+        {
+            return -1;
+        }
+
+        bool skipsReads = !keepsItems && use == BatchUse.Plain;
         var operations = new BatchOperations(batch.Value);
         _budget = MaxRoundBytes;
         int index = 0;
@@ -45,7 +52,17 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
         {
             for (int end = index + member.Operations; index < end; index++)
             {
+                if (index % KeyPrefetch.Capacity == 0 && batch.Limit > index + 1)
+                {
+                    Prefetch(operations, skipsReads);
+                }
+
                 operations.Read(out Command operation);
+                if (skipsReads && IsRead(operation))
+                {
+                    continue;
+                }
+
                 keyspace.BeginTransaction(member.StandsAlone ? default : member.IdIn(step.Id));
                 bool hasRun = TryRun(operation, !member.IsSequential, keepsItems, ref result, isOfRound: true);
                 history.EndTransaction(isWhole: member.StandsAlone);
@@ -82,6 +99,8 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
         return counts && keyspace.TryGet(operation.Slot, operation.Key, out ValueView value) ? value.Value.Length : 0;
     }
 
+    private static bool IsRead(in Command operation) => operation.Kind is CommandKind.Get or CommandKind.Measure or CommandKind.Check;
+
     private static bool IsCheck(in Command operation) => operation.Kind == CommandKind.Check
         || (operation.Kind == CommandKind.Call && CallBody.FunctionOf(operation.Value) == Function.Fence);
 
@@ -91,6 +110,39 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
         ApplyStatus.NotFound => kind is CommandKind.Copy or CommandKind.Rename,
         _ => true,
     };
+
+    // Whether all operations are unconditional writes that use none of the budget, as those of MSET are.
+    private bool CannotFail(in Command batch)
+    {
+        for (var operations = new BatchOperations(batch.Value); !operations.IsAtEnd;)
+        {
+            operations.Read(out Command operation);
+            if (operation.Kind != CommandKind.Put || operation.Condition != default || operation.ReturnsOldValue
+                || !keyspace.IsValidKey(operation.Key) || operation.Value.Length > keyspace.MaxValueBytes)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private void Prefetch(BatchOperations next, bool skipsReads)
+    {
+        var keys = new KeyPrefetch(keyspace);
+        scoped ReadOnlySpan<byte> last = default;
+        for (int i = 0; i < KeyPrefetch.Capacity && !next.IsAtEnd; i++)
+        {
+            next.Read(out Command operation);
+            if (!(skipsReads && IsRead(operation)) && !operation.Key.SequenceEqual(last))
+            {
+                keys.AddForWrite(operation.Slot, operation.Key);
+                last = operation.Key;
+            }
+        }
+
+        keys.Run();
+    }
 
     // False if the operation fails the batch.
     private bool TryRun(in Command operation, bool isAtomic, bool keepsItems, ref ApplyResult result, bool isOfRound = false)

@@ -33,7 +33,7 @@ public sealed partial class KeyspaceState
 
         int failedAt = step.Members.IsEmpty
             ? Batches.Run(batch, skipsChecks: use == BatchUse.Flushed, keepsItems: output is not null, ref result)
-            : Batches.RunMembers(batch, step, keepsItems: output is not null, ref result);
+            : Batches.RunMembers(batch, step, use, keepsItems: output is not null, ref result);
         bool fits = use != BatchUse.Kept || _sessions.HasRoom(Batches.Results.Size);
         if (mayBeUndone)
         {
@@ -58,22 +58,6 @@ public sealed partial class KeyspaceState
         }
 
         Batches.Complete(failedAt, ref result, output);
-    }
-
-    /// <summary>What becomes of a batch besides being carried out.</summary>
-    private enum BatchUse : byte
-    {
-        /// <summary>Nothing.</summary>
-        Plain,
-
-        /// <summary>What it gives is kept for who asks again.</summary>
-        Kept,
-
-        /// <summary>It is undone at once: what it would give is all that is wanted.</summary>
-        Trial,
-
-        /// <summary>All keys went right before. Its checks were made until then, and hold.</summary>
-        Flushed,
     }
 
     // The batch stands: what was before it goes, or to a walk that still has to write it.

@@ -14,6 +14,16 @@ public static partial class CommandCodec
         return Succeeds(error, ref command);
     }
 
+    /// <summary>
+    /// As <see cref="TryDecode"/>, but doesn't validate what a batch or a transaction's step contains, which takes as long as decoding all
+    /// its operations. For commands that are validated when they are applied.
+    /// </summary>
+    public static bool TryDecodeOuter(ReadOnlySpan<byte> source, out Command command)
+    {
+        command = default;
+        return Succeeds(Decode(source, inBatch: false, ref command, validatesContent: false), ref command);
+    }
+
     /// <summary>Reads exactly one operation of a batch, in place.</summary>
     internal static bool TryDecodeOperation(ReadOnlySpan<byte> source, out Command operation, out CommandError error)
     {
@@ -33,7 +43,7 @@ public static partial class CommandCodec
         return false;
     }
 
-    private static CommandError Decode(ReadOnlySpan<byte> source, bool inBatch, ref Command command)
+    private static CommandError Decode(ReadOnlySpan<byte> source, bool inBatch, ref Command command, bool validatesContent = true)
     {
         var reader = new ByteReader(source);
         byte version = reader.Byte();
@@ -52,7 +62,7 @@ public static partial class CommandCodec
         CommandError error = DecodeBlocks(ref reader, inBatch, ref command);
         if (error == CommandError.None)
         {
-            error = DecodeFields(ref reader, ref command);
+            error = DecodeFields(ref reader, ref command, validatesContent);
         }
 
         return error != CommandError.None ? error
@@ -123,7 +133,7 @@ public static partial class CommandCodec
         return reader.Failed ? CommandError.Truncated : inRange ? CommandError.None : CommandError.OutOfRange;
     }
 
-    private static CommandError DecodeFields(ref ByteReader reader, ref Command command)
+    private static CommandError DecodeFields(ref ByteReader reader, ref Command command, bool validatesContent)
     {
         switch (command.Kind)
         {
@@ -154,7 +164,7 @@ public static partial class CommandCodec
                 command.Mode = (BatchMode)reader.Byte();
                 command.Limit = reader.UInt16();
                 command.Value = reader.Bytes32();
-                return reader.Failed ? CommandError.Truncated : BatchOperations.Validate(command);
+                return reader.Failed ? CommandError.Truncated : validatesContent ? BatchOperations.Validate(command) : CommandError.None;
             case CommandKind.Effects:
                 command.Value = reader.Bytes((uint)reader.Remaining);
                 return EffectsRunner.Validate(command.Value);
@@ -162,7 +172,7 @@ public static partial class CommandCodec
                 return DecodeCall(reader.Bytes((uint)reader.Remaining), ref command);
             case >= CommandKind.Prepare and <= CommandKind.Resolve:
                 command.Value = reader.Bytes((uint)reader.Remaining);
-                return command.StampMs == 0 ? CommandError.UnknownFlags : DecodeStep(command.Value);
+                return command.StampMs == 0 ? CommandError.UnknownFlags : validatesContent ? DecodeStep(command.Value) : CommandError.None;
             default:
                 return DecodeKeyed(ref reader, ref command);
         }

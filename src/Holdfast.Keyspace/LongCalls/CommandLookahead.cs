@@ -32,7 +32,7 @@ public sealed class CommandLookahead
     /// <summary>As <see cref="Begin"/>, but runs nothing. True if some call may take long, by its estimate.</summary>
     public bool Plan(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null)
     {
-        if (!MayHoldLongCalls(stored) || !CommandCodec.TryDecode(stored, out Command command, out _))
+        if (!MayHoldLongCalls(stored) || !CommandCodec.TryDecodeOuter(stored, out Command command))
         {
             return false;
         }
@@ -143,7 +143,7 @@ public sealed class CommandLookahead
             actingMs = note.TimeMs;
         }
 
-        if (!step.Operations.IsEmpty && CommandCodec.TryDecode(step.Operations, out Command batch, out _))
+        if (!step.Operations.IsEmpty && CommandCodec.TryDecodeOuter(step.Operations, out Command batch))
         {
             AddAll(batch, actingMs, earlier: null);
         }
@@ -152,9 +152,8 @@ public sealed class CommandLookahead
     private void AddAll(in Command batch, ulong actingMs, CommandLookahead? earlier)
     {
         var operations = new BatchOperations(batch.Value);
-        for (uint i = 0; i < batch.Limit && _calls.Count < MaxCalls; i++)
+        for (uint i = 0; i < batch.Limit && _calls.Count < MaxCalls && operations.TryRead(out Command operation, out _); i++)
         {
-            operations.Read(out Command operation);
             Add(operation, actingMs, earlier);
         }
     }

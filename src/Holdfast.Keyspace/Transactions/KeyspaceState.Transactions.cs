@@ -271,7 +271,7 @@ public sealed partial class KeyspaceState
         result.Revision = Revision;
         if (!body.Operations.IsEmpty)
         {
-            CommandCodec.TryDecode(body.Operations, out Command batch, out _);
+            CommandCodec.TryDecodeOuter(body.Operations, out Command batch);
             scoped ApplyResult done = default;
             _actingMs = asOfMs;
             ApplyBatch(batch, use, ref done, output, body);

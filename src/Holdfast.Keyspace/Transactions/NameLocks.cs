@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
@@ -10,8 +11,8 @@ namespace Holdfast.Keyspace;
 /// </summary>
 public sealed class NameLocks
 {
-    private readonly Dictionary<byte[], List<Claim>> _names = new(BytesComparer.Instance);
-    private readonly Dictionary<byte[], List<Claim>>.AlternateLookup<ReadOnlySpan<byte>> _byName;
+    private readonly Dictionary<byte[], Claims> _names = new(BytesComparer.Instance);
+    private readonly Dictionary<byte[], Claims>.AlternateLookup<ReadOnlySpan<byte>> _byName;
     private readonly Dictionary<TransactionId, Holder> _holders = [];
     private readonly List<(byte[] Start, byte[] End, Claim Claim)> _ranges = [];
 
@@ -31,8 +32,8 @@ public sealed class NameLocks
     public void Hold(TransactionId id, TransactionAge age, ReadOnlySpan<byte> name, bool isWritten)
     {
         byte[] owned = name.ToArray();
-        List<Claim> claims = CollectionsMarshal.GetValueRefOrAddDefault(_names, owned, out _) ??= new(capacity: 1);
-        int held = IndexOf(claims, id);
+        ref Claims claims = ref CollectionsMarshal.GetValueRefOrAddDefault(_names, owned, out _);
+        int held = IndexOf(claims.All, id);
         if (held < 0)
         {
             HolderOf(id).Names.Add(owned);
@@ -40,7 +41,7 @@ public sealed class NameLocks
         }
         else if (isWritten)
         {
-            claims[held] = claims[held] with { IsWritten = true };
+            claims.All[held] = claims.All[held] with { IsWritten = true };
         }
     }
 
@@ -63,9 +64,9 @@ public sealed class NameLocks
         foreach (byte[] name in holder.Names)
         {
             // Most names have one holder, and then take one lookup.
-            if (_names.Remove(name, out List<Claim>? claims) && claims.Count > 1)
+            if (_names.Remove(name, out Claims claims) && claims.All.Length > 1)
             {
-                claims.RemoveAt(IndexOf(claims, id));
+                claims.RemoveAt(IndexOf(claims.All, id));
                 _names.Add(name, claims);
             }
         }
@@ -88,8 +89,13 @@ public sealed class NameLocks
     /// <summary>Whether somebody holds a name by itself, and one of them to write it.</summary>
     public bool IsHeld(ReadOnlySpan<byte> name, out bool isWritten)
     {
-        bool isHeld = _byName.TryGetValue(name, out List<Claim>? claims);
-        isWritten = isHeld && claims!.Exists(claim => claim.IsWritten);
+        bool isHeld = _byName.TryGetValue(name, out Claims claims);
+        isWritten = false;
+        foreach (Claim claim in claims.All)
+        {
+            isWritten |= claim.IsWritten;
+        }
+
         return isHeld;
     }
 
@@ -101,9 +107,9 @@ public sealed class NameLocks
     public TransactionAge? OldestInTheWay(ReadOnlySpan<byte> name, bool writes, TransactionId except = default, IReadOnlySet<TransactionId>? gone = null)
     {
         TransactionAge? oldest = null;
-        if (_byName.TryGetValue(name, out List<Claim>? claims))
+        if (_byName.TryGetValue(name, out Claims claims))
         {
-            foreach (Claim claim in claims)
+            foreach (Claim claim in claims.All)
             {
                 claim.Judge(writes, except, gone, ref oldest);
             }
@@ -125,11 +131,11 @@ public sealed class NameLocks
         ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool writes, TransactionId except = default, IReadOnlySet<TransactionId>? gone = null)
     {
         TransactionAge? oldest = null;
-        foreach ((byte[] name, List<Claim> claims) in _names)
+        foreach ((byte[] name, Claims claims) in _names)
         {
             if (IsWithin(name, start, end))
             {
-                foreach (Claim claim in claims)
+                foreach (Claim claim in claims.All)
                 {
                     claim.Judge(writes, except, gone, ref oldest);
                 }
@@ -150,9 +156,9 @@ public sealed class NameLocks
     /// </summary>
     public bool HasOlderConflict(ReadOnlySpan<byte> name, bool writes, TransactionAge age, HashSet<TransactionId>? except = null)
     {
-        if (_byName.TryGetValue(name, out List<Claim>? claims))
+        if (_byName.TryGetValue(name, out Claims claims))
         {
-            foreach (Claim claim in claims)
+            foreach (Claim claim in claims.All)
             {
                 if ((writes || claim.IsWritten) && claim.Age < age && except?.Contains(claim.Holder) != true)
                 {
@@ -172,9 +178,9 @@ public sealed class NameLocks
         return false;
     }
 
-    private static int IndexOf(List<Claim> claims, TransactionId id)
+    private static int IndexOf(ReadOnlySpan<Claim> claims, TransactionId id)
     {
-        for (int i = 0; i < claims.Count; i++)
+        for (int i = 0; i < claims.Length; i++)
         {
             if (claims[i].Holder == id)
             {
@@ -196,6 +202,32 @@ public sealed class NameLocks
         }
 
         return holder;
+    }
+
+    /// <summary>The claims on one name. Most names have one, which needs no allocation.</summary>
+    private struct Claims
+    {
+        private Claim _only;
+        private bool _hasOnly;
+        private List<Claim>? _several;
+
+        [UnscopedRef]
+        public Span<Claim> All => _hasOnly ? new Span<Claim>(ref _only) : CollectionsMarshal.AsSpan(_several);
+
+        public void Add(Claim claim)
+        {
+            if (!_hasOnly && _several is null)
+            {
+                (_only, _hasOnly) = (claim, true);
+                return;
+            }
+
+            (_several ??= [_only]).Add(claim);
+            _hasOnly = false;
+        }
+
+        /// <summary>Removes one of several.</summary>
+        public readonly void RemoveAt(int index) => _several!.RemoveAt(index);
     }
 
     private sealed class Holder

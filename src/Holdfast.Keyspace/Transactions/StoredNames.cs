@@ -21,7 +21,7 @@ public static class StoredNames
         kind = command.Length > 1 ? (CommandKind)command[1] : default;
         body = default;
         return kind is >= CommandKind.Prepare and <= CommandKind.Resolve
-            && CommandCodec.TryDecode(command, out Command step, out _)
+            && CommandCodec.TryDecodeOuter(command, out Command step)
             && TransactionBody.TryRead(step.Value, out body);
     }
 
@@ -56,7 +56,7 @@ public static class StoredNames
             visitor.VisitRange(default, default, step.Is(TransactionFlags.Flushes));
         }
 
-        if (CommandCodec.TryDecode(step.Operations, out Command batch, out _))
+        if (CommandCodec.TryDecodeOuter(step.Operations, out Command batch))
         {
             VisitAll(batch.Value, ref visitor);
         }

@@ -142,7 +142,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
         if (entry.Kind == EntryKind.Command)
         {
-            if (BeforeSessionWrite is not null && IsSound && CommandCodec.TryDecode(entry.Data.Span, out Command command, out _)
+            if (BeforeSessionWrite is not null && IsSound && CommandCodec.TryDecodeOuter(entry.Data.Span, out Command command)
                 && command.Origin.Kind == CommandOriginKind.Session)
             {
                 BeforeSessionWrite(this, new SessionNumber(command.Origin.SessionId, command.Origin.Sequence, command.Origin.LowestOpen));
