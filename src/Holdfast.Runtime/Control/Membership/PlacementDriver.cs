@@ -32,6 +32,9 @@ internal sealed class PlacementDriver(
     /// <summary>The interval of rounds while nothing changes. A silent node matters after ten seconds at the earliest.</summary>
     private const long IdleIntervalMicros = 5_000_000;
 
+    /// <summary>How old a view with readers may get while nothing changes.</summary>
+    private const long ReadIntervalMicros = 1_000_000;
+
     /// <summary>Each new map goes to all nodes in full. So one with more partitions changes once a second, not up to ten times.</summary>
     private const int MaxPartitionsForFastRounds = 128;
 
@@ -69,7 +72,7 @@ internal sealed class PlacementDriver(
         }
     }
 
-    /// <summary>Describes the moves. That is expensive, so the result is cached while it has no readers and nothing changes.</summary>
+    /// <summary>Describes the moves. That is expensive, so the result is cached while nothing changes.</summary>
     public PlacementView? Describe(bool hasReaders)
     {
         if (node.Map is { Wish: null } unchanged)
@@ -77,7 +80,7 @@ internal sealed class PlacementDriver(
             return new PlacementView(unchanged.IsPaused, Stopped: null, [], []);
         }
 
-        if (node.Map is { } map && (hasReaders || IsDue(_lastView, map)))
+        if (node.Map is { } map && IsDue(_lastView, map, hasReaders ? ReadIntervalMicros : IdleIntervalMicros))
         {
             _lastView = (map.Version, clock.Micros);
             long sinceMicros = groups.System is { IsLeader: true } system ? system.LeaderSinceMicros : _startedMicros;
@@ -87,8 +90,8 @@ internal sealed class PlacementDriver(
         return _view;
     }
 
-    private bool IsDue((ulong MapVersion, long Micros) last, ClusterMap map) =>
-        map.Version != last.MapVersion || map.Moves.Count > 0 || clock.Micros - last.Micros >= IdleIntervalMicros;
+    private bool IsDue((ulong MapVersion, long Micros) last, ClusterMap map, long intervalMicros = IdleIntervalMicros) =>
+        map.Version != last.MapVersion || map.Moves.Count > 0 || clock.Micros - last.Micros >= intervalMicros;
 
     private void ChangeSystemMembers(SystemReplica system, ClusterMap map)
     {

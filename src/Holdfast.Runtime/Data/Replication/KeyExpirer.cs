@@ -33,8 +33,8 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock)
             }
 
             clock.Stamped(replica.Machine.State.TimeMs);
-            ulong deadlineMs = replica.Machine.State.NextDeadlineMs;
-            if (!clock.IsSettled || deadlineMs == 0 || !replica.IsLeader)
+            ulong deadlineMs = clock.IsSettled && replica.IsLeader ? replica.Machine.State.NextDeadlineMs : 0;
+            if (deadlineMs == 0)
             {
                 continue;
             }

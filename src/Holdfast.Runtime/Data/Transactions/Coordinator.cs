@@ -272,6 +272,11 @@ internal sealed partial class Coordinator : IReplySink
 
     private void AbortAgain()
     {
+        if (_untold.Count == 0)
+        {
+            return;
+        }
+
         foreach ((_, Asked abort) in _untold.Where(untold => untold.AtMicros <= _nowMicros).ToArray())
         {
             Ask(Operation.Finish, null, abort.Part, abort.Part!.Partition, new TransactionBody { Id = abort.Id, EndMs = abort.EndMs }, StepTimeoutMs);
