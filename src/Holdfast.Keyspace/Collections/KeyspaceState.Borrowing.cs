@@ -25,16 +25,16 @@ public sealed partial class KeyspaceState
         _history.AddEdit(borrowed, NameOf(lent.Type), TimeMs);
     }
 
-    /// <summary>Lets go of all blocks, if some may be borrowed; nothing but <see cref="Dispose"/> may follow. That alone would leave them counted as in use for ever.</summary>
-    public void GiveBack()
+    /// <summary>Returns borrowed blocks, which <see cref="Dispose"/> would not. For that or for reuse, it drops all keys.</summary>
+    public void GiveBack(bool isReused = false)
     {
-        while (_hasBorrowed && _state.Seek(default, exclusive: false).Current is { IsNone: false } record)
+        while ((_hasBorrowed || isReused) && _state.Seek(default, exclusive: false).Current is { IsNone: false } record)
         {
             Remove(_state.PlaceOf(record), record, show: false);
         }
 
         FreeShown();
-        long budget = long.MaxValue;
+        (long budget, _hasBorrowed) = (long.MaxValue, false);
         _state.Records.Blocks.Reclaim(ref budget);
     }
 }

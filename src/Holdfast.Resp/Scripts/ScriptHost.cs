@@ -113,7 +113,8 @@ internal sealed class ScriptHost
         return _lua.Run(run.Script.Code, _register.Offered, () => _register.Close(run.Script.Name), limits, _lua.NewStrings("KEYS", Memories(run.Keys)), _lua.NewStrings("ARGV", Memories(run.Arguments)));
     }
 
-    private static ReadOnlyMemory<byte>[] Memories(byte[][] values) => [.. values.Select(value => (ReadOnlyMemory<byte>)value)];
+    private static ReadOnlyMemory<byte>[] Memories(byte[][] values) =>
+        Array.ConvertAll(values, static value => (ReadOnlyMemory<byte>)value);
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 

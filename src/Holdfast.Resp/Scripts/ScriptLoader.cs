@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
@@ -82,18 +83,23 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
 
     private static void WriteHead(Login login, ulong librariesVersion, IBufferWriter<byte> output)
     {
-        byte[][] texts = [.. ((string[])[login.User.Name, login.Caller.Address, login.Caller.Protocol]).Select(Encoding.UTF8.GetBytes)];
-        var writer = new ByteWriter(output.GetSpan(2 + (2 * sizeof(ulong)) + texts.Sum(static text => sizeof(ushort) + text.Length)));
+        var writer = new ByteWriter(output.GetSpan(2 + (2 * sizeof(ulong))));
         writer.Byte(Version);
         writer.UInt64(login.UsersVersion);
         writer.UInt64(librariesVersion);
         writer.Byte((byte)login.Kind);
-        foreach (byte[] text in texts)
-        {
-            writer.Bytes16(text);
-        }
-
         output.Advance(writer.Written);
+        WriteText(login.User.Name, output);
+        WriteText(login.Caller.Address, output);
+        WriteText(login.Caller.Protocol, output);
+    }
+
+    private static void WriteText(string text, IBufferWriter<byte> output)
+    {
+        Span<byte> target = output.GetSpan(sizeof(ushort) + Encoding.UTF8.GetMaxByteCount(text.Length));
+        int length = Encoding.UTF8.GetBytes(text, target[sizeof(ushort)..]);
+        BinaryPrimitives.WriteUInt16LittleEndian(target, checked((ushort)length));
+        output.Advance(sizeof(ushort) + length);
     }
 
     private static void Write(ScriptRun run, ReadOnlySpan<byte> source, IBufferWriter<byte> output)

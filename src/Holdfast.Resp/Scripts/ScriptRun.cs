@@ -77,7 +77,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     public IBufferWriter<byte> Messages => _messages;
 
     /// <summary>The bytes that come with the call.</summary>
-    public int Bytes { get; } = keys.Sum(key => key.Length) + arguments.Sum(argument => argument.Length);
+    public int Bytes { get; } = LengthOf(keys) + LengthOf(arguments);
 
     /// <summary>All of <see cref="KeyNames"/> the first time, then none: as in Redis, they are tracked once the script reads anything.</summary>
     public IReadOnlyList<byte[]> TakeUntrackedKeys()
@@ -139,5 +139,16 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
         _result.ResetWrittenCount();
         _messages.ResetWrittenCount();
         caller.Server().ScriptHost.Run(this, copies, budget, _result);
+    }
+
+    private static int LengthOf(byte[][] values)
+    {
+        int length = 0;
+        foreach (byte[] value in values)
+        {
+            length += value.Length;
+        }
+
+        return length;
     }
 }

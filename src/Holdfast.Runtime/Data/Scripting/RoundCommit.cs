@@ -23,10 +23,12 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     private readonly Dictionary<PartitionId, Part> _parts = [];
     private readonly bool _mayNest = services.FeatureLevel() >= FeatureLevels.LeaderScripts;
+
+    // The parts that are in the batch. The others hold only operations of a script that was not accepted.
+    private readonly List<Part> _used = [];
     private int _operations;
     private int _acceptedKeys;
     private int _acceptedRanges;
-    private bool _hasReceipts;
 
     /// <summary>About how many bytes the batch has, with the replies that it may have to keep.</summary>
     public long Bytes { get; private set; }
@@ -36,10 +38,10 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         _mayNest ? "the script's keys and changes exceed the limit of 24 MiB for one commit" : LimitErrors.ChangesTooLarge;
 
     /// <summary>Whether a key is changed, or a receipt kept.</summary>
-    public bool HasEffects => _hasReceipts || WrittenKeys.Any();
+    public bool HasEffects { get; private set; }
 
     /// <summary>Whether the scripts have used no key and need no receipt.</summary>
-    public bool IsEmpty => !_hasReceipts && _acceptedRanges == 0 && !Parts.Any();
+    public bool IsEmpty => _acceptedRanges == 0 && _used.Count == 0;
 
     /// <summary>Whether the batch needs <see cref="FeatureLevels.LeaderScripts"/>.</summary>
     public bool IsNested => _mayNest && (HasEffects || _acceptedRanges > 0 || _operations > Limits.MaxBatchOperations);
@@ -48,12 +50,10 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     public bool DependsOnDeadlines { get; private set; }
 
     /// <summary>Whether the batch is a transaction over several partitions.</summary>
-    public bool IsSpread => Parts.Skip(1).Any();
+    public bool IsSpread => _used.Count > 1;
 
     /// <summary>One changed key of each partition that has any.</summary>
-    public IEnumerable<byte[]> WrittenKeys => _parts.Values.Select(static part => part.Written).OfType<byte[]>();
-
-    private IEnumerable<Part> Parts => _parts.Values.Where(static part => part.IsUsed);
+    public IEnumerable<byte[]> WrittenKeys => _used.Select(static part => part.Written).OfType<byte[]>();
 
     /// <summary>
     /// Adds the script that has just run. False if the batch would be too large; it then holds the earlier scripts, and takes no more.
@@ -86,35 +86,43 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         (_acceptedKeys, _acceptedRanges) = (workspace.Keys.Count, workspace.Listings.Ranges.Count);
         foreach (Part part in _parts.Values)
         {
-            part.Accept();
+            if (part.Operations.WrittenCount > 0)
+            {
+                Use(part).Accept();
+            }
         }
 
+        HasEffects |= hasWritten;
         return true;
     }
 
     /// <summary>Has the partition keep the reply to a forwarded call.</summary>
     public void AddReceipt(ScriptCall call)
     {
-        _hasReceipts = true;
-        new ScriptReceipt { Number = call.Origin, Reply = call.Payload }.Write(PartOf(call.Home).Receipts ??= new());
+        HasEffects = true;
+        new ScriptReceipt { Number = call.Origin, Reply = call.Payload }.Write(Use(PartOf(call.Home)).Receipts ??= new());
     }
 
     /// <summary>The batch. Its home is a partition that is led here, if there is one, so that this engine coordinates it.</summary>
     public Request ToRequest()
     {
-        foreach (ListedRange range in workspace.Listings.Ranges.Take(_acceptedRanges))
+        for (int i = 0; i < _acceptedRanges; i++)
         {
+            ListedRange range = workspace.Listings.Ranges[i];
             new ScriptListing { Digest = range.Digest, From = range.From, To = range.To, Start = range.Start, End = range.End }
-                .Write(PartOf(range.Partition).Listings ??= new());
+                .Write(Use(PartOf(range.Partition)).Listings ??= new());
         }
 
         var operations = new ArrayBufferWriter<byte>((int)Math.Min(Bytes, MaxBytes) + 256);
         bool isNested = IsNested;
-        foreach (Part part in Parts)
+        var effects = new ArrayBufferWriter<byte>();
+        Part? home = null;
+        foreach (Part part in _used)
         {
+            home ??= services.Table.LocalReplica(part.Partition) is { Serves: true } ? part : null;
             if (isNested)
             {
-                var effects = new ArrayBufferWriter<byte>();
+                effects.ResetWrittenCount();
                 part.Effects.Write(effects);
                 new Request { Operation = Operation.Effects, Key = KeyOf(part), Value = effects.WrittenSpan }.Write(operations);
             }
@@ -124,12 +132,11 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             }
         }
 
-        Part home = Parts.FirstOrDefault(part => services.Table.LocalReplica(part.Partition) is { Serves: true }) ?? Parts.First();
         return new Request
         {
             Operation = Operation.Batch,
             Flags = RequestFlags.AnySlot | RequestFlags.WithoutRevisions,
-            Key = KeyOf(home),
+            Key = KeyOf(home ?? _used[0]),
             Value = operations.WrittenSpan,
         };
     }
@@ -253,6 +260,17 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             : Math.Min(deadlineMs + (key.PartitionMs - nowMs), long.MaxValue);
     }
 
+    private Part Use(Part part)
+    {
+        if (!part.IsUsed)
+        {
+            part.IsUsed = true;
+            _used.Add(part);
+        }
+
+        return part;
+    }
+
     private Part PartOf(PartitionId partition)
     {
         if (!_parts.TryGetValue(partition, out Part? part))
@@ -293,7 +311,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
         public byte[]? Written { get; private set; }
 
-        public bool IsUsed => _acceptedBytes > 0 || Receipts is not null || Listings is not null;
+        public bool IsUsed { get; set; }
 
         public ScriptEffects Effects => new()
         {

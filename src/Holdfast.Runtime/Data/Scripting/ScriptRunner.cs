@@ -113,7 +113,7 @@ internal sealed class ScriptRunner : IDisposable
 
         _rounds.RemoveAll(static round => round.IsDone);
         _waiting.RemoveAll(static line => line.TryLeave());
-        Count = _rounds.Sum(static round => round.Count) + _waiting.Sum(static line => line.Calls.Count);
+        Count = CountCalls();
         hasProgressed |= HasWork;
         Route();
         return hasProgressed;
@@ -123,6 +123,7 @@ internal sealed class ScriptRunner : IDisposable
     public void Tick()
     {
         _services.Pace.Tick(_services.NowMicros);
+        _services.Scratch.Tick(_services.NowMicros);
         for (int i = 0; i < _waiting.Count; i++)
         {
             _waiting[i].Calls.RemoveAll(call => call.DeadlineMicros <= _services.NowMicros && CallScreening.TryEnd(_services, call));
@@ -130,7 +131,11 @@ internal sealed class ScriptRunner : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _rounds.ForEach(static round => round.Dispose());
+    public void Dispose()
+    {
+        _rounds.ForEach(static round => round.Dispose());
+        _services.Scratch.Dispose();
+    }
 
     // Outside of the boundary in Advance, because an exception in the engine must stop the node (docs/adr/0050).
     private void Route()
@@ -142,6 +147,22 @@ internal sealed class ScriptRunner : IDisposable
         }
 
         Array.ForEach(Reservations.HasReleased ? Reservations.TakeReleased() : [], _resume);
+    }
+
+    private int CountCalls()
+    {
+        int count = 0;
+        foreach (ScriptRound round in _rounds)
+        {
+            count += round.Count;
+        }
+
+        foreach (Line line in _waiting)
+        {
+            count += line.Calls.Count;
+        }
+
+        return count;
     }
 
     private IPortableProgram? Load(ReadOnlySpan<byte> call, List<byte[]> keys)

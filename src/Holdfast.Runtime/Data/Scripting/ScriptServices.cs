@@ -5,6 +5,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
+using Holdfast.Runtime.Data.Scripting.Copies;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
@@ -31,6 +32,8 @@ internal sealed class ScriptServices
 
     /// <summary>Forwarded scripts to be routed again, because this engine no longer leads their partition.</summary>
     public Queue<PendingRequest> Misplaced { get; } = new();
+
+    public ScratchPool Scratch { get; } = new();
 
     public KeyReservations Reservations { get; } = new();
 

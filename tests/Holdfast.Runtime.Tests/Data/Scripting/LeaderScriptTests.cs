@@ -40,6 +40,19 @@ public sealed class LeaderScriptTests : IDisposable
     }
 
     [Fact]
+    public void A_script_does_not_see_the_copies_of_an_earlier_round()
+    {
+        Start();
+        uint leader = LeaderOf("a");
+        Assert.Equal(1, Call(leader, "!a +a"));
+        var delete = new Request { Id = ++_lastId, Operation = Operation.Delete, Key = "a"u8 };
+        _cluster[0].Engine.Open(_sink).Submit(Fakes.Requests.Encode(delete));
+        AllAnswered();
+
+        Assert.Equal(1, Call(leader, "!a +a"));
+    }
+
+    [Fact]
     public void A_script_logs_only_the_bytes_that_it_writes_to_a_long_string()
     {
         Start();

@@ -9,6 +9,12 @@ namespace Holdfast.Runtime.Data.Scripting.Copies;
 /// <summary>A private keyspace that executes requests immediately, with keys of any partition.</summary>
 internal sealed class ScratchSpace(ScriptServices services) : IDisposable
 {
+    // A keyspace that has done more than this is not reused, because its history and buffers never shrink.
+    private const int MaxReusedKeys = 1_024;
+    private const long MaxReusedCost = 1_000_000;
+    private const long MaxReusedBytes = 256 << 10;
+
+    private readonly int _maxValueBytes = services.Table.MaxValueBytes;
     private readonly CommandTranslator _translator = new(PlantedBugs.None);
     private readonly ArrayBufferWriter<byte> _command = new();
 
@@ -17,20 +23,55 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
         PartitionBy = services.Table.PartitionBy,
     };
 
+    private long _earlierCost;
+    private long _earlierBytes;
+
+    // Stays above zero after an exception, which may have left the keyspace in any state.
+    private int _unfinishedCalls;
+
     public KeyspaceState State => _machine.State;
+
+    /// <summary>Its revision when it was last empty.</summary>
+    public Revision Start { get; private set; }
+
+    /// <summary>The cost of the work since it was last empty.</summary>
+    public long Cost => State.Cost - _earlierCost;
+
+    /// <summary>The memory that it has taken since it was last empty.</summary>
+    public long MemoryBytes => State.MemoryBytes - _earlierBytes;
+
+    /// <summary>Whether it behaves like a new one at this time. A keyspace's time never goes back, and its limits are fixed.</summary>
+    public bool IsAsNew(ulong nowMs) => State.TimeMs <= nowMs && _maxValueBytes == services.Table.MaxValueBytes;
+
+    /// <summary>Removes all keys. Its history and revision continue. False if it should be disposed instead.</summary>
+    public bool TryEmpty()
+    {
+        if (_unfinishedCalls > 0 || State.Count > MaxReusedKeys || Cost > MaxReusedCost || _command.Capacity > MaxReusedBytes)
+        {
+            return false;
+        }
+
+        State.GiveBack(isReused: true);
+        (Start, _earlierCost, _earlierBytes) = (State.Revision, State.Cost, State.MemoryBytes);
+        return _earlierBytes <= MaxReusedBytes;
+    }
 
     /// <summary>Executes a request at a time in ms since the Unix epoch. The reply is valid until the next one.</summary>
     public Reply Execute(scoped in Request request, ulong nowMs)
     {
+        _unfinishedCalls++;
         Slot slot = services.SlotOf(request.Key);
-        if (!request.Operation.IsWrite())
-        {
-            return _machine.Read(request, slot);
-        }
+        Reply reply = request.Operation.IsWrite() ? Write(request, slot, nowMs) : _machine.Read(request, slot);
+        _unfinishedCalls--;
+        return reply;
+    }
 
-        _command.ResetWrittenCount();
-        _translator.Translate(request, slot, _machine.PartitionBy, nowMs, _command);
-        return _machine.Apply(_command.WrittenSpan, request.Operation, (request.Flags & RequestFlags.ReturnOld) != RequestFlags.None);
+    /// <summary>Gives a key a value of another keyspace.</summary>
+    public void Borrow(ScriptKey key, scoped in ValueView value)
+    {
+        _unfinishedCalls++;
+        State.Borrow(key.Slot, key.Name, value, key.DeadlineMs);
+        _unfinishedCalls--;
     }
 
     /// <inheritdoc/>
@@ -38,5 +79,12 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
     {
         State.GiveBack();
         State.Dispose();
+    }
+
+    private Reply Write(scoped in Request request, Slot slot, ulong nowMs)
+    {
+        _command.ResetWrittenCount();
+        _translator.Translate(request, slot, _machine.PartitionBy, nowMs, _command);
+        return _machine.Apply(_command.WrittenSpan, request.Operation, (request.Flags & RequestFlags.ReturnOld) != RequestFlags.None);
     }
 }

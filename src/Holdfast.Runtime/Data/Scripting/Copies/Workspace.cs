@@ -59,7 +59,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public KeyspaceState? State => _scratch?.State;
 
     /// <summary>The revision of the copies when the running script started.</summary>
-    public Revision ScriptStart { get; private set; }
+    public Revision ScriptStart { get => field == Revision.None && _scratch is not null ? _scratch.Start : field; private set; }
 
     /// <summary>Whether the running script has used keys of several partitions.</summary>
     public bool IsSpanning { get; private set; }
@@ -88,15 +88,15 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public bool IsGivenUp { get; private set; }
 
     /// <inheritdoc/>
-    public long Cost => _cost + Listings.Cost + (State?.Cost ?? 0);
+    public long Cost => _cost + Listings.Cost + (_scratch?.Cost ?? 0);
 
     /// <inheritdoc/>
-    public long MemoryBytes => _keyBytes + (State?.MemoryBytes ?? 0);
+    public long MemoryBytes => _keyBytes + (_scratch?.MemoryBytes ?? 0);
 
     /// <inheritdoc/>
     public ulong Version { get; }
 
-    private ScratchSpace Scratch => _scratch ??= new ScratchSpace(_services);
+    private ScratchSpace Scratch => _scratch ??= _services.Scratch.Take(_services, _nowMs);
 
     /// <summary>As <see cref="State"/>, but creates it if necessary.</summary>
     public KeyspaceState CreateState() => Scratch.State;
@@ -147,7 +147,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _scratch?.Dispose();
+    public void Dispose() => _services.Scratch.Return(ref _scratch, _services.NowMicros);
 
     private static Reply Unsupported() => new()
     {
@@ -352,7 +352,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             Slices?.LoanOf(key.Replica.Machine.State).Pin(value);
         }
 
-        Scratch.State.Borrow(key.Slot, key.Name, value, key.DeadlineMs);
+        Scratch.Borrow(key, value);
         (key.Copy, key.CopyRevision, key.Committed) = (kind, Scratch.State.Revision, Scratch.State.Revision);
         _realRevisions[key.CopyRevision] = key.Revision;
     }
