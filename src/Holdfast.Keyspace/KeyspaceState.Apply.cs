@@ -66,7 +66,7 @@ public sealed partial class KeyspaceState
                 Flush((int)command.Limit - 1, transaction: default, ref result);
                 break;
             case CommandKind.Advance:
-                Advance(command, ref result);
+                _expiry.Advance(command.Limit, ref result);
                 break;
             case CommandKind.Evict:
                 Evict(command, ref result);
@@ -275,7 +275,7 @@ public sealed partial class KeyspaceState
         result.DeadlineMs = 0;
     }
 
-    private void NoteRemoval(ChangeKind kind, Revision revision, ReadOnlySpan<byte> key)
+    internal void NoteRemoval(ChangeKind kind, Revision revision, ReadOnlySpan<byte> key)
     {
         _history.AddRemoval(kind, revision, key, TimeMs);
         KeyChanged?.Invoke(key);

@@ -17,7 +17,7 @@ public sealed partial class KeyspaceState
     {
         Record record = _found = _state.Find(_state.PlaceOf(slot, key), slot, key);
         bool found = !record.IsNone && !IsPast(record);
-        value = found ? record.View : default;
+        value = found ? record.ViewAt(_actingMs) : default;
         return found;
     }
 
@@ -67,7 +67,7 @@ public sealed partial class KeyspaceState
             Record record = placed.Record;
             if (!record.IsPast(asOfMs) && record.Revision <= through)
             {
-                visitor.Visit(new PairView(record.Slot, record.Key, record.View));
+                visitor.Visit(new PairView(record.Slot, record.Key, record.ViewAt(asOfMs)));
             }
 
             last = cursor;
@@ -105,7 +105,9 @@ public sealed partial class KeyspaceState
 
             if (!passes)
             {
-                ValueView value = query.KeysOnly && record.Type == KeyType.String ? new ValueView(record.Revision, record.DeadlineMs, default) : record.View;
+                ValueView value = query.KeysOnly && record.Type == KeyType.String
+                    ? new ValueView(record.Revision, record.DeadlineMs, default)
+                    : record.ViewAt(asOfMs);
                 visitor.Visit(new PairView(record.Slot, record.Key, value));
                 count++;
                 bytes += record.Key.Length + (!query.WithElements ? Math.Min(value.Value.Length, query.ShownBytes) : value.IsLong ? query.MaxBytes : value.Bytes);

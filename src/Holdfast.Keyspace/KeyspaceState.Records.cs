@@ -96,7 +96,7 @@ public sealed partial class KeyspaceState
         return _walk is not null && _walk.Keys.Needs(place, record);
     }
 
-    private void Remove(KeyPlace place, Record record, bool show)
+    internal void Remove(KeyPlace place, Record record, bool show)
     {
         bool held = IsHeld(place, record);
         _state.Remove(place, record);

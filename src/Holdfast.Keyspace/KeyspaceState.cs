@@ -43,6 +43,7 @@ public sealed partial class KeyspaceState : IDisposable
         _hasher = options.Hasher;
         Effects = new EffectsRunner(this, _hasher);
         Elements = new ElementHasher(_hasher);
+        _expiry = new ExpirySweep(this, history);
         Lookahead = new CommandLookahead(this);
         Batches = new BatchRunner(this, history);
         _state = state;

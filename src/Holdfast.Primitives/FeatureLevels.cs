@@ -12,6 +12,9 @@ public static class FeatureLevels
     /// <summary>The first level at which logs may hold the commands and options that Redis added after 7.0.</summary>
     public const uint NewerRedis = 15;
 
+    /// <summary>The first level at which hash fields may have deadlines, and compact hashes keep their insertion order.</summary>
+    public const uint FieldExpiry = 15;
+
     /// <summary>The first level at which logs may hold calls of functions: those on strings and bitmaps.</summary>
     public const uint Functions = 1;
 

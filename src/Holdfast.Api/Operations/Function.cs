@@ -281,6 +281,37 @@ public enum Function : ushort
     [Write("edit", Collections, keys: 1, arguments: 2, Command = "restore", Access = KeyAccess.Write)]
     Edit = 181,
 
+    // Deadlines of hash fields
+    [Write("hexpire", FieldExpiry, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
+        NeedsTime = true)]
+    HExpire = 160,
+    [Write("hpexpire", FieldExpiry, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
+        NeedsTime = true)]
+    HPExpire = 161,
+    [Write("hexpireat", FieldExpiry, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
+        NeedsTime = true)]
+    HExpireAt = 162,
+    [Write("hpexpireat", FieldExpiry, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
+        NeedsTime = true)]
+    HPExpireAt = 163,
+    [Read("httl", FieldExpiry, keys: 1, arguments: 3, Variadic = true)]
+    HTtl = 164,
+    [Read("hpttl", FieldExpiry, keys: 1, arguments: 3, Variadic = true)]
+    HPTtl = 165,
+    [Read("hexpiretime", FieldExpiry, keys: 1, arguments: 3, Variadic = true)]
+    HExpireTime = 166,
+    [Read("hpexpiretime", FieldExpiry, keys: 1, arguments: 3, Variadic = true)]
+    HPExpireTime = 167,
+    [Write("hpersist", FieldExpiry, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
+        NeedsTime = true)]
+    HPersist = 168,
+    [Write("hgetex", FieldExpiry, keys: 1, arguments: 3, Variadic = true, Needs = WriteNeed.NoValue, NeedsTime = true)]
+    HGetEx = 169,
+    [Write("hsetex", FieldExpiry, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, NeedsTime = true)]
+    HSetEx = 170,
+    [Write("hgetdel", FieldExpiry, keys: 1, arguments: 3, Variadic = true, Needs = WriteNeed.Nothing, NeedsTime = true)]
+    HGetDel = 171,
+
     // Locks
     /// <summary>
     /// A key, a <see cref="LockHolder"/>, and a lease in ms (u64). Returns the token if the lock was free or is already this holder's,

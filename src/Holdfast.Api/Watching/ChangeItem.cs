@@ -91,6 +91,16 @@ public ref struct ChangeItem
     /// <summary>Whether the value of a request was made by <see cref="AndEvictions"/>.</summary>
     public static bool AsksForEvictions(ReadOnlySpan<byte> asked) => asked is [_, _, 1, ..];
 
+    /// <summary>
+    /// A request's value, which may have a <see cref="StringFilter"/>, that also asks for the steps about field deadlines. Other readers
+    /// get <see cref="EditLog.WithoutFieldExpiry"/>.
+    /// </summary>
+    public static byte[] AndFieldExpiry(ReadOnlySpan<byte> request) => [.. StringFilter.Of(request).AddTo(request), 1];
+
+    /// <summary>Whether the value of a request was made by <see cref="AndFieldExpiry"/>.</summary>
+    public static bool AsksForFieldExpiry(ReadOnlySpan<byte> request) =>
+        request.Length > StringFilter.End && request[StringFilter.End] == 1;
+
     /// <summary>Encodes this item.</summary>
     public readonly void Write(IBufferWriter<byte> output)
     {

@@ -59,10 +59,16 @@ public static class EditJson
         }
 
         bool hasScore = type == KeyType.SortedSet && item.Step == EditStep.Put;
-        bool isText = Utf8.IsValid(item.Name) && (hasScore || Utf8.IsValid(item.Value));
-        if (item.Step is EditStep.Put or EditStep.Take)
+        bool isText = Utf8.IsValid(item.Name)
+            && (hasScore || item.Step is EditStep.Deadline or EditStep.Persist || Utf8.IsValid(item.Value));
+        if (item.Step is EditStep.Put or EditStep.Take or EditStep.Deadline or EditStep.Persist or EditStep.Expire)
         {
             Write(json, type == KeyType.Hash ? "field" : "member", item.Name, isText);
+        }
+
+        if (item.Step == EditStep.Deadline)
+        {
+            json.WriteNumber("deadline_ms"u8, item.DeadlineMs);
         }
 
         if (hasScore)

@@ -40,6 +40,31 @@ public enum EditStep : byte
 
     /// <summary>A stream's entries up to one are gone, and that one too: <see cref="EditItem.Name"/>.</summary>
     Trim = 11,
+
+    /// <summary>
+    /// A hash field has a deadline: <see cref="EditItem.Name"/>, <see cref="EditItem.DeadlineMs"/>, <see cref="EditItem.Cause"/>. A
+    /// <see cref="Put"/> removes a field's deadline, unless this step follows it.
+    /// </summary>
+    Deadline = 12,
+
+    /// <summary>A hash field's deadline was removed: <see cref="EditItem.Name"/>, and its unchanged <see cref="EditItem.Value"/>.</summary>
+    Persist = 13,
+
+    /// <summary>A hash field was removed because its deadline had passed: <see cref="EditItem.Name"/>.</summary>
+    Expire = 14,
+}
+
+/// <summary>Why an <see cref="EditStep.Deadline"/> is in a log. The numbers are on the wire and in snapshots.</summary>
+public enum DeadlineCause
+{
+    /// <summary>Only the deadline was set. The step has the field's value, so that it can be replayed after the old deadline.</summary>
+    Changed = 0,
+
+    /// <summary>The deadline belongs to an earlier put in the log.</summary>
+    Put = 1,
+
+    /// <summary>The put before it left the deadline unchanged, as HINCRBY does.</summary>
+    Kept = 2,
 }
 
 /// <summary>The names of steps.</summary>
@@ -66,6 +91,24 @@ public readonly ref struct EditItem
 
     /// <summary>The element, value or score.</summary>
     public ReadOnlySpan<byte> Value { get; init; }
+
+    /// <summary>When the field of an <see cref="EditStep.Deadline"/> expires, in ms since the Unix epoch. Stored as the index.</summary>
+    public ulong DeadlineMs => (ulong)Index;
+
+    /// <summary>The cause of an <see cref="EditStep.Deadline"/>. Stored as the count.</summary>
+    public DeadlineCause Cause => (DeadlineCause)Count;
+
+    /// <summary>An <see cref="EditStep.Deadline"/>. The value is kept only for <see cref="DeadlineCause.Changed"/>.</summary>
+    public static EditItem OfDeadline(
+        ReadOnlySpan<byte> field, ulong deadlineMs, DeadlineCause cause, ReadOnlySpan<byte> value = default) =>
+        new()
+        {
+            Step = EditStep.Deadline,
+            Name = field,
+            Index = (long)deadlineMs,
+            Count = (long)cause,
+            Value = cause == DeadlineCause.Changed ? value : default,
+        };
 }
 
 /// <summary>
@@ -102,17 +145,45 @@ public static class EditLog
         }
     }
 
+    /// <summary>Whether a log has steps that need <see cref="FeatureLevels.FieldExpiry"/>.</summary>
+    public static bool HasFieldExpiry(ReadOnlySpan<byte> log)
+    {
+        for (var reader = new EditReader(log); reader.Type == KeyType.Hash && reader.TryRead(out EditItem item);)
+        {
+            if (item.Step is EditStep.Deadline or EditStep.Persist or EditStep.Expire)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Rewrites a log for a reader that doesn't know field deadlines: an expired field appears as a removed one.</summary>
+    public static void WithoutFieldExpiry(ReadOnlySpan<byte> log, IBufferWriter<byte> output)
+    {
+        var reader = new EditReader(log);
+        Begin(reader.Type, output);
+        while (reader.TryRead(out EditItem item))
+        {
+            if (item.Step is not (EditStep.Deadline or EditStep.Persist))
+            {
+                Add(item.Step == EditStep.Expire ? item with { Step = EditStep.Take } : item, output);
+            }
+        }
+    }
+
     /// <summary>Adds a step.</summary>
     public static void Add(in EditItem item, IBufferWriter<byte> output)
     {
         var writer = new ByteWriter(output.GetSpan(1 + (4 * ByteWriter.MaxVarintSize) + item.Name.Length + item.Value.Length));
         writer.Byte((byte)item.Step);
-        if (item.Step is EditStep.Insert or EditStep.Remove or EditStep.Set or EditStep.Resume)
+        if (HasIndex(item.Step))
         {
             writer.Varint((ulong)item.Index);
         }
 
-        if (item.Step == EditStep.Remove)
+        if (HasCount(item.Step))
         {
             writer.Varint((ulong)item.Count);
         }
@@ -132,9 +203,16 @@ public static class EditLog
         output.Advance(writer.Written);
     }
 
-    internal static bool HasName(EditStep step) => step is EditStep.Put or EditStep.Take or EditStep.Add or EditStep.Trim;
+    internal static bool HasIndex(EditStep step) =>
+        step is EditStep.Insert or EditStep.Remove or EditStep.Set or EditStep.Resume or EditStep.Deadline;
 
-    internal static bool HasValue(EditStep step) => step is EditStep.Insert or EditStep.Set or EditStep.Put or EditStep.Add;
+    internal static bool HasCount(EditStep step) => step is EditStep.Remove or EditStep.Deadline;
+
+    internal static bool HasName(EditStep step) =>
+        step is EditStep.Put or EditStep.Take or EditStep.Add or EditStep.Trim or EditStep.Deadline or EditStep.Persist or EditStep.Expire;
+
+    internal static bool HasValue(EditStep step) =>
+        step is EditStep.Insert or EditStep.Set or EditStep.Put or EditStep.Add or EditStep.Deadline or EditStep.Persist;
 }
 
 /// <summary>Reads an <see cref="EditLog"/>, in place.</summary>
@@ -165,11 +243,11 @@ public ref struct EditReader
         }
 
         var step = (EditStep)_reader.Byte();
-        ulong index = step is EditStep.Insert or EditStep.Remove or EditStep.Set or EditStep.Resume ? _reader.Varint() : 0;
-        ulong count = step == EditStep.Remove ? _reader.Varint() : 0;
+        ulong index = EditLog.HasIndex(step) ? _reader.Varint() : 0;
+        ulong count = EditLog.HasCount(step) ? _reader.Varint() : 0;
         ReadOnlySpan<byte> name = EditLog.HasName(step) ? _reader.Bytes(_reader.Varint()) : default;
         ReadOnlySpan<byte> value = EditLog.HasValue(step) ? _reader.Bytes(_reader.Varint()) : default;
-        Failed = _reader.Failed || step is < EditStep.Insert or > EditStep.Trim;
+        Failed = _reader.Failed || step is < EditStep.Insert or > EditStep.Expire;
         item = new EditItem { Step = step, Index = (long)index, Count = (long)count, Name = name, Value = value };
         return !Failed;
     }

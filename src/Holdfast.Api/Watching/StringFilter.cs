@@ -11,9 +11,11 @@ namespace Holdfast.Api;
 /// <param name="LastOnlyUntil">A put may be left out if its key has a later one up to this revision.</param>
 public readonly record struct StringFilter(int MaxValueBytes = int.MaxValue, Revision LastOnlyUntil = default)
 {
+    /// <summary>Where the filter ends in the request's value.</summary>
+    internal const int End = UntilAt + sizeof(ulong);
+
     private const int MaxValueAt = 3;
     private const int UntilAt = MaxValueAt + sizeof(int);
-    private const int End = UntilAt + sizeof(ulong);
 
     /// <summary>For readers that only need to know which strings have changed.</summary>
     public static StringFilter NoValues => new(MaxValueBytes: 0);

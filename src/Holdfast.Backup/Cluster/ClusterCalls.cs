@@ -133,7 +133,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
                 Partition = new PartitionId((uint)partition),
                 Revision = new Revision(after),
                 Argument = WaitMs,
-                Value = filter.AddTo(ChangeItem.AskForEdits),
+                Value = ChangeItem.AndFieldExpiry(filter.AddTo(ChangeItem.AskForEdits)),
             },
             cancellation);
         Reply reply = ReplyOf(answer);

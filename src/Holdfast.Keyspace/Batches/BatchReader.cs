@@ -68,7 +68,7 @@ public static class BatchReader
             }
             else
             {
-                HasChanged |= record.Revision > since || record.IsPast(keyspace.TimeMs);
+                HasChanged |= record.Revision > since || record.IsPast(keyspace.TimeMs) || record.HasDueFields(keyspace.TimeMs);
             }
         }
 

@@ -12,7 +12,7 @@ public sealed partial class KeyspaceState
             return ApplyStatus.NotFound;
         }
 
-        ValueView view = target.Record.View;
+        ValueView view = target.Record.ViewAt(_actingMs);
         result.Length = (int)Math.Min(view.Value.Length + view.Elements, int.MaxValue);
         if (command.Kind == CommandKind.Measure)
         {

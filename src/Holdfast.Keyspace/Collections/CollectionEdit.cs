@@ -16,6 +16,10 @@ internal abstract class CollectionEdit
     /// <summary>What more was done than so many bytes tell is not told. Part of what snapshots mean: never changes.</summary>
     private const int MostTold = 24 << 20;
 
+    // The limits of a compact collection. The bytes suffice for fields and values of 64 bytes with deadlines. They never change.
+    private const int MaxCompactItems = 128;
+    private const int MaxCompactBytes = 40 << 10;
+
     // What a long change needed is not kept for the next.
     private const int KeptBytes = 1 << 16;
 
@@ -23,6 +27,7 @@ internal abstract class CollectionEdit
     private byte[] _key = [];
     private int _keyLength;
     private bool _isUntold;
+    private bool _mayBeCompact;
     private KeyspaceState? _keyspace;
 
     /// <summary>What the key holds, or is to hold.</summary>
@@ -49,6 +54,12 @@ internal abstract class CollectionEdit
 
     /// <summary>Whether the items are a tree, and not a record's value.</summary>
     public bool IsLarge { get; protected set; }
+
+    /// <summary>Whether it is short enough to be scanned in one step and, if it is a hash, to keep its insertion order.</summary>
+    public bool IsCompact => _mayBeCompact && Count <= MaxCompactItems && Bytes <= MaxCompactBytes;
+
+    /// <summary>What the record of a hash with field deadlines has after its head; default for all others.</summary>
+    public virtual FieldTimes FieldTimes => default;
 
     /// <summary>What was done, as an <see cref="EditLog"/>.</summary>
     public ReadOnlySpan<byte> Log => _log.WrittenSpan;
@@ -94,7 +105,7 @@ internal abstract class CollectionEdit
         _keyLength = key.Key.Length;
         Meter = keyspace.Meter;
         IsChanged = _isUntold = false;
-        (IsKept, DeadlineMs) = (true, null);
+        (IsKept, DeadlineMs, _mayBeCompact) = (true, null, keyspace.HasFieldExpiry);
         IsLarge = !record.IsNone && record.IsTree;
         CollectionHead head = IsLarge ? record.Collection : default;
         var root = new Block(IsLarge ? head.Items : record.IsNone ? null : record.ValueAddress);
@@ -143,12 +154,7 @@ internal abstract class CollectionEdit
     {
         Touch();
         Tell(new EditItem { Step = EditStep.Enlarge });
-        if (!IsLarge)
-        {
-            Items.Own();
-            IsLarge = true;
-            Spread();
-        }
+        BecomeLarge();
     }
 
     /// <summary>Begins to add many items at the end of one of its trees.</summary>
@@ -173,6 +179,20 @@ internal abstract class CollectionEdit
 
     /// <summary>Whether no record has the items.</summary>
     protected bool HasOwnItems(bool isStored) => IsChanged && !(IsLarge && isStored);
+
+    /// <summary>Turns a small collection into a tree.</summary>
+    protected void BecomeLarge()
+    {
+        if (!IsLarge)
+        {
+            Items.Own();
+            IsLarge = true;
+            Spread();
+        }
+    }
+
+    /// <summary>The group time of the call, on which its result then depends.</summary>
+    protected ulong ReadGroupTime() => _keyspace!.DeadlineInCall(Lifetime.After(0), out _);
 
     /// <summary>Called before each change.</summary>
     protected void Touch()
@@ -276,7 +296,7 @@ internal abstract class CollectionEdit
     /// <summary>Lays the items out as those of a large collection are, and adds them up.</summary>
     protected abstract void Spread();
 
-    /// <summary>Finds the second tree of a sorted set.</summary>
+    /// <summary>Finds the second tree of a sorted set or a hash.</summary>
     protected virtual void OpenMembers(in CollectionHead head)
     {
     }

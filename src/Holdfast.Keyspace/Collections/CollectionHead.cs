@@ -12,6 +12,7 @@ internal unsafe struct CollectionHead
     public byte* Items;
 
     /// <summary>Of a sorted set, the root of the members, in the order of their hashes and with their scores.</summary>
+    /// <remarks>Of a hash, the root of its <see cref="FieldDeadlines"/>.</remarks>
     public byte* Members;
 
     public long Count;

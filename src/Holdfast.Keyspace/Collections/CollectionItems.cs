@@ -40,9 +40,9 @@ internal static unsafe class CollectionItems
     }
 
     /// <summary>Writes an <see cref="EditLog"/> that builds the collection; false where that takes more than so many bytes, which are then not all.</summary>
-    public static bool Describe(Record record, int maxBytes, ArrayBufferWriter<byte> output, WorkMeter meter)
+    public static bool Describe(Record record, ulong timeMs, int maxBytes, ArrayBufferWriter<byte> output, WorkMeter meter)
     {
-        bool isWhole = Describe(record, 0, maxBytes, atLeastOne: false, output, meter) is null;
+        bool isWhole = Describe(record, timeMs, 0, maxBytes, atLeastOne: false, output, meter) is null;
         if (!isWhole)
         {
             EditLog.Add(new EditItem { Step = EditStep.Untold }, output);
@@ -52,16 +52,20 @@ internal static unsafe class CollectionItems
     }
 
     /// <summary>Writes the part of such a log that has the elements from one on, about so many bytes of them and at least one; gives the next element, or zero at the end.</summary>
-    public static long DescribePart(Record record, long from, int maxBytes, ArrayBufferWriter<byte> output) =>
-        Describe(record, from, maxBytes, atLeastOne: true, output, meter: null) ?? 0;
+    public static long DescribePart(Record record, ulong timeMs, long from, int maxBytes, ArrayBufferWriter<byte> output) =>
+        Describe(record, timeMs, from, maxBytes, atLeastOne: true, output, meter: null) ?? 0;
 
-    // Gives the first element that is left out; null when none is.
-    private static long? Describe(Record record, long from, int maxBytes, bool atLeastOne, ArrayBufferWriter<byte> output, WorkMeter? meter)
+    // Gives the first element that is left out; null when none is. Fields that have expired by the time are skipped.
+    private static long? Describe(
+        Record record, ulong timeMs, long from, int maxBytes, bool atLeastOne, ArrayBufferWriter<byte> output, WorkMeter? meter)
     {
         EditLog.Begin(record.Type, output);
         EditLog.Add(from == 0 ? new EditItem { Step = EditStep.Clear } : new EditItem { Step = EditStep.Resume, Index = from }, output);
         Span<byte> score = stackalloc byte[sizeof(double)];
         ItemCursor cursor = Of(record, from);
+
+        // Deadlines come last, so that a reader that doesn't know them still gets all fields of the part.
+        ArrayBufferWriter<byte>? deadlines = record.HasFieldDeadlines ? new() : null;
         while (cursor.MoveNext())
         {
             ReadOnlySpan<byte> name = Split(record.Type, cursor.Current, out ReadOnlySpan<byte> own);
@@ -79,16 +83,31 @@ internal static unsafe class CollectionItems
                 break;
             }
 
-            if (output.WrittenCount + name.Length + value.Length > maxBytes && !(atLeastOne && cursor.Index == from))
+            long bytes = (long)output.WrittenCount + (deadlines?.WrittenCount ?? 0) + name.Length + value.Length;
+            if (bytes > maxBytes && !(atLeastOne && cursor.Index == from))
             {
+                output.Write(deadlines is null ? default : deadlines.WrittenSpan);
                 return cursor.Index;
             }
 
-            meter?.Add(2);
+            meter?.Add(deadlines is null ? 2 : WorkMeter.TreeSteps);
+            if (deadlines is not null && FieldDeadlines.Of(record).DeadlineOf(cursor.Current[..^value.Length]) is > 0 and var deadlineMs)
+            {
+                if (deadlineMs <= timeMs)
+                {
+                    // A part can't be suspended, so skipped fields count against its size.
+                    maxBytes -= atLeastOne ? cursor.Current.Length : 0;
+                    continue;
+                }
+
+                EditLog.Add(EditItem.OfDeadline(name, deadlineMs, DeadlineCause.Put), deadlines);
+            }
+
             EditStep step = record.Type switch { KeyType.List => EditStep.Insert, KeyType.Stream => EditStep.Add, _ => EditStep.Put };
             EditLog.Add(new EditItem { Step = step, Index = cursor.Index, Name = name, Value = value }, output);
         }
 
+        output.Write(deadlines is null ? default : deadlines.WrittenSpan);
         if (record.IsTree)
         {
             EditLog.Add(new EditItem { Step = EditStep.Enlarge }, output);

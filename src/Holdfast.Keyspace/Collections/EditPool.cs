@@ -41,7 +41,7 @@ internal sealed class EditPool
     public TEdit Take<TEdit>()
         where TEdit : CollectionEdit, new()
     {
-        int index = _idle.FindLastIndex(static edit => edit is TEdit);
+        int index = _idle.FindLastIndex(static edit => edit.GetType() == typeof(TEdit));
         TEdit edit = index < 0 ? new TEdit() : (TEdit)_idle[index];
         if (index >= 0)
         {

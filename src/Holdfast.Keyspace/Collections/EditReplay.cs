@@ -7,13 +7,14 @@ namespace Holdfast.Keyspace;
 internal static class EditReplay
 {
     /// <summary>Whether a log can be done with a collection of so many elements.</summary>
-    public static bool IsSound(ReadOnlySpan<byte> log, long count)
+    public static bool IsSound(ReadOnlySpan<byte> log, long count, bool hasFieldExpiry)
     {
         var reader = new EditReader(log);
         bool isSound = true;
         while (isSound && reader.TryRead(out EditItem item))
         {
             bool isList = reader.Type == KeyType.List;
+            bool mayExpire = hasFieldExpiry && reader.Type == KeyType.Hash;
             isSound = item.Step switch
             {
                 EditStep.Add or EditStep.Put or EditStep.Take or EditStep.Trim when reader.Type == KeyType.Stream => StreamItem.TryRead(item, out _),
@@ -22,6 +23,8 @@ internal static class EditReplay
                 EditStep.Remove => isList && item is { Index: >= 0, Count: >= 0 } && item.Index + item.Count <= count,
                 EditStep.Put => !isList && (reader.Type != KeyType.SortedSet || IsScore(item.Value)),
                 EditStep.Take => !isList,
+                EditStep.Deadline => mayExpire && item is { Index: > 0, Count: >= 0 and <= (long)DeadlineCause.Kept },
+                EditStep.Persist or EditStep.Expire => mayExpire,
                 EditStep.Clear or EditStep.Enlarge => true,
                 EditStep.Resume => !isList || (item.Index >= 0 && item.Index <= count),
                 _ => false,
@@ -59,6 +62,9 @@ internal static class EditReplay
             {
                 case ListEdit list:
                     Apply(item, list);
+                    break;
+                case HashEdit hash when item.Step is EditStep.Take or EditStep.Deadline or EditStep.Persist or EditStep.Expire:
+                    hash.Replay(item);
                     break;
                 case MapEdit map when item.Step == EditStep.Put:
                     map.Put(item.Name, item.Value);

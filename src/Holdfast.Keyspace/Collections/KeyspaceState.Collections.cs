@@ -23,6 +23,9 @@ public sealed partial class KeyspaceState
     /// <summary>The hashes of elements.</summary>
     internal ElementHasher Elements { get; }
 
+    /// <summary>Whether <see cref="FeatureLevels.FieldExpiry"/> applies. A scratch keyspace has no level, and stores nothing.</summary>
+    internal bool HasFieldExpiry => FeatureLevel >= FeatureLevels.FieldExpiry || !_history.KeepsValues;
+
     private BlockHeap BlocksOfCall => (_frame.Owner?.Table ?? _state).Records.Blocks;
 
     /// <summary>Opens the collection of a key for the function that is carried out; an empty one where the key is absent. False when it holds another type.</summary>
@@ -72,7 +75,7 @@ public sealed partial class KeyspaceState
 
         if (record.Type != KeyType.String)
         {
-            return CollectionItems.Describe(record, maxBytes, output, Meter);
+            return CollectionItems.Describe(record, _actingMs, maxBytes, output, Meter);
         }
 
         EditLog.Begin(KeyType.String, output);
@@ -114,7 +117,7 @@ public sealed partial class KeyspaceState
         }
     }
 
-    private void EndEdits(EditPool edits, ApplyStatus status)
+    internal void EndEdits(EditPool edits, ApplyStatus status)
     {
         foreach (CollectionEdit edit in edits.Open)
         {
@@ -159,6 +162,7 @@ public sealed partial class KeyspaceState
         if (isSameTree)
         {
             NextRevision();
+            record = _state.Fields.Update(target.Place, record, edit.FieldTimes);
         }
         else
         {
@@ -172,8 +176,10 @@ public sealed partial class KeyspaceState
 
     private Record PlaceLarge(scoped in Target target, CollectionEdit edit, ulong deadlineMs)
     {
-        CollectionHead head = edit.Head;
-        return Place(target, edit.Type, isTree: true, MemoryMarshal.AsBytes(new ReadOnlySpan<CollectionHead>(in head)), deadlineMs, showOld: false);
+        Span<byte> value = stackalloc byte[CollectionHead.Size + FieldTimes.Size];
+        MemoryMarshal.Write(value, edit.Head);
+        MemoryMarshal.Write(value[CollectionHead.Size..], edit.FieldTimes);
+        return Place(target, edit.Type, isTree: true, value[..Record.SizeOfTree(edit.FieldTimes)], deadlineMs, showOld: false);
     }
 
     private Record PlaceSmall(scoped in Target target, CollectionEdit edit, ulong deadlineMs)
@@ -192,7 +198,7 @@ public sealed partial class KeyspaceState
         RecordHeap.Share(original);
         Record copy = Place(destination, original.Type, original.IsTree, original.Value, original.DeadlineMs, showOld: false);
         var log = new ArrayBufferWriter<byte>();
-        CollectionItems.Describe(copy, MostCopyTold, log, Meter);
+        CollectionItems.Describe(copy, timeMs: 0, MostCopyTold, log, Meter);
         _history.AddEdit(copy, log.WrittenSpan, TimeMs);
         KeyChanged?.Invoke(copy.Key);
     }

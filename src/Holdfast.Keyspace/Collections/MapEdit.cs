@@ -6,14 +6,20 @@ namespace Holdfast.Keyspace;
 
 /// <summary>
 /// A hash, or a set, whose members are fields without values. An item is the field's hash (u32, big-endian), its length (varint), the field and the value. A small one has its
-/// fields in the order in which they came, a large one in the order of those bytes.
+/// fields in the order in which they came, and so has a compact hash. Others have them in the order of those bytes.
 /// </summary>
-internal sealed class MapEdit : CollectionEdit
+internal class MapEdit : CollectionEdit
 {
     private byte[] _item = [];
 
+    /// <summary>Whether the items are in the order of their bytes.</summary>
+    public bool IsSorted => IsLarge && !KeepsOrder;
+
+    /// <summary>Whether new items go at the end although it is a tree.</summary>
+    protected virtual bool KeepsOrder => false;
+
     /// <summary>Finds a field's value; good until the next change.</summary>
-    public bool TryGet(ReadOnlySpan<byte> field, out ReadOnlySpan<byte> value)
+    public virtual bool TryGet(ReadOnlySpan<byte> field, out ReadOnlySpan<byte> value)
     {
         ReadOnlySpan<byte> beginning = Write(field, default);
         long index = Find(beginning, out bool found);
@@ -22,14 +28,14 @@ internal sealed class MapEdit : CollectionEdit
     }
 
     /// <summary>Whether there is such a field or member.</summary>
-    public bool Contains(ReadOnlySpan<byte> field)
+    public virtual bool Contains(ReadOnlySpan<byte> field)
     {
         Find(Write(field, default), out bool found);
         return found;
     }
 
     /// <summary>Gives a field a value, or adds a member. Whether it is new.</summary>
-    public bool Put(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value = default)
+    public virtual bool Put(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value = default)
     {
         ReadOnlySpan<byte> item = Write(field, value);
         long index = Find(item[..^value.Length], out bool found);
@@ -39,6 +45,7 @@ internal sealed class MapEdit : CollectionEdit
         }
 
         Touch();
+        bool keptOrder = IsLarge && KeepsOrder;
         Tell(new EditItem { Step = EditStep.Put, Name = field, Value = value });
         if (found)
         {
@@ -51,6 +58,7 @@ internal sealed class MapEdit : CollectionEdit
         }
 
         Weigh(item, isAdded: true);
+        SortIfOutgrown(keptOrder);
         Grow();
         return !found;
     }
@@ -59,7 +67,7 @@ internal sealed class MapEdit : CollectionEdit
     public void PutInRun(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, TreeAppender appender)
     {
         ReadOnlySpan<byte> item = Write(field, value);
-        if (IsLarge && appender.IsAfterLast(item[..^value.Length]))
+        if (IsSorted && appender.IsAfterLast(item[..^value.Length]))
         {
             Append(item, appender);
         }
@@ -103,14 +111,14 @@ internal sealed class MapEdit : CollectionEdit
     }
 
     /// <summary>Removes the fields or members of rising indexes.</summary>
-    public void RemoveAt(ReadOnlySpan<long> indexes)
+    public void RemoveAt(ReadOnlySpan<long> indexes, EditStep step = EditStep.Take)
     {
         for (int i = indexes.Length - 1; i >= 0; i--)
         {
             Touch();
             Meter.Add(WorkMeter.TreeSteps / 4);
             ReadOnlySpan<byte> item = Items[indexes[i]];
-            Tell(new EditItem { Step = EditStep.Take, Name = FieldOf(item) });
+            Tell(new EditItem { Step = step, Name = FieldOf(item) });
             Weigh(item, isAdded: false);
         }
 
@@ -118,7 +126,7 @@ internal sealed class MapEdit : CollectionEdit
     }
 
     /// <summary>Removes a field or member; whether it was there.</summary>
-    public bool Remove(ReadOnlySpan<byte> field)
+    public virtual bool Remove(ReadOnlySpan<byte> field)
     {
         long index = Find(Write(field, default), out bool found);
         if (found)
@@ -142,7 +150,7 @@ internal sealed class MapEdit : CollectionEdit
     {
         Span<byte> beginning = stackalloc byte[sizeof(uint)];
         BinaryPrimitives.WriteUInt32BigEndian(beginning, hash);
-        return IsLarge ? Items.Find(beginning, isBeginning: true, out _) : 0;
+        return IsSorted ? Items.Find(beginning, isBeginning: true, out _) : 0;
     }
 
     /// <summary>The hash in an item, by which scans go on.</summary>
@@ -188,48 +196,66 @@ internal sealed class MapEdit : CollectionEdit
     /// <inheritdoc/>
     protected override void Spread()
     {
-        Block few = Items.Root;
-        long count = Count;
-        Items.Open(Blocks, Block.None, 0);
         (Sum, Bytes) = (0, 0);
-        try
+        for (ItemCursor cursor = Items.From(0); cursor.MoveNext();)
         {
-            for (var cursor = new ItemCursor(few, count, 0, 1); cursor.MoveNext();)
-            {
-                ReadOnlySpan<byte> item = cursor.Current;
-                Split(item, out _, out ReadOnlySpan<byte> value);
-                Items.Insert(Items.Find(item[..^value.Length], isBeginning: true, out _), item);
-                Weigh(item, isAdded: true);
-            }
+            Weigh(cursor.Current, isAdded: true);
         }
-        finally
-        {
-            Blocks.Release(few);
-        }
+
+        SortIfOutgrown(keptOrder: true);
     }
 
-    // Where a field is, or is to be.
-    private long Find(ReadOnlySpan<byte> beginning, out bool found)
+    /// <summary>Sorts a tree that was in insertion order before a change, if it may no longer be.</summary>
+    protected void SortIfOutgrown(bool keptOrder)
+    {
+        if (!keptOrder || KeepsOrder)
+        {
+            return;
+        }
+
+        Block few = Items.Root;
+        ItemCursor cursor = Items.From(0);
+        Items.Open(Blocks, Block.None, 0);
+        while (cursor.MoveNext())
+        {
+            ReadOnlySpan<byte> item = cursor.Current;
+            Split(item, out _, out ReadOnlySpan<byte> value);
+            Items.Insert(Items.Find(item[..^value.Length], isBeginning: true, out _), item);
+        }
+
+        Blocks.Release(few);
+    }
+
+    /// <summary>A field's item up to its value; valid until the next lookup or change.</summary>
+    protected ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> field) => Write(field, default);
+
+    /// <summary>Where the item is that has a beginning, or where it belongs.</summary>
+    protected long Find(ReadOnlySpan<byte> beginning, out bool found)
     {
         Meter.Add(WorkMeter.TreeSteps);
-        if (IsLarge)
+        if (IsSorted)
         {
             return Items.Find(beginning, isBeginning: true, out found);
         }
 
-        Block leaf = Items.Root;
-        int count = (int)Count;
-        for (int i = 0; i < count; i++)
+        uint hash = HashOf(beginning);
+        for (long first = 0; first < Count;)
         {
-            if (leaf[i].StartsWith(beginning))
+            Block leaf = BlockTree.LeafOf(Items.Root, first, out _);
+            for (int i = 0; i < leaf.Count; i++)
             {
-                found = true;
-                return i;
+                if (leaf[i] is var item && HashOf(item) == hash && item.StartsWith(beginning))
+                {
+                    found = true;
+                    return first + i;
+                }
             }
+
+            first += leaf.Count;
         }
 
         found = false;
-        return count;
+        return Count;
     }
 
     private ReadOnlySpan<byte> Write(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value)

@@ -8,7 +8,7 @@ internal static class RedisEncoding
     // The default limits of Redis 7.0 for a listpack and an intset.
     private const int MaxListpackEntries = 128;
     private const int MaxListpackValueBytes = 64;
-    private const int MaxIntsetEntries = 512;
+    public const int MaxIntsetEntries = 512;
 
     /// <summary>Goes by the current elements. Redis also remembers longer ones that are gone.</summary>
     public static ReadOnlySpan<byte> Of(Record record, KeyType type)
@@ -31,7 +31,7 @@ internal static class RedisEncoding
         }
 
         return type == KeyType.Set ? areNumbers && count <= MaxIntsetEntries ? "intset"u8 : "hashtable"u8
-            : isShort ? "listpack"u8
+            : isShort ? record.HasFieldDeadlines ? "listpackex"u8 : "listpack"u8
             : type == KeyType.Hash ? "hashtable"u8
             : "skiplist"u8;
     }

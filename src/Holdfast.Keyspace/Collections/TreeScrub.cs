@@ -39,7 +39,7 @@ internal sealed unsafe class TreeScrub
     public ulong Expected { get; }
 
     /// <summary>What the items add up to, once all were seen. Where a sorted set's members differ from them, that is neither's sum.</summary>
-    public ulong Found => _members.IsNone ? _sum : _sum + (3 * (_sumOfMembers - _sum));
+    public ulong Found => _members.IsNone || _type == KeyType.Hash ? _sum : _sum + (3 * (_sumOfMembers - _sum));
 
     /// <summary>Goes on until the budget is used up; true when all items were seen.</summary>
     public bool GoOn(ref long budget)
@@ -58,7 +58,7 @@ internal sealed unsafe class TreeScrub
             else
             {
                 _isAmongMembers = true;
-                _cursor = new ItemCursor(_members, _count, 0, 1);
+                _cursor = _type == KeyType.Hash ? new FieldDeadlines(_members).From(0) : new ItemCursor(_members, _count, 0, 1);
             }
         }
 
@@ -74,7 +74,7 @@ internal sealed unsafe class TreeScrub
 
     private void Add(ReadOnlySpan<byte> item)
     {
-        if (_isAmongMembers)
+        if (_isAmongMembers && _type == KeyType.SortedSet)
         {
             // A member has its score behind it, and is weighed with the score before it.
             MapEdit.Split(item, out ReadOnlySpan<byte> member, out ReadOnlySpan<byte> score);

@@ -77,7 +77,7 @@ public sealed partial class KeyspaceState
             ulong at = _state.PlaceOf(record).Order >> KeyPlace.CursorShift;
             if (at >= from.Value && at < before && !record.IsPast(cut.TimeMs))
             {
-                visitor.Visit(new PairView(record.Slot, record.Key, record.View));
+                visitor.Visit(new PairView(record.Slot, record.Key, record.ViewAt(cut.TimeMs)));
             }
         }
 

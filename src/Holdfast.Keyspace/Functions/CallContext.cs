@@ -41,6 +41,9 @@ internal ref struct CallContext
     /// <summary>Mistakes for the simulator to find.</summary>
     public readonly PlantedBugs Bugs => _keyspace.Bugs;
 
+    /// <summary>Whether the partition has reached <see cref="FeatureLevels.FieldExpiry"/>.</summary>
+    public readonly bool HasFieldExpiry => _keyspace.HasFieldExpiry;
+
     /// <summary>The longest value, in bytes.</summary>
     public readonly int MaxValueBytes => _keyspace.MaxValueBytes;
 
@@ -88,7 +91,7 @@ internal ref struct CallContext
     {
         Record record = _keyspace.FindInCall(key);
         found = !record.IsNone;
-        return found ? record.View.Value : default;
+        return found && record.Type == KeyType.String ? record.Value : default;
     }
 
     /// <summary>How many items a key's collection has; zero for a string or an absent key.</summary>
@@ -133,7 +136,7 @@ internal ref struct CallContext
     public readonly bool TryOpenSet(in CallKey key, out MapEdit set) => _keyspace.TryOpen(key, KeyType.Set, out set);
 
     /// <summary>As <see cref="TryOpenList"/>, a hash.</summary>
-    public readonly bool TryOpenHash(in CallKey key, out MapEdit hash) => _keyspace.TryOpen(key, KeyType.Hash, out hash);
+    public readonly bool TryOpenHash(in CallKey key, out HashEdit hash) => _keyspace.TryOpen(key, KeyType.Hash, out hash);
 
     /// <summary>As <see cref="TryOpenList"/>, a sorted set.</summary>
     public readonly bool TryOpenSortedSet(in CallKey key, out SortedSetEdit set) => _keyspace.TryOpen(key, KeyType.SortedSet, out set);

@@ -37,7 +37,10 @@ internal static class CollectionScan
     /// <param name="isLarge">Whether they begin with their hashes, and are in that order.</param>
     /// <param name="memberOf">Finds the member in an item.</param>
     /// <param name="writeValue">Writes what belongs to a member; null where nothing does.</param>
-    public static ApplyStatus Run(ref CallContext call, uint cursor, BlockTree items, bool isLarge, MemberReader memberOf, ScannedWriter? writeValue)
+    /// <param name="fields">For a hash, tells which fields have expired.</param>
+    public static ApplyStatus Run(
+        ref CallContext call, uint cursor, BlockTree items, bool isLarge, MemberReader memberOf, ScannedWriter? writeValue,
+        HashEdit? fields = null)
     {
         long count = DefaultCount;
         ReadOnlySpan<byte> pattern = "*"u8;
@@ -85,7 +88,7 @@ internal static class CollectionScan
             ReadOnlySpan<byte> member = memberOf(item);
             call.CountWork(item.Length);
             call.Meter.Add(member.Length / 8);
-            if (matcher?.Matches(member) != false)
+            if (matcher?.Matches(member) != false && fields?.HasExpired(member) != true)
             {
                 members++;
                 new ResultWriter(found).Bytes(member);

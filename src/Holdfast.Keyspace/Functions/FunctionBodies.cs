@@ -13,6 +13,7 @@ internal static class FunctionBodies
         .. LockFunctions.All, .. SetAlgebra.All, .. SetFunctions.All, .. SortFunctions.All, .. SortedSetAlgebra.All,
         .. SortedSetFunctions.All, .. SortedSetRanges.All, .. StringFunctions.All, .. WholeFunctions.All,
         .. ClaimFunctions.All, .. EntryFunctions.All, .. GroupFunctions.All, .. InfoFunctions.All, .. PendingFunctions.All,
+        .. FieldExpiryFunctions.All,
         .. ReadFunctions.All,
     ]);
 

@@ -61,7 +61,7 @@ internal static class HashFunctions
     private static bool TrySet(ref CallContext call, out long added)
     {
         added = 0;
-        if (!call.TryOpenHash(call.NextKey(), out MapEdit hash))
+        if (!call.TryOpenHash(call.NextKey(), out HashEdit hash))
         {
             return false;
         }
@@ -76,7 +76,7 @@ internal static class HashFunctions
 
     private static ApplyStatus HSetNx(ref CallContext call)
     {
-        if (!call.TryOpenHash(call.NextKey(), out MapEdit hash))
+        if (!call.TryOpenHash(call.NextKey(), out HashEdit hash))
         {
             return ApplyStatus.WrongType;
         }
@@ -94,7 +94,7 @@ internal static class HashFunctions
 
     private static ApplyStatus HGet(ref CallContext call)
     {
-        if (!call.TryOpenHash(call.NextKey(), out MapEdit hash))
+        if (!call.TryOpenHash(call.NextKey(), out HashEdit hash))
         {
             return ApplyStatus.WrongType;
         }
@@ -105,7 +105,7 @@ internal static class HashFunctions
 
     private static ApplyStatus HMGet(ref CallContext call)
     {
-        if (!call.TryOpenHash(call.NextKey(), out MapEdit hash))
+        if (!call.TryOpenHash(call.NextKey(), out HashEdit hash))
         {
             return ApplyStatus.WrongType;
         }
@@ -119,17 +119,18 @@ internal static class HashFunctions
         return call.HasLongResult ? call.RefuseLength() : ApplyStatus.Applied;
     }
 
-    private static void WriteValue(in CallContext call, MapEdit hash, ReadOnlySpan<byte> field)
+    /// <summary>Writes a field's value, or null and returns false.</summary>
+    public static bool WriteValue(in CallContext call, HashEdit hash, ReadOnlySpan<byte> field)
     {
         if (hash.TryGet(field, out ReadOnlySpan<byte> value))
         {
             call.CountWork(value.Length);
             call.Result.Bytes(value);
+            return true;
         }
-        else
-        {
-            call.Result.Null();
-        }
+
+        call.Result.Null();
+        return false;
     }
 
     private static ApplyStatus HGetAll(ref CallContext call) => WriteAll(ref call, fields: true, values: true);
@@ -140,18 +141,18 @@ internal static class HashFunctions
 
     private static ApplyStatus WriteAll(ref CallContext call, bool fields, bool values)
     {
-        if (!call.TryOpenHash(call.NextKey(), out MapEdit hash))
+        if (!call.TryOpenHash(call.NextKey(), out HashEdit hash))
         {
             return ApplyStatus.WrongType;
         }
 
         if (fields && values)
         {
-            call.Result.Map((int)hash.Count);
+            call.Result.Map((int)hash.LiveCount);
         }
         else
         {
-            call.Result.Array((int)hash.Count);
+            call.Result.Array((int)hash.LiveCount);
         }
 
         ItemCursor cursor = hash.Items.From(0);
@@ -159,6 +160,11 @@ internal static class HashFunctions
         {
             MapEdit.Split(cursor.Current, out ReadOnlySpan<byte> field, out ReadOnlySpan<byte> value);
             call.CountWork(cursor.Current.Length);
+            if (hash.HasExpired(field))
+            {
+                continue;
+            }
+
             if (fields)
             {
                 call.Result.Bytes(field);
@@ -175,18 +181,18 @@ internal static class HashFunctions
 
     private static ApplyStatus HLen(ref CallContext call)
     {
-        if (!call.TryOpenHash(call.NextKey(), out MapEdit hash))
+        if (!call.TryOpenHash(call.NextKey(), out HashEdit hash))
         {
             return ApplyStatus.WrongType;
         }
 
-        call.Result.Integer(hash.Count);
+        call.Result.Integer(hash.LiveCount);
         return ApplyStatus.Applied;
     }
 
     private static ApplyStatus HExists(ref CallContext call)
     {
-        if (!call.TryOpenHash(call.NextKey(), out MapEdit hash))
+        if (!call.TryOpenHash(call.NextKey(), out HashEdit hash))
         {
             return ApplyStatus.WrongType;
         }
@@ -197,7 +203,7 @@ internal static class HashFunctions
 
     private static ApplyStatus HStrLen(ref CallContext call)
     {
-        if (!call.TryOpenHash(call.NextKey(), out MapEdit hash))
+        if (!call.TryOpenHash(call.NextKey(), out HashEdit hash))
         {
             return ApplyStatus.WrongType;
         }
@@ -209,7 +215,7 @@ internal static class HashFunctions
 
     private static ApplyStatus HDel(ref CallContext call)
     {
-        if (!call.TryOpenHash(call.NextKey(), out MapEdit hash))
+        if (!call.TryOpenHash(call.NextKey(), out HashEdit hash))
         {
             return ApplyStatus.WrongType;
         }
@@ -233,7 +239,7 @@ internal static class HashFunctions
             return ApplyStatus.NotAnInteger;
         }
 
-        if (!call.TryOpenHash(key, out MapEdit hash))
+        if (!call.TryOpenHash(key, out HashEdit hash))
         {
             return ApplyStatus.WrongType;
         }
@@ -250,7 +256,7 @@ internal static class HashFunctions
         }
 
         Span<byte> text = stackalloc byte[DecimalInteger.MaxLength];
-        hash.Put(field, text[..DecimalInteger.Format(number + by, text)]);
+        hash.Update(field, text[..DecimalInteger.Format(number + by, text)]);
         call.Result.Integer(number + by);
         return ApplyStatus.Applied;
     }
@@ -269,7 +275,7 @@ internal static class HashFunctions
             return call.Refuse("value is NaN or Infinity"u8);
         }
 
-        if (!call.TryOpenHash(key, out MapEdit hash))
+        if (!call.TryOpenHash(key, out HashEdit hash))
         {
             return ApplyStatus.WrongType;
         }
@@ -286,7 +292,7 @@ internal static class HashFunctions
         }
 
         byte[] text = Encoding.ASCII.GetBytes(sum.ToString());
-        hash.Put(field, text);
+        hash.Update(field, text);
         call.Result.Bytes(text);
         return ApplyStatus.Applied;
     }
@@ -299,14 +305,14 @@ internal static class HashFunctions
             return status;
         }
 
-        if (!call.TryOpenHash(key, out MapEdit hash))
+        if (!call.TryOpenHash(key, out HashEdit hash))
         {
             return ApplyStatus.WrongType;
         }
 
-        return pick.Write(call, hash.Count, hash, static (call, hash, index, withValue) =>
+        return pick.Write(call, hash.LiveCount, hash, static (call, hash, index, withValue) =>
         {
-            ReadOnlySpan<byte> field = hash.FieldAt(index, out ReadOnlySpan<byte> value);
+            ReadOnlySpan<byte> field = hash.LiveFieldAt(index, out ReadOnlySpan<byte> value);
             call.Result.Bytes(field);
             if (withValue)
             {
@@ -323,15 +329,15 @@ internal static class HashFunctions
             return call.Refuse("invalid cursor"u8);
         }
 
-        if (!call.TryOpenHash(key, out MapEdit hash))
+        if (!call.TryOpenHash(key, out HashEdit hash))
         {
             return ApplyStatus.WrongType;
         }
 
-        return CollectionScan.Run(ref call, cursor, hash.Items, hash.IsLarge, MapEdit.FieldOf, static (call, item) =>
+        return CollectionScan.Run(ref call, cursor, hash.Items, hash.IsSorted, MapEdit.FieldOf, static (call, item) =>
         {
             MapEdit.Split(item, out _, out ReadOnlySpan<byte> value);
             call.Result.Bytes(value);
-        });
+        }, hash);
     }
 }

@@ -215,7 +215,12 @@ internal static class SetFunctions
         }
 
         return call.TryOpenSet(key, out MapEdit set)
-            ? CollectionScan.Run(ref call, cursor, set.Items, set.IsLarge, MapEdit.FieldOf, writeValue: null)
+            ? CollectionScan.Run(ref call, cursor, set.Items, set.IsLarge && !IsOnePage(call, key, set), MapEdit.FieldOf, writeValue: null)
             : ApplyStatus.WrongType;
     }
+
+    // Redis returns a listpack or an intset in one page.
+    private static bool IsOnePage(in CallContext call, in CallKey key, MapEdit set) =>
+        set.IsCompact || (call.HasFieldExpiry && set.Count <= RedisEncoding.MaxIntsetEntries
+            && call.EncodingOf(key, KeyType.Set).SequenceEqual("intset"u8));
 }

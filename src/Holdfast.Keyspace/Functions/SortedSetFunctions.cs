@@ -314,7 +314,7 @@ internal static class SortedSetFunctions
             return ApplyStatus.WrongType;
         }
 
-        return set.IsLarge
+        return set is { IsLarge: true, IsCompact: false }
             ? CollectionScan.Run(ref call, cursor, set.Members, isLarge: true, MapEdit.FieldOf, static (call, item) =>
             {
                 SortedSetEdit.SplitMember(item, out double score);

@@ -54,7 +54,7 @@ internal static class WholeFunctions
             return ApplyStatus.WrongType;
         }
 
-        if (deadline.Length is not (0 or sizeof(ulong)) || !EditReplay.IsSound(log, edit.Count))
+        if (deadline.Length is not (0 or sizeof(ulong)) || !EditReplay.IsSound(log, edit.Count, call.HasFieldExpiry))
         {
             return call.Refuse(StoredErrors.EditMismatch);
         }
@@ -117,7 +117,8 @@ internal static class WholeFunctions
     private static ApplyStatus RestoreCollection(in CallContext call, in CallKey key, ReadOnlySpan<byte> log, Lifetime lifetime)
     {
         var reader = new EditReader(log);
-        if (!IsCollection(reader.Type) || !reader.TryRead(out EditItem first) || first.Step != EditStep.Clear || !EditReplay.IsSound(log, count: 0))
+        if (!IsCollection(reader.Type) || !reader.TryRead(out EditItem first) || first.Step != EditStep.Clear
+            || !EditReplay.IsSound(log, count: 0, call.HasFieldExpiry))
         {
             return call.Refuse("Bad data format"u8);
         }
@@ -140,6 +141,7 @@ internal static class WholeFunctions
         KeyType.List => Open<ListEdit>(call, key, type, isNew),
         KeyType.SortedSet => Open<SortedSetEdit>(call, key, type, isNew),
         KeyType.Stream => Open<StreamEdit>(call, key, type, isNew),
+        KeyType.Hash => Open<HashEdit>(call, key, type, isNew),
         _ => Open<MapEdit>(call, key, type, isNew),
     };
 

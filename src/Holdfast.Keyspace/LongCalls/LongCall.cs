@@ -16,12 +16,14 @@ public sealed class LongCall : IDisposable
     private readonly byte[] _slots;
     private readonly Dictionary<byte[], Input> _inputs = new(BytesComparer.Instance);
     private readonly Coroutine _coroutine;
+    private readonly uint _featureLevel;
     private bool _isAborted;
     private bool _isDisposed;
 
     internal LongCall(KeyspaceState keyspace, RecordTable table, ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, ulong actingMs)
     {
         (_keyspace, Table, ActingMs) = (keyspace, table, actingMs);
+        _featureLevel = keyspace.FeatureLevel;
         _body = body.ToArray();
         _slots = slots.ToArray();
         _coroutine = new Coroutine(Run);
@@ -114,6 +116,7 @@ public sealed class LongCall : IDisposable
     /// <summary>Whether running a call on a table at a group time would give exactly what this one gave.</summary>
     internal bool StandsFor(in Command call, RecordTable table, ulong actingMs) =>
         IsDone && !NeedsKeyspace && table == Table && (!UsesTime || actingMs == ActingMs) && call.Value.SequenceEqual(_body)
+        && _featureLevel == _keyspace.FeatureLevel
         && _inputs.All(input => !input.Value.IsRead
             || RevisionOf(FindLive(new CallKey(input.Value.Slot, input.Key), actingMs)) == RevisionOf(input.Value.Copy));
 

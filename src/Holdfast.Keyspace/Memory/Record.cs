@@ -51,6 +51,11 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
     /// <summary>What the record of a large collection has.</summary>
     public ref CollectionHead Collection => ref Unsafe.AsRef<CollectionHead>(ValueAddress);
 
+    /// <summary>Whether it is a hash with field deadlines. Only those have <see cref="FieldTimes"/>.</summary>
+    public bool HasFieldDeadlines => IsTree && ValueLength > CollectionHead.Size;
+
+    public ref FieldTimes FieldTimes => ref Unsafe.AsRef<FieldTimes>(ValueAddress + CollectionHead.Size);
+
     public byte* ValueAddress => address + HeadSize + KeyLength;
 
     public ulong DeadlineMs
@@ -68,8 +73,11 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
 
     public bool HasDeadline => Fields.DeadlineBigEndian != 0;
 
-    /// <summary>Whether the deadline has come. Zero, for never, wraps around to after all times.</summary>
-    public bool IsPast(ulong timeMs) => DeadlineMs - 1 < timeMs;
+    /// <summary>Whether the key or all of its fields have expired. Zero, for never, wraps around to after all times.</summary>
+    public bool IsPast(ulong timeMs) => DeadlineMs - 1 < timeMs || (HasFieldDeadlines && FieldTimes.LastMs - 1 < timeMs);
+
+    /// <summary>Whether it stores fields that have expired.</summary>
+    public bool HasDueFields(ulong timeMs) => HasFieldDeadlines && FieldTimes.FirstMs <= timeMs;
 
     /// <summary>The deadline as big-endian bytes and the key, which compare as deadlines do, then as keys.</summary>
     public ReadOnlySpan<byte> DeadlineAndKey =>
@@ -92,9 +100,10 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
     /// <summary>The bytes that the record takes at its present length.</summary>
     public int Size => HeadSize + PayloadBytes;
 
-    public ValueView View => Type == KeyType.String
+    /// <summary>What readers see at a group time.</summary>
+    public ValueView ViewAt(ulong timeMs) => Type == KeyType.String
         ? new(Revision, DeadlineMs, Value)
-        : new(Revision, DeadlineMs, default) { Type = Type, Elements = IsTree ? Collection.Count : new Block(ValueAddress).Count, Collection = this };
+        : new(Revision, DeadlineMs, default) { Type = Type, Collection = this, TimeMs = timeMs };
 
     /// <summary>When or how often the key was used on this node, in 23 bits: see <see cref="UseClock"/>.</summary>
     public uint Use
@@ -119,6 +128,9 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
     private int ValueLengthMask => ((1 << UseShift) - 1) | (int)((long)Fields.RevisionAndMarks >> 63);
 
     private ref Head Fields => ref Unsafe.AsRef<Head>(address);
+
+    /// <summary>The length of the value of a large collection.</summary>
+    public static int SizeOfTree(FieldTimes times) => CollectionHead.Size + (times == default ? 0 : FieldTimes.Size);
 
     /// <summary>Writes the head and key of a new record; the value is for the caller to fill.</summary>
     public static Record Write(byte* address, bool large, Slot slot, ReadOnlySpan<byte> key, int valueLength)

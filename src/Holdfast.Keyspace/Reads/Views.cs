@@ -30,7 +30,15 @@ public readonly ref struct ValueView
     public KeyType Type { get; internal init; }
 
     /// <summary>How many elements a collection has; of a stream's items, the entries alone.</summary>
-    public long Elements { get => Type == KeyType.Stream ? StreamView.Of(Collection).Length : field; internal init; }
+    public long Elements => Collection.IsNone ? 0
+        : Type == KeyType.Stream ? StreamView.Of(Collection).Length
+        : CollectionItems.CountOf(Collection) - (Collection.HasDueFields(TimeMs) ? FieldDeadlines.Of(Collection).CountDue(TimeMs) : 0);
+
+    /// <summary>The earliest deadline of a hash's fields, which may have passed; zero if there is none.</summary>
+    public ulong FirstFieldDeadlineMs => Collection is { IsNone: false, HasFieldDeadlines: true } ? Collection.FieldTimes.FirstMs : 0;
+
+    /// <summary>When the last field of a hash expires; zero if some field has no deadline.</summary>
+    public ulong LastFieldDeadlineMs => Collection is { IsNone: false, HasFieldDeadlines: true } ? Collection.FieldTimes.LastMs : 0;
 
     /// <summary>Whether it is a collection that may take more than one part to tell.</summary>
     public bool IsLong => Collection is { IsNone: false } && Collection.LogicalBytes > MostToldAtOnce;
@@ -42,6 +50,9 @@ public readonly ref struct ValueView
     internal long Bytes => Collection.IsNone ? Value.Length : Collection.LogicalBytes;
 
     internal Record Collection { get; init; }
+
+    /// <summary>The group time by which the fields of a hash have expired.</summary>
+    internal ulong TimeMs { get; init; }
 
     /// <summary>How many entries a stream has for a blocked reader; null when it is no stream, or lacks the reader's group.</summary>
     public long? EntriesFor(StreamWait wait)
@@ -58,7 +69,7 @@ public readonly ref struct ValueView
     /// <param name="output">Where to.</param>
     /// <returns>The element to go on at; zero when that was all.</returns>
     public long Describe(long from, int maxBytes, ArrayBufferWriter<byte> output) =>
-        CollectionItems.DescribePart(Collection, from, IsLong ? output.WrittenCount + maxBytes : int.MaxValue, output);
+        CollectionItems.DescribePart(Collection, TimeMs, from, IsLong ? output.WrittenCount + maxBytes : int.MaxValue, output);
 }
 
 /// <summary>A key and its value as they stand in memory: valid until the keyspace's next change.</summary>

@@ -10,6 +10,7 @@ internal sealed class CollectionLoader(ElementHasher hasher, BlockHeap blocks)
     private CollectionEdit _edit = null!;
     private byte[] _item = [];
     private long _itemsLeft;
+    private long _deadlineItems;
     private long _bytesLeft;
 
     // Of the length before an item, then of the item.
@@ -20,6 +21,9 @@ internal sealed class CollectionLoader(ElementHasher hasher, BlockHeap blocks)
     /// <summary>What the record is to have, once all items were read.</summary>
     public CollectionHead Head => _edit.Head;
 
+    /// <summary>What follows the head, if the collection is a hash with field deadlines.</summary>
+    public FieldTimes FieldTimes => _edit.FieldTimes;
+
     /// <summary>Begins with a collection.</summary>
     public void Begin(in SnapshotRecordHead head)
     {
@@ -27,15 +31,19 @@ internal sealed class CollectionLoader(ElementHasher hasher, BlockHeap blocks)
         _edit = head.Type switch
         {
             KeyType.List => _edits.Take<ListEdit>(),
-            KeyType.Set or KeyType.Hash => _edits.Take<MapEdit>(),
+            KeyType.Set => _edits.Take<MapEdit>(),
+            KeyType.Hash => _edits.Take<HashEdit>(),
             KeyType.SortedSet => _edits.Take<SortedSetEdit>(),
             KeyType.Stream => _edits.Take<StreamEdit>(),
             _ => throw SnapshotFormatException.Because(
                 $"it contains a collection of type {(byte)head.Type}, which this version does not support"),
         };
         SnapshotFormatException.Require(head is { Items: > 0, ItemBytes: > 0 }, "it contains an empty collection");
+        SnapshotFormatException.Require(
+            head.DeadlineItems == 0 || (head is { Type: KeyType.Hash, DeadlineItems: > 0 } && head.DeadlineItems / 2 <= head.Items),
+            "it contains an invalid number of field deadlines");
         _edit.BeginLoading(hasher, blocks, head.Type);
-        (_itemsLeft, _bytesLeft) = (head.Items, head.ItemBytes);
+        (_itemsLeft, _deadlineItems, _bytesLeft) = (head.Items + head.DeadlineItems, head.DeadlineItems, head.ItemBytes);
         (_shift, _length, _read) = (0, 0, -1);
     }
 
@@ -93,8 +101,18 @@ internal sealed class CollectionLoader(ElementHasher hasher, BlockHeap blocks)
     private void EndItem()
     {
         ReadOnlySpan<byte> item = _item.AsSpan(0, (int)_length);
-        SnapshotFormatException.Require(_edit.IsItem(item), "it contains a malformed item");
-        _edit.Load(item);
+        bool isDeadline = _itemsLeft <= _deadlineItems;
+        SnapshotFormatException.Require(
+            isDeadline ? item.Length >= FieldDeadlines.DeadlineSize : _edit.IsItem(item), "it contains a malformed item");
+        if (isDeadline)
+        {
+            ((HashEdit)_edit).LoadDeadline(item);
+        }
+        else
+        {
+            _edit.Load(item);
+        }
+
         _itemsLeft--;
         _bytesLeft -= item.Length;
         (_shift, _length, _read) = (0, 0, -1);

@@ -204,6 +204,8 @@ public sealed class KeyspaceLoader : IDisposable
             BeginPart(Stage.RecordHead, SnapshotFormat.RecordHeadSize + SnapshotFormat.AddedByCollection, read: 1),
         SnapshotFormat.LargeCollectionKind when _header.FeatureLevel >= FeatureLevels.Collections =>
             BeginPart(Stage.RecordHead, SnapshotFormat.RecordHeadSize + SnapshotFormat.AddedByLargeCollection, read: 1),
+        SnapshotFormat.ExpiringHashKind when _header.FeatureLevel >= FeatureLevels.FieldExpiry =>
+            BeginPart(Stage.RecordHead, SnapshotFormat.RecordHeadSize + SnapshotFormat.AddedByExpiringHash, read: 1),
         SnapshotFormat.SessionsHeadKind => BeginPart(Stage.SessionsHead, SnapshotFormat.SessionsHeadSize, read: 1),
         SnapshotFormat.HistoryHeadKind => BeginPart(Stage.HistoryHead, SnapshotFormat.HistoryHeadSize, read: 1),
         SnapshotFormat.ChangeItemKind => BeginPart(Stage.ChangeHead, SnapshotFormat.ChangeHeadSize, read: 1),
@@ -268,7 +270,8 @@ public sealed class KeyspaceLoader : IDisposable
     private Stage BeginRecord(ReadOnlySpan<byte> key)
     {
         bool isLarge = _head.Items > 0;
-        _record = State.Records.Create(new Slot(_head.Slot), key, isLarge ? CollectionHead.Size : (int)_head.ValueLength);
+        int treeSize = CollectionHead.Size + (_head.DeadlineItems > 0 ? FieldTimes.Size : 0);
+        _record = State.Records.Create(new Slot(_head.Slot), key, isLarge ? treeSize : (int)_head.ValueLength);
         _record.Revision = _head.Revision;
         _record.DeadlineMs = _head.DeadlineMs;
         _valueRead = 0;
@@ -289,6 +292,11 @@ public sealed class KeyspaceLoader : IDisposable
         {
             _record.Become(_head.Type, isTree: true);
             _record.Collection = _collections.Head;
+            if (_record.HasFieldDeadlines)
+            {
+                _record.FieldTimes = _collections.FieldTimes;
+            }
+
             stage = EndRecord();
         }
 

@@ -20,6 +20,8 @@ namespace Holdfast.Keyspace;
 /// session record   7 u8, then as a record; its revision is one of the changes
 /// small collection  9 u8, then as a record, with its type u8 before the key; the value is a leaf of items
 /// large collection  10 u8, then as a small one, whose value length is zero, with its items u64 and their bytes u64 before the key; instead of the value each item, its length (varint) before it
+/// hash with field deadlines  12 u8, then as a large collection, with the number of items of its FieldDeadlines u64 before the key; those
+///         items follow the fields, and count in the bytes. From level 15 on.
 /// footer  255 u8, records u64, CRC-32C of all before u32
 /// </code>
 /// Version 1 is written at feature level 0, and version 2 above: the level is then not zero. Changes name transactions from level 5 on, and there are collections from level 7 on.
@@ -53,14 +55,16 @@ internal static class SnapshotFormat
     public const byte CollectionKind = 9;
     public const byte LargeCollectionKind = 10;
     public const byte DeltaKind = 11;
+    public const byte ExpiringHashKind = 12;
     public const byte FooterKind = 255;
 
     /// <summary>What the head of a collection has that of another record has not.</summary>
     public const int AddedByCollection = sizeof(byte);
     public const int AddedByLargeCollection = AddedByCollection + (2 * sizeof(ulong));
+    public const int AddedByExpiringHash = AddedByLargeCollection + sizeof(ulong);
 
     /// <summary>The most that it is.</summary>
-    public const int AddedByCollections = AddedByLargeCollection;
+    public const int AddedByCollections = AddedByExpiringHash;
 
     /// <summary>The head of sessions in an earlier form.</summary>
     public const byte FormerSessionsHeadKind = 2;
@@ -186,7 +190,14 @@ internal static class SnapshotFormat
 
         BinaryPrimitives.WriteInt64LittleEndian(output[(RecordHeadSize + 1)..], record.Collection.Count);
         BinaryPrimitives.WriteInt64LittleEndian(output[(RecordHeadSize + 9)..], record.Collection.Bytes);
-        return RecordHeadSize + AddedByLargeCollection;
+        if (!record.HasFieldDeadlines)
+        {
+            return RecordHeadSize + AddedByLargeCollection;
+        }
+
+        output[0] = ExpiringHashKind;
+        BinaryPrimitives.WriteInt64LittleEndian(output[(RecordHeadSize + 17)..], FieldDeadlines.Of(record).ItemCount);
+        return RecordHeadSize + AddedByExpiringHash;
     }
 
     public static SnapshotRecordHead ReadRecordHead(ReadOnlySpan<byte> input) => new(
@@ -196,9 +207,10 @@ internal static class SnapshotFormat
         new Revision(BinaryPrimitives.ReadUInt64LittleEndian(input[9..])),
         BinaryPrimitives.ReadUInt64LittleEndian(input[17..]))
     {
-        Type = input[0] is CollectionKind or LargeCollectionKind ? (KeyType)input[RecordHeadSize] : KeyType.String,
-        Items = input[0] == LargeCollectionKind ? BinaryPrimitives.ReadInt64LittleEndian(input[(RecordHeadSize + 1)..]) : 0,
-        ItemBytes = input[0] == LargeCollectionKind ? BinaryPrimitives.ReadInt64LittleEndian(input[(RecordHeadSize + 9)..]) : 0,
+        Type = input[0] is CollectionKind or LargeCollectionKind or ExpiringHashKind ? (KeyType)input[RecordHeadSize] : KeyType.String,
+        Items = IsTree(input[0]) ? BinaryPrimitives.ReadInt64LittleEndian(input[(RecordHeadSize + 1)..]) : 0,
+        ItemBytes = IsTree(input[0]) ? BinaryPrimitives.ReadInt64LittleEndian(input[(RecordHeadSize + 9)..]) : 0,
+        DeadlineItems = input[0] == ExpiringHashKind ? BinaryPrimitives.ReadInt64LittleEndian(input[(RecordHeadSize + 17)..]) : 0,
     };
 
     /// <summary>Writes the footer; its checksum goes on from <paramref name="crc"/>, that of all before.</summary>
@@ -208,6 +220,8 @@ internal static class SnapshotFormat
         BinaryPrimitives.WriteInt64LittleEndian(output[1..], count);
         BinaryPrimitives.WriteUInt32LittleEndian(output[FooterCrcAt..], Crc32C.Compute(output[..FooterCrcAt], crc));
     }
+
+    private static bool IsTree(byte kind) => kind is LargeCollectionKind or ExpiringHashKind;
 
     private static void WriteSums(Span<byte> output, SnapshotSums sums)
     {
@@ -247,6 +261,9 @@ internal readonly record struct SnapshotRecordHead(ushort Slot, int KeyLength, u
     public long Items { get; init; }
 
     public long ItemBytes { get; init; }
+
+    /// <summary>Of a hash, how many items of its <see cref="FieldDeadlines"/> follow its fields.</summary>
+    public long DeadlineItems { get; init; }
 }
 
 /// <summary>What goes before a change's key and value in a snapshot, not yet checked.</summary>

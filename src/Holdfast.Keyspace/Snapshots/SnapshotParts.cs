@@ -86,7 +86,9 @@ internal struct SnapshotParts
     {
         int written = 0;
         Span<byte> length = stackalloc byte[ByteWriter.MaxVarintSize];
-        ItemCursor cursor = CollectionItems.Of(record, _itemsWritten);
+        long count = record.Collection.Count;
+        var deadlines = FieldDeadlines.Of(record);
+        ItemCursor cursor = _itemsWritten < count ? CollectionItems.Of(record, _itemsWritten) : deadlines.From(_itemsWritten - count);
         while (written < budget && cursor.MoveNext())
         {
             ReadOnlySpan<byte> item = cursor.Current;
@@ -103,11 +105,11 @@ internal struct SnapshotParts
             if (_valueWritten == item.Length)
             {
                 _valueWritten = 0;
-                _itemsWritten++;
+                cursor = ++_itemsWritten == count ? deadlines.From(0) : cursor;
             }
         }
 
-        finished = _itemsWritten == record.Collection.Count;
+        finished = _itemsWritten == count + deadlines.ItemCount;
         return written;
     }
 

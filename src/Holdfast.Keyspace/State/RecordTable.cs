@@ -36,7 +36,10 @@ internal sealed class RecordTable
         Hashes = new HashTrie(Heap, hasher);
         _keys = new OrderedTree<ByKey>(Heap);
         _deadlines = new OrderedTree<ByDeadline>(Heap);
+        Fields = new FieldSchedule(this);
     }
+
+    public FieldSchedule Fields { get; }
 
     public SlabHeap Heap { get; }
 
@@ -127,6 +130,7 @@ internal sealed class RecordTable
             _deadlines.Insert(record);
         }
 
+        Fields.Add(record);
         Count++;
         CountInDatabase(record, 1);
         Include(place, record);
@@ -142,6 +146,7 @@ internal sealed class RecordTable
             _deadlines.Remove(record);
         }
 
+        Fields.Remove(record);
         Count--;
         CountInDatabase(record, -1);
         Exclude(record);
@@ -179,6 +184,8 @@ internal sealed class RecordTable
             }
         }
 
+        Fields.Remove(old);
+        Fields.Add(replacement);
         Include(place, replacement);
     }
 
@@ -205,6 +212,7 @@ internal sealed class RecordTable
     /// <summary>Takes a record out of the order of deadlines: it must neither change nor go until <see cref="Resume"/>.</summary>
     public void Suspend(Record record)
     {
+        Fields.Remove(record);
         if (record.HasDeadline)
         {
             // Built later, the order would have the record again.
@@ -216,6 +224,7 @@ internal sealed class RecordTable
     /// <summary>Puts a record that was suspended back.</summary>
     public void Resume(Record record)
     {
+        Fields.Add(record);
         if (record.HasDeadline)
         {
             _deadlines.Insert(record);

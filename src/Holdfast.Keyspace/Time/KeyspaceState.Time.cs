@@ -1,5 +1,3 @@
-using Holdfast.Api;
-
 namespace Holdfast.Keyspace;
 
 /// <content>Group time, deadlines, and removing the keys whose deadlines have passed.</content>
@@ -18,24 +16,15 @@ public sealed partial class KeyspaceState
     public ulong TimeMs { get; private set; }
 
     /// <summary>
-    /// The earliest deadline of a stored key, session or idempotency token, in ms of group time; 0 when none has one. When it has come, an
-    /// advance is due.
+    /// The earliest deadline of a stored key, hash field, session or idempotency token, in ms of group time; 0 when none has one. When it
+    /// has come, an advance is due.
     /// </summary>
-    public ulong NextDeadlineMs
-    {
-        get
-        {
-            ulong ofKeys = FirstToExpire is { IsNone: false } record ? record.DeadlineMs : 0;
-            ulong ofSessions = _sessions.NextDeadlineMs;
-            return ofKeys == 0 || ofSessions == 0 ? ofKeys | ofSessions : Math.Min(ofKeys, ofSessions);
-        }
-    }
+    public ulong NextDeadlineMs => _expiry.NextDeadlineMs;
+
+    private readonly ExpirySweep _expiry;
 
     // What time it is for the command that is applied: of what a transaction has prepared, when it did.
     private ulong _actingMs;
-
-    // Keys don't expire while a transaction is about all of them.
-    private Record FirstToExpire => Locks.HoldsRange ? Record.None : _state.FirstToExpire;
 
     private bool IsPast(Record record) => record.IsPast(_actingMs);
 
@@ -72,35 +61,5 @@ public sealed partial class KeyspaceState
         }
 
         return ApplyStatus.Applied;
-    }
-
-    // Removes keys whose deadlines have passed, the earliest first, and those of one deadline in key order. Each is a change that a
-    // watch tells of, so each has a revision of its own. Then, within the same bounds, what is kept of sessions and tokens whose life
-    // ended.
-    private void Advance(in Command command, ref ApplyResult result)
-    {
-        long bytes = 0;
-        Record record = FirstToExpire;
-        while (!record.IsNone && IsPast(record) && result.Deleted < command.Limit && bytes < MaxAdvanceBytes)
-        {
-            bytes += record.PayloadBytes;
-            NoteRemoval(ChangeKind.Expire, NextRevision(), record.Key);
-            Remove(_state.PlaceOf(record), record, show: false);
-            result.Deleted++;
-            record = _state.FirstToExpire;
-        }
-
-        for (long left = command.Limit - result.Deleted; left > 0 && bytes < MaxAdvanceBytes; left--)
-        {
-            if (!_sessions.TryRemoveExpired(TimeMs, out int removed))
-            {
-                break;
-            }
-
-            bytes += removed;
-        }
-
-        result.Revision = Revision;
-        result.More = (!record.IsNone && IsPast(record)) || _sessions.HasExpired(TimeMs);
     }
 }

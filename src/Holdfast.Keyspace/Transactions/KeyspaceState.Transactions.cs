@@ -40,7 +40,7 @@ public sealed partial class KeyspaceState
 
         // A key that is read goes on living for the transaction, though its deadline may have passed.
         Record record = FindByName(key);
-        return Locks.OldestInTheWay(key, writes: false) is null && (record.IsNone || !IsPast(record));
+        return Locks.OldestInTheWay(key, writes: false) is null && (record.IsNone || !(IsPast(record) || record.HasDueFields(_actingMs)));
     }
 
     private static TransactionBody BodyOf(in Command command)
@@ -350,8 +350,8 @@ public sealed partial class KeyspaceState
         public void Visit(ReadOnlySpan<byte> name, bool isWritten)
         {
             // A locked key doesn't expire: it leaves the order of deadlines.
-            if (keyspace._state.CountWithDeadline > 0 && !keyspace.Locks.IsHeld(name, out _)
-                && keyspace.FindByName(name) is { IsNone: false, HasDeadline: true } record)
+            if ((keyspace._state.CountWithDeadline > 0 || !keyspace._state.Fields.IsEmpty) && !keyspace.Locks.IsHeld(name, out _)
+                && keyspace.FindByName(name) is { IsNone: false } record && (record.HasDeadline || record.HasFieldDeadlines))
             {
                 keyspace._suspended.Add(name.ToArray());
                 keyspace._state.Suspend(record);

@@ -24,7 +24,7 @@ internal sealed class ChangeTail : IReplySink, IDisposable
     /// <summary>A tail whose puts lack values that are longer than <paramref name="maxValueBytes"/>.</summary>
     public ChangeTail(IRequestGate gate, int maxValueBytes, Action<ChangeTail, byte[], int> receive)
     {
-        _asked = new StringFilter(maxValueBytes).AddTo(ChangeItem.AndEvictions(ChangeItem.AskForEditsInBrief));
+        _asked = ChangeItem.AndFieldExpiry(new StringFilter(maxValueBytes).AddTo(ChangeItem.AndEvictions(ChangeItem.AskForEditsInBrief)));
         _receive = receive;
         _session = gate.Open(this);
     }

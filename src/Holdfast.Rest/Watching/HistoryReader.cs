@@ -103,6 +103,7 @@ internal sealed class HistoryReader(GateCallPool calls, WatchHubOptions options)
         Partition = new PartitionId((uint)partition),
         Revision = after,
         Key = watched.Prefix,
-        Value = ChangeItem.AndEvictions(watched.TellsEdits ? ChangeItem.AskForEditsInBrief : ChangeItem.AskForTransactions),
+        Value = ChangeItem.AndFieldExpiry(
+            ChangeItem.AndEvictions(watched.TellsEdits ? ChangeItem.AskForEditsInBrief : ChangeItem.AskForTransactions)),
     };
 }

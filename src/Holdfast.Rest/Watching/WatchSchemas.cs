@@ -22,10 +22,10 @@ internal static class WatchSchemas
 
     private const string Step = """
         {"type":"object","required":["op"],"properties":{
-          "op":{"enum":["insert","set","remove","put","take","clear","add","trim"]},
+          "op":{"enum":["insert","set","remove","put","take","clear","add","trim","deadline","persist","expire"]},
           "encoding":{"const":"base64","description":"Present if all names and values in this object are base64-encoded"},
           "index":{"type":"integer"},"count":{"type":"integer"},"field":{"type":"string"},"member":{"type":"string"},
-          "value":{"type":"string"},"score":{"type":["number","string"]},
+          "value":{"type":"string"},"score":{"type":["number","string"]},"deadline_ms":{"type":"integer"},
           "part":{"enum":["entry","counters","group","consumer","pending"]},
           "id":{"type":"string"},"fields":{"type":"array","items":{"type":"string"}},
           "last_id":{"type":"string"},"max_deleted_id":{"type":"string"},"entries_added":{"type":"integer"},

@@ -50,19 +50,31 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         getrange: reader writer admin
         hdel: writer admin
         hexists: reader writer admin
+        hexpire: writer admin
+        hexpireat: writer admin
+        hexpiretime: reader writer admin
         hget: reader writer admin
         hgetall: reader writer admin
+        hgetdel: writer admin
+        hgetex: writer admin
         hincrby: writer admin
         hincrbyfloat: writer admin
         hkeys: reader writer admin
         hlen: reader writer admin
         hmget: reader writer admin
         hmset: writer admin
+        hpersist: writer admin
+        hpexpire: writer admin
+        hpexpireat: writer admin
+        hpexpiretime: reader writer admin
+        hpttl: reader writer admin
         hrandfield: reader writer admin
         hscan: reader writer admin
         hset: writer admin
+        hsetex: writer admin
         hsetnx: writer admin
         hstrlen: reader writer admin
+        httl: reader writer admin
         hvals: reader writer admin
         incrbyfloat: writer admin
         increment: writer admin

@@ -141,6 +141,11 @@ internal sealed class CollectionWorld : IDisposable
             return RandomStreamCall();
         }
 
+        if (_random.Chance(0.1))
+        {
+            return RandomFieldExpiryCall();
+        }
+
         Function function = _random.Chance(0.4) ? Growing[_random.Next(Growing.Length)] : Functions[_random.Next(Functions.Length)];
         string name = function.Row().Name;
         int keys = function is Function.LMove or Function.SMove or Function.ZRangeStore ? 2
@@ -155,6 +160,23 @@ internal sealed class CollectionWorld : IDisposable
 
         arguments.AddRange(RandomArguments(function));
         return Call(function, keys, arguments);
+    }
+
+    private Command RandomFieldExpiryCall()
+    {
+        int count = _random.Next(1, 12);
+        IEnumerable<byte[]> Fields(int width) =>
+            ["FIELDS"u8.ToArray(), Text(count), .. Enumerable.Range(0, count * width).Select(_ => RandomElement())];
+        byte[] lifetime = Text(_random.Next(200));
+        (Function function, byte[][] arguments) = _random.Next(6) switch
+        {
+            0 => (Function.HPExpire, [lifetime, .. Fields(1)]),
+            1 => (Function.HPersist, [.. Fields(1)]),
+            2 => (Function.HGetDel, [.. Fields(1)]),
+            3 => (Function.HPTtl, Fields(1).ToArray()),
+            _ => (Function.HSetEx, ["PX"u8.ToArray(), lifetime, .. Fields(2)]),
+        };
+        return Call(function, keys: 1, [RandomKey('h'), .. arguments]);
     }
 
     private Command RandomStreamCall()

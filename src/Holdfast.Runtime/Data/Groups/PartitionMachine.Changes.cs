@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
@@ -59,7 +60,10 @@ internal sealed partial class PartitionMachine
         };
         bool isBrief = request.Value.StartsWith(ChangeItem.AskForEditsInBrief);
         bool tellsEdits = isBrief || request.Value.StartsWith(ChangeItem.AskForEdits);
-        var page = new ChangeWriter(this, request.Value.StartsWith(ChangeItem.AskForTransactions), tellsEdits, isBrief, ChangeItem.AsksForEvictions(request.Value));
+        var page = new ChangeWriter(this, request.Value.StartsWith(ChangeItem.AskForTransactions), tellsEdits, isBrief, ChangeItem.AsksForEvictions(request.Value))
+        {
+            KnowsFieldExpiry = ChangeItem.AsksForFieldExpiry(request.Value),
+        };
         ChangesResult result = State.ReadChanges(query, ref page);
         reply.Number = (long)result.Through.Value;
         reply.Flags = (result.More ? ReplyFlags.More : ReplyFlags.None) | (result.HasGap ? ReplyFlags.Gap : ReplyFlags.None);
@@ -72,6 +76,8 @@ internal sealed partial class PartitionMachine
 
     private readonly struct ChangeWriter(PartitionMachine machine, bool namesTransactions, bool tellsEdits, bool isBrief, bool marksEvictions) : IChangeVisitor
     {
+        public bool KnowsFieldExpiry { get; init; }
+
         public void Visit(ChangeView change)
         {
             if (change.Kind == ChangeKind.Edit && !tellsEdits)
@@ -85,6 +91,13 @@ internal sealed partial class PartitionMachine
                 machine._results.ResetWrittenCount();
                 EditLog.Shorten(value, machine._results);
                 value = machine._results.WrittenSpan;
+            }
+
+            if (change.Kind == ChangeKind.Edit && !KnowsFieldExpiry && EditLog.HasFieldExpiry(value))
+            {
+                var older = new ArrayBufferWriter<byte>(value.Length);
+                EditLog.WithoutFieldExpiry(value, older);
+                value = older.WrittenSpan;
             }
 
             new ChangeItem

@@ -72,7 +72,10 @@ internal static class LevelCheck
 
         ArgumentReader arguments = call.Arguments;
         arguments.Next();
-        return arguments.Next() is [(byte)KeyType.Stream, ..] ? FeatureLevels.Streams : request.Row().Level;
+        ReadOnlySpan<byte> log = arguments.Next();
+        return log is [(byte)KeyType.Stream, ..] ? FeatureLevels.Streams
+            : EditLog.HasFieldExpiry(log) ? FeatureLevels.FieldExpiry
+            : request.Row().Level;
     }
 
     private static bool IsOfDatabase(in Request request) => request is { Operation: Operation.Flush, Argument: > 0 };

@@ -1,8 +1,10 @@
 using System.Buffers;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Routing;
 
 namespace Holdfast.Runtime.Data.Scripting.Copies;
 
@@ -67,9 +69,16 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
     }
 
     /// <summary>Gives a key a value of another keyspace.</summary>
-    public void Borrow(ScriptKey key, scoped in ValueView value)
+    public void Borrow(ScriptKey key, scoped in ValueView value, ulong nowMs)
     {
         _unfinishedCalls++;
+        if (value.FirstFieldDeadlineMs != 0)
+        {
+            // Reads don't move the time here, and a field must not expire between a script's read and its write.
+            ApplyResult unused = default;
+            State.Apply(Command.Advance(nowMs, 0), ref unused);
+        }
+
         State.Borrow(key.Slot, key.Name, value, key.DeadlineMs);
         _unfinishedCalls--;
     }
@@ -83,6 +92,11 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
 
     private Reply Write(scoped in Request request, Slot slot, ulong nowMs)
     {
+        if (request.Row().Level >= FeatureLevels.FieldExpiry && LevelCheck.Refuse(request, services.FeatureLevel()) is { } fault)
+        {
+            return new Reply { Fault = fault.Code, Outcome = Outcome.NotApplied, Payload = Encoding.UTF8.GetBytes(fault.Detail) };
+        }
+
         _command.ResetWrittenCount();
         _translator.Translate(request, slot, _machine.PartitionBy, nowMs, _command);
         return _machine.Apply(_command.WrittenSpan, request.Operation, (request.Flags & RequestFlags.ReturnOld) != RequestFlags.None);

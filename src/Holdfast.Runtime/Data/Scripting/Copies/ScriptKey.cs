@@ -1,3 +1,4 @@
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 
@@ -40,6 +41,9 @@ internal sealed class ScriptKey(byte[] name, Slot slot, PartitionId partition)
     /// <summary>Its partition's time.</summary>
     public ulong PartitionMs { get; set; }
 
+    /// <summary>Whether it is a hash with fields that have expired by the run's time, which its replica may not have reached.</summary>
+    public bool HasDueFields { get; private set; }
+
     public CopyKind Copy { get; set; }
 
     /// <summary>The revision that its copy got in the workspace; none without a copy.</summary>
@@ -65,4 +69,12 @@ internal sealed class ScriptKey(byte[] name, Slot slot, PartitionId partition)
 
     /// <summary>Whether the run needed its value.</summary>
     public bool NeedsContent { get; set; }
+
+    /// <summary>Notes what its replica holds. A hash whose last field has expired by the run's time counts as an expired key.</summary>
+    public void Take(in ValueView value, ulong partitionMs, ulong nowMs)
+    {
+        (Revision, PartitionMs) = (value.Revision, partitionMs);
+        HasDueFields = value.FirstFieldDeadlineMs is > 0 and var firstMs && firstMs <= nowMs;
+        DeadlineMs = value.LastFieldDeadlineMs is > 0 and var lastMs && lastMs <= nowMs ? lastMs : value.DeadlineMs;
+    }
 }

@@ -183,13 +183,13 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
         if (!request.Operation.IsWrite() && _named is [({ MayBeChanged: false } key, _)] && key.Revision != Revision.None)
         {
-            if (key.Replica is { } replica)
+            if (key is { Replica: { } replica, HasDueFields: false })
             {
                 return ReadInPlace(replica.Machine, request, key.Slot);
             }
 
-            if (request.Operation == Operation.Measure
-                && Reply.TryRead(key.Fetched!.Measure, out Reply known, out _) == OperationStatus.Done)
+            if (request.Operation == Operation.Measure && key.Fetched is not null
+                && Reply.TryRead(key.Fetched.Measure, out Reply known, out _) == OperationStatus.Done)
             {
                 return known;
             }
@@ -284,7 +284,8 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         if (key.Replica?.Machine.State is { } state)
         {
             state.TryGet(slot, name, out ValueView value);
-            (key.Revision, key.DeadlineMs, key.PartitionMs) = (value.Revision, value.DeadlineMs, state.TimeMs);
+            key.Take(value, state.TimeMs, _nowMs);
+            NeedsCommit |= key.HasDueFields;
             Slices?.LoanOf(state);
             Miss(key, Slices is not { HasPaused: true } && !state.IsReadable(name));
         }
@@ -352,7 +353,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             Slices?.LoanOf(key.Replica.Machine.State).Pin(value);
         }
 
-        Scratch.Borrow(key, value);
+        Scratch.Borrow(key, value, _nowMs);
         (key.Copy, key.CopyRevision, key.Committed) = (kind, Scratch.State.Revision, Scratch.State.Revision);
         _realRevisions[key.CopyRevision] = key.Revision;
     }
