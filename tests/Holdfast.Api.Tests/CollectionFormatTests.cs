@@ -37,7 +37,7 @@ public class CollectionFormatTests
     [Fact]
     public void The_steps_of_a_log_are_frozen()
     {
-        Assert.Equal("Insert=1 Remove=2 Set=3 Put=4 Take=5 Clear=6 Untold=7 Enlarge=8 Resume=9 Add=10 Trim=11", string.Join(' ', Enum.GetValues<EditStep>().Select(static step => $"{step}={(int)step}")));
+        Assert.Equal("Insert=1 Remove=2 Set=3 Put=4 Take=5 Clear=6 Untold=7 Enlarge=8 Resume=9 Add=10 Trim=11 Deadline=12 Persist=13 Expire=14", string.Join(' ', Enum.GetValues<EditStep>().Select(static step => $"{step}={(int)step}")));
         var log = new ArrayBufferWriter<byte>();
         EditLog.Begin(KeyType.List, log);
         EditLog.Add(new EditItem { Step = EditStep.Resume, Index = 300 }, log);

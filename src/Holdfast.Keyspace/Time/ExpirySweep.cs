@@ -6,6 +6,12 @@ namespace Holdfast.Keyspace;
 /// <summary>Removes the keys, hash fields, sessions and tokens whose deadlines have passed, a bounded number for each log entry.</summary>
 internal sealed class ExpirySweep(KeyspaceState keyspace, ChangeHistory history)
 {
+    /// <summary>
+    /// Each removal changes a hash's revision and so restarts the scripts that use it. A hash whose fields keep expiring is therefore swept
+    /// only once in this many ms. Part of what the log means: never changes.
+    /// </summary>
+    private const ulong FieldSweepMs = 100;
+
     /// <summary>The earliest deadline of anything that is stored; zero if there is none.</summary>
     public ulong NextDeadlineMs =>
         Earlier(Earlier(FirstKey is { IsNone: false } key ? key.DeadlineMs : 0, FirstFieldMs), keyspace.Sessions.NextDeadlineMs);
@@ -19,7 +25,8 @@ internal sealed class ExpirySweep(KeyspaceState keyspace, ChangeHistory history)
 
     private bool HasDueKey => FirstKey is { IsNone: false } key && key.IsPast(keyspace.TimeMs);
 
-    private bool HasDueField => FirstFieldMs is > 0 and var deadlineMs && deadlineMs <= keyspace.TimeMs;
+    private bool HasDueField => FirstFieldMs is > 0 and var deadlineMs && deadlineMs <= keyspace.TimeMs
+        && (deadlineMs <= keyspace.TimeMs - (keyspace.TimeMs % FieldSweepMs) || !HasFieldsDueSoon(Table.Fields.First));
 
     /// <summary>Applies an advance. Keys go in the order of their deadlines and names, each with a revision of its own.</summary>
     public void Advance(uint limit, ref ApplyResult result)
@@ -60,6 +67,12 @@ internal sealed class ExpirySweep(KeyspaceState keyspace, ChangeHistory history)
     }
 
     private static ulong Earlier(ulong first, ulong second) => first == 0 || second == 0 ? first | second : Math.Min(first, second);
+
+    private bool HasFieldsDueSoon(Record hash)
+    {
+        var deadlines = FieldDeadlines.Of(hash);
+        return deadlines.CountDue(keyspace.TimeMs + FieldSweepMs) > deadlines.CountDue(keyspace.TimeMs);
+    }
 
     // Watches get an edit with as many of the fields as the budgets allow, and then the deletion, which covers the others.
     private void RemoveHash(Record hash, ref long left, ref long bytes)

@@ -40,6 +40,25 @@ public sealed class FieldExpiryTests
     }
 
     [Fact]
+    public void A_hash_whose_fields_keep_expiring_changes_only_ten_times_a_second()
+    {
+        using var keyspace = new HashKeyspace();
+        for (int i = 1; i <= 2000; i++)
+        {
+            keyspace.Call(Function.HSetEx, $"h PXAT {i} FIELDS 1 f{i} v");
+        }
+
+        Revision before = keyspace.State.Revision;
+        for (ulong nowMs = 10; nowMs <= 1000; nowMs += 10)
+        {
+            keyspace.Advance(nowMs, limit: 1000);
+            Assert.Equal($"{2000 - nowMs}", keyspace.Call(Function.HLen, "h"));
+        }
+
+        Assert.Equal((10, 1001UL), (keyspace.ChangesAfter(before).Count, keyspace.State.NextDeadlineMs));
+    }
+
+    [Fact]
     public void The_history_tells_deadlines_persists_and_expiries_apart()
     {
         using var keyspace = new HashKeyspace();

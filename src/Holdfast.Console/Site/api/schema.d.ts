@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: 949402ed45bcac6fe959b6642cf2772450dea580cb0e7cf9e4deb7fc52426eef
+// Checksum: d807f5b317c00473f0e0ad6806227db20c8bc4271751ea1f1aa813c881e45d04
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -736,7 +736,7 @@ export interface components {
             readonly more?: true;
             readonly done: readonly {
                 /** @enum {unknown} */
-                readonly op: "insert" | "set" | "remove" | "put" | "take" | "clear" | "add" | "trim";
+                readonly op: "insert" | "set" | "remove" | "put" | "take" | "clear" | "add" | "trim" | "deadline" | "persist" | "expire";
                 /**
                  * @description Present if all names and values in this object are base64-encoded
                  * @constant
@@ -748,6 +748,7 @@ export interface components {
                 readonly member?: string;
                 readonly value?: string;
                 readonly score?: number | string;
+                readonly deadline_ms?: number;
                 /** @enum {unknown} */
                 readonly part?: "entry" | "counters" | "group" | "consumer" | "pending";
                 readonly id?: string;
