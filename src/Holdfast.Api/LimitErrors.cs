@@ -21,13 +21,20 @@ public static class LimitErrors
     /// <summary>A batch was applied, but its results can't be sent.</summary>
     public static ReadOnlyMemory<byte> AppliedReplyTooLong { get; } = Encoding.UTF8.GetBytes($"the batch was applied, but {ReplyTooLong}");
 
-    /// <summary>A transaction would write too much.</summary>
-    public static string ChangesTooLarge { get; } = Text(
-        $"too many changes for one transaction: the limit is {Limits.MaxBatchOperations} operations and {Limits.MaxBatchBytes / MiB} MiB");
+    /// <summary>A key is too long.</summary>
+    public static string KeyTooLong { get; } = Text($"a key must have at most {Limits.MaxKeyBytes} bytes");
+
+    /// <summary>The arguments of a call are too long.</summary>
+    public static string ArgumentsTooLong { get; } = Text(
+        $"the arguments of a command must total at most {Limits.MaxBatchBytes / MiB} MiB");
 
     /// <summary>A key can't be copied to the node that runs a command on several partitions.</summary>
     public static string KeyTooLargeToCopy { get; } = Text(
         $"a value exceeds the limit of {Limits.MaxBatchBytes / MiB} MiB for commands across partitions; give the keys the same hash tag");
+
+    /// <summary>A transaction would write too much.</summary>
+    public static string ChangesTooLarge(int maxOperations) =>
+        Text($"too many changes for one transaction: the limit is {maxOperations} operations and {Limits.MaxBatchBytes / MiB} MiB");
 
     /// <summary>A request brings a string that is too long.</summary>
     public static string StringTooLong(int bytes, int maxBytes) => Text($"the value has {bytes} bytes; at most {maxBytes} are allowed");

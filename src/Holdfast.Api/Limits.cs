@@ -1,10 +1,18 @@
+using Holdfast.Primitives;
+
 namespace Holdfast.Api;
 
 /// <summary>The bounds of the contract that every front end checks and the engine checks again.</summary>
 public static class Limits
 {
-    /// <summary>The longest key, in bytes. The shortest is one byte.</summary>
-    public const int MaxKeyBytes = 4096;
+    /// <summary>The longest stored key, in bytes, with the prefix of its database. The shortest is one byte.</summary>
+    public const int MaxKeyBytes = 40 * 1024;
+
+    /// <summary>The longest key below <see cref="FeatureLevels.LargeRequests"/>.</summary>
+    public const int MaxShortKeyBytes = 4096;
+
+    /// <summary>The longest name or pattern of a channel, in bytes.</summary>
+    public const int MaxChannelBytes = 4096;
 
     /// <summary>The longest value in bytes unless the operator sets another.</summary>
     public const int DefaultMaxValueBytes = 16 * 1024 * 1024;
@@ -12,8 +20,14 @@ public static class Limits
     /// <summary>The longest idempotency key, in bytes.</summary>
     public const int MaxTokenBytes = 255;
 
-    /// <summary>The most operations that a batch has.</summary>
-    public const int MaxBatchOperations = 10_000;
+    /// <summary>The most operations in a batch: room for 100,000 commands that each have a watched key.</summary>
+    public const int MaxBatchOperations = 250_000;
+
+    /// <summary>The most operations in a batch below <see cref="FeatureLevels.LargeRequests"/>, and in a merged round.</summary>
+    public const int MaxSmallBatchOperations = 10_000;
+
+    /// <summary>The most items or commands in the JSON body of an HTTP request.</summary>
+    public const int MaxJsonItems = 10_000;
 
     /// <summary>The most bytes that the operations of a batch have in all, as <see cref="Request"/> encodes them.</summary>
     public const int MaxBatchBytes = 24 * 1024 * 1024;
@@ -29,4 +43,8 @@ public static class Limits
 
     /// <summary>The most bytes of a value that a listing shows in place of the whole.</summary>
     public const int MaxPreviewBytes = 4096;
+
+    /// <summary>The most operations in a batch at a feature level.</summary>
+    public static int MaxBatchOperationsAt(uint level) =>
+        level >= FeatureLevels.LargeRequests ? MaxBatchOperations : MaxSmallBatchOperations;
 }

@@ -9,7 +9,7 @@ namespace Holdfast.Keyspace;
 public sealed record KeyspaceOptions
 {
     /// <summary>The longest key that the record format can hold, in bytes.</summary>
-    public const int MaxKeyBytesLimit = 4096;
+    public const int MaxKeyBytesLimit = Api.Limits.MaxKeyBytes;
 
     /// <summary>The longest value that the record format can hold, in bytes.</summary>
     public const int MaxValueBytesLimit = 512 << 20;
@@ -20,7 +20,7 @@ public sealed record KeyspaceOptions
     /// <summary>The cluster-wide seed of key hashes, checksums and so of the order of <see cref="KeyspaceState.Scan"/>.</summary>
     public required ulong HashSeed { get; init; }
 
-    /// <summary>The longest key accepted, in bytes: 1..4096.</summary>
+    /// <summary>The longest key accepted, in bytes.</summary>
     public int MaxKeyBytes { get; init; } = MaxKeyBytesLimit;
 
     /// <summary>The longest value accepted or grown to, in bytes.</summary>
@@ -56,7 +56,7 @@ public sealed record KeyspaceOptions
 
     internal void Validate()
     {
-        Invariant.Require(MaxKeyBytes is >= 1 and <= MaxKeyBytesLimit, "the longest key is 1..4096 bytes");
+        Invariant.Require(MaxKeyBytes is >= 1 and <= MaxKeyBytesLimit, "the longest key fits a record");
         Invariant.Require(MaxHistoryBytes >= 0, "the history has 0 bytes at least");
         Invariant.Require(MaxValueBytes is >= 0 and <= MaxValueBytesLimit, "the longest value is 0..512 MiB");
     }

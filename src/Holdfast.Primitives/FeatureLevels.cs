@@ -15,6 +15,9 @@ public static class FeatureLevels
     /// <summary>The first level at which hash fields may have deadlines, and compact hashes keep their insertion order.</summary>
     public const uint FieldExpiry = 15;
 
+    /// <summary>The first level at which logs may hold the empty key, keys above 4 KiB, larger batches and longer calls.</summary>
+    public const uint LargeRequests = 15;
+
     /// <summary>The first level at which logs may hold calls of functions: those on strings and bitmaps.</summary>
     public const uint Functions = 1;
 

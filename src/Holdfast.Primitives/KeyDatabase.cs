@@ -16,8 +16,16 @@ public static class KeyDatabase
 
     private static readonly byte[][] Prefixes = [.. Enumerable.Range(0, Count).Select(PrefixOf)];
 
+    private static readonly byte[] EmptyKeyBytes = [.. Others, .. "0:{06S}"u8];
+
     /// <summary>What comes before the first key of any database but the first.</summary>
     public static ReadOnlySpan<byte> Others => [Mark, (byte)'d', (byte)'b'];
+
+    /// <summary>
+    /// The stored name of the empty key of database 0. Stored keys are never empty, since ranges and cursors use that for "none". The
+    /// hash tag puts it in slot 0, where cluster clients look for the empty key.
+    /// </summary>
+    public static ReadOnlySpan<byte> EmptyKey => EmptyKeyBytes;
 
     /// <summary>What a database's keys begin with; nothing for the first.</summary>
     public static ReadOnlySpan<byte> Prefix(int database) => Prefixes[database];
@@ -40,7 +48,14 @@ public static class KeyDatabase
     }
 
     /// <summary>A key as it is called in its database.</summary>
-    public static ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> key) => key[Prefixes[Of(key)].Length..];
+    public static ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> key) => key.SequenceEqual(EmptyKey) ? [] : key[Prefixes[Of(key)].Length..];
+
+    /// <summary>What is stored before a name: the database's prefix, or <see cref="EmptyKey"/>.</summary>
+    public static ReadOnlySpan<byte> PrefixFor(int database, ReadOnlySpan<byte> name) =>
+        database == 0 && name.IsEmpty ? EmptyKey : Prefix(database);
+
+    /// <summary>The stored key for a name in a database; the inverse of <see cref="NameOf"/>.</summary>
+    public static byte[] KeyOf(int database, ReadOnlySpan<byte> name) => [.. PrefixFor(database, name), .. name];
 
     private static byte[] PrefixOf(int database) =>
         database == 0 ? [] : [.. Others, .. Encoding.ASCII.GetBytes(database.ToString(CultureInfo.InvariantCulture)), (byte)':'];

@@ -9,7 +9,7 @@ public static class UserWords
     /// <summary>The most rules of each sort that a user has.</summary>
     public const int MaxRules = 256;
 
-    private const int MaxWordBytes = Limits.MaxKeyBytes;
+    private const int MaxWordBytes = Limits.MaxShortKeyBytes;
 
     /// <summary>Applies words to a user in their order.</summary>
     /// <returns>The user; null when a word is none, and why.</returns>

@@ -6,7 +6,7 @@ namespace Holdfast.Api;
 /// <summary>
 /// What a call is: a function and its arguments, read in place. The log keeps it as the request has it (little-endian):
 /// <code>
-/// 0 u16 function   2 u8 database (0)   3 u8 zero   4 u16 keys   6 u32 arguments   10 arguments
+/// 0 u16 function   2 u8 database (0)   3 u8 keys / 65,536   4 u16 keys % 65,536   6 u32 arguments   10 arguments
 /// </code>
 /// Each argument is its length, as a varint, and so many bytes. The first are the keys.
 /// </summary>
@@ -15,15 +15,18 @@ public readonly ref struct CallBody
     /// <summary>The bytes before the arguments.</summary>
     public const int HeaderBytes = 10;
 
-    /// <summary>The most arguments, so that reading an entry never takes long.</summary>
-    public const int MaxArguments = 100_000;
+    /// <summary>The most arguments: as many as a Redis command may have.</summary>
+    public const int MaxArguments = 1024 * 1024;
+
+    /// <summary>The most arguments below <see cref="FeatureLevels.LargeRequests"/>.</summary>
+    public const int MaxSmallArguments = 100_000;
 
     private readonly ReadOnlySpan<byte> _arguments;
 
     private CallBody(ReadOnlySpan<byte> source)
     {
         Function = FunctionOf(source);
-        KeyCount = BinaryPrimitives.ReadUInt16LittleEndian(source[4..]);
+        KeyCount = KeyCountOf(source);
         ArgumentCount = (int)BinaryPrimitives.ReadUInt32LittleEndian(source[6..]);
         _arguments = source[HeaderBytes..];
     }
@@ -49,19 +52,23 @@ public readonly ref struct CallBody
         body.Length < sizeof(ushort) ? Function.None : (Function)BinaryPrimitives.ReadUInt16LittleEndian(body);
 
     /// <summary>How many keys a body of at least <see cref="HeaderBytes"/> names, whether or not the rest is whole.</summary>
-    public static int KeyCountOf(ReadOnlySpan<byte> body) => BinaryPrimitives.ReadUInt16LittleEndian(body[4..]);
+    public static int KeyCountOf(ReadOnlySpan<byte> body) => (body[3] << 16) | BinaryPrimitives.ReadUInt16LittleEndian(body[4..]);
+
+    /// <summary>Whether a body of at least <see cref="HeaderBytes"/> needs <see cref="FeatureLevels.LargeRequests"/>.</summary>
+    public static bool IsLarge(ReadOnlySpan<byte> body) =>
+        KeyCountOf(body) > ushort.MaxValue || BinaryPrimitives.ReadUInt32LittleEndian(body[6..]) > MaxSmallArguments;
 
     /// <summary>Reads exactly one body; false when the bytes are none.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, out CallBody body)
     {
         body = default;
-        if (source.Length < HeaderBytes || source[2] != 0 || source[3] != 0)
+        if (source.Length < HeaderBytes || source[2] != 0)
         {
             return false;
         }
 
         uint arguments = BinaryPrimitives.ReadUInt32LittleEndian(source[6..]);
-        if (arguments > MaxArguments || BinaryPrimitives.ReadUInt16LittleEndian(source[4..]) is var keys && (keys == 0 || keys > arguments))
+        if (arguments > MaxArguments || KeyCountOf(source) is var keys && (keys == 0 || keys > arguments))
         {
             return false;
         }
@@ -108,9 +115,9 @@ public ref struct CallBodyWriter
     /// <summary>Begins a body.</summary>
     public CallBodyWriter(Span<byte> output, Function function, int keys, int arguments)
     {
-        Invariant.Require(keys is > 0 and <= ushort.MaxValue && keys <= arguments, "a call has a key");
+        Invariant.Require(keys is > 0 and <= CallBody.MaxArguments && keys <= arguments, "a call has a key");
         BinaryPrimitives.WriteUInt16LittleEndian(output, (ushort)function);
-        output[2..4].Clear();
+        (output[2], output[3]) = (0, (byte)(keys >> 16));
         BinaryPrimitives.WriteUInt16LittleEndian(output[4..], (ushort)keys);
         BinaryPrimitives.WriteUInt32LittleEndian(output[6..], (uint)arguments);
         _writer = new ByteWriter(output[CallBody.HeaderBytes..]);

@@ -312,6 +312,15 @@ public enum Function : ushort
     [Write("hgetdel", FieldExpiry, keys: 1, arguments: 3, Variadic = true, Needs = WriteNeed.Nothing, NeedsTime = true)]
     HGetDel = 171,
 
+    // Parts of an MSET or MSETNX that is too large for one operation per key
+    /// <summary>The keys, then a value for each.</summary>
+    [Write("mset", LargeRequests, keys: 1, arguments: 1, Variadic = true, Place = OperationPlace.Batch, Access = KeyAccess.Write,
+        OtherAccess = KeyAccess.Write)]
+    MSet = 186,
+    /// <summary>Fails an atomic batch if any of its keys exists.</summary>
+    [Read("absent", LargeRequests, keys: 1, arguments: 0, Variadic = true, Command = "exists", Place = OperationPlace.Batch)]
+    Absent = 187,
+
     // Locks
     /// <summary>
     /// A key, a <see cref="LockHolder"/>, and a lease in ms (u64). Returns the token if the lock was free or is already this holder's,

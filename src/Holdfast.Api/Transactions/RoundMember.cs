@@ -122,6 +122,6 @@ public ref struct RoundMember
             count += member.Operations;
         }
 
-        return members.IsEmpty && count <= Limits.MaxBatchOperations ? (int)count : -1;
+        return members.IsEmpty && count <= Limits.MaxSmallBatchOperations ? (int)count : -1;
     }
 }

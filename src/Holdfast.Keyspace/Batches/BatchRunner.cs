@@ -15,6 +15,9 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
 
     private long _budget;
 
+    /// <summary>The steps that operations have taken so far, apart from those that their functions count.</summary>
+    public long Steps { get; private set; }
+
     /// <summary>The results of the last run, if it kept them.</summary>
     public BatchResultWriter Results { get; } = new();
 
@@ -168,6 +171,7 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
     private void RunOne(in Command operation, ref ApplyResult item)
     {
         keyspace.FreeShown();
+        Steps += WorkMeter.KeySteps;
         bool isCall = operation.Kind == CommandKind.Call;
         if (isCall && _budget == 0)
         {

@@ -8,7 +8,7 @@ namespace Holdfast.Keyspace;
 public sealed class StoredBatch(BatchMode mode)
 {
     /// <summary>The most operations that a batch may have.</summary>
-    public const int MaxOperations = 10_000;
+    public const int MaxOperations = Api.Limits.MaxBatchOperations;
 
     private readonly ArrayBufferWriter<byte> _operations = new();
     private bool _afterChecks;
@@ -48,7 +48,7 @@ public sealed class StoredBatch(BatchMode mode)
     /// <exception cref="InvariantViolationException">It is something else, or one more than <see cref="MaxOperations"/>.</exception>
     public void Add(in Command operation)
     {
-        Invariant.Require(Count < MaxOperations, "a batch has at most 10,000 operations");
+        Invariant.Require(Count < MaxOperations, "a batch is within its limit of operations");
         Invariant.Require(
             BatchOperations.MayHold(operation.Kind) && operation.StampMs == 0 && operation.Origin.IsNone,
             "an operation of a batch is about keys alone");
@@ -64,5 +64,25 @@ public sealed class StoredBatch(BatchMode mode)
     {
         Invariant.Require(Count > 0, "a batch has an operation");
         return new Command { Kind = CommandKind.Batch, Mode = Mode, Limit = (uint)Count, Value = _operations.WrittenSpan };
+    }
+
+    /// <summary>The bytes that <see cref="WriteCount"/> writes.</summary>
+    internal static int SizeOfCount(uint count) => sizeof(ushort) + (count > ushort.MaxValue ? sizeof(uint) : 0);
+
+    /// <summary>Writes the number of operations. No batch is empty, so zero announces a count that needs more than 16 bits.</summary>
+    internal static void WriteCount(uint count, ref ByteWriter writer)
+    {
+        writer.UInt16(count > ushort.MaxValue ? default : (ushort)count);
+        if (count > ushort.MaxValue)
+        {
+            writer.UInt32(count);
+        }
+    }
+
+    /// <summary>Reads the number of operations; zero if it is malformed.</summary>
+    internal static uint ReadCount(ref ByteReader reader)
+    {
+        uint count = reader.UInt16();
+        return count > 0 ? count : reader.Remaining >= 2 * sizeof(uint) && reader.UInt32() is > ushort.MaxValue and var wide ? wide : 0;
     }
 }

@@ -162,7 +162,7 @@ public static partial class CommandCodec
                 return Victims.AreValid(command.Value) ? CommandError.None : CommandError.OutOfRange;
             case CommandKind.Batch:
                 command.Mode = (BatchMode)reader.Byte();
-                command.Limit = reader.UInt16();
+                command.Limit = StoredBatch.ReadCount(ref reader);
                 command.Value = reader.Bytes32();
                 return reader.Failed ? CommandError.Truncated : validatesContent ? BatchOperations.Validate(command) : CommandError.None;
             case CommandKind.Effects:

@@ -47,6 +47,7 @@ public enum CommandError
 /// expire     slot u16, deadline condition u8, [expiry u64], key u16+bytes
 /// advance    limit u32
 /// batch      mode u8, operations u16, u32+bytes: for each operation u32+a command of those above that have a key, or of those below
+///            more than 65,535 operations: 0 u16, then the count u32
 /// touch
 /// call       body, slot u16 for each key                     the body: see Api.CallBody; also in a batch
 /// level      level u32
@@ -92,7 +93,7 @@ public static partial class CommandCodec
         CommandKind.Advance or CommandKind.Level or CommandKind.FlushDatabase => sizeof(uint),
         CommandKind.Skip => sizeof(ulong),
         CommandKind.Evict => sizeof(uint) + command.Value.Length,
-        CommandKind.Batch => sizeof(byte) + sizeof(ushort) + sizeof(uint) + command.Value.Length,
+        CommandKind.Batch => sizeof(byte) + StoredBatch.SizeOfCount(command.Limit) + sizeof(uint) + command.Value.Length,
         CommandKind.Call => command.Value.Length + command.Slots.Length,
         (>= CommandKind.Prepare and <= CommandKind.Resolve) or CommandKind.Effects => command.Value.Length,
         CommandKind.Get or CommandKind.Measure => sizeof(ushort) + SizeOfKey(command.Key),
@@ -140,7 +141,7 @@ public static partial class CommandCodec
                 break;
             case CommandKind.Batch:
                 writer.Byte((byte)command.Mode);
-                writer.UInt16((ushort)command.Limit);
+                StoredBatch.WriteCount(command.Limit, ref writer);
                 writer.Bytes32(command.Value);
                 break;
             case CommandKind.Call:
@@ -252,7 +253,7 @@ public static partial class CommandCodec
 
     private static int SizeOfKey(ReadOnlySpan<byte> key)
     {
-        Invariant.Require(key.Length <= KeyspaceOptions.MaxKeyBytesLimit, "a stored key is at most 4096 bytes");
+        Invariant.Require(key.Length <= KeyspaceOptions.MaxKeyBytesLimit, "a stored key is within the limit");
         return sizeof(ushort) + key.Length;
     }
 }

@@ -25,13 +25,13 @@ public sealed partial class KeyspaceState
     /// <summary>
     /// The steps that commands and queries have taken so far, without those of long calls (<see cref="KeyspaceOptions.SliceSteps"/>).
     /// </summary>
-    public long Steps => Meter.Steps;
+    public long Steps => Meter.Steps + Batches.Steps;
 
     /// <summary>
     /// A lower bound of the nanoseconds that commands have taken, by the elements and bytes that they touched. It limits scripts, and is
     /// no part of the replicated state.
     /// </summary>
-    public long Cost => (Steps * 8) + ((_touchedBytes + Editor.TouchedBytes) / 8);
+    public long Cost => (Meter.Steps * 8) + ((_touchedBytes + Editor.TouchedBytes) / 8);
 
     /// <summary>Counts the steps of the call that is running.</summary>
     internal WorkMeter Meter => _frame.Meter;
@@ -341,8 +341,8 @@ public sealed partial class KeyspaceState
         return true;
     }
 
-    // Whether the keys can be keys, and their values are together no more than one entry may look at.
-    private bool ValuesFit(in CallBody body, ReadOnlySpan<byte> slots) => body.KeyCount == 1 || ValueBytesOf(body, slots) <= MaxBatchBytes;
+    private bool ValuesFit(in CallBody body, ReadOnlySpan<byte> slots) =>
+        body.KeyCount == 1 || BulkFunctions.IgnoresValues(body.Function) || ValueBytesOf(body, slots) <= MaxBatchBytes;
 
     private long ValueBytesOf(in CallBody body, ReadOnlySpan<byte> slots)
     {

@@ -12,6 +12,7 @@ internal static class StringFunctions
         new(Function.SetRange, SetRange) { FirstString = 0, Reach = ReachOfSetRange },
         new(Function.IncrByFloat, IncrByFloat) { FirstString = 0 },
         new(Function.MSetNx, MSetNx),
+        .. BulkFunctions.All,
         new(Function.DelIfEq, DelIfEq) { FirstString = 0 },
     ];
 

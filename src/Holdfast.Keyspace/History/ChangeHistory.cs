@@ -159,17 +159,28 @@ internal sealed unsafe partial class ChangeHistory
         change.Fields.ValueLength = logLength;
     }
 
+    /// <summary>Whether a change without a value keeps its key in a record, since a change has to fit into one page.</summary>
+    public static bool HasLongKey(ReadOnlySpan<byte> key) => key.Length > Api.Limits.MaxShortKeyBytes;
+
     /// <summary>Adds a change without a value, such as that a key went, or all.</summary>
     public void AddRemoval(ChangeKind kind, Revision revision, ReadOnlySpan<byte> key, ulong timeMs)
     {
-        int size = Change.SizeFor(key.Length);
+        int size = HasLongKey(key) ? Change.LongSize : Change.SizeFor(key.Length);
 
         // That a key expired is nobody's doing, also where a transaction comes upon it.
         Change change = Append(size, revision, timeMs, kind == ChangeKind.Expire ? default : _transaction);
         change.Fields.Kind = kind;
         change.Fields.DeadlineMs = 0;
-        change.Fields.KeyLength = (ushort)key.Length;
+        change.Fields.KeyLength = 0;
         change.Fields.ValueLength = 0;
+        if (HasLongKey(key))
+        {
+            change.BeLong();
+            LinkTo(_chains.NewOwner(_chains.Records.Create(default, key, valueLength: 0)), change);
+            return;
+        }
+
+        change.Fields.KeyLength = (ushort)key.Length;
         key.CopyTo(new Span<byte>(change.Payload, key.Length));
         Bytes += size;
     }

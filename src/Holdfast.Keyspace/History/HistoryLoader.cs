@@ -36,7 +36,8 @@ internal sealed unsafe class HistoryLoader(ChangeHistory history)
         {
             GoOn(head);
         }
-        else if (head.Kind is ChangeKind.Put or ChangeKind.Edit && ValueChain.IsLong(Record.HeadSize + key.Length + (int)head.ValueLength))
+        else if (ChangeHistory.HasLongKey(key)
+            || (head.Kind is ChangeKind.Put or ChangeKind.Edit && ValueChain.IsLong(Record.HeadSize + key.Length + (int)head.ValueLength)))
         {
             SnapshotFormatException.Require(head.Slot < Slot.Count, "it contains a change with an invalid slot");
             Record record = history.Chains.Records.Create(new Slot(head.Slot), key, (int)head.ValueLength);

@@ -24,6 +24,10 @@ public sealed class CommandLookahead
     /// <summary>Whether a function's work grows with the size of its keys or of a payload, not only with its arguments.</summary>
     public static bool IsUnbounded(Function function) => WriteEffort.Of(function, bodyBytes: 0, int.MaxValue) is not null;
 
+    /// <summary>Whether a call may take longer than a turn of the engine, because of the size of its keys or its number of arguments.</summary>
+    public static bool MayBeLong(ReadOnlySpan<byte> body) =>
+        WriteEffort.Of(CallBody.FunctionOf(body), body.Length, CallBody.IsLarge(body) ? 0 : int.MaxValue) is not null;
+
     /// <summary>Starts on a stored command that is to be applied next. True if <see cref="Step"/> has work to do.</summary>
     /// <param name="stored">The command.</param>
     /// <param name="earlier">What has run the command before. Its results are taken over where they still hold.</param>

@@ -10,6 +10,9 @@ internal sealed class WorkMeter
     /// <summary>The steps of a lookup or a change in a tree.</summary>
     public const int TreeSteps = 16;
 
+    /// <summary>The steps of writing a key, which changes two indexes and the history.</summary>
+    public const int KeySteps = 2 * TreeSteps;
+
     private long _limit = long.MaxValue;
 
     /// <summary>The steps so far.</summary>

@@ -19,9 +19,9 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
 
     // From the lowest bit of the sizes: the value's length, the use, the key's length, the slot. The value of a large record needs the bits of the use,
     // which is in the head of its block.
-    private const int UseShift = 12;
-    private const int KeyShift = 35;
-    private const int SlotShift = 48;
+    private const int UseShift = 11;
+    private const int KeyShift = 34;
+    private const int SlotShift = 50;
     private const uint UseMask = (1U << (KeyShift - UseShift)) - 1;
 
     public static Record None => default;

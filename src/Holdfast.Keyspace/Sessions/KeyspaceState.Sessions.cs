@@ -131,7 +131,7 @@ public sealed partial class KeyspaceState
     // The most bytes of keys and values that the result holds; a batch's are measured once it ran.
     private long PayloadBoundOf(in Command command) => command.Kind switch
     {
-        CommandKind.Clear => KeyspaceOptions.MaxKeyBytesLimit,
+        CommandKind.Clear => Api.Limits.MaxShortKeyBytes,
         CommandKind.Put or CommandKind.Delete or CommandKind.Expire => Batches.ValueBytesOf(command),
         CommandKind.Decide => BodyOf(command).Answer.Length,
         _ => 0,

@@ -129,7 +129,10 @@ public static class ProtocolSniffer
         return end[0] == '\n' || (end[0] == '\r' && end[1] == '\n') ? Protocol.Http1 : Protocol.Resp;
     }
 
-    private static Protocol? Undecided(ReadOnlySpan<byte> line) => line.Length >= MaxBytes ? Protocol.Resp : null;
+    // A request line with a long key may not end within the limit, so a target that starts with a slash has to decide.
+    private static Protocol? Undecided(ReadOnlySpan<byte> line) => line.Length < MaxBytes ? null
+        : line.IndexOf((byte)' ') is > 0 and var space && line[space..].StartsWith(" /"u8) ? Protocol.Http1
+        : Protocol.Resp;
 
     /// <summary><c>tchar</c> of RFC 9110 §5.6.2.</summary>
     private static bool IsTokenCharacter(byte value) =>

@@ -16,7 +16,7 @@ internal static class BatchCommands
     public static void MSet(RespSession session, in RespCommand command)
     {
         BatchBuilder batch = new();
-        if (TakesPairs(session, command) && AddPuts(session, command, batch))
+        if (TakesPairs(session, command) && AddPairs(session, command, batch, ifAbsent: false))
         {
             session.Ask(ReplyShape.Ok, batch, command[1]);
         }
@@ -38,15 +38,7 @@ internal static class BatchCommands
         }
 
         BatchBuilder batch = new();
-        for (int i = 1; i < command.Count; i += 2)
-        {
-            if (!Add(session, batch, new Request { Operation = Operation.Check, Flags = RequestFlags.IfAbsent, Key = command[i] }))
-            {
-                return;
-            }
-        }
-
-        if (AddPuts(session, command, batch))
+        if (AddPairs(session, command, batch, ifAbsent: true))
         {
             session.Ask(ReplyShape.Done, batch, command[1]);
         }
@@ -126,29 +118,22 @@ internal static class BatchCommands
         return false;
     }
 
-    private static bool AddPuts(RespSession session, in RespCommand command, BatchBuilder batch)
+    private static bool AddPairs(RespSession session, in RespCommand command, BatchBuilder batch, bool ifAbsent)
     {
-        for (int i = 1; i < command.Count; i += 2)
+        for (int i = 2; i < command.Count; i += 2)
         {
-            if (!StringCommands.FitsValue(session, command[i + 1])
-                || !Add(session, batch, new Request { Operation = Operation.Put, Key = command[i], Value = command[i + 1] }))
+            if (!StringCommands.FitsValue(session, command[i]))
             {
                 return false;
             }
         }
 
-        return true;
-    }
-
-    private static bool Add(RespSession session, BatchBuilder batch, Request operation)
-    {
-        if (batch.WouldExceed(operation.EncodedBytes))
+        bool fits = PairOperations.TryAdd(command, session.Server.Routes, ifAbsent, batch);
+        if (!fits)
         {
             session.Refuse(Transaction.TooLarge);
-            return false;
         }
 
-        batch.Add(operation);
-        return true;
+        return fits;
     }
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts;
@@ -40,9 +41,11 @@ internal static class FunctionCommands
     private static void Ask(RespSession session, ReplyShape shape, Function function, in RespCommand command, ReadOnlySpan<byte> seed)
     {
         CommandSpec spec = CommandTable.Find(command)!;
-        if (command.Count > CallBody.MaxArguments)
+        if (command.Count > CallBody.MaxSmallArguments
+            && session.Server.Cluster.Current.FeatureLevel is { Active: < FeatureLevels.LargeRequests, HeldBackBy.Count: > 0 })
         {
-            session.Refuse($"ERR too many arguments: the limit is {CallBody.MaxArguments}");
+            // An older leader would call the request malformed.
+            session.Refuse($"ERR too many arguments: the limit is {CallBody.MaxSmallArguments} until all nodes have been upgraded");
             return;
         }
 
@@ -57,6 +60,12 @@ internal static class FunctionCommands
         for (int i = spec.FirstArgument; i < command.Count; i++)
         {
             size += CallBodyWriter.SizeOf(command[i]);
+        }
+
+        if (size > Limits.MaxBatchBytes)
+        {
+            session.Refuse($"ERR {LimitErrors.ArgumentsTooLong}");
+            return;
         }
 
         byte[] rented = ArrayPool<byte>.Shared.Rent(size);

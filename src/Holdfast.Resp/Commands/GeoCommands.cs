@@ -14,7 +14,7 @@ internal static class GeoCommands
         return (RespSession session, in RespCommand command) =>
         {
             KeyArguments keys = CommandTable.Find(command)!.Keys.In(command);
-            if (keys.Count == 1 || command.Count > CallBody.MaxArguments)
+            if (keys.Count == 1)
             {
                 show(session, command);
                 return;

@@ -174,7 +174,7 @@ internal static class KeyCommands
             return;
         }
 
-        byte[] moved = [.. KeyDatabase.Prefix(database), .. KeyDatabase.NameOf(command[1])];
+        byte[] moved = KeyDatabase.KeyOf(database, KeyDatabase.NameOf(command[1]));
         BatchBuilder batch = new();
         batch.Add(new Request { Operation = Operation.Rename, Flags = RequestFlags.IfDestinationAbsent, Key = command[1], Value = moved });
         session.Ask(ReplyShape.Copied, batch, moved);

@@ -155,7 +155,7 @@ internal static class PubSubCommands
     {
         for (int i = from; i <= last; i++)
         {
-            if (command[i].Length > Limits.MaxKeyBytes)
+            if (command[i].Length > Limits.MaxChannelBytes)
             {
                 session.Writer.Error("ERR a channel name must have at most 4096 bytes"u8);
                 return false;

@@ -16,7 +16,7 @@ internal static class StreamCommands
     /// <summary>XTRIM key MAXLEN|MINID [=|~] threshold [LIMIT count]. A transaction has room for one step.</summary>
     public static void Trim(RespSession session, in RespCommand command)
     {
-        if (session.QueuingInto is not null || command.Count > CallBody.MaxArguments)
+        if (session.QueuingInto is not null)
         {
             TrimOnce(session, command);
             return;

@@ -204,7 +204,7 @@ internal static class TrackingCommands
 
     private static string? FindOverlap(IReadOnlyList<byte[]> known, List<byte[]> added)
     {
-        if (known.Count + added.Count > MostPrefixes || added.Exists(prefix => prefix.Length > Limits.MaxKeyBytes))
+        if (known.Count + added.Count > MostPrefixes || added.Exists(prefix => prefix.Length > Limits.MaxShortKeyBytes))
         {
             return "a client can track at most 1000 prefixes of at most 4096 bytes each";
         }

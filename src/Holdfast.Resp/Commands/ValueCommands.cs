@@ -39,7 +39,8 @@ internal static class ValueCommands
         }
 
         // The key and the head of the request need room, too.
-        RdbStatus status = DumpPayload.Read(command[3], Limits.MaxBatchBytes - (2 * Limits.MaxKeyBytes), out byte[] content);
+        int maxBytes = Limits.MaxBatchBytes - (2 * Math.Max(command[1].Length, Limits.MaxShortKeyBytes));
+        RdbStatus status = DumpPayload.Read(command[3], maxBytes, out byte[] content);
         if (status != RdbStatus.Done)
         {
             session.Writer.Error(status switch

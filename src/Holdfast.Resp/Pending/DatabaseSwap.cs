@@ -8,12 +8,15 @@ namespace Holdfast.Resp.Pending;
 internal sealed class DatabaseSwap(int one, int other, int partitions) : GatheredReply
 {
     /// <summary>Each may have its like in the other database, which makes three operations of a batch.</summary>
-    private const int MostKeys = Limits.MaxBatchOperations / 3;
+    private const int MostKeys = Limits.MaxSmallBatchOperations / 3;
 
     /// <summary>Names that no client can see: there is no such database, and nobody sees the middle of the change.</summary>
     public static readonly byte[] Aside = [.. KeyDatabase.Others, .. "-:"u8];
 
     private readonly HashSet<byte[]>[] _names = [new(BytesComparer.Instance), new(BytesComparer.Instance)];
+
+    // The size of the renames, which name each key twice.
+    private long _bytes;
 
     private int ChangePart => 2 * partitions;
 
@@ -41,13 +44,19 @@ internal sealed class DatabaseSwap(int one, int other, int partitions) : Gathere
             last = item.Key;
             if (KeyDatabase.Of(last) == DatabaseOf(part))
             {
-                _names[part % 2].Add(KeyDatabase.NameOf(last).ToArray());
+                byte[] name = KeyDatabase.NameOf(last).ToArray();
+                _names[part % 2].Add(name);
+                _bytes += (_names[1 - (part % 2)].Contains(name) ? 2 : 1) * (Request.HeaderBytes + (2L * name.Length));
             }
         }
 
         if (_names[0].Count + _names[1].Count > MostKeys)
         {
             Fail("ERR not-applied: SWAPDB supports at most 3333 keys in both databases together"u8);
+        }
+        else if (_bytes > Limits.MaxBatchBytes)
+        {
+            Fail($"ERR {LimitErrors.ChangesTooLarge(Limits.MaxSmallBatchOperations)}");
         }
         else if ((reply.Flags & ReplyFlags.More) != ReplyFlags.None)
         {
@@ -84,22 +93,21 @@ internal sealed class DatabaseSwap(int one, int other, int partitions) : Gathere
     {
         BatchBuilder batch = new();
         byte[] last = [];
-        void Rename(ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, byte[] name) =>
-            batch.Add(new Request { Operation = Operation.Rename, Key = last = [.. from, .. name], Value = (byte[])[.. to, .. name] });
+        void Rename(byte[] from, byte[] to) => batch.Add(new Request { Operation = Operation.Rename, Key = last = from, Value = to });
         foreach (byte[] name in _names[0])
         {
             bool isInBoth = _names[1].Remove(name);
-            Rename(KeyDatabase.Prefix(one), isInBoth ? Aside : KeyDatabase.Prefix(other), name);
+            Rename(KeyDatabase.KeyOf(one, name), isInBoth ? [.. Aside, .. name] : KeyDatabase.KeyOf(other, name));
             if (isInBoth)
             {
-                Rename(KeyDatabase.Prefix(other), KeyDatabase.Prefix(one), name);
-                Rename(Aside, KeyDatabase.Prefix(other), name);
+                Rename(KeyDatabase.KeyOf(other, name), KeyDatabase.KeyOf(one, name));
+                Rename([.. Aside, .. name], KeyDatabase.KeyOf(other, name));
             }
         }
 
         foreach (byte[] name in _names[1])
         {
-            Rename(KeyDatabase.Prefix(other), KeyDatabase.Prefix(one), name);
+            Rename(KeyDatabase.KeyOf(other, name), KeyDatabase.KeyOf(one, name));
         }
 
         if (batch.Count > 0)

@@ -14,8 +14,8 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
     private const int PageKeys = 250;
     private const int PartitionsAtOnce = 2;
 
-    private readonly byte[] _start = [.. KeyDatabase.Prefix(database), .. GlobPattern.LiteralPrefix(pattern)];
-    private readonly byte[] _end = KeyRange.EndOfPrefix([.. KeyDatabase.Prefix(database), .. GlobPattern.LiteralPrefix(pattern)]);
+    private readonly byte[] _start = StartOf(pattern, database);
+    private readonly byte[] _end = KeyRange.EndOfPrefix(StartOf(pattern, database));
     private readonly GlobMatcher _matcher = new(pattern, Limits.MaxKeyBytes);
     private readonly List<HeldReply> _keys = [];
     private readonly Queue<int> _partitions = new();
@@ -83,6 +83,13 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
         {
             writer.Bulk(key);
         }
+    }
+
+    // The matcher checks the rest of a long prefix, so the bounds stay within the limit of every feature level.
+    private static byte[] StartOf(byte[] pattern, int database)
+    {
+        byte[] start = [.. KeyDatabase.Prefix(database), .. GlobPattern.LiteralPrefix(pattern)];
+        return start.Length > Limits.MaxShortKeyBytes ? start[..Limits.MaxShortKeyBytes] : start;
     }
 
     private void Keep(RespSession session, ReadOnlySpan<byte> key)

@@ -35,9 +35,10 @@ internal sealed class SlotKeys(IRouteMap routes, int slot, long max, long maxByt
         ReadOnlySpan<byte> page = reply.Payload;
         while (!Failed && _count < max && PageItem.TryRead(ref page, out PageItem item))
         {
-            if (routes.SlotOf(item.Key) == slot && session.MayRead(item.Key))
+            ReadOnlySpan<byte> name = item.Key.SequenceEqual(KeyDatabase.EmptyKey) ? [] : item.Key;
+            if (routes.SlotOf(item.Key) == slot && session.MayRead(name))
             {
-                Keep(session, item.Key);
+                Keep(session, name);
             }
         }
 

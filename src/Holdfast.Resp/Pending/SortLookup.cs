@@ -58,7 +58,7 @@ internal sealed class SortLookup(SortOptions options, int database)
         return order is null ? NoNumber : null;
     }
 
-    /// <summary>Finds the keys whose values are needed; false when they are too many, or one is too long.</summary>
+    /// <summary>Finds the keys whose values are needed; false when they are too many.</summary>
     public bool TryFindKeys()
     {
         foreach (int index in _needed)
@@ -70,20 +70,20 @@ internal sealed class SortLookup(SortOptions options, int database)
                     continue;
                 }
 
-                byte[] key = [.. KeyDatabase.Prefix(database), .. name.Key];
-                if (key.Length is 0 or > Limits.MaxKeyBytes || _reads.Count == MostValues)
+                byte[] key = KeyDatabase.KeyOf(database, name.Key);
+                if (_reads.Count == MostValues)
                 {
                     return false;
                 }
 
-                _reads.Add((key, name.Field));
+                _reads.Add((key.Length > Limits.MaxKeyBytes ? AbsentKey.For(key, routes: null) : key, name.Field));
             }
         }
 
         return true;
     }
 
-    /// <summary>Adds reads of the next values, as many as a batch takes; false when it takes none of them.</summary>
+    /// <summary>Adds reads of the next values, as many as a batch takes at every feature level; false when it takes none of them.</summary>
     public bool TryAddReads(BatchBuilder batch)
     {
         int before = _asked;
@@ -91,7 +91,7 @@ internal sealed class SortLookup(SortOptions options, int database)
         {
             (byte[] key, byte[]? field) = _reads[_asked];
             Request read = field is null ? new Request { Operation = Operation.Get, Key = key } : new CallArguments(Function.HGet, [key], [field]).ToRequest();
-            if (batch.WouldExceed(read.EncodedBytes))
+            if (batch.Count >= Limits.MaxSmallBatchOperations || batch.WouldExceed(read.EncodedBytes))
             {
                 return _asked > before;
             }

@@ -212,7 +212,7 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
         Request store = StoreIn(destination);
         if (!_lookup.Revisions.All(read => TryAddCheck(batch, read.Key, read.Value)) || batch.WouldExceed(store.EncodedBytes))
         {
-            Fail($"ERR {LimitErrors.ChangesTooLarge}");
+            Fail($"ERR {LimitErrors.ChangesTooLarge(Limits.MaxBatchOperations)}");
             return;
         }
 

@@ -27,7 +27,9 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
 
     /// <summary>The same keys, as the cluster knows them.</summary>
     public IReadOnlyList<byte[]> KeyNames { get; } =
-        caller.Database == 0 ? keys : [.. keys.Select(key => (byte[])[.. KeyDatabase.Prefix(caller.Database), .. key])];
+        caller.Database == 0 && Array.TrueForAll(keys, static key => key.Length > 0)
+            ? keys
+            : [.. keys.Select(key => KeyDatabase.KeyOf(caller.Database, key))];
 
     /// <summary>The other arguments.</summary>
     public byte[][] Arguments => arguments;

@@ -136,9 +136,9 @@ internal sealed class KeyRouter(SessionContext context, ReplyQueue replies)
     {
         for (int i = 0; i < keys.Count; i++)
         {
-            if (command[keys[i]].Length is 0 or > Limits.MaxKeyBytes)
+            if (command[keys[i]].Length > Limits.MaxKeyBytes)
             {
-                replies.Writer.Error("ERR invalid-key not-applied: a key must have 1 to 4096 bytes"u8);
+                replies.Writer.Error($"ERR invalid-key not-applied: {LimitErrors.KeyTooLong}");
                 return false;
             }
         }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
@@ -6,12 +7,27 @@ using Holdfast.Resp.Protocol;
 namespace Holdfast.Resp;
 
 /// <summary>A command whose keys have their whole names, with that of their database: what carries it out knows nothing of databases.</summary>
-internal sealed class NamedKeys
+internal sealed class NamedKeys(SessionContext context)
 {
     private const int KeptBytes = 64 * 1024;
 
     private byte[] _bytes = [];
     private ArgumentRange[] _arguments = [];
+
+    /// <summary>Whether no key of a command in database 0 is empty or too long.</summary>
+    public static bool AreStoredAsGiven(CommandSpec spec, in RespCommand given)
+    {
+        KeyArguments keys = spec.Keys.In(given);
+        for (int i = 0; i < keys.Count; i++)
+        {
+            if (given[keys[i]].Length is 0 or > Limits.MaxKeyBytes)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>The command with whole names, good until the next call.</summary>
     /// <param name="spec">Its row.</param>
@@ -21,17 +37,28 @@ internal sealed class NamedKeys
     public RespCommand Of(CommandSpec spec, in RespCommand given, int database, int otherDatabase)
     {
         KeyArguments keys = spec.Keys.In(given);
-        ReadOnlySpan<byte> first = KeyDatabase.Prefix(database);
-        ReadOnlySpan<byte> others = KeyDatabase.Prefix(otherDatabase);
-        Reserve(given, (long)keys.Count * Math.Max(first.Length, others.Length));
+        bool areKeys = spec.Keys.AreKeys;
+        Reserve(given, (long)keys.Count * KeyDatabase.EmptyKey.Length);
         int written = 0;
         for (int i = 0; i < given.Count; i++)
         {
-            ReadOnlySpan<byte> prefix = !keys.Has(i) ? default : i == keys.First ? first : others;
+            ReadOnlySpan<byte> name = given[i];
+            ReadOnlySpan<byte> prefix = default;
+            if (keys.Has(i))
+            {
+                int own = i == keys.First ? database : otherDatabase;
+                prefix = areKeys ? KeyDatabase.PrefixFor(own, name) : KeyDatabase.Prefix(own);
+                if (areKeys && prefix.Length + name.Length > Limits.MaxKeyBytes && NeverCreates(spec, isFirst: i == keys.First))
+                {
+                    prefix = default;
+                    name = AbsentKey.For(name, context.Options.Cluster ? context.Server.Routes : null);
+                }
+            }
+
             prefix.CopyTo(_bytes.AsSpan(written));
-            given[i].CopyTo(_bytes.AsSpan(written + prefix.Length));
-            _arguments[i] = new ArgumentRange(written, prefix.Length + given[i].Length);
-            written += prefix.Length + given[i].Length;
+            name.CopyTo(_bytes.AsSpan(written + prefix.Length));
+            _arguments[i] = new ArgumentRange(written, prefix.Length + name.Length);
+            written += prefix.Length + name.Length;
         }
 
         return new RespCommand(_bytes.AsSpan(0, written), _arguments.AsSpan(0, given.Count));
@@ -45,6 +72,13 @@ internal sealed class NamedKeys
             ArrayPool<byte>.Shared.Return(_bytes);
             _bytes = [];
         }
+    }
+
+    // Redis marks the keys that a command may add data to. A script must see its keys as they were given.
+    private static bool NeverCreates(CommandSpec spec, bool isFirst)
+    {
+        string[] flags = (isFirst ? spec.Keys.Access : spec.Keys.OtherAccess ?? spec.Keys.Access).Split(' ');
+        return !spec.RunsScript && !flags.Any(static flag => flag is "OW" or "insert" or "update");
     }
 
     private void Reserve(in RespCommand given, long more)

@@ -88,7 +88,7 @@ public sealed partial class RespSession
     /// <param name="isPacked">Whether it is a batch over partitions that the packer keeps in order.</param>
     internal void Send(Request request, bool mayBeStale = true, uint waitMs = 0, bool isPacked = false)
     {
-        request.TimeoutMs = Options.RequestTimeoutMs + waitMs;
+        request.TimeoutMs = Options.RequestTimeoutMs + waitMs + ExtraTimeoutMs(request);
         if (Tracking is not null)
         {
             // Tracked reads are never stale: a replica may be behind the change feed, and nothing would invalidate its old value.
@@ -121,6 +121,10 @@ public sealed partial class RespSession
 
         Send(request, isPacked: isOverPartitions && _isPacked);
     }
+
+    // Hundreds of thousands of keys or elements take seconds on a busy node, so each MiB of them gets two more.
+    private static uint ExtraTimeoutMs(in Request request) =>
+        request.Operation is Operation.Batch or Operation.Call ? (uint)(request.Value.Length >> 20) * 2_000 : 0;
 
     /// <summary>Whether a command must wait for the replies to earlier ones. MSET and EXEC needn't if they can be packed.</summary>
     private bool WaitsForEarlier(CommandSpec spec)

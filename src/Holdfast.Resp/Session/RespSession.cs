@@ -313,7 +313,9 @@ public sealed partial class RespSession : IClientSink, IDisposable
 
         int database = Database;
         int other = spec.HasTargetDatabase ? BatchCommands.DatabaseOfCopy(given) ?? database : database;
-        return database + other == 0 ? given : (_qualifiedKeys ??= new()).Of(spec, given, database, other);
+        return database + other == 0 && NamedKeys.AreStoredAsGiven(spec, given)
+            ? given
+            : (_qualifiedKeys ??= new(Context)).Of(spec, given, database, other);
     }
 
     /// <summary>Checks that the client may run a command now, or writes the error reply and returns false.</summary>

@@ -171,12 +171,12 @@ internal sealed partial class TrackingClient(
         KeyArguments keys = spec.Keys.AreKeys ? spec.Keys.In(command) : default;
         for (int i = 0; i < keys.Count; i++)
         {
-            byte[] key = [.. KeyDatabase.Prefix(run.Database), .. command[keys[i]]];
+            byte[] key = KeyDatabase.KeyOf(run.Database, command[keys[i]]);
             if (isTracked && command[keys[i]].Length <= Limits.MaxKeyBytes && access.MayRead(command[keys[i]]))
             {
                 Track(key, _scriptCommand);
             }
-            else if (((i == 0 ? spec.Keys.Needs : spec.Keys.OtherNeeds) & KeyAccess.Write) != KeyAccess.None && key.Length > 0 && Tracks(KeyDatabase.NameOf(key)))
+            else if (((i == 0 ? spec.Keys.Needs : spec.Keys.OtherNeeds) & KeyAccess.Write) != KeyAccess.None && Tracks(KeyDatabase.NameOf(key)))
             {
                 Writes.OnScriptWrite(_scriptCommand, key);
             }

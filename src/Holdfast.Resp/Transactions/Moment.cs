@@ -73,7 +73,8 @@ internal sealed class Moment
             return true;
         }
 
-        Span<char> name = stackalloc char[Limits.MaxKeyBytes];
+        const int StackChars = 256;
+        Span<char> name = key.Length <= StackChars ? stackalloc char[StackChars] : new char[key.Length];
         return !_byName.TryGetValue(name[..Encoding.Latin1.GetChars(key, name)], out (bool Was, bool Is) touched) || touched.Is;
     }
 

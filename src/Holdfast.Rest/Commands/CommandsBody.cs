@@ -43,9 +43,9 @@ internal sealed class CommandsConverter : JsonConverter<CommandsBody>
                 throw new BodyException(Expected);
             }
 
-            if (++count > Limits.MaxBatchOperations)
+            if (++count > Limits.MaxJsonItems)
             {
-                throw new BodyException($"There are more than {Limits.MaxBatchOperations} commands.");
+                throw new BodyException($"There are more than {Limits.MaxJsonItems} commands.");
             }
 
             reader.Read();

@@ -3,7 +3,7 @@ using Holdfast.Api;
 
 namespace Holdfast.Rest.Json;
 
-/// <summary>A list of a body, with as many items as a batch may have: a body of countless small items is refused before they fill the memory.</summary>
+/// <summary>A list of a body, with a limit on its items: a body of countless small items is refused before they fill the memory.</summary>
 public sealed class BoundedCollection<T> : Collection<T>
 {
     /// <summary>An empty list, for the deserializer.</summary>
@@ -20,9 +20,9 @@ public sealed class BoundedCollection<T> : Collection<T>
     /// <inheritdoc/>
     protected override void InsertItem(int index, T item)
     {
-        if (index == Limits.MaxBatchOperations)
+        if (index == Limits.MaxJsonItems)
         {
-            throw new BodyException($"There are more than {Limits.MaxBatchOperations} items.");
+            throw new BodyException($"There are more than {Limits.MaxJsonItems} items.");
         }
 
         if (item is null)

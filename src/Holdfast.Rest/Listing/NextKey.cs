@@ -7,8 +7,8 @@ using Holdfast.Api;
 namespace Holdfast.Rest.Listing;
 
 /// <summary>
-/// The key that a page ends with, as text that the next call gives back in <c>after</c>. A key that is text stands for itself. Any text as long as a key
-/// may be one, so a key that is no text is given as one that is longer: in base64url, filled up with dots.
+/// The key that a page ends with, as text that the next call gives back in <c>after</c>. Text of up to 4 KiB stands for itself.
+/// Any other key is given as longer text: in base64url, filled up with dots.
 /// </summary>
 internal static class NextKey
 {
@@ -21,22 +21,22 @@ internal static class NextKey
         {
             json.WriteBase64String("next"u8, key);
         }
-        else if (Utf8.IsValid(key))
+        else if (key.Length <= Limits.MaxShortKeyBytes && Utf8.IsValid(key))
         {
             json.WriteString("next"u8, key);
         }
         else
         {
             string text = Base64Url.EncodeToString(key);
-            json.WriteString("next"u8, text.PadRight(Math.Max(Limits.MaxKeyBytes, text.Length) + 1, (char)Filler));
+            json.WriteString("next"u8, text.PadRight(Math.Max(Limits.MaxShortKeyBytes, text.Length) + 1, (char)Filler));
         }
     }
 
-    /// <summary>Reads what is longer than a key back as the key that it stands for; false when it stands for none.</summary>
+    /// <summary>Reads such longer text back as the key that it stands for; false when it stands for none.</summary>
     public static bool TryRead(ReadOnlySpan<byte> text, out byte[] key)
     {
         key = [];
-        if (text.Length <= Limits.MaxKeyBytes || text[^1] != Filler)
+        if (text.Length <= Limits.MaxShortKeyBytes || text[^1] != Filler)
         {
             return false;
         }

@@ -49,7 +49,9 @@ internal static class HttpHost
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxRequestLineSize = 32 * 1024;
+
+            // Room for two of the longest keys, percent-encoded.
+            kestrel.Limits.MaxRequestLineSize = 256 * 1024;
             kestrel.Limits.MaxRequestBodySize = null;
         });
         connections.Configure(builder.WebHost);

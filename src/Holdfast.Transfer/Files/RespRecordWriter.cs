@@ -24,7 +24,7 @@ internal sealed class RespRecordWriter(TimeProvider clock) : IRecordWriter
     public void Write(IBufferWriter<byte> output, ListItem item)
     {
         int database = KeyDatabase.Of(item.Key);
-        ReadOnlyMemory<byte> key = item.Key.AsMemory(KeyDatabase.Prefix(database).Length);
+        ReadOnlyMemory<byte> key = item.Key.AsMemory(^KeyDatabase.NameOf(item.Key).Length);
         if (database != _database)
         {
             _writer.Add("SELECT", database);

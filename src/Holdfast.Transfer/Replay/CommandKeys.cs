@@ -25,13 +25,12 @@ internal readonly record struct SourceKey(int Database, string Name)
     /// <summary>Why a cluster can't have this key; null if it can.</summary>
     public string? Problem =>
         Database is < 0 or >= KeyDatabase.Count ? $"Holdfast has only {KeyDatabase.Count} databases"
-        : Name.Length == 0 ? "the key is empty"
         : Name.Length + KeyDatabase.Prefix(Database).Length > Limits.MaxKeyBytes ? $"keys can have at most {Limits.MaxKeyBytes} bytes"
         : Database == 0 && IsReserved ? "Holdfast reserves this key name"
         : null;
 
     private bool IsReserved =>
-        Name == MigrationRecord || (Name.StartsWith(OtherDatabases, StringComparison.Ordinal) && KeyDatabase.Of(Bytes) != 0);
+        Name == MigrationRecord || (Name.StartsWith(OtherDatabases, StringComparison.Ordinal) && KeyDatabase.NameOf(Bytes).Length < Name.Length);
 }
 
 /// <summary>How a write command uses keys.</summary>

@@ -8,7 +8,7 @@ namespace Holdfast.Transfer.Replay;
 internal sealed class TransactionPlanner(IReplayTarget target)
 {
     /// <summary>No command counts for more operations than it has words.</summary>
-    private const int MaxWords = Limits.MaxBatchOperations - 1_000;
+    private const int MaxWords = Limits.MaxSmallBatchOperations - 1_000;
 
     private const long MaxBytes = 12 << 20;
 

@@ -7,6 +7,7 @@ namespace Holdfast.Access.Tests.Requests;
 public sealed class RoleTests : IAccessClock, IAccessLog
 {
     private const string Rights = """
+        absent: reader writer admin
         append: writer admin
         await-absence: reader writer admin
         await: reader writer admin
@@ -99,6 +100,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         measure: reader writer admin
         memory usage: reader writer admin
         move: admin
+        mset: writer admin
         msetnx: writer admin
         object encoding: reader writer admin
         pfadd: writer admin

@@ -9,7 +9,7 @@ namespace Holdfast.EndToEnd.Input;
 [Trait("Tier", "Extended")]
 public sealed class BadInputTests(SteadyCluster steady)
 {
-    private const int MaxKeyBytes = 4096;
+    private const int MaxKeyBytes = 40_960;
     private const int MaxValueBytes = 16 * 1024 * 1024;
     private const int Connections = 100;
 

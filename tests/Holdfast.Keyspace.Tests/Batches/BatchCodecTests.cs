@@ -107,6 +107,23 @@ public class BatchCodecTests
         Assert.True(CommandCodec.TryDecode(Encoded(builder.ToCommand()), out _, out _));
     }
 
+    [Theory]
+    [InlineData(65_535, "FFFF")]
+    [InlineData(65_536, "000000000100")]
+    public void A_count_above_16_bits_follows_a_zero(int count, string encodedCount)
+    {
+        var builder = new StoredBatch(BatchMode.Atomic);
+        for (int i = 0; i < count; i++)
+        {
+            builder.Add(Make(CommandKind.Get));
+        }
+
+        byte[] encoded = Encoded(builder.ToCommand());
+        Assert.EndsWith(encodedCount, Convert.ToHexString(encoded[..^(builder.Bytes + sizeof(uint))]), StringComparison.Ordinal);
+        Assert.True(CommandCodec.TryDecode(encoded, out Command decoded, out _));
+        Assert.Equal((uint)count, decoded.Limit);
+    }
+
     private static Command Make(CommandKind kind) => kind switch
     {
         CommandKind.Put => Command.Put(Slot, "key"u8, "v"u8),

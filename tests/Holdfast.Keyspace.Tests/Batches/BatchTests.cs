@@ -197,7 +197,7 @@ public sealed class BatchTests : IDisposable
 
         batch.Add(Command.Check(Slot, "absent"u8, Condition.Present));
         Apply(batch, out int failedAt);
-        Assert.Equal(9999, failedAt);
+        Assert.Equal(StoredBatch.MaxOperations - 1, failedAt);
         Assert.Equal((0L, 0L, 0L, 0UL), (_keyspace.Count, _keyspace.MemoryBytes, _keyspace.LogicalBytes, _keyspace.NextDeadlineMs));
     }
 

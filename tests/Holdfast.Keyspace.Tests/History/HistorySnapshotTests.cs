@@ -53,6 +53,29 @@ public sealed class HistorySnapshotTests : IDisposable
         Assert.InRange(restored.MemoryBytes, 5000, keyspace.MemoryBytes + 1000);
     }
 
+    [Theory]
+    [InlineData(4096)]
+    [InlineData(4097)]
+    [InlineData(KeyspaceOptions.MaxKeyBytesLimit)]
+    public void The_changes_of_a_long_key_survive_a_snapshot(int length)
+    {
+        byte[] key = [.. Enumerable.Range(0, length).Select(i => (byte)i)];
+        var slot = new Slot(Slot.Count - 1);
+        using var keyspace = new KeyspaceState(_arena, Collect.Options);
+        keyspace.Put(slot, key, "first"u8);
+        ApplyResult result = default;
+        keyspace.Apply(Command.Delete(slot, key), ref result);
+        keyspace.Put(slot, key, "second"u8);
+
+        byte[] snapshot = keyspace.SnapshotAll();
+        using KeyspaceState restored = Collect.Load(_arena, snapshot);
+
+        Assert.Equal(3, restored.ChangesAfter(0).Count);
+        Assert.Equal(keyspace.ChangesAfter(0), restored.ChangesAfter(0));
+        Assert.Equal(snapshot, restored.SnapshotAll());
+        Assert.True(restored.TryGet(slot, key, out ValueView value) && value.Value.SequenceEqual("second"u8));
+    }
+
     [Fact]
     public void A_snapshot_without_history_begins_one_at_its_revision()
     {

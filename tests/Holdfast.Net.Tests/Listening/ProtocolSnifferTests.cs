@@ -57,6 +57,14 @@ public sealed class ProtocolSnifferTests
     }
 
     [Fact]
+    public void A_request_line_with_a_long_key_is_http_at_the_limit()
+    {
+        byte[] line = [.. "GET /v1/kv/"u8, .. Enumerable.Repeat((byte)'k', ProtocolSniffer.MaxBytes)];
+        Assert.Null(ProtocolSniffer.Sniff(line.AsSpan(0, ProtocolSniffer.MaxBytes - 1)));
+        Assert.Equal(Protocol.Http1, ProtocolSniffer.Sniff(line));
+    }
+
+    [Fact]
     public void A_decision_is_never_changed_by_more_bytes()
     {
         string[] pieces = ["GET", "PRI", " ", "*", "/", "HTTP/", "1.", "1", "2.0", "\r", "\n", "HFP1", "P", "C", "é", "\0", "\x16"];

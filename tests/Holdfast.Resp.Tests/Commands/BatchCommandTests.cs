@@ -22,10 +22,9 @@ public sealed class BatchCommandTests
     [Fact]
     public void More_than_one_change_can_hold_is_refused()
     {
-        const string Refusal = "-ERR too large to apply atomically: the limit is 10000 operations and 24 MiB\r\n";
-        string[] pairs = [.. Enumerable.Range(0, 20_000).Select(i => $"{i}")];
-        Assert.Equal("+OK\r\n", _client.Call(["MSET", .. pairs]));
-        Assert.Equal(Refusal, _client.Call(["MSET", .. pairs, "one", "more"]));
+        const string Refusal = "-ERR too large to apply atomically: the limit is 250000 operations and 24 MiB\r\n";
+        string[] pairs = [.. Enumerable.Repeat(new string('x', 1000), 26_000)];
+        Assert.Equal(Refusal, _client.Call(["MSET", .. pairs]));
         Assert.Equal(Refusal, _client.Call(["MSETNX", .. pairs]));
         string value = new('v', 15_000_000);
         Assert.Equal(Refusal, _client.Call("MSET", "a", value, "b", value));

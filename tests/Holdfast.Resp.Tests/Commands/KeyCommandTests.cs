@@ -158,19 +158,6 @@ public sealed class KeyCommandTests : IDisposable
     public void A_malformed_scan_is_refused(string expected, params string[] arguments) =>
         Assert.Equal(expected, _client.Call(["SCAN", .. arguments]));
 
-    [Theory]
-    [InlineData("GET")]
-    [InlineData("DEL", "a")]
-    [InlineData("MGET", "a")]
-    public void A_key_that_is_empty_or_too_long_is_refused_before_anything_is_done(params string[] start)
-    {
-        const string Refusal = "-ERR invalid-key not-applied: a key must have 1 to 4096 bytes\r\n";
-        Assert.Equal(Refusal, _client.Call([.. start, ""]));
-        Assert.Equal(Refusal, _client.Call([.. start, new string('k', 4097)]));
-        Assert.Empty(_node.Gate.Log);
-        Assert.DoesNotContain("-ERR", _client.Call([.. start, new string('k', 4096)]));
-    }
-
     private static string[] Elements(string reply) => [.. reply.Split("\r\n").Where((line, i) => i > 0 && line.Length > 0 && line[0] is not ('$' or '*'))];
 
     private void Fill(params string[] keys)

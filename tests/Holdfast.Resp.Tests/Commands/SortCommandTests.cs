@@ -98,12 +98,10 @@ public sealed class SortCommandTests
     }
 
     [Fact]
-    public void More_keys_than_a_change_can_have_are_refused()
+    public void More_keys_than_sort_can_look_up_are_refused()
     {
         _client.Call(["RPUSH", "many", .. Enumerable.Range(0, 10_000).Select(i => $"{i}")]);
-        Assert.Equal(
-            "-ERR too many changes for one transaction: the limit is 10000 operations and 24 MiB\r\n",
-            _client.Call("SORT", "many", "BY", "w_*", "STORE", "d"));
+        Assert.Equal(":10000\r\n", _client.Call("SORT", "many", "BY", "w_*", "STORE", "d"));
         Assert.StartsWith("*5\r\n", _client.Call("SORT", "many", "LIMIT", "0", "5", "GET", "w_*"), StringComparison.Ordinal);
         Assert.StartsWith("-ERR SORT can look up at most 100000 values", _client.Send($"SORT many{string.Concat(Enumerable.Repeat(" GET w_*", 11))}\r\n"), StringComparison.Ordinal);
     }

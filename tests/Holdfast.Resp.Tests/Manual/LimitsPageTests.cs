@@ -24,7 +24,7 @@ public sealed class LimitsPageTests
         { "Size of a transaction", Mebibytes(Limits.MaxBatchBytes) },
         { "Size of a command", Mebibytes(Defaults.MaxCommandBytes) },
         { "Arguments of a command", Count(RespParser.MaxArguments) },
-        { "Arguments of a command on a collection", Count(CallBody.MaxArguments) },
+        { "Items in a JSON request body", Count(Limits.MaxJsonItems) },
         { "Size of a reply", Mebibytes(Limits.MaxReplyBytes) },
         { "Size of a reply to `MGET` or `KEYS`", Mebibytes(Defaults.MaxGatheredBytes) },
         { "Keys returned by `KEYS`", Count(Defaults.MaxKeysReply) },

@@ -104,7 +104,7 @@ public sealed class AllKeysTests : IDisposable
     [Fact]
     public void A_transaction_that_is_too_large_with_them_does_nothing()
     {
-        string renames = string.Concat(Enumerable.Repeat("RENAME a b\r\n", 4_000));
+        string renames = string.Concat(Enumerable.Repeat("RENAME a b\r\n", 84_000));
         Assert.EndsWith("+QUEUED\r\n-" + Transaction.TooLarge + "\r\n", _client.Send($"MULTI\r\n{renames}DBSIZE\r\nEXEC\r\n"));
         Assert.Empty(_node.Gate.Log);
     }

@@ -85,14 +85,12 @@ public sealed class TransactionTests : IDisposable
         Assert.Empty(_node.Gate.Log);
     }
 
-    [Theory]
-    [InlineData("")]
-    [InlineData("a-key-that-is-too-long")]
-    public void A_key_that_cannot_be_one_is_refused_when_queued(string kind)
+    [Fact]
+    public void A_write_to_a_key_that_is_too_long_is_refused_when_queued()
     {
-        string key = kind.Length == 0 ? "" : new string('k', Limits.MaxKeyBytes + 1);
+        string key = new('k', Limits.MaxKeyBytes + 1);
         _client.Call("MULTI");
-        Assert.Equal("-ERR invalid-key not-applied: a key must have 1 to 4096 bytes\r\n", _client.Call("GET", key));
+        Assert.Equal("-ERR invalid-key not-applied: a key must have at most 40960 bytes\r\n", _client.Call("INCR", key));
         Assert.Equal(Aborted, _client.Call("EXEC"));
     }
 
@@ -108,7 +106,7 @@ public sealed class TransactionTests : IDisposable
     [Fact]
     public void A_transaction_that_grows_too_large_is_refused_where_it_does()
     {
-        const string Refusal = "-ERR too large to apply atomically: the limit is 10000 operations and 24 MiB\r\n";
+        const string Refusal = "-ERR too large to apply atomically: the limit is 250000 operations and 24 MiB\r\n";
         string value = new('v', 10_000_000);
         _client.Call("MULTI");
         Assert.Equal("+QUEUED\r\n", _client.Call("SET", "a", value));
@@ -118,14 +116,14 @@ public sealed class TransactionTests : IDisposable
         Assert.Equal(Aborted, _client.Call("EXEC"));
 
         _client.Call("MULTI");
-        Assert.Equal("+QUEUED\r\n", _client.Call(["MGET", .. Enumerable.Repeat("k", 9_999)]));
+        Assert.Equal("+QUEUED\r\n", _client.Call(["MGET", .. Enumerable.Repeat("k", 249_999)]));
         Assert.Equal("+QUEUED\r\n", _client.Call("GET", "k"));
         Assert.Equal(Refusal, _client.Call("DEL", "k"));
         Assert.Equal("+OK\r\n", _client.Call("DISCARD"));
 
         Assert.Equal(
-            "+OK\r\n" + string.Concat(Enumerable.Repeat("+QUEUED\r\n", 10_000)) + Refusal + Aborted,
-            _client.Send("MULTI\r\n" + string.Concat(Enumerable.Repeat("PING\r\n", 10_001)) + "EXEC\r\n"));
+            "+OK\r\n" + string.Concat(Enumerable.Repeat("+QUEUED\r\n", 250_000)) + Refusal + Aborted,
+            _client.Send("MULTI\r\n" + string.Concat(Enumerable.Repeat("PING\r\n", 250_001)) + "EXEC\r\n"));
         Assert.Empty(_node.Gate.Log);
     }
 

@@ -120,12 +120,10 @@ public sealed class WatchTests : IDisposable
         Assert.Equal("$1\r\n1\r\n", _client.Call("GET", "k"));
     }
 
-    [Theory]
-    [InlineData("WATCH")]
-    [InlineData("WATCH k \"\"")]
-    public void A_watch_that_is_refused_fails_the_transaction_after_it(string watch)
+    [Fact]
+    public void A_watch_that_is_refused_fails_the_transaction_after_it()
     {
-        Assert.StartsWith("-ERR ", _client.Send(watch + "\r\n"));
+        Assert.StartsWith("-ERR ", _client.Call("WATCH"));
         Assert.Equal("+OK\r\n+QUEUED\r\n" + WatchFailed, _client.Send("MULTI\r\nSET k 2\r\nEXEC\r\n"));
     }
 
@@ -161,10 +159,11 @@ public sealed class WatchTests : IDisposable
     [Fact]
     public void More_keys_than_a_transaction_can_check_are_not_watched()
     {
-        string[] keys = [.. Enumerable.Range(0, 6_000).Select(i => $"w{i}")];
+        string[] keys = [.. Enumerable.Range(0, 1_000).Select(i => $"w{i}")];
         Assert.Equal("+OK\r\n", _client.Call(["WATCH", .. keys]));
-        Assert.Equal("-ERR too large to apply atomically: the limit is 10000 operations and 24 MiB\r\n", _client.Call(["WATCH", .. keys]));
-        string[] queued = [.. keys.Take(4_001)];
+        string[] queued = [.. Enumerable.Repeat("k", 249_001)];
+        Assert.Equal(
+            "-ERR too large to apply atomically: the limit is 250000 operations and 24 MiB\r\n", _client.Call(["WATCH", .. queued]));
         Assert.Equal("+OK\r\n", _client.Call("MULTI"));
         Assert.StartsWith("-ERR too large", _client.Call(["EXISTS", .. queued]));
     }

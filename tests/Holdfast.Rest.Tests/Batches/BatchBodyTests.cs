@@ -117,7 +117,7 @@ public sealed class BatchBodyTests : HostedTest
     public async Task Keys_have_the_lengths_that_keys_have()
     {
         Answer empty = await SendAsync("""{"op":"get","key":""}""");
-        Answer tooLong = await SendAsync($$"""{"op":"get","key":"{{new string('k', 4097)}}"}""");
+        Answer tooLong = await SendAsync($$"""{"op":"get","key":"{{new string('k', Limits.MaxKeyBytes + 1)}}"}""");
 
         Assert.Equal((400, 400), (empty.Status, tooLong.Status));
         Assert.Contains("\"code\":\"invalid-key\"", empty.Text);
@@ -137,8 +137,8 @@ public sealed class BatchBodyTests : HostedTest
     [Fact]
     public async Task A_batch_has_ten_thousand_operations_and_no_more()
     {
-        Answer most = await Host.SendAsync("POST", "/v1/batch", Batch(Limits.MaxBatchOperations));
-        Answer more = await Host.SendAsync("POST", "/v1/batch", Batch(Limits.MaxBatchOperations + 1));
+        Answer most = await Host.SendAsync("POST", "/v1/batch", Batch(Limits.MaxJsonItems));
+        Answer more = await Host.SendAsync("POST", "/v1/batch", Batch(Limits.MaxJsonItems + 1));
 
         Assert.Equal((200, 400), (most.Status, more.Status));
         Assert.Contains("There are more than 10000 items.", more.Text);

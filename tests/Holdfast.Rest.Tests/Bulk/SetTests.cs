@@ -155,7 +155,7 @@ public sealed class SetTests : HostedTest
 
     [Fact]
     public async Task More_than_ten_thousand_pairs_are_400() =>
-        Assert.Equal(400, (await SendAsync(Enumerable.Range(0, Limits.MaxBatchOperations + 1).Select(i => $"key{i}"))).Status);
+        Assert.Equal(400, (await SendAsync(Enumerable.Range(0, Limits.MaxJsonItems + 1).Select(i => $"key{i}"))).Status);
 
     [Fact]
     public async Task A_set_takes_no_condition() =>

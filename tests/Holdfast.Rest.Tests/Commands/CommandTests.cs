@@ -62,7 +62,6 @@ public sealed class CommandTests : HostedTest
     [InlineData("""["GET"]""", 400, "invalid-argument", "ERR wrong number of arguments for 'get' command")]
     [InlineData("""["INCR","text"]""", 409, "not-an-integer", "ERR value is not an integer or out of range")]
     [InlineData("""["LPUSH","text","1"]""", 409, "wrong-type", "WRONGTYPE Operation against a key holding the wrong kind of value")]
-    [InlineData("""["GET",""]""", 400, "invalid-key", "ERR invalid-key not-applied: a key must have 1 to 4096 bytes")]
     [InlineData("""["SUBSCRIBE","a"]""", 400, "invalid-argument", null)]
     [InlineData("""["WATCH","a"]""", 400, "invalid-argument", "ERR 'watch' requires a Redis protocol connection")]
     [InlineData("""["GET",null]""", 400, "bad-request", null)]
@@ -145,8 +144,8 @@ public sealed class CommandTests : HostedTest
     public async Task There_are_as_many_commands_as_a_batch_has_operations()
     {
         string Commands(int count) => $"[{string.Join(',', Enumerable.Repeat("""["PING"]""", count))}]";
-        Assert.Equal(200, (await PostAsync(Pipeline, Commands(Limits.MaxBatchOperations))).Status);
-        Assert.Equal(400, (await PostAsync(Pipeline, Commands(Limits.MaxBatchOperations + 1))).Status);
+        Assert.Equal(200, (await PostAsync(Pipeline, Commands(Limits.MaxJsonItems))).Status);
+        Assert.Equal(400, (await PostAsync(Pipeline, Commands(Limits.MaxJsonItems + 1))).Status);
     }
 
     private Task<Answer> PostAsync(string target, string body, params string[] headers) => Host.SendAsync("POST", target, Bytes(body), headers);

@@ -73,7 +73,7 @@ public sealed class RestHost : IAsyncDisposable
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.Listen(IPAddress.Loopback, 0);
-            kestrel.Limits.MaxRequestLineSize = 32 * 1024;
+            kestrel.Limits.MaxRequestLineSize = 256 * 1024;
         });
         builder.Services.AddSingleton<IRequestGate>(gate);
         builder.Services.AddSingleton(users.Access);

@@ -151,13 +151,13 @@ public sealed class ListingTests : HostedTest
     }
 
     [Fact]
-    public async Task A_next_that_stands_for_bytes_is_longer_than_any_key_and_needs_no_escapes()
+    public async Task A_next_that_stands_for_bytes_is_longer_than_any_that_is_text_and_needs_no_escapes()
     {
         Gate.Seed([0xFE], []);
         Gate.Seed([0xFF], []);
         string next = JsonDocument.Parse((await Host.SendAsync("GET", "/v1/kv?limit=1")).Text).RootElement.GetProperty("next").GetString()!;
 
-        Assert.Equal("_g".PadRight(Limits.MaxKeyBytes + 1, '.'), next);
+        Assert.Equal("_g".PadRight(Limits.MaxShortKeyBytes + 1, '.'), next);
         Assert.EndsWith("\"next\":null}", (await Host.SendAsync("GET", "/v1/kv?limit=1&after=%FE")).Text);
     }
 

@@ -15,10 +15,13 @@ export interface Named {
   readonly name: string;
 }
 
+/** The name under which the empty key of database 0 is stored and listed. */
+const storedEmptyKey = '\xffdb0:{06S}';
+
 /** Null for a key that is no text: commands over HTTP can't say it. */
 export function named(key: Key): Named | null {
   const [, database = '0', rest = key] = /^\xffdb(\d+):([^]*)$/.exec(key) ?? [];
-  const name = textOf(rest as Key);
+  const name = key === storedEmptyKey ? '' : textOf(rest as Key);
   return name === null ? null : { key, database, name };
 }
 

@@ -41,7 +41,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
     {
         if (request.Operation != Operation.Batch)
         {
-            return request.Operation == Operation.Call && CommandLookahead.IsUnbounded(CallBody.FunctionOf(request.Value));
+            return request.Operation == Operation.Call && CommandLookahead.MayBeLong(request.Value);
         }
 
         ReadOnlySpan<byte> rest = request.Value;

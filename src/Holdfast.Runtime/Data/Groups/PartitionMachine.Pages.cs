@@ -8,8 +8,8 @@ namespace Holdfast.Runtime.Data.Groups;
 /// <content>Reads of all keys, as they are now or were at an earlier moment.</content>
 internal sealed partial class PartitionMachine
 {
-    /// <summary>So many of the longest keys are a page.</summary>
-    private const int ScannedAtATime = Limits.PageBytes / Limits.MaxKeyBytes;
+    /// <summary>So many keys of 4 KiB are a page. Longer keys may fill ten pages.</summary>
+    private const int ScannedAtATime = Limits.PageBytes / Limits.MaxShortKeyBytes;
 
     /// <summary>A page of an earlier moment may have nothing but newer keys to look at: then it says where to go on.</summary>
     private const int MaxPassedOver = 10_000;

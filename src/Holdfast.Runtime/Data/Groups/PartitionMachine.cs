@@ -346,7 +346,7 @@ internal sealed partial class PartitionMachine(
         FaultCode.WrongType => "the key holds a value of the wrong type for this operation"u8,
         FaultCode.Overflow => "increment or decrement would overflow"u8,
         FaultCode.ValueTooLarge => LimitErrors.StringWouldGrow,
-        FaultCode.InvalidKey => "a key must have 1 to 4096 bytes"u8,
+        FaultCode.InvalidKey => "a key must have 1 to 40960 bytes"u8,
         FaultCode.NotFound => "there is no such key"u8,
         FaultCode.SessionExpired => "the client session has expired, or has already completed a later write"u8,
         FaultCode.InvalidArgument => "the command's arguments are invalid"u8,

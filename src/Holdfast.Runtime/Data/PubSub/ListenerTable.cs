@@ -72,7 +72,7 @@ internal sealed class ListenerTable(MessageCounts counts)
                 continue;
             }
 
-            var matcher = new GlobMatcher(name, Limits.MaxKeyBytes);
+            var matcher = new GlobMatcher(name, Limits.MaxChannelBytes);
             foreach ((byte[] match, HashSet<EngineSession> sessions) in known.All)
             {
                 if (matcher.Matches(match) && !match.AsSpan().SequenceEqual(ScriptChannel.Name))

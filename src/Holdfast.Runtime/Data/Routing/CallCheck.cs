@@ -10,7 +10,7 @@ internal static class CallCheck
     {
         if (request.Value.Length > Limits.MaxBatchBytes)
         {
-            return RequestCheck.Fault(FaultCode.ValueTooLarge, "the arguments of a command must total at most 24 MiB");
+            return RequestCheck.Fault(FaultCode.ValueTooLarge, LimitErrors.ArgumentsTooLong);
         }
 
         if (!CallBody.TryRead(request.Value, out CallBody body) || !body.Arguments.Next().SequenceEqual(request.Key))
@@ -30,7 +30,7 @@ internal static class CallCheck
         {
             if (arguments.Next().Length is 0 or > Limits.MaxKeyBytes)
             {
-                return RequestCheck.Fault(FaultCode.InvalidKey, "a key must have 1 to 4096 bytes");
+                return RequestCheck.Fault(FaultCode.InvalidKey, $"a key must have 1 to {Limits.MaxKeyBytes} bytes");
             }
         }
 

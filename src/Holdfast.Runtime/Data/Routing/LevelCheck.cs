@@ -35,6 +35,11 @@ internal static class LevelCheck
     /// <summary>The feature level that a write needs.</summary>
     public static uint Needed(in Request request)
     {
+        if (LargeRequest.Is(request))
+        {
+            return FeatureLevels.LargeRequests;
+        }
+
         if (request.Operation is Operation.Prepare or Operation.Decide && BatchCheck.HasEffects(StepRequest.BatchOf(request)))
         {
             return FeatureLevels.LeaderScripts;

@@ -131,7 +131,7 @@ internal static class RequestCheck
         // Libraries have bounds of their own; what else names no key is as short as one.
         bool valueIsKey = hasTwoKeys || (!row.HasKey && request.Operation != Operation.SetLibraries);
         return request.Key.Length > Limits.MaxKeyBytes || (valueIsKey && request.Value.Length > Limits.MaxKeyBytes)
-            ? Fault(FaultCode.KeyTooLarge, "a key must have at most 4096 bytes")
+            ? Fault(FaultCode.KeyTooLarge, LimitErrors.KeyTooLong)
             : null;
     }
 }

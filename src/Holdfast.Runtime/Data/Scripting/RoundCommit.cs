@@ -34,8 +34,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     public long Bytes { get; private set; }
 
     /// <summary>The error for a script that exceeds the limits of a commit on its own.</summary>
-    public string TooLarge =>
-        _mayNest ? "the script's keys and changes exceed the limit of 24 MiB for one commit" : LimitErrors.ChangesTooLarge;
+    public string TooLarge => _mayNest
+        ? "the script's keys and changes exceed the limit of 24 MiB for one commit"
+        : LimitErrors.ChangesTooLarge(Limits.MaxSmallBatchOperations);
 
     /// <summary>Whether a key is changed, or a receipt kept.</summary>
     public bool HasEffects { get; private set; }
@@ -44,7 +45,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     public bool IsEmpty => _acceptedRanges == 0 && _used.Count == 0;
 
     /// <summary>Whether the batch needs <see cref="FeatureLevels.LeaderScripts"/>.</summary>
-    public bool IsNested => _mayNest && (HasEffects || _acceptedRanges > 0 || _operations > Limits.MaxBatchOperations);
+    public bool IsNested => _mayNest && (HasEffects || _acceptedRanges > 0 || _operations > Limits.MaxSmallBatchOperations);
 
     /// <summary>Whether the batch fails if a key that one script wrote expires before the next script's change is applied.</summary>
     public bool DependsOnDeadlines { get; private set; }
@@ -141,7 +142,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         };
     }
 
-    private bool Fits() => Bytes + workspace.Listings.Bytes <= MaxBytes && (_mayNest || _operations <= Limits.MaxBatchOperations);
+    private bool Fits() => Bytes + workspace.Listings.Bytes <= MaxBytes && (_mayNest || _operations <= Limits.MaxSmallBatchOperations);
 
     private bool TryAddChange(ScriptKey key, ref CollectionLogs? logs, ref bool hasWritten)
     {

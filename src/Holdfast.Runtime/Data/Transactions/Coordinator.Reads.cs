@@ -112,9 +112,10 @@ internal sealed partial class Coordinator
     private void PrepareComputed(Transaction transaction, Computation computed)
     {
         Request batch = transaction.Request.Decode();
-        if (computed.Changes is not { } changes)
+        int maxOperations = Limits.MaxBatchOperationsAt(transaction.Home.Machine.State.FeatureLevel);
+        if (computed.Changes is not { } changes || changes.Count > maxOperations)
         {
-            AbandonCopies(transaction, LimitErrors.ChangesTooLarge);
+            AbandonCopies(transaction, LimitErrors.ChangesTooLarge(maxOperations));
             return;
         }
 

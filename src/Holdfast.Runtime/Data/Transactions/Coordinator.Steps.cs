@@ -61,9 +61,10 @@ internal sealed partial class Coordinator
 
     private void PrepareRound(Transaction transaction)
     {
-        if (transaction.Plan!.NextRound(transaction.Home.Group.Partition) is not { Fits: true } steps)
+        int maxOperations = Limits.MaxBatchOperationsAt(transaction.Home.Machine.State.FeatureLevel);
+        if (transaction.Plan!.NextRound(transaction.Home.Group.Partition) is not { } steps || !steps.Fits(maxOperations))
         {
-            AbandonPlan(transaction, LimitErrors.ChangesTooLarge);
+            AbandonPlan(transaction, LimitErrors.ChangesTooLarge(maxOperations));
             return;
         }
 

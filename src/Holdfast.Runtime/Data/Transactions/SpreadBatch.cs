@@ -33,8 +33,8 @@ internal sealed class SpreadBatch
     public bool Cuts => _cuts.Count > 0;
 
     /// <summary>Whether each partition's operations are within the limits of a batch.</summary>
-    public bool Fits =>
-        _parts.TrueForAll(part => part.Indexes.Count <= Limits.MaxBatchOperations && part.Operations.Length <= Limits.MaxBatchBytes);
+    public bool Fits(int maxOperations) =>
+        _parts.TrueForAll(part => part.Indexes.Count <= maxOperations && part.Operations.Length <= Limits.MaxBatchBytes);
 
     /// <summary>Takes a batch apart that was checked before; null when one operation has keys in several partitions.</summary>
     public static SpreadBatch? TrySplit(in Request batch, PartitionId home, SlotRanges ranges, PartitionBy partitionBy)

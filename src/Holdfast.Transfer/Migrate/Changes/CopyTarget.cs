@@ -143,7 +143,7 @@ internal sealed class CopyTarget : IAsyncDisposable
         (await _link.CallAsync(["SELECT", 0], cancellationToken)).OrThrow();
         _database = 0;
         return selected.IsError ? null
-            : (page.OrThrow().Items[0].Text!, [.. page.Items[1].Items.Select(key => (byte[])[.. KeyDatabase.Prefix(database), .. key.Bytes!])]);
+            : (page.OrThrow().Items[0].Text!, [.. page.Items[1].Items.Select(key => KeyDatabase.KeyOf(database, key.Bytes))]);
     }
 
     /// <summary>Those of some keys that hold what a cluster can hold, too.</summary>

@@ -7,8 +7,8 @@ internal sealed class RoundDraft
 {
     private const int MaxMembers = 256;
 
-    /// <summary>An operation has at least a request's header, so this also keeps a step below the 10,000 operations of a batch.</summary>
-    private const int MaxBytes = Limits.MaxBatchOperations * Request.HeaderBytes;
+    /// <summary>An operation has at least a request's header, so this also keeps a step below the 10,000 operations of a round.</summary>
+    private const int MaxBytes = Limits.MaxSmallBatchOperations * Request.HeaderBytes;
 
     private int _bytes;
 

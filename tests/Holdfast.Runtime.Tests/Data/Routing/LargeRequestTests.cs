@@ -1,0 +1,65 @@
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Tests.Fakes;
+
+namespace Holdfast.Runtime.Tests.Data.Routing;
+
+public sealed class LargeRequestTests
+{
+    [Theory]
+    [InlineData("long key")]
+    [InlineData("logged read")]
+    [InlineData("empty key")]
+    [InlineData("batch")]
+    [InlineData("transaction")]
+    [InlineData("arguments")]
+    [InlineData("keys")]
+    public void A_write_that_older_nodes_cannot_read_needs_the_feature_level(string kind)
+    {
+        BatchReply refused = Send(kind, FeatureLevels.LargeRequests - 1);
+
+        Assert.Equal((FaultCode.Unsupported, Outcome.NotApplied), (refused.Fault, refused.Outcome));
+        Assert.Contains("needs feature level 15", refused.Payload, StringComparison.Ordinal);
+        Assert.Equal(FaultCode.None, Send(kind, FeatureLevels.LargeRequests).Fault);
+    }
+
+    private static BatchReply Send(string kind, uint level)
+    {
+        using var scene = new SpreadScene(nodes: 1, level);
+        string longKey = "{a}" + new string('k', Limits.MaxShortKeyBytes);
+
+        return kind switch
+        {
+            "long key" => scene.Client.Exchange(0, Fakes.Requests.Put(1, longKey, "v")),
+            "logged read" => scene.Client.Add(Operation.Get, longKey).Add(Operation.Put, "{a}").Send(0, "{a}"),
+            "empty key" => scene.Client.Exchange(
+                0, Fakes.Requests.Encode(new Request { Operation = Operation.Put, Key = KeyDatabase.EmptyKey })),
+            "batch" => SendPuts(scene.Client, "{a}"),
+            "transaction" => SendPuts(scene.Client, "a"),
+            "arguments" => scene.Client.Exchange(0, Call(Function.RPush, keys: 1, CallBody.MaxSmallArguments + 1)),
+            _ => scene.Client.Exchange(0, Call(Function.SUnionStore, keys: 65_536, arguments: 65_536)),
+        };
+    }
+
+    private static BatchReply SendPuts(BatchClient client, string prefix)
+    {
+        for (int i = 0; i <= Limits.MaxSmallBatchOperations; i++)
+        {
+            client.Add(Operation.Put, $"{prefix}{i}");
+        }
+
+        return client.Send(0, $"{prefix}0");
+    }
+
+    private static byte[] Call(Function function, int keys, int arguments)
+    {
+        byte[] body = new byte[CallBody.HeaderBytes + (arguments * CallBodyWriter.SizeOf("k"u8))];
+        var writer = new CallBodyWriter(body, function, keys, arguments);
+        for (int i = 0; i < arguments; i++)
+        {
+            writer.Add("k"u8);
+        }
+
+        return Fakes.Requests.Encode(new Request { Operation = Operation.Call, Key = "k"u8, Value = body });
+    }
+}
