@@ -51,7 +51,7 @@ public sealed partial class KeyspaceState
         result.Revision = Revision;
         result.Bound = bound;
         result.More = IsBefore(cursor.Current, command.End);
-        result.NextKey = result.More ? cursor.Current.Key : default;
+        result.NextKey = result.More ? ClearPosition.Of(cursor.Current.Key, command.Key, hasDeleted: Revision != before) : default;
         if (command.Bound == Revision.None)
         {
             RecordDeletion(BulkDeletionKind.Clear, command.Key, before, keys, transaction: default);

@@ -87,12 +87,11 @@ public sealed partial class KeyspaceState
         where TCursor : struct, IRecordCursor
         where TVisitor : IPairVisitor, allows ref struct
     {
-        int count = 0;
-        int skipped = 0;
+        (int count, int skipped, int lastKeyBytes) = (0, 0, 0);
         long bytes = 0;
         for (Record record = cursor.Current; IsBefore(record, query.End); record = cursor.Current)
         {
-            if (count >= query.Limit || (count > 0 && bytes >= query.MaxBytes))
+            if (query.IsFull(count, bytes, lastKeyBytes))
             {
                 return new ListResult(count, bytes, More: true);
             }
@@ -109,7 +108,7 @@ public sealed partial class KeyspaceState
                     ? new ValueView(record.Revision, record.DeadlineMs, default)
                     : record.ViewAt(asOfMs);
                 visitor.Visit(new PairView(record.Slot, record.Key, value));
-                count++;
+                (count, lastKeyBytes) = (count + 1, record.Key.Length);
                 bytes += record.Key.Length + (!query.WithElements ? Math.Min(value.Value.Length, query.ShownBytes) : value.IsLong ? query.MaxBytes : value.Bytes);
             }
 

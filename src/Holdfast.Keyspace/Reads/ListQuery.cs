@@ -43,6 +43,15 @@ public readonly ref struct ListQuery
 
     /// <summary>Whether what collections hold counts as values do. After a long one it stops (<see cref="ValueView.IsLong"/>).</summary>
     public bool WithElements { get; init; }
+
+    /// <summary>
+    /// Up to this size, a page exceeds its limits rather than end with a key above 4 KiB. Older clients can't send such a key to continue.
+    /// </summary>
+    public long MaxBytesToEndShort { get; init; }
+
+    /// <summary>Whether a page ends after these pairs.</summary>
+    internal bool IsFull(int count, long bytes, int lastKeyBytes) => (count >= Limit || (count > 0 && bytes >= MaxBytes))
+        && (lastKeyBytes <= Api.Limits.MaxShortKeyBytes || bytes >= MaxBytesToEndShort);
 }
 
 /// <summary>What a <see cref="KeyspaceState.List"/> gave.</summary>

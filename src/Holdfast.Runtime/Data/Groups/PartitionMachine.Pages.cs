@@ -36,6 +36,7 @@ internal sealed partial class PartitionMachine
             End = request.Value,
             Limit = request.Argument is > 0 and < int.MaxValue ? (int)request.Argument : int.MaxValue,
             MaxBytes = Limits.PageBytes,
+            MaxBytesToEndShort = withElements ? 0 : 16 * Limits.PageBytes,
             ShownBytes = shownBytes,
             KeysOnly = keysOnly,
             StringsOnly = stringsOnly,

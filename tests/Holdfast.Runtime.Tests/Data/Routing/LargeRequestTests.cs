@@ -23,6 +23,22 @@ public sealed class LargeRequestTests
         Assert.Equal(FaultCode.None, Send(kind, FeatureLevels.LargeRequests).Fault);
     }
 
+    [Theory]
+    [InlineData(Operation.List)]
+    [InlineData(Operation.Clear)]
+    public void An_older_client_can_continue_from_where_a_step_ends(Operation operation)
+    {
+        using var scene = new SpreadScene(nodes: 1);
+        string longKey = "{06S}" + new string('k', Limits.MaxShortKeyBytes);
+        Array.ForEach([longKey + "1", longKey + "2", "{06S}z1", "{06S}z2"], key => scene.Client.Put(key, ""));
+
+        BatchReply reply = scene.Client.Exchange(
+            0, Fakes.Requests.Encode(new Request { Operation = operation, Key = "{06S}"u8, Argument = 1 }));
+
+        Assert.EndsWith(
+            operation == Operation.List ? "{06S}z1" : longKey[..Limits.MaxShortKeyBytes], reply.Payload, StringComparison.Ordinal);
+    }
+
     private static BatchReply Send(string kind, uint level)
     {
         using var scene = new SpreadScene(nodes: 1, level);
