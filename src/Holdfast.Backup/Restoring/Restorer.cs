@@ -126,7 +126,16 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         do
         {
             byte[] answer = await _calls.AskAsync(
-                new Request { Operation = Operation.Clear, Partition = partition, Key = start, Value = place.End, Revision = bound, Argument = Limits.MaxSmallBatchOperations }, cancellation);
+                new Request
+                {
+                    Operation = Operation.Clear,
+                    Partition = partition,
+                    Key = start,
+                    Value = place.End,
+                    Revision = bound,
+                    Argument = Limits.MaxSmallBatchOperations,
+                },
+                cancellation);
             Reply reply = ClusterCalls.ReplyOf(answer);
             more = (reply.Flags & ReplyFlags.More) != ReplyFlags.None;
             (start, bound) = (reply.Payload.ToArray(), reply.Revision);

@@ -2,7 +2,7 @@ using Holdfast.Api;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>The parts of an MSET or MSETNX that has too many keys for one operation each. A call covers the keys of one partition.</summary>
+/// <summary>The parts of an MSET or MSETNX that has too many keys for one operation each. A call covers one partition.</summary>
 internal static class BulkFunctions
 {
     public static FunctionImplementation[] All { get; } = [new(Function.MSet, MSet), new(Function.Absent, Absent)];

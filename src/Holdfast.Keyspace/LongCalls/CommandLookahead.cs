@@ -24,7 +24,7 @@ public sealed class CommandLookahead
     /// <summary>Whether a function's work grows with the size of its keys or of a payload, not only with its arguments.</summary>
     public static bool IsUnbounded(Function function) => WriteEffort.Of(function, bodyBytes: 0, int.MaxValue) is not null;
 
-    /// <summary>Whether a call may take longer than a turn of the engine, because of the size of its keys or its number of arguments.</summary>
+    /// <summary>Whether a call may take long, because of the size of its keys or its number of arguments.</summary>
     public static bool MayBeLong(ReadOnlySpan<byte> body) =>
         WriteEffort.Of(CallBody.FunctionOf(body), body.Length, CallBody.IsLarge(body) ? 0 : int.MaxValue) is not null;
 

@@ -14,7 +14,7 @@ internal static class AbsentKey
 {
     private static int[]? _tagsBySlot;
 
-    /// <summary>The stand-in for a key. With <paramref name="routes"/> it is in the key's slot, where a cluster client expects it.</summary>
+    /// <summary>The stand-in for a key. With <paramref name="routes"/> it is in the key's slot, as cluster clients expect.</summary>
     public static byte[] For(ReadOnlySpan<byte> key, IRouteMap? routes)
     {
         byte[] tag = routes is null ? [] : TagOf((_tagsBySlot ??= FindTags(routes))[routes.SlotOf(key)]);

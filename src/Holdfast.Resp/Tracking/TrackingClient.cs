@@ -176,7 +176,8 @@ internal sealed partial class TrackingClient(
             {
                 Track(key, _scriptCommand);
             }
-            else if (((i == 0 ? spec.Keys.Needs : spec.Keys.OtherNeeds) & KeyAccess.Write) != KeyAccess.None && Tracks(KeyDatabase.NameOf(key)))
+            else if (((i == 0 ? spec.Keys.Needs : spec.Keys.OtherNeeds) & KeyAccess.Write) != KeyAccess.None
+                && Tracks(KeyDatabase.NameOf(key)))
             {
                 Writes.OnScriptWrite(_scriptCommand, key);
             }

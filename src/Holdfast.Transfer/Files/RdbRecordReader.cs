@@ -64,7 +64,11 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
             isFirstPart = item.IsLast;
             if (!isSkipped)
             {
-                yield return new KeyRecord(KeyDatabase.KeyOf(item.Database, item.Key), item.Value, null, Line: 0) { Type = item.Type, DeadlineMs = item.IsLast ? deadlineMs : 0 };
+                yield return new KeyRecord(KeyDatabase.KeyOf(item.Database, item.Key), item.Value, null, Line: 0)
+                {
+                    Type = item.Type,
+                    DeadlineMs = item.IsLast ? deadlineMs : 0,
+                };
             }
         }
     }

@@ -29,8 +29,8 @@ internal readonly record struct SourceKey(int Database, string Name)
         : Database == 0 && IsReserved ? "Holdfast reserves this key name"
         : null;
 
-    private bool IsReserved =>
-        Name == MigrationRecord || (Name.StartsWith(OtherDatabases, StringComparison.Ordinal) && KeyDatabase.NameOf(Bytes).Length < Name.Length);
+    private bool IsReserved => Name == MigrationRecord
+        || (Name.StartsWith(OtherDatabases, StringComparison.Ordinal) && KeyDatabase.NameOf(Bytes).Length < Name.Length);
 }
 
 /// <summary>How a write command uses keys.</summary>
