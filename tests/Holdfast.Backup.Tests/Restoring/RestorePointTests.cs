@@ -286,7 +286,7 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
     public async Task A_key_that_would_be_too_long_is_found_before_anything_is_deleted()
     {
         string into = new('x', 200);
-        _cluster.PutAll("1", new string('k', 4000), into);
+        _cluster.PutAll("1", new string('k', 40_900), into);
         await _work.StepAsync(default);
         await Assert.ThrowsAsync<BackupRefusedException>(
             () => RestoreAsync(new RestoreOptions { Into = System.Text.Encoding.UTF8.GetBytes(into), Replaces = true }));

@@ -188,10 +188,10 @@ public sealed class RestoreTests : IDisposable
     [Fact]
     public async Task A_key_that_gets_too_long_in_its_new_place_is_named()
     {
-        _cluster.Put(new string('k', 4000), "1");
+        _cluster.Put(new string('k', 40_900), "1");
         await TakeAsync();
         BackupRefusedException refused = await Assert.ThrowsAsync<BackupRefusedException>(() => RestoreAsync(_cluster, new RestoreOptions { Into = new byte[200] }));
-        Assert.Contains("4000 bytes", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("40900 bytes", refused.Message, StringComparison.Ordinal);
     }
 
     private static string Single(IEnumerable<string> names, string end) => names.Single(name => name.EndsWith(end, StringComparison.Ordinal));

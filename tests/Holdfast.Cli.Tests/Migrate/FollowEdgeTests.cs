@@ -42,8 +42,8 @@ public sealed class FollowEdgeTests
         await using ServerKeys old = await source.OpenAsync();
         await using var node = new HostedNode();
         await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
-        await old.GiveAsync("SETRANGE dumped 17000000 x", $"SET {new string('k', 5000)} 1", "SET grown 1", "SET healed 1", "SET target 1",
-            "SELECT 17", "SET far 1", "SELECT 0");
+        await old.GiveAsync("SETRANGE dumped 17000000 x", $"SET {new string('k', 50_000)} 1", "SET grown 1", "SET healed 1",
+            "SET target 1", "SELECT 17", "SET far 1", "SELECT 0");
         await using (var first = new RunningFollower(source.Address, node))
         {
             await first.SaysAsync("follows");

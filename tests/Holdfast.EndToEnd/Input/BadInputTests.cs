@@ -38,7 +38,7 @@ public sealed class BadInputTests(SteadyCluster steady)
         { "HTTP/2 without its frames", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nnonsense that is no frame at all" },
         { "a TLS hello", "\u0016\u0003\u0001\u0000\u00a5\u0001\u0000\u0000\u00a1\u0003\u0003" + new string('\u0001', 160) },
         { "the magic of peers and then nothing of theirs", "HFP1" + new string('\u00ff', 500) },
-        { "a request line without end", "GET /" + new string('a', 100_000) },
+        { "a request line without end", "GET /" + new string('a', 300_000) },
         { "an inline command without end", new string('a', 100_000) },
         { "zeros", new string('\0', 1000) },
     };

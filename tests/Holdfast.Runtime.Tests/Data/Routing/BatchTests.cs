@@ -99,7 +99,7 @@ public sealed class BatchTests : IDisposable
         Assert.Equal(FaultCode.BadRequest, SendRaw(Fakes.Requests.Count(1, 0)).Fault);
         Assert.Equal(FaultCode.BadRequest, SendRaw([.. Fakes.Requests.Put(1, "{a}1", "v"), 0]).Fault);
         Assert.Equal(FaultCode.InvalidKey, SendRaw(Fakes.Requests.Put(1, "", "v")).Fault);
-        Assert.Equal(FaultCode.KeyTooLarge, SendRaw(Fakes.Requests.Put(1, "{a}" + new string('k', 4096), "v")).Fault);
+        Assert.Equal(FaultCode.KeyTooLarge, SendRaw(Fakes.Requests.Put(1, "{a}" + new string('k', Limits.MaxKeyBytes), "v")).Fault);
         Assert.Equal(FaultCode.BadRequest, SendRaw(Fakes.Requests.Encode(new Request
         {
             Operation = Operation.Put,
