@@ -165,6 +165,7 @@ public sealed partial class KeyspaceState
         }
 
         Revision before = Revision;
+        Causes.BeginOperation(command);
         result.Status = !command.Condition.IsMetBy(result.Revision)
             ? ApplyStatus.ConditionFailed
             : command.Kind switch
@@ -175,10 +176,8 @@ public sealed partial class KeyspaceState
                 CommandKind.Delete => Delete(target, command, ref result),
                 _ => ApplyRarely(target, command, ref result),
             };
-        if (Revision != before)
-        {
-            result.Revision = Revision;
-        }
+        result.Revision = Revision != before ? Revision : result.Revision;
+        Causes.EndOperation(command, this);
     }
 
     private static bool NeedsString(in Command command) => command.ReturnsOldValue || command.Kind is CommandKind.Append or CommandKind.Increment;

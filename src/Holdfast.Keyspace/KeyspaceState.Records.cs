@@ -24,6 +24,7 @@ public sealed partial class KeyspaceState
     private Record Place(scoped in Target target, KeyType type, bool isTree, scoped ReadOnlySpan<byte> value, ulong deadlineMs, bool showOld)
     {
         Record old = target.Stored;
+        Causes.NotePrior(old, target.Record, type);
         bool held = !old.IsNone && IsHeld(target.Place, old);
         if (!old.IsNone && target.Record.IsNone)
         {

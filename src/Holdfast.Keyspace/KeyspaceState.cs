@@ -82,7 +82,13 @@ public sealed partial class KeyspaceState : IDisposable
     /// What commands may mean, and a snapshot hold: 0 at first, then what the last <see cref="CommandKind.Level"/> raised it to
     /// (<see cref="FeatureLevels"/>).
     /// </summary>
-    public uint FeatureLevel { get; internal set; }
+    public uint FeatureLevel
+    {
+        get;
+        internal set => (field, Causes.IsOn) = (value, Causes.IsOn || value >= FeatureLevels.KeyEvents);
+    }
+
+    internal CauseRecorder Causes => _history.Causes;
 
     /// <summary>The bytes of all keys and values.</summary>
     public long LogicalBytes => _state.LogicalBytes;

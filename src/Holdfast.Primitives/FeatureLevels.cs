@@ -18,6 +18,9 @@ public static class FeatureLevels
     /// <summary>The first level at which logs may hold the empty key, keys above 4 KiB, larger batches and longer calls.</summary>
     public const uint LargeRequests = 15;
 
+    /// <summary>The first level at which changes record their causes, for keyspace notifications.</summary>
+    public const uint KeyEvents = 15;
+
     /// <summary>The first level at which logs may hold calls of functions: those on strings and bitmaps.</summary>
     public const uint Functions = 1;
 

@@ -58,6 +58,11 @@ public sealed class FunctionDefinitionTests
         Assert.True(function.Signature().Keys > 0, $"{function} needs a key, which decides its partition");
     });
 
+    // An edit stores the result of other commands, and gets their events from Function.Notify.
+    [Fact]
+    public void Every_write_declares_its_keyspace_event() => Assert.All(FunctionTable.All.Except([Function.Edit]), function =>
+        Assert.True(function.Event() != KeyEvent.Unknown, $"{function} needs the option Event; see docs/internals/adding-a-command.md"));
+
     [Theory]
     [InlineData(Function.None)]
     [InlineData((Function)ushort.MaxValue)]

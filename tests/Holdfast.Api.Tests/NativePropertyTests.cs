@@ -136,6 +136,7 @@ public sealed class NativePropertyTests
                 Key = Damage.Bytes(random, 0, 20),
                 Value = Damage.Bytes(random, 0, 20),
                 Transaction = new TransactionId(0, (ulong)random.Next(2)),
+                Cause = new ChangeCause((ushort)random.Next(2)),
             }.Write(output);
         }
 
@@ -143,7 +144,7 @@ public sealed class NativePropertyTests
         int left = page.Length;
         while (ChangeItem.TryRead(ref page, out ChangeItem item))
         {
-            int size = ChangeItem.HeaderBytes + item.Key.Length + item.Value.Length;
+            int size = ChangeItem.HeaderBytes + item.Key.Length + item.Value.Length + (item.Cause == default ? 0 : ChangeCause.Size);
             Assert.True(left - size - page.Length is 0 or TransactionId.Size);
             left = page.Length;
         }

@@ -17,9 +17,9 @@ public enum Function : ushort
     // Strings and keys
     [Read("getrange", Functions, keys: 1, arguments: 2, ShowsValues = true)]
     GetRange = 1,
-    [Write("setrange", Functions, keys: 1, arguments: 2, Access = KeyAccess.Write)]
+    [Write("setrange", Functions, keys: 1, arguments: 2, Access = KeyAccess.Write, Event = KeyEvent.SetRange)]
     SetRange = 2,
-    [Write("incrbyfloat", Functions, keys: 1, arguments: 1)]
+    [Write("incrbyfloat", Functions, keys: 1, arguments: 1, Event = KeyEvent.IncrByFloat)]
     IncrByFloat = 3,
     [Read("lcs", Functions, keys: 2, arguments: 0, Variadic = true, ShowsValues = true)]
     Lcs = 4,
@@ -27,35 +27,37 @@ public enum Function : ushort
     ObjectEncoding = 5,
     [Read("memory usage", Functions, keys: 1, arguments: 0, Variadic = true, Access = KeyAccess.None)]
     MemoryUsage = 6,
-    [Write("delifeq", DeleteIfEqual, keys: 1, arguments: 1, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("delifeq", DeleteIfEqual, keys: 1, arguments: 1, Access = KeyAccess.Write, Needs = WriteNeed.Nothing, Event = KeyEvent.Del)]
     DelIfEq = 7,
 
     // Bitmaps, and MSETNX
     [Read("getbit", Functions, keys: 1, arguments: 1)]
     GetBit = 10,
-    [Write("setbit", Functions, keys: 1, arguments: 2)]
+    [Write("setbit", Functions, keys: 1, arguments: 2, Event = KeyEvent.SetBit)]
     SetBit = 11,
     [Read("bitcount", Functions, keys: 1, arguments: 0, Variadic = true)]
     BitCount = 12,
     [Read("bitpos", Functions, keys: 1, arguments: 1, Variadic = true)]
     BitPos = 13,
     /// <summary>The destination, the sources, and the operation.</summary>
-    [Write("bitop", Functions, keys: 2, arguments: 1, Variadic = true, StartsWithKey = false, Access = KeyAccess.Write)]
+    [Write("bitop", Functions, keys: 2, arguments: 1, Variadic = true, StartsWithKey = false, Access = KeyAccess.Write,
+        Event = KeyEvent.Set)]
     BitOp = 14,
-    [Write("bitfield", Functions, keys: 1, arguments: 0, Variadic = true)]
+    [Write("bitfield", Functions, keys: 1, arguments: 0, Variadic = true, Event = KeyEvent.SetBit)]
     BitField = 15,
     [Read("bitfield_ro", Functions, keys: 1, arguments: 0, Variadic = true)]
     BitFieldReadOnly = 16,
     /// <summary>The keys, then a value for each.</summary>
-    [Write("msetnx", Transactions, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, OtherAccess = KeyAccess.Write)]
+    [Write("msetnx", Transactions, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, OtherAccess = KeyAccess.Write,
+        Event = KeyEvent.Set)]
     MSetNx = 17,
 
     // Hashes
-    [Write("hset", Collections, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write)]
+    [Write("hset", Collections, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.HSet)]
     HSet = 20,
-    [Write("hmset", Collections, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write)]
+    [Write("hmset", Collections, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.HSet)]
     HMSet = 21,
-    [Write("hsetnx", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write)]
+    [Write("hsetnx", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Event = KeyEvent.HSet)]
     HSetNx = 22,
     [Read("hget", Collections, keys: 1, arguments: 1, ShowsValues = true)]
     HGet = 23,
@@ -73,11 +75,12 @@ public enum Function : ushort
     HExists = 29,
     [Read("hstrlen", Collections, keys: 1, arguments: 1, Access = KeyAccess.None)]
     HStrLen = 30,
-    [Write("hdel", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("hdel", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.HDel)]
     HDel = 31,
-    [Write("hincrby", Collections, keys: 1, arguments: 2)]
+    [Write("hincrby", Collections, keys: 1, arguments: 2, Event = KeyEvent.HIncrBy)]
     HIncrBy = 32,
-    [Write("hincrbyfloat", Collections, keys: 1, arguments: 2)]
+    [Write("hincrbyfloat", Collections, keys: 1, arguments: 2, Event = KeyEvent.HIncrByFloat)]
     HIncrByFloat = 33,
     [Read("hrandfield", Collections, keys: 1, arguments: 0, Variadic = true, Seeded = true, ShowsValues = true)]
     HRandField = 34,
@@ -85,44 +88,45 @@ public enum Function : ushort
     HScan = 35,
 
     // Lists
-    [Write("lpush", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write)]
+    [Write("lpush", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.LPush)]
     LPush = 40,
-    [Write("rpush", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write)]
+    [Write("rpush", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.RPush)]
     RPush = 41,
-    [Write("lpushx", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write)]
+    [Write("lpushx", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.LPush)]
     LPushX = 42,
-    [Write("rpushx", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write)]
+    [Write("rpushx", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.RPush)]
     RPushX = 43,
-    [Write("lpop", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing)]
+    [Write("lpop", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.LPop)]
     LPop = 44,
-    [Write("rpop", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing)]
+    [Write("rpop", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.RPop)]
     RPop = 45,
     [Read("llen", Collections, keys: 1, arguments: 0, Access = KeyAccess.None)]
     LLen = 46,
     [Read("lindex", Collections, keys: 1, arguments: 1, ShowsValues = true)]
     LIndex = 47,
-    [Write("lset", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write)]
+    [Write("lset", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Event = KeyEvent.LSet)]
     LSet = 48,
-    [Write("linsert", Collections, keys: 1, arguments: 3, Access = KeyAccess.Write)]
+    [Write("linsert", Collections, keys: 1, arguments: 3, Access = KeyAccess.Write, Event = KeyEvent.LInsert)]
     LInsert = 49,
     [Read("lrange", Collections, keys: 1, arguments: 2, ShowsValues = true)]
     LRange = 50,
-    [Write("ltrim", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("ltrim", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing, Event = KeyEvent.LTrim)]
     LTrim = 51,
-    [Write("lrem", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("lrem", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing, Event = KeyEvent.LRem)]
     LRem = 52,
     [Read("lpos", Collections, keys: 1, arguments: 1, Variadic = true)]
     LPos = 53,
-    [Write("lmove", Collections, keys: 2, arguments: 2, OtherAccess = KeyAccess.Write)]
+    [Write("lmove", Collections, keys: 2, arguments: 2, OtherAccess = KeyAccess.Write, Event = KeyEvent.Varies)]
     LMove = 54,
     [Write("lmpop", Collections, keys: 1, arguments: 1, Variadic = true, StartsWithKey = false, OtherAccess = KeyAccess.Both,
-        Needs = WriteNeed.Nothing)]
+        Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)]
     LMPop = 55,
 
     // Sets
-    [Write("sadd", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write)]
+    [Write("sadd", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.SAdd)]
     SAdd = 60,
-    [Write("srem", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("srem", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.SRem)]
     SRem = 61,
     [Read("scard", Collections, keys: 1, arguments: 0, Access = KeyAccess.None)]
     SCard = 62,
@@ -132,9 +136,9 @@ public enum Function : ushort
     SMIsMember = 64,
     [Read("smembers", Collections, keys: 1, arguments: 0, ShowsValues = true)]
     SMembers = 65,
-    [Write("smove", Collections, keys: 2, arguments: 1, OtherAccess = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("smove", Collections, keys: 2, arguments: 1, OtherAccess = KeyAccess.Write, Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)]
     SMove = 66,
-    [Write("spop", Collections, keys: 1, arguments: 0, Variadic = true, Seeded = true, Needs = WriteNeed.Nothing)]
+    [Write("spop", Collections, keys: 1, arguments: 0, Variadic = true, Seeded = true, Needs = WriteNeed.Nothing, Event = KeyEvent.SPop)]
     SPop = 67,
     [Read("srandmember", Collections, keys: 1, arguments: 0, Variadic = true, Seeded = true, ShowsValues = true)]
     SRandMember = 68,
@@ -144,23 +148,24 @@ public enum Function : ushort
     SInter = 70,
     [Read("sintercard", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false)]
     SInterCard = 71,
-    [Write("sinterstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write)]
+    [Write("sinterstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.SInterStore)]
     SInterStore = 72,
     [Read("sunion", Collections, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)]
     SUnion = 73,
-    [Write("sunionstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write)]
+    [Write("sunionstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.SUnionStore)]
     SUnionStore = 74,
     [Read("sdiff", Collections, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)]
     SDiff = 75,
-    [Write("sdiffstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write)]
+    [Write("sdiffstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.SDiffStore)]
     SDiffStore = 76,
 
     // Sorted sets
-    [Write("zadd", Collections, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write)]
+    [Write("zadd", Collections, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.Varies)]
     ZAdd = 80,
-    [Write("zincrby", Collections, keys: 1, arguments: 2)]
+    [Write("zincrby", Collections, keys: 1, arguments: 2, Event = KeyEvent.ZIncr)]
     ZIncrBy = 81,
-    [Write("zrem", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("zrem", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.ZRem)]
     ZRem = 82,
     [Read("zcard", Collections, keys: 1, arguments: 0, Access = KeyAccess.None)]
     ZCard = 83,
@@ -172,12 +177,12 @@ public enum Function : ushort
     ZRank = 86,
     [Read("zrevrank", Collections, keys: 1, arguments: 1)]
     ZRevRank = 87,
-    [Write("zpopmin", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing)]
+    [Write("zpopmin", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.ZPopMin)]
     ZPopMin = 88,
-    [Write("zpopmax", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing)]
+    [Write("zpopmax", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.ZPopMax)]
     ZPopMax = 89,
     [Write("zmpop", Collections, keys: 1, arguments: 1, Variadic = true, StartsWithKey = false, OtherAccess = KeyAccess.Both,
-        Needs = WriteNeed.Nothing)]
+        Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)]
     ZMPop = 90,
     [Read("zrandmember", Collections, keys: 1, arguments: 0, Variadic = true, Seeded = true, ShowsValues = true)]
     ZRandMember = 91,
@@ -195,17 +200,20 @@ public enum Function : ushort
     ZRangeByLex = 97,
     [Read("zrevrangebylex", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)]
     ZRevRangeByLex = 98,
-    [Write("zrangestore", Collections, keys: 2, arguments: 2, Variadic = true, Access = KeyAccess.Write)]
+    [Write("zrangestore", Collections, keys: 2, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.ZRangeStore)]
     ZRangeStore = 99,
     [Read("zcount", Collections, keys: 1, arguments: 2)]
     ZCount = 100,
     [Read("zlexcount", Collections, keys: 1, arguments: 2)]
     ZLexCount = 101,
-    [Write("zremrangebyrank", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("zremrangebyrank", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.ZRemRangeByRank)]
     ZRemRangeByRank = 102,
-    [Write("zremrangebyscore", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("zremrangebyscore", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.ZRemRangeByScore)]
     ZRemRangeByScore = 103,
-    [Write("zremrangebylex", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("zremrangebylex", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.ZRemRangeByLex)]
     ZRemRangeByLex = 104,
     [Read("zunion", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false, ShowsValues = true)]
     ZUnion = 105,
@@ -213,17 +221,17 @@ public enum Function : ushort
     ZInter = 106,
     [Read("zdiff", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false, ShowsValues = true)]
     ZDiff = 107,
-    [Write("zunionstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write)]
+    [Write("zunionstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.ZUnionStore)]
     ZUnionStore = 108,
-    [Write("zinterstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write)]
+    [Write("zinterstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.ZInterStore)]
     ZInterStore = 109,
-    [Write("zdiffstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write)]
+    [Write("zdiffstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.ZDiffStore)]
     ZDiffStore = 110,
     [Read("zintercard", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false)]
     ZInterCard = 111,
 
     // Geo
-    [Write("geoadd", Collections, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write)]
+    [Write("geoadd", Collections, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.ZAdd)]
     GeoAdd = 120,
     [Read("geodist", Collections, keys: 1, arguments: 2, Variadic = true)]
     GeoDist = 121,
@@ -233,29 +241,30 @@ public enum Function : ushort
     GeoPos = 123,
     [Read("geosearch", Collections, keys: 1, arguments: 5, Variadic = true, ShowsValues = true)]
     GeoSearch = 124,
-    [Write("geosearchstore", Collections, keys: 2, arguments: 5, Variadic = true, Access = KeyAccess.Write)]
+    [Write("geosearchstore", Collections, keys: 2, arguments: 5, Variadic = true, Access = KeyAccess.Write,
+        Event = KeyEvent.GeoSearchStore)]
     GeoSearchStore = 125,
     /// <summary>GEORADIUS without STORE.</summary>
     [Read("georadius", Collections, keys: 1, arguments: 4, Variadic = true, ShowsValues = true)]
     GeoRadius = 126,
     /// <summary>GEORADIUS with STORE or STOREDIST: the key, the destination, and all other arguments unchanged.</summary>
     [Write("georadius store", Collections, keys: 2, arguments: 4, Variadic = true, Command = "georadius", Access = KeyAccess.Read,
-        OtherAccess = KeyAccess.Write)]
+        OtherAccess = KeyAccess.Write, Event = KeyEvent.GeoRadiusStore)]
     GeoRadiusStore = 127,
     /// <summary>GEORADIUSBYMEMBER without STORE.</summary>
     [Read("georadiusbymember", Collections, keys: 1, arguments: 3, Variadic = true, ShowsValues = true)]
     GeoRadiusByMember = 128,
     /// <summary>Like <see cref="GeoRadiusStore"/>, for GEORADIUSBYMEMBER.</summary>
     [Write("georadiusbymember store", Collections, keys: 2, arguments: 3, Variadic = true, Command = "georadiusbymember",
-        Access = KeyAccess.Read, OtherAccess = KeyAccess.Write)]
+        Access = KeyAccess.Read, OtherAccess = KeyAccess.Write, Event = KeyEvent.GeoRadiusStore)]
     GeoRadiusByMemberStore = 129,
 
     // HyperLogLog
-    [Write("pfadd", Collections, keys: 1, arguments: 0, Variadic = true, Access = KeyAccess.Write)]
+    [Write("pfadd", Collections, keys: 1, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.PfAdd)]
     PfAdd = 140,
     [Read("pfcount", Collections, keys: 1, arguments: 0, Variadic = true)]
     PfCount = 141,
-    [Write("pfmerge", Collections, keys: 1, arguments: 0, Variadic = true)]
+    [Write("pfmerge", Collections, keys: 1, arguments: 0, Variadic = true, Event = KeyEvent.PfAdd)]
     PfMerge = 142,
 
     // Whole values
@@ -264,13 +273,14 @@ public enum Function : ushort
     Sort = 150,
     /// <summary>SORT with STORE: the key, the destination, and all other arguments unchanged.</summary>
     [Write("sort store", Collections, keys: 2, arguments: 0, Variadic = true, Command = "sort", Access = KeyAccess.Read,
-        OtherAccess = KeyAccess.Write)]
+        OtherAccess = KeyAccess.Write, Event = KeyEvent.SortStore)]
     SortStore = 151,
     /// <summary>
     /// A key, its content as <see cref="Describe"/> returns it, an expiry time in ms (u64; zero: none), and flags (u8; 1: replace an
     /// existing key, 2: the time is relative).
     /// </summary>
-    [Write("restore", Collections, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, NeedsTime = true)]
+    [Write("restore", Collections, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, NeedsTime = true,
+        Event = KeyEvent.Restore)]
     Restore = 152,
     /// <summary>Serializes a key for <see cref="Edit"/>: its type (u8), then the bytes of a string, or an <see cref="EditLog"/>.</summary>
     [Read("describe", Collections, keys: 1, arguments: 0, Command = "dump", ShowsValues = true)]
@@ -280,19 +290,26 @@ public enum Function : ushort
     /// </summary>
     [Write("edit", Collections, keys: 1, arguments: 2, Command = "restore", Access = KeyAccess.Write)]
     Edit = 181,
+    /// <summary>
+    /// A key, a list of <see cref="ChangeCause"/>, and a number of operations (i32). That many of the next writes in the batch store
+    /// the result of commands that ran on a copy of the key. They get these causes instead of their own.
+    /// </summary>
+    [Write("notify", KeyEvents, keys: 1, arguments: 2, Command = "restore", Place = OperationPlace.Batch, Access = KeyAccess.Write,
+        Needs = WriteNeed.Nothing, Event = KeyEvent.None)]
+    Notify = 182,
 
     // Deadlines of hash fields
     [Write("hexpire", FieldExpiry, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
-        NeedsTime = true)]
+        NeedsTime = true, Event = KeyEvent.Varies)]
     HExpire = 160,
     [Write("hpexpire", FieldExpiry, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
-        NeedsTime = true)]
+        NeedsTime = true, Event = KeyEvent.Varies)]
     HPExpire = 161,
     [Write("hexpireat", FieldExpiry, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
-        NeedsTime = true)]
+        NeedsTime = true, Event = KeyEvent.Varies)]
     HExpireAt = 162,
     [Write("hpexpireat", FieldExpiry, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
-        NeedsTime = true)]
+        NeedsTime = true, Event = KeyEvent.Varies)]
     HPExpireAt = 163,
     [Read("httl", FieldExpiry, keys: 1, arguments: 3, Variadic = true)]
     HTtl = 164,
@@ -303,19 +320,22 @@ public enum Function : ushort
     [Read("hpexpiretime", FieldExpiry, keys: 1, arguments: 3, Variadic = true)]
     HPExpireTime = 167,
     [Write("hpersist", FieldExpiry, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
-        NeedsTime = true)]
+        NeedsTime = true, Event = KeyEvent.HPersist)]
     HPersist = 168,
-    [Write("hgetex", FieldExpiry, keys: 1, arguments: 3, Variadic = true, Needs = WriteNeed.NoValue, NeedsTime = true)]
+    [Write("hgetex", FieldExpiry, keys: 1, arguments: 3, Variadic = true, Needs = WriteNeed.NoValue, NeedsTime = true,
+        Event = KeyEvent.Varies)]
     HGetEx = 169,
-    [Write("hsetex", FieldExpiry, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, NeedsTime = true)]
+    [Write("hsetex", FieldExpiry, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, NeedsTime = true,
+        Event = KeyEvent.HSet)]
     HSetEx = 170,
-    [Write("hgetdel", FieldExpiry, keys: 1, arguments: 3, Variadic = true, Needs = WriteNeed.Nothing, NeedsTime = true)]
+    [Write("hgetdel", FieldExpiry, keys: 1, arguments: 3, Variadic = true, Needs = WriteNeed.Nothing, NeedsTime = true,
+        Event = KeyEvent.HDel)]
     HGetDel = 171,
 
     // Parts of an MSET or MSETNX that is too large for one operation per key
     /// <summary>The keys, then a value for each.</summary>
     [Write("mset", LargeRequests, keys: 1, arguments: 1, Variadic = true, Place = OperationPlace.Batch, Access = KeyAccess.Write,
-        OtherAccess = KeyAccess.Write)]
+        OtherAccess = KeyAccess.Write, Event = KeyEvent.Set)]
     MSet = 186,
     /// <summary>Fails an atomic batch if any of its keys exists.</summary>
     [Read("absent", LargeRequests, keys: 1, arguments: 0, Variadic = true, Command = "exists", Place = OperationPlace.Batch)]
@@ -327,22 +347,24 @@ public enum Function : ushort
     /// which renews it. Otherwise returns the current <see cref="LockValue"/>, or null if the key is not a lock.
     /// It can't be in a batch: a transaction runs its operations twice, at different revisions, and the token is a revision.
     /// </summary>
-    [Write("lock", Locks, keys: 1, arguments: 2, Command = "set", Place = OperationPlace.Request, NeedsTime = true)]
+    [Write("lock", Locks, keys: 1, arguments: 2, Command = "set", Place = OperationPlace.Request, NeedsTime = true,
+        Event = KeyEvent.Varies)]
     Lock = 190,
     /// <summary>
     /// A key, a token (u64), and a new lease in ms (u64). Returns what <see cref="Lock"/> does, but null if the lock is free.
     /// </summary>
-    [Write("renew", Locks, keys: 1, arguments: 2, Command = "pexpire", Needs = WriteNeed.NoValue, NeedsTime = true)]
+    [Write("renew", Locks, keys: 1, arguments: 2, Command = "pexpire", Needs = WriteNeed.NoValue, NeedsTime = true,
+        Event = KeyEvent.Expire)]
     Renew = 191,
     /// <summary>A key and a token (u64). Deletes the key, and returns what <see cref="Renew"/> does.</summary>
-    [Write("unlock", Locks, keys: 1, arguments: 1, Command = "del", Needs = WriteNeed.Nothing)]
+    [Write("unlock", Locks, keys: 1, arguments: 1, Command = "del", Needs = WriteNeed.Nothing, Event = KeyEvent.Del)]
     Unlock = 192,
     /// <summary>A key and a token (u64). Fails its batch unless the lock is held with that token.</summary>
     [Read("fence", Locks, keys: 1, arguments: 1, Command = "exists", Place = OperationPlace.Batch, Access = KeyAccess.None, IsCheck = true)]
     Fence = 193,
 
     // Streams
-    [Write("xadd", Streams, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, NeedsTime = true)]
+    [Write("xadd", Streams, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, NeedsTime = true, Event = KeyEvent.XAdd)]
     XAdd = 200,
     [Read("xrange", Streams, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)]
     XRange = 201,
@@ -350,16 +372,18 @@ public enum Function : ushort
     XRevRange = 202,
     [Read("xlen", Streams, keys: 1, arguments: 0, Access = KeyAccess.None)]
     XLen = 203,
-    [Write("xdel", Streams, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("xdel", Streams, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.XDel)]
     XDel = 204,
     /// <summary>XTRIM, up to the limit of one call.</summary>
-    [Write("xtrim", Streams, keys: 1, arguments: 0, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("xtrim", Streams, keys: 1, arguments: 0, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.XTrim)]
     XTrim = 205,
     /// <summary>Like <see cref="XTrim"/>, but the count is negative if there is more to remove.</summary>
     [Write("xtrim step", Streams, keys: 1, arguments: 0, Variadic = true, Command = "xtrim", Access = KeyAccess.Write,
-        Needs = WriteNeed.Nothing)]
+        Needs = WriteNeed.Nothing, Event = KeyEvent.XTrim)]
     XTrimStep = 206,
-    [Write("xsetid", Streams, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write)]
+    [Write("xsetid", Streams, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.XSetId)]
     XSetId = 207,
     /// <summary>
     /// The keys, COUNT (0: none), <see cref="StreamReadOptions"/>, and an ID for each key. Returns an array of keys with their entries,
@@ -369,7 +393,7 @@ public enum Function : ushort
     XRead = 210,
     /// <summary>Like <see cref="XRead"/>, with the group and the consumer after the keys.</summary>
     [Write("xreadgroup", Streams, keys: 1, arguments: 5, Variadic = true, StartsWithKey = false, OtherAccess = KeyAccess.Both,
-        Needs = WriteNeed.NoValue, NeedsTime = true)]
+        Needs = WriteNeed.NoValue, NeedsTime = true, Event = KeyEvent.None)]
     XReadGroup = 211,
     /// <summary>
     /// A key, its ID as in XREAD or XREADGROUP, and optionally the group. Returns whether a read would find something (1 or 0), and
@@ -377,23 +401,29 @@ public enum Function : ushort
     /// </summary>
     [Read("xread peek", Streams, keys: 1, arguments: 1, Variadic = true, Command = "xread")]
     XPeek = 212,
-    [Write("xgroup create", Streams, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write)]
+    [Write("xgroup create", Streams, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.XGroupCreate)]
     XGroupCreate = 220,
-    [Write("xgroup setid", Streams, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue)]
+    [Write("xgroup setid", Streams, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
+        Event = KeyEvent.XGroupSetId)]
     XGroupSetId = 221,
-    [Write("xgroup destroy", Streams, keys: 1, arguments: 1, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("xgroup destroy", Streams, keys: 1, arguments: 1, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.XGroupDestroy)]
     XGroupDestroy = 222,
-    [Write("xgroup createconsumer", Streams, keys: 1, arguments: 2, Access = KeyAccess.Write, NeedsTime = true)]
+    [Write("xgroup createconsumer", Streams, keys: 1, arguments: 2, Access = KeyAccess.Write, NeedsTime = true,
+        Event = KeyEvent.XGroupCreateConsumer)]
     XGroupCreateConsumer = 223,
-    [Write("xgroup delconsumer", Streams, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("xgroup delconsumer", Streams, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.XGroupDelConsumer)]
     XGroupDelConsumer = 224,
-    [Write("xack", Streams, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing)]
+    [Write("xack", Streams, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.None)]
     XAck = 225,
     [Read("xpending", Streams, keys: 1, arguments: 1, Variadic = true, ShowsValues = true)]
     XPending = 226,
-    [Write("xclaim", Streams, keys: 1, arguments: 4, Variadic = true, Needs = WriteNeed.NoValue, NeedsTime = true)]
+    [Write("xclaim", Streams, keys: 1, arguments: 4, Variadic = true, Needs = WriteNeed.NoValue, NeedsTime = true, Event = KeyEvent.None)]
     XClaim = 227,
-    [Write("xautoclaim", Streams, keys: 1, arguments: 4, Variadic = true, Needs = WriteNeed.NoValue, NeedsTime = true)]
+    [Write("xautoclaim", Streams, keys: 1, arguments: 4, Variadic = true, Needs = WriteNeed.NoValue, NeedsTime = true,
+        Event = KeyEvent.None)]
     XAutoClaim = 228,
     [Read("xinfo stream", Streams, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)]
     XInfoStream = 230,

@@ -66,6 +66,9 @@ internal sealed class WriteAttribute(string name, uint level, int keys, int argu
 
     public bool NeedsTime;
 
+    /// <summary>The event that Redis publishes for a key that the function changes.</summary>
+    public KeyEvent Event;
+
     public override OperationRow ToRow() => base.ToRow() with
     {
         IsWrite = true,

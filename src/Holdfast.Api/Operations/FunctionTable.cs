@@ -6,7 +6,7 @@ namespace Holdfast.Api;
 /// <summary>Looks up the definitions on <see cref="Function"/>, which it reads once.</summary>
 public static class FunctionTable
 {
-    private static readonly Definition Unknown = new(new("unknown", OperationPlace.None, KeyUse.One), default);
+    private static readonly Definition Unknown = new(new("unknown", OperationPlace.None, KeyUse.One), default, default);
     private static readonly Definition?[] ByNumber = ReadDefinitions();
 
     /// <summary>The functions that this version knows, by ascending number.</summary>
@@ -17,6 +17,9 @@ public static class FunctionTable
 
     /// <summary>The arguments that a function takes.</summary>
     public static FunctionSignature Signature(this Function function) => Find(function).Signature;
+
+    /// <summary>The keyspace notification that a write declares.</summary>
+    public static KeyEvent Event(this Function function) => Find(function).Event;
 
     /// <summary>The operation that calls a function.</summary>
     public static Operation Operation(this Function function) => function.Row().IsWrite ? Api.Operation.Call : Api.Operation.Query;
@@ -38,7 +41,8 @@ public static class FunctionTable
             if (field.GetCustomAttribute<FunctionAttribute>() is { } attribute)
             {
                 Invariant.Require(definitions[NumberOf(field)] is null, "no two functions have the same number");
-                definitions[NumberOf(field)] = new Definition(attribute.ToRow(), attribute.Signature);
+                KeyEvent keyEvent = (attribute as WriteAttribute)?.Event ?? KeyEvent.None;
+                definitions[NumberOf(field)] = new Definition(attribute.ToRow(), attribute.Signature, keyEvent);
             }
         }
 
@@ -47,5 +51,5 @@ public static class FunctionTable
 
     private static int NumberOf(FieldInfo field) => (ushort)field.GetRawConstantValue()!;
 
-    private sealed record Definition(OperationRow Row, FunctionSignature Signature);
+    private sealed record Definition(OperationRow Row, FunctionSignature Signature, KeyEvent Event);
 }

@@ -27,14 +27,20 @@ public enum ChangeKind : byte
 
     /// <summary>It was evicted. Histories and snapshots alone have this kind: readers get a <see cref="Delete"/> (<see cref="ChangeItem.IsEvicted"/>).</summary>
     Evict = 6,
+
+    /// <summary>
+    /// No change, but a list of <see cref="ChangeCause"/> as its value. It shares its revision with the change that follows, or has its
+    /// own if the commands left the key as it was. Sent only on request (<see cref="ChangeItem.AndCauses"/>).
+    /// </summary>
+    Events = 7,
 }
 
 /// <summary>
 /// One change of a partition, as a reply to <see cref="Operation.Changes"/> carries it (little-endian):
 /// <code>
-///  0 u8 kind   1 u8 marks (1: it names a transaction, 2: evicted, 4: lacks its value)
+///  0 u8 kind   1 u8 marks (1: it names a transaction, 2: evicted, 4: lacks its value, 8: has a cause)
 ///  2 u16 key length   4 u32 value length   8 u64 revision   16 u64 deadline in ms since the Unix epoch (0: none)
-/// 24 u64 time to live in ms (0: none)   32 key, value, two u64 of the transaction if it names one
+/// 24 u64 time to live in ms (0: none)   32 key, value, two u64 of the transaction if it names one, u16 cause if it has one
 /// </code>
 /// </summary>
 public ref struct ChangeItem
@@ -45,6 +51,7 @@ public ref struct ChangeItem
     private const int TransactionMark = 1;
     private const int EvictedMark = 2;
     private const int LacksValueMark = 4;
+    private const int CauseMark = 8;
 
     /// <summary>
     /// What a request for changes has as its value, so that they name their transactions. Who does not ask gets them as earlier versions read them; and those leave
@@ -85,6 +92,18 @@ public ref struct ChangeItem
     /// <summary>What it was changed with, in this partition and in others; none when it stood alone.</summary>
     public TransactionId Transaction;
 
+    /// <summary>What caused it; zero if that was not recorded or not requested.</summary>
+    public ChangeCause Cause;
+
+    /// <summary>Extends the value of a request, as its last option, to request causes. Older nodes ignore that.</summary>
+    public static byte[] AndCauses(ReadOnlySpan<byte> request) => [
+        .. StringFilter.Of(request).AddTo(request[..Math.Min(request.Length, StringFilter.End)]),
+        AsksForFieldExpiry(request) ? (byte)1 : (byte)0, 1];
+
+    /// <summary>Whether the value of a request was made by <see cref="AndCauses"/>.</summary>
+    public static bool RequestsCauses(ReadOnlySpan<byte> request) =>
+        request.Length > StringFilter.End + 1 && request[StringFilter.End + 1] == 1;
+
     /// <summary>One of the values above, and which deletes are evictions, too.</summary>
     public static byte[] AndEvictions(ReadOnlySpan<byte> asked) => [asked[0], asked.Length > 1 ? asked[1] : (byte)0, 1];
 
@@ -105,7 +124,7 @@ public ref struct ChangeItem
     public readonly void Write(IBufferWriter<byte> output)
     {
         int end = HeaderBytes + Key.Length + Value.Length;
-        int size = end + (Transaction.IsNone ? 0 : TransactionId.Size);
+        int size = end + (Transaction.IsNone ? 0 : TransactionId.Size) + (Cause == default ? 0 : ChangeCause.Size);
         Span<byte> span = output.GetSpan(size);
         span[0] = (byte)Kind;
         span[1] = (byte)((Transaction.IsNone ? 0 : TransactionMark) | (IsEvicted ? EvictedMark : 0) | (LacksValue ? LacksValueMark : 0));
@@ -119,6 +138,12 @@ public ref struct ChangeItem
         if (!Transaction.IsNone)
         {
             Transaction.Write(span[end..]);
+        }
+
+        if (Cause != default)
+        {
+            span[1] |= CauseMark;
+            Cause.Write(span[(size - ChangeCause.Size)..]);
         }
 
         output.Advance(size);
@@ -136,9 +161,12 @@ public ref struct ChangeItem
         int keyLength = BinaryPrimitives.ReadUInt16LittleEndian(page[2..]);
         uint valueLength = BinaryPrimitives.ReadUInt32LittleEndian(page[4..]);
         long end = HeaderBytes + keyLength + (long)valueLength;
-        long size = end + ((page[1] & TransactionMark) * TransactionId.Size);
-        bool hasUnknownMarks = page[1] > (TransactionMark | EvictedMark | LacksValueMark);
-        if (page[0] is < (byte)ChangeKind.Put or > (byte)ChangeKind.Edit || hasUnknownMarks || size > page.Length)
+        bool hasCause = (page[1] & CauseMark) != 0;
+        long size = end + ((page[1] & TransactionMark) * TransactionId.Size) + (hasCause ? ChangeCause.Size : 0);
+        bool hasUnknownMarks = page[1] > (TransactionMark | EvictedMark | LacksValueMark | CauseMark);
+        bool hasUnknownKind = (ChangeKind)page[0] is < ChangeKind.Put or ChangeKind.Evict or > ChangeKind.Events;
+        if (hasUnknownKind || hasUnknownMarks || size > page.Length
+            || (hasCause && ChangeCause.Read(page[(int)(size - ChangeCause.Size)..]) == default))
         {
             return false;
         }
@@ -151,7 +179,8 @@ public ref struct ChangeItem
         item.TimeToLiveMs = BinaryPrimitives.ReadUInt64LittleEndian(page[24..]);
         item.Key = page.Slice(HeaderBytes, keyLength);
         item.Value = page.Slice(HeaderBytes + keyLength, (int)valueLength);
-        if (size > end)
+        item.Cause = hasCause ? ChangeCause.Read(page[(int)(size - ChangeCause.Size)..]) : default;
+        if ((page[1] & TransactionMark) != 0)
         {
             item.Transaction = TransactionId.Read(page[(int)end..]);
         }

@@ -241,6 +241,12 @@ internal static class ServerSettings
         "max-keys-reply", new(Subject.Memory, "n", "Maximum number of keys that the Redis KEYS command returns", "100000"),
         100_000, Parsers.Between(1, int.MaxValue), "a positive integer");
 
+    private static readonly Setting<bool> EventNames = new(
+        "keyspace-event-names",
+        new(Subject.Network, "names", "Event names in keyspace notifications: redis, or legacy for those of earlier versions", "redis"),
+        false, static (string text, out bool value) => Parsers.Word(text, out value, ("redis", false), ("legacy", true)),
+        "redis or legacy");
+
     private static readonly Setting<int> Nodes = new(
         "nodes", new(Subject.Cluster, "n", "Number of nodes, 1 to 15", "3"),
         3, Parsers.Between(1, 15), "a number from 1 to 15");
@@ -252,11 +258,11 @@ internal static class ServerSettings
     [
         Id, Port, Peers, Join, Zone, Weight, DeadAfter, Data, Partitions, Replicas, PartitionKey, Bind, Advertise, Insecure, SecretFile, SecretOptional, AuditLog, OtlpEndpoint, Backups, Engines, Reads, MaxClockDrift, Fsync,
         DiskFaults, IdlePoll, MaxMemory, Eviction, EvictionSamples, MaxValueBytes, History, MaxFeatureLevel, HttpPort, RespPort, RespClusterPort, PeerPort, AllowedHosts, MaxKeysReply,
-        .. TlsSettings.All,
+        EventNames, .. TlsSettings.All,
     ];
 
     /// <summary>What <c>proxy</c> takes.</summary>
-    public static IReadOnlyList<Setting> OfProxy { get; } = [Port, Cluster, Bind, Advertise, Insecure, SecretFile, SecretOptional, AuditLog, OtlpEndpoint, Backups, IdlePoll, HttpPort, RespPort, PeerPort, AllowedHosts, MaxKeysReply, .. TlsSettings.All];
+    public static IReadOnlyList<Setting> OfProxy { get; } = [Port, Cluster, Bind, Advertise, Insecure, SecretFile, SecretOptional, AuditLog, OtlpEndpoint, Backups, IdlePoll, HttpPort, RespPort, PeerPort, AllowedHosts, MaxKeysReply, EventNames, .. TlsSettings.All];
 
     /// <summary>What <c>dev</c> takes.</summary>
     public static IReadOnlyList<Setting> OfDev { get; } =
@@ -324,6 +330,7 @@ internal static class ServerSettings
             PeerPort = PeerPort.In(sources),
             AllowedHosts = AllowedHosts.In(sources),
             MaxKeysReply = MaxKeysReply.In(sources),
+            LegacyEventNames = EventNames.In(sources),
         };
         SecurityChecks.RefuseUnsafe(options);
         if (options is { PartitionBy: PartitionBy.FirstLevel, RespClusterPort: > 0 })
@@ -359,6 +366,7 @@ internal static class ServerSettings
             PeerPort = PeerPort.In(sources),
             AllowedHosts = AllowedHosts.In(sources),
             MaxKeysReply = MaxKeysReply.In(sources),
+            LegacyEventNames = EventNames.In(sources),
         };
         SecurityChecks.RefuseUnsafe(options);
         return options;

@@ -82,6 +82,7 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
     /// <summary>Writes the results of the last run, if there is an output, and forgets them.</summary>
     public void Complete(int failedAt, ref ApplyResult result, IBufferWriter<byte>? output)
     {
+        history.Causes.EndBatch();
         result.FailedAt = failedAt;
         result.Revision = keyspace.Revision;
         if (output is not null)
@@ -189,7 +190,9 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
 
         Revision before = keyspace.Revision;
         keyspace.ApplyToKey(operation, ref item);
-        item.Changed = keyspace.Revision != before;
+
+        // Events without a change take a revision of the partition, but not of the key.
+        item.Changed = (operation.Kind == CommandKind.Effects ? keyspace.Revision : item.Revision) > before;
         _budget = Math.Max(0, _budget - (isCall ? keyspace.CallWork + item.Payload.Length : cost));
     }
 }

@@ -52,6 +52,15 @@ internal abstract class CollectionEdit
     /// <summary>Whether the function has changed it.</summary>
     public bool IsChanged { get; private set; }
 
+    /// <summary>Whether the key was absent, or is replaced.</summary>
+    public bool WasAbsent { get; private set; }
+
+    /// <summary>The events that <see cref="Notify"/> has added.</summary>
+    public List<KeyEvent> Events { get; } = [];
+
+    /// <summary>Whether events are published even without a change, as for LTRIM. Only for functions with one key.</summary>
+    public bool NotifiesUnchanged { get; set; }
+
     /// <summary>Whether the items are a tree, and not a record's value.</summary>
     public bool IsLarge { get; protected set; }
 
@@ -106,6 +115,8 @@ internal abstract class CollectionEdit
         Meter = keyspace.Meter;
         IsChanged = _isUntold = false;
         (IsKept, DeadlineMs, _mayBeCompact) = (true, null, keyspace.HasFieldExpiry);
+        (WasAbsent, NotifiesUnchanged) = (record.IsNone, false);
+        Events.Clear();
         IsLarge = !record.IsNone && record.IsTree;
         CollectionHead head = IsLarge ? record.Collection : default;
         var root = new Block(IsLarge ? head.Items : record.IsNone ? null : record.ValueAddress);
@@ -139,6 +150,15 @@ internal abstract class CollectionEdit
     {
         Items.Insert(Count, item);
         Bytes += StoredBytesOf(item);
+    }
+
+    /// <summary>Adds an event, once, to those that a change of the key publishes. The function's declared event comes first.</summary>
+    public void Notify(KeyEvent keyEvent)
+    {
+        if (!Events.Contains(keyEvent))
+        {
+            Events.Add(keyEvent);
+        }
     }
 
     /// <summary>Gives the key another deadline, zero for none.</summary>

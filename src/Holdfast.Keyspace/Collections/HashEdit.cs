@@ -64,6 +64,7 @@ internal sealed class HashEdit : MapEdit
         if (IsDue(deadlineMs))
         {
             Drop(field, EditStep.Expire);
+            Notify(KeyEvent.HExpired);
         }
         else
         {

@@ -123,6 +123,11 @@ public sealed partial class KeyspaceState
         {
             bool isStored = status == ApplyStatus.Applied && edit.IsChanged && edit.IsKept;
             Invariant.Require(isStored || !edit.IsChanged || edit.Replaces, "a function that fails has changed nothing");
+            if (status == ApplyStatus.Applied && edit.IsKept)
+            {
+                Causes.NoteEdit(edit);
+            }
+
             if (isStored)
             {
                 Store(edit);

@@ -179,6 +179,20 @@ internal ref struct CallContext
     /// <summary>Ends a function whose result is longer than a reply may be; it must not have changed anything.</summary>
     public readonly ApplyStatus RefuseLength() => Refuse(StoredErrors.ResultTooLong);
 
+    /// <summary>Chooses the events of the strings that the function writes from now on, instead of the declared one.</summary>
+    public readonly void Notify(KeyEvent first, KeyEvent second = default)
+    {
+        // A call that runs ahead writes no string, and runs again.
+        if (_keyspace.Frame.Owner is null)
+        {
+            _keyspace.Causes.Declare(new ChangeCause(first, second));
+        }
+    }
+
+    /// <summary>See <see cref="Function.Notify"/>.</summary>
+    public readonly void DescribeNext(in CallKey key, ReadOnlySpan<byte> causes, int operations) =>
+        _keyspace.Causes.Describe(key.Key, TypeOf(key), causes, operations);
+
     /// <summary>Sets a key's value; its deadline stays.</summary>
     public readonly void Put(in CallKey key, ReadOnlySpan<byte> value) => _keyspace.PutInCall(key.Slot, key.Key, value, lasting: false);
 

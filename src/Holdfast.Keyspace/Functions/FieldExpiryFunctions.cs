@@ -63,10 +63,12 @@ internal static class FieldExpiryFunctions
         if (deadlineMs <= call.NowMs)
         {
             hash.Remove(field);
+            hash.Notify(KeyEvent.HDel);
             return Deleted;
         }
 
         hash.SetDeadline(field, deadlineMs, cause);
+        hash.Notify(KeyEvent.HExpire);
         return Changed;
     }
 
@@ -78,6 +80,7 @@ internal static class FieldExpiryFunctions
         }
 
         hash.SetDeadline(field, deadlineMs: 0);
+        hash.Notify(KeyEvent.HPersist);
         return Changed;
     }
 

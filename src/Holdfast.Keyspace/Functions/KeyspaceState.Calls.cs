@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -139,7 +138,7 @@ public sealed partial class KeyspaceState
         long reach = function.Reach is not null && call.HasRequiredArguments
             ? function.Reach(new CallContext(this, call, slots, _frame.Result))
             : 0;
-        long present = ValueBytesOf(call, slots);
+        long present = this.ValueBytesOf(call, slots);
         long length = Math.Max(present, reach <= MaxValueBytes ? reach : 0);
 
         // A write in place still counts a little, since an earlier write in flight may delete the value that it would then have to pad.
@@ -175,7 +174,7 @@ public sealed partial class KeyspaceState
         _ = CallBody.TryRead(write.Value, out CallBody body);
         long elements = body.HasRequiredArguments ? estimate(new CallContext(this, body, write.Slots, _frame.Result)) : 0;
         EndEdits(_frame.Edits, ApplyStatus.Applied);
-        return elements > SliceSteps / WorkMeter.TreeSteps && ValuesFit(body, write.Slots);
+        return elements > SliceSteps / WorkMeter.TreeSteps && this.ValuesFit(body, write.Slots);
     }
 
     /// <summary>Starts a call on its keys as they are at a group time.</summary>
@@ -291,8 +290,8 @@ public sealed partial class KeyspaceState
         Invariant.Require(read, "a call was read before");
         var call = new CallContext(this, body, command.Slots, _frame.Result);
         ApplyStatus status = !body.HasRequiredArguments ? call.Refuse("wrong number of arguments"u8)
-            : !HasStrings(body, command.Slots) ? ApplyStatus.WrongType
-            : !ValuesFit(body, command.Slots) ? call.Refuse(StoredErrors.ValuesTooLarge)
+            : !this.HasStrings(body, command.Slots) ? ApplyStatus.WrongType
+            : !this.ValuesFit(body, command.Slots) ? call.Refuse(StoredErrors.ValuesTooLarge)
             : TakeFinished(Lookahead, command, _actingMs) is { } done ? Adopt(done)
             : FunctionBodies.Of(body.Function).Run(ref call);
         EndEdits(_frame.Edits, status);
@@ -321,39 +320,5 @@ public sealed partial class KeyspaceState
         EndEdits(done.Frame.Edits, done.Status);
         done.Dispose();
         return done.Status;
-    }
-
-    // Whether the keys whose strings the function works with hold no other type.
-    private bool HasStrings(in CallBody body, ReadOnlySpan<byte> slots)
-    {
-        int first = _state.Collections == 0 ? int.MaxValue : FunctionBodies.Of(body.Function).FirstString ?? int.MaxValue;
-        ArgumentReader arguments = body.Arguments;
-        for (int i = 0; i < body.KeyCount; i++)
-        {
-            ReadOnlySpan<byte> key = arguments.Next();
-            var slot = new Slot(BinaryPrimitives.ReadUInt16LittleEndian(slots[(i * sizeof(ushort))..]));
-            if (i >= first && TryGet(slot, key, out ValueView value) && value.Type != KeyType.String)
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    private bool ValuesFit(in CallBody body, ReadOnlySpan<byte> slots) =>
-        body.KeyCount == 1 || BulkFunctions.IgnoresValues(body.Function) || ValueBytesOf(body, slots) <= MaxBatchBytes;
-
-    private long ValueBytesOf(in CallBody body, ReadOnlySpan<byte> slots)
-    {
-        long bytes = 0;
-        ArgumentReader arguments = body.Arguments;
-        for (int i = 0; i < body.KeyCount; i++)
-        {
-            var slot = new Slot(BinaryPrimitives.ReadUInt16LittleEndian(slots[(i * sizeof(ushort))..]));
-            bytes += TryGet(slot, arguments.Next(), out ValueView value) ? value.Value.Length : 0;
-        }
-
-        return bytes;
     }
 }

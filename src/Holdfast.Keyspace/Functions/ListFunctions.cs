@@ -249,6 +249,7 @@ internal static class ListFunctions
         }
 
         IndexRange kept = IndexRange.Of(start, end, list.Count);
+        list.NotifiesUnchanged = list.Count > 0;
         if (kept.Count == 0)
         {
             list.RemoveRange(0, list.Count);
@@ -334,6 +335,8 @@ internal static class ListFunctions
         byte[] element = source[index].ToArray();
         source.RemoveRange(index, 1);
         destination.Insert(putsFirst ? 0 : destination.Count, element);
+        destination.Notify(putsFirst ? KeyEvent.LPush : KeyEvent.RPush);
+        source.Notify(takesFirst ? KeyEvent.LPop : KeyEvent.RPop);
         call.Result.Bytes(element);
         return ApplyStatus.Applied;
     }
@@ -369,6 +372,7 @@ internal static class ListFunctions
             {
                 call.Result.Array(2);
                 call.Result.Bytes(key.Key);
+                list.Notify(atFirst ? KeyEvent.LPop : KeyEvent.RPop);
                 return PopMany(call, list, atFirst, count) ? ApplyStatus.Applied : call.RefuseLength();
             }
         }

@@ -32,6 +32,7 @@ internal static class LockFunctions
         }
 
         Revision token = isFree ? call.NextRevisionOf(key) : held.Token;
+        call.Notify(KeyEvent.Set, KeyEvent.Expire);
         Keep(call, key, new LockValue(token, holder), lifetime);
         call.Result.Integer((long)token.Value);
         return ApplyStatus.Applied;

@@ -138,6 +138,8 @@ internal static class SetFunctions
         {
             source.Remove(member);
             destination.Put(member);
+            source.Notify(KeyEvent.SRem);
+            destination.Notify(KeyEvent.SAdd);
         }
 
         call.Result.Integer(isThere ? 1 : 0);

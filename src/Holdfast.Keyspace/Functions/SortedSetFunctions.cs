@@ -47,6 +47,7 @@ internal static class SortedSetFunctions
             return ApplyStatus.WrongType;
         }
 
+        set.Notify(update.IsIncrement ? KeyEvent.ZIncr : KeyEvent.ZAdd);
         while (call.ArgumentsLeft > 0)
         {
             _ = DoubleText.TryParse(call.Next(), out double score);
@@ -269,6 +270,7 @@ internal static class SortedSetFunctions
                 count = Math.Min(count, set.Count);
                 call.Result.Array(2);
                 call.Result.Bytes(key.Key);
+                set.Notify(takesLowest ? KeyEvent.ZPopMin : KeyEvent.ZPopMax);
                 call.Result.Array((int)count);
                 return PopMany(call, set, takesLowest, count, inArrays: true) ? ApplyStatus.Applied : call.RefuseLength();
             }

@@ -12,6 +12,7 @@ internal static class WholeFunctions
         new(Function.Describe, Describe),
         new(Function.Edit, Edit) { Effort = WriteEffort.Replay },
         new(Function.Restore, Restore) { Effort = WriteEffort.Replay },
+        new(Function.Notify, Notify),
     ];
 
     /// <summary>See <see cref="Function.Describe"/>: null where the key is absent.</summary>
@@ -66,6 +67,23 @@ internal static class WholeFunctions
         }
 
         call.Result.Integer(edit.Count);
+        return ApplyStatus.Applied;
+    }
+
+    /// <summary>See <see cref="Function.Notify"/>.</summary>
+    private static ApplyStatus Notify(ref CallContext call)
+    {
+        CallKey key = call.NextKey();
+        ReadOnlySpan<byte> causes = call.Next();
+        ReadOnlySpan<byte> count = call.Next();
+        int operations = count.Length == sizeof(int) ? BinaryPrimitives.ReadInt32LittleEndian(count) : -1;
+        if (causes.IsEmpty || causes.Length % ChangeCause.Size != 0 || operations is < 0 or int.MaxValue)
+        {
+            return call.RefuseSyntax();
+        }
+
+        call.DescribeNext(key, causes, operations);
+        call.Result.Ok();
         return ApplyStatus.Applied;
     }
 

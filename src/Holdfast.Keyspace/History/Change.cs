@@ -13,6 +13,10 @@ internal readonly unsafe struct Change(byte* address)
 {
     public const int HeadSize = 32;
 
+    // Enough until the year 10889.
+    private const int TimeBits = 48;
+    private const ulong MaxTimeMs = (1UL << TimeBits) - 1;
+
     private const byte LongMark = 1;
     private const byte GoesOnMark = 2;
     private const byte TransactionMark = 4;
@@ -86,18 +90,26 @@ internal readonly unsafe struct Change(byte* address)
     /// <summary>The bytes that a change takes with that many bytes of key and value in it.</summary>
     public static int SizeFor(int payload) => (HeadSize + payload + 7) & ~7;
 
+    /// <summary>Packs a time and a cause into <see cref="Head.Stamp"/>.</summary>
+    public static ulong StampOf(ulong timeMs, ChangeCause cause) => Math.Min(timeMs, MaxTimeMs) | ((ulong)cause.Bits << TimeBits);
+
     [StructLayout(LayoutKind.Sequential, Size = HeadSize)]
     internal struct Head
     {
         public ulong Revision;
         public ulong DeadlineMs;
 
-        /// <summary>Group time when it was applied.</summary>
-        public ulong TimeMs;
+        /// <summary><see cref="TimeMs"/> in the lower 48 bits, and <see cref="Cause"/> above them.</summary>
+        public ulong Stamp;
         public int ValueLength;
         public ushort KeyLength;
         public ChangeKind Kind;
         public byte Marks;
+
+        /// <summary>Group time when it was applied.</summary>
+        public readonly ulong TimeMs => Stamp & MaxTimeMs;
+
+        public readonly ChangeCause Cause => new((ushort)(Stamp >> TimeBits));
     }
 
     /// <summary>What a long change has in the place of key and value.</summary>

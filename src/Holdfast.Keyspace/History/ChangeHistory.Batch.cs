@@ -26,6 +26,7 @@ internal sealed unsafe partial class ChangeHistory
         _blocks.CutBack(mark.End);
         (Last, Count, Bytes, _added) = (mark.Last, mark.Count, mark.Bytes, mark.Added);
         _joined = 0;
+        Causes.EndBatch();
     }
 
     private void Unlink(Change change, Revision last)

@@ -37,7 +37,7 @@ internal sealed unsafe partial class ChangeHistory
 
     private Change Load(in SnapshotChangeHead head, int size)
     {
-        Change change = Append(size, head.Revision, head.TimeMs, head.Transaction);
+        Change change = Append(size, head.Revision, head.Stamp, head.Transaction);
         change.Fields.Kind = head.Kind;
         change.Fields.DeadlineMs = head.DeadlineMs;
         change.Fields.ValueLength = (int)head.ValueLength;

@@ -16,7 +16,7 @@ internal sealed unsafe partial class ChangeHistory
     public void EndTransaction(bool isWhole)
     {
         _transaction = default;
-        if (isWhole && _joined == 1)
+        if (isWhole && _joined == 1 && _last.Fields.Kind != ChangeKind.Events)
         {
             _last.Leave();
             _blocks.CutBack(_blocks.End - TransactionId.Size);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -37,8 +38,12 @@ internal sealed unsafe partial class ChangeHistory
         _chains = new ValueChains(arena);
         (_maxBytes, _mostBytes, _maxAgeMs) = (options.MaxHistoryBytes, options.MaxHistoryBytes, options.HistoryMs);
         KeepsValues = options.KeepsValuesInHistory;
+        Causes = new CauseRecorder(this) { IsOn = !KeepsValues };
         _first = _oldest = _blocks.End;
     }
+
+    /// <summary>Supplies the cause of each change. It is always on in a scratch keyspace, which has no feature level.</summary>
+    public CauseRecorder Causes { get; }
 
     /// <summary>All changes after this revision are kept.</summary>
     public Revision Floor { get; private set; }
@@ -87,7 +92,7 @@ internal sealed unsafe partial class ChangeHistory
 
         int payload = record.PayloadBytes;
         int size = Change.SizeFor(payload);
-        Change change = Append(size, record.Revision, timeMs, _transaction);
+        Change change = Append(size, record.Revision, TakeStamp(record.Revision, record.Key, timeMs), _transaction);
         change.Fields.Kind = ChangeKind.Put;
         change.Fields.DeadlineMs = record.DeadlineMs;
         change.Fields.KeyLength = (ushort)record.Key.Length;
@@ -132,32 +137,44 @@ internal sealed unsafe partial class ChangeHistory
     /// <summary>Adds what was done to a collection: an <see cref="EditLog"/>, in the place of a value.</summary>
     public void AddEdit(Record record, ReadOnlySpan<byte> log, ulong timeMs)
     {
-        if (ValueChain.IsLong(Record.HeadSize + record.Key.Length + log.Length))
+        ulong stamp = TakeStamp(record.Revision, record.Key, timeMs);
+        Change change = AddBytes(record.Slot, record.Key, log, record.Revision, stamp, _transaction);
+        (change.Fields.Kind, change.Fields.DeadlineMs) = (ChangeKind.Edit, record.DeadlineMs);
+    }
+
+    /// <summary>Adds a list of <see cref="ChangeCause"/> that no change has room for.</summary>
+    public void AddEvents(Revision revision, ReadOnlySpan<byte> key, ReadOnlySpan<byte> causes, ulong timeMs)
+    {
+        Change change = AddBytes(slot: default, key, causes, revision, Change.StampOf(timeMs, default), transaction: default);
+        (change.Fields.Kind, change.Fields.DeadlineMs) = (ChangeKind.Events, 0);
+    }
+
+    private Change AddBytes(
+        Slot slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, Revision revision, ulong stamp, TransactionId transaction)
+    {
+        if (ValueChain.IsLong(Record.HeadSize + key.Length + value.Length))
         {
-            Record told = _chains.Records.Create(record.Slot, record.Key, log.Length);
-            log.CopyTo(told.Resize(log.Length));
-            Change link = Append(Change.LongSize, record.Revision, timeMs, _transaction);
+            Record copy = _chains.Records.Create(slot, key, value.Length);
+            value.CopyTo(copy.Resize(value.Length));
+            Change link = Append(Change.LongSize, revision, stamp, transaction);
             link.BeLong();
-            SetEdit(link, record, keyLength: 0, log.Length);
-            LinkTo(_chains.NewOwner(told), link);
-            return;
+            (link.Fields.KeyLength, link.Fields.ValueLength) = (0, value.Length);
+            LinkTo(_chains.NewOwner(copy), link);
+            return link;
         }
 
-        int size = Change.SizeFor(record.Key.Length + log.Length);
-        Change change = Append(size, record.Revision, timeMs, _transaction);
-        SetEdit(change, record, record.Key.Length, log.Length);
-        record.Key.CopyTo(new Span<byte>(change.Payload, record.Key.Length));
-        log.CopyTo(new Span<byte>(change.Payload + record.Key.Length, log.Length));
+        int size = Change.SizeFor(key.Length + value.Length);
+        Change change = Append(size, revision, stamp, transaction);
+        (change.Fields.KeyLength, change.Fields.ValueLength) = ((ushort)key.Length, value.Length);
+        key.CopyTo(new Span<byte>(change.Payload, key.Length));
+        value.CopyTo(new Span<byte>(change.Payload + key.Length, value.Length));
         Bytes += size;
+        return change;
     }
 
-    private static void SetEdit(Change change, Record record, int keyLength, int logLength)
-    {
-        change.Fields.Kind = ChangeKind.Edit;
-        change.Fields.DeadlineMs = record.DeadlineMs;
-        change.Fields.KeyLength = (ushort)keyLength;
-        change.Fields.ValueLength = logLength;
-    }
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private ulong TakeStamp(Revision revision, ReadOnlySpan<byte> key, ulong timeMs, bool isDeletion = false) =>
+        Change.StampOf(timeMs, Causes.HasListed ? Causes.TakeListed(revision, key, timeMs) : Causes.Take(isDeletion));
 
     /// <summary>Whether a change without a value keeps its key in a record, since a change has to fit into one page.</summary>
     public static bool HasLongKey(ReadOnlySpan<byte> key) => key.Length > Api.Limits.MaxShortKeyBytes;
@@ -166,9 +183,12 @@ internal sealed unsafe partial class ChangeHistory
     public void AddRemoval(ChangeKind kind, Revision revision, ReadOnlySpan<byte> key, ulong timeMs)
     {
         int size = HasLongKey(key) ? Change.LongSize : Change.SizeFor(key.Length);
+        ulong stamp = kind is ChangeKind.Put or ChangeKind.Delete
+            ? TakeStamp(revision, key, timeMs, isDeletion: kind == ChangeKind.Delete)
+            : Change.StampOf(timeMs, Causes.TakeExpiry());
 
         // That a key expired is nobody's doing, also where a transaction comes upon it.
-        Change change = Append(size, revision, timeMs, kind == ChangeKind.Expire ? default : _transaction);
+        Change change = Append(size, revision, stamp, kind == ChangeKind.Expire ? default : _transaction);
         change.Fields.Kind = kind;
         change.Fields.DeadlineMs = 0;
         change.Fields.KeyLength = 0;
@@ -204,7 +224,7 @@ internal sealed unsafe partial class ChangeHistory
     private void AddLong(Record record, ulong timeMs)
     {
         ValueChain* chain = _chains.ChainOf(record);
-        Change change = Append(Change.LongSize, record.Revision, timeMs, _transaction);
+        Change change = Append(Change.LongSize, record.Revision, TakeStamp(record.Revision, record.Key, timeMs), _transaction);
         change.Fields.Kind = ChangeKind.Put;
         change.BeLong();
         change.Fields.DeadlineMs = record.DeadlineMs;
@@ -235,7 +255,7 @@ internal sealed unsafe partial class ChangeHistory
     }
 
     // The size is without the transaction.
-    private Change Append(int size, Revision revision, ulong timeMs, TransactionId transaction)
+    private Change Append(int size, Revision revision, ulong stamp, TransactionId transaction)
     {
         Invariant.Require(
             revision == Last.Next || (revision == Last && Count > 0), "each revision has a change, and they come in the order of revisions");
@@ -256,7 +276,7 @@ internal sealed unsafe partial class ChangeHistory
         }
 
         change.Fields.Revision = revision.Value;
-        change.Fields.TimeMs = timeMs;
+        change.Fields.Stamp = stamp;
         Last = revision;
         Count++;
         _added += size / Change.HeadSize;

@@ -16,6 +16,9 @@ public readonly ref struct ChangeQuery
     /// <summary>What keys begin with; a flush, which concerns all keys, is always given.</summary>
     public ReadOnlySpan<byte> Prefix { get; init; }
 
+    /// <summary>Whether entries of the kind <see cref="Api.ChangeKind.Events"/> are included.</summary>
+    public bool WithEvents { get; init; }
+
     /// <summary>Puts of longer values come without them.</summary>
     public int MaxStringBytes { get; init; } = int.MaxValue;
 

@@ -36,8 +36,8 @@ internal sealed unsafe class HistoryLoader(ChangeHistory history)
         {
             GoOn(head);
         }
-        else if (ChangeHistory.HasLongKey(key)
-            || (head.Kind is ChangeKind.Put or ChangeKind.Edit && ValueChain.IsLong(Record.HeadSize + key.Length + (int)head.ValueLength)))
+        else if (ChangeHistory.HasLongKey(key) || (head.Kind is ChangeKind.Put or ChangeKind.Edit or ChangeKind.Events
+            && ValueChain.IsLong(Record.HeadSize + key.Length + (int)head.ValueLength)))
         {
             SnapshotFormatException.Require(head.Slot < Slot.Count, "it contains a change with an invalid slot");
             Record record = history.Chains.Records.Create(new Slot(head.Slot), key, (int)head.ValueLength);
@@ -127,7 +127,8 @@ internal sealed unsafe class HistoryLoader(ChangeHistory history)
     {
         SnapshotFormatException.Require(_announced is not null && history.Count < _announced.Value.Count,
             "it contains more changes than its header specifies");
-        bool sharesRevision = head.Revision == history.Last && head.Kind == ChangeKind.Delete && history.Count > 0;
+        bool sharesRevision = head.Revision == history.Last && history.Count > 0
+            && (head.Kind == ChangeKind.Delete || _change.Fields.Kind == ChangeKind.Events);
         SnapshotFormatException.Require(
             (head.Revision == history.Last.Next || sharesRevision) && head.Revision <= limit.Keys.Revision,
             "it contains a change whose revision is out of order");
@@ -137,11 +138,13 @@ internal sealed unsafe class HistoryLoader(ChangeHistory history)
         bool isWellFormed = head.Kind switch
         {
             ChangeKind.Put => hasKey != (head.Base != Revision.None) && head.ValueLength <= KeyspaceOptions.MaxValueBytesLimit,
-            ChangeKind.Edit => hasKey && head.ValueLength is > 0 and <= KeyspaceOptions.MaxValueBytesLimit && head.Base == Revision.None,
+            ChangeKind.Edit or ChangeKind.Events =>
+                hasKey && head.ValueLength is > 0 and <= KeyspaceOptions.MaxValueBytesLimit && head.Base == Revision.None,
             ChangeKind.Delete or ChangeKind.Expire or ChangeKind.Evict => hasKey && head is { ValueLength: 0, DeadlineMs: 0, Base.Value: 0 },
             ChangeKind.Flush => head is { KeyLength: 0, ValueLength: 0, DeadlineMs: 0, Base.Value: 0 },
             _ => false,
         };
+        isWellFormed &= limit.FeatureLevel >= FeatureLevels.KeyEvents || (head.Stamp == head.TimeMs && head.Kind != ChangeKind.Events);
         SnapshotFormatException.Require(isWellFormed, "it contains a malformed change");
         SnapshotFormatException.Require(
             head.Base != Revision.None || head.KeyLength + head.ValueLength <= _announced.Value.Bytes - history.Bytes,

@@ -107,7 +107,7 @@ internal sealed class HistoryWalk
             (uint)change.Fields.ValueLength,
             change.Revision,
             change.Fields.DeadlineMs,
-            change.Fields.TimeMs,
+            change.Fields.Stamp,
             isBased ? new Revision(change.Chained.BaseRevision) : Revision.None,
             change.Transaction);
     }

@@ -32,6 +32,7 @@ namespace Holdfast.Keyspace;
 /// were sessions whose results were records each, which is no longer read. The other kinds are kept for other state.
 /// From level 13 on there are deltas. Changes that are based on each other then hold the bytes of the last one's value, and the value of
 /// each is what remains after reverting the deltas of those that follow it.
+/// From level 15 on, the highest 16 bits of a change's time are its <see cref="ChangeCause"/>, and there are changes of kind 7.
 /// </summary>
 internal static class SnapshotFormat
 {
@@ -138,7 +139,7 @@ internal static class SnapshotFormat
         BinaryPrimitives.WriteUInt32LittleEndian(output[6..], change.ValueLength);
         BinaryPrimitives.WriteUInt64LittleEndian(output[10..], change.Revision.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(output[18..], change.DeadlineMs);
-        BinaryPrimitives.WriteUInt64LittleEndian(output[26..], change.TimeMs);
+        BinaryPrimitives.WriteUInt64LittleEndian(output[26..], change.Stamp);
         BinaryPrimitives.WriteUInt64LittleEndian(output[34..], change.Base.Value);
         if (change.Transaction.IsNone)
         {
@@ -268,5 +269,8 @@ internal readonly record struct SnapshotRecordHead(ushort Slot, int KeyLength, u
 
 /// <summary>What goes before a change's key and value in a snapshot, not yet checked.</summary>
 internal readonly record struct SnapshotChangeHead(
-    ChangeKind Kind, ushort Slot, int KeyLength, uint ValueLength, Revision Revision, ulong DeadlineMs, ulong TimeMs, Revision Base,
-    TransactionId Transaction);
+    ChangeKind Kind, ushort Slot, int KeyLength, uint ValueLength, Revision Revision, ulong DeadlineMs, ulong Stamp, Revision Base,
+    TransactionId Transaction)
+{
+    public ulong TimeMs => new Change.Head { Stamp = Stamp }.TimeMs;
+}

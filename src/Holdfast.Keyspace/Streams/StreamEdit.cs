@@ -27,8 +27,13 @@ internal sealed class StreamEdit : CollectionEdit
     }
 
     /// <summary>Notes that a consumer is active, and adds it if it is new.</summary>
-    public void See(ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, ulong nowMs) =>
-        Put(new StreamItem { Part = StreamPart.Consumer, Group = group, Consumer = consumer, TimeMs = nowMs });
+    public void See(ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, ulong nowMs)
+    {
+        if (Put(new StreamItem { Part = StreamPart.Consumer, Group = group, Consumer = consumer, TimeMs = nowMs }))
+        {
+            Notify(KeyEvent.XGroupCreateConsumer);
+        }
+    }
 
     /// <summary>Removes the item with the name of another, and what belongs to it: a group's consumers, a consumer's pending entries. Whether it was there.</summary>
     public bool Take(scoped in StreamItem named)
@@ -69,6 +74,7 @@ internal sealed class StreamEdit : CollectionEdit
         if (count > 0)
         {
             Touch();
+            Notify(KeyEvent.XTrim);
             Tell(EditStep.Trim, new StreamItem { Part = StreamPart.Entry, Id = View[count - 1].Id });
             Remove(new ItemRange(0, count));
         }

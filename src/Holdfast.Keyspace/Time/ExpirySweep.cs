@@ -44,6 +44,7 @@ internal sealed class ExpirySweep(KeyspaceState keyspace, ChangeHistory history)
         {
             Record hash = Table.Fields.First;
             bytes -= hash.Key.Length;
+            history.Causes.Declare(new ChangeCause(KeyEvent.HExpired));
             if (hash.IsPast(keyspace.TimeMs))
             {
                 RemoveHash(hash, ref left, ref bytes);

@@ -20,7 +20,8 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
     private const int CheckEveryMs = WaitMs - 100;
     private const string Subject = "keyspace notifications or client-side caching";
 
-    private static readonly byte[] Asked = StringFilter.NoValues.AddTo(ChangeItem.AndEvictions(ChangeItem.AskForEdits));
+    private static readonly byte[] Asked =
+        ChangeItem.AndCauses(StringFilter.NoValues.AddTo(ChangeItem.AndEvictions(ChangeItem.AskForEdits)));
 
     private readonly ArrayBufferWriter<byte> _requests = new();
     private IChangeReader[] _readers = [];

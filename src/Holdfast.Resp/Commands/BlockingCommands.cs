@@ -6,7 +6,7 @@ using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Commands;
 
-/// <summary>The commands that take elements and wait where there are none. In a transaction they take what there is.</summary>
+/// <summary>The commands that take elements and wait where there are none. In a transaction or script they take what there is.</summary>
 internal static class BlockingCommands
 {
     /// <summary>BLPOP key... timeout.</summary>
@@ -83,9 +83,9 @@ internal static class BlockingCommands
             return;
         }
 
-        if (session.QueuingInto is not null)
+        if (session.QueuingInto is not null || session.IsOfScript)
         {
-            session.Ask(pop.Shape, pop.Call.ToRequest());
+            session.AskTogether(pop.Shape, pop.Call.ToRequest());
         }
         else
         {

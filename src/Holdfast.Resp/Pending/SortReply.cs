@@ -216,6 +216,15 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
             return;
         }
 
+        byte[] cause = new byte[ChangeCause.Size];
+        new ChangeCause(KeyEvent.SortStore).Write(cause);
+        Request notify = NotifyCall.Of(destination, cause, operations: 1);
+        if (_shown.Length > 0 && session.Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.KeyEvents
+            && batch.Count + 1 < Limits.MaxBatchOperations && !batch.WouldExceed(notify.EncodedBytes + store.EncodedBytes))
+        {
+            batch.Add(notify);
+        }
+
         batch.Add(store);
         _step = Step.Storing;
         Send(session, batch.ToRequest(key));

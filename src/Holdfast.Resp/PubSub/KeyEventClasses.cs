@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Api;
 
 namespace Holdfast.Resp.PubSub;
 
@@ -45,11 +46,17 @@ internal enum KeyEventClasses
     /// <summary><c>d</c>: there are no modules.</summary>
     Module = 1 << 11,
 
-    /// <summary><c>m</c>: that a key was asked for in vain, which nobody is told.</summary>
+    /// <summary><c>m</c>: a read found no key. It is accepted, but never published.</summary>
     Miss = 1 << 12,
 
-    /// <summary><c>n</c>: that a key is new, which nobody is told.</summary>
+    /// <summary><c>n</c>: a key is new.</summary>
     New = 1 << 13,
+
+    /// <summary><c>o</c>: a key's whole value was replaced.</summary>
+    Overwritten = 1 << 14,
+
+    /// <summary><c>c</c>: a key's value was replaced by one of another type.</summary>
+    TypeChanged = 1 << 15,
 
     /// <summary><c>A</c>.</summary>
     All = Generic | String | List | Set | Hash | SortedSet | Expired | Evicted | Stream | Module,
@@ -62,8 +69,26 @@ internal static class KeyEventLetters
     [
         ('g', KeyEventClasses.Generic), ('$', KeyEventClasses.String), ('l', KeyEventClasses.List), ('s', KeyEventClasses.Set), ('h', KeyEventClasses.Hash), ('z', KeyEventClasses.SortedSet),
         ('x', KeyEventClasses.Expired), ('e', KeyEventClasses.Evicted), ('t', KeyEventClasses.Stream), ('d', KeyEventClasses.Module), ('n', KeyEventClasses.New),
+        ('o', KeyEventClasses.Overwritten), ('c', KeyEventClasses.TypeChanged),
         ('K', KeyEventClasses.Keyspace), ('E', KeyEventClasses.Keyevent), ('m', KeyEventClasses.Miss),
     ];
+
+    /// <summary>The class that selects an event.</summary>
+    public static KeyEventClasses ClassOf(KeyEvent keyEvent) => (keyEvent, keyEvent.Type()) switch
+    {
+        (KeyEvent.New, _) => KeyEventClasses.New,
+        (KeyEvent.Overwritten, _) => KeyEventClasses.Overwritten,
+        (KeyEvent.TypeChanged, _) => KeyEventClasses.TypeChanged,
+        (KeyEvent.Expired, _) => KeyEventClasses.Expired,
+        (KeyEvent.Evicted, _) => KeyEventClasses.Evicted,
+        (_, KeyType.String) => KeyEventClasses.String,
+        (_, KeyType.List) => KeyEventClasses.List,
+        (_, KeyType.Hash) => KeyEventClasses.Hash,
+        (_, KeyType.Set) => KeyEventClasses.Set,
+        (_, KeyType.SortedSet) => KeyEventClasses.SortedSet,
+        (_, KeyType.Stream) => KeyEventClasses.Stream,
+        _ => KeyEventClasses.Generic,
+    };
 
     /// <summary>As Redis writes it.</summary>
     public static string Write(KeyEventClasses classes)

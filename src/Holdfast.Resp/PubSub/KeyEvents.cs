@@ -20,6 +20,9 @@ internal sealed class KeyEvents(ChangeFeed feed) : IChangeReader
     /// <summary>What is told to those who listen to more than these channels. Who names them is told all, if nothing else is set.</summary>
     public KeyEventClasses Classes { get; set; }
 
+    /// <summary>Whether events are named after the effect of a change, as in earlier versions, and not as in Redis.</summary>
+    public bool UsesLegacyNames { get; set; }
+
     /// <summary>Whether a name that somebody listens to is that of such channels alone.</summary>
     public static bool IsOurs(ReadOnlySpan<byte> name) => name.StartsWith(Ours);
 
@@ -45,11 +48,12 @@ internal sealed class KeyEvents(ChangeFeed feed) : IChangeReader
     {
         ReadOnlySpan<byte> key = KeyDatabase.NameOf(change.Key);
         string database = KeyDatabase.Of(change.Key).ToString(CultureInfo.InvariantCulture);
-        foreach (KeyEvent told in KeyEvent.Of(change))
+        KeyEventClasses wanted = Classes == KeyEventClasses.None ? KeyEventClasses.All : Classes;
+        foreach (KeyEvent keyEvent in UsesLegacyNames ? InferredEvents.Of(change) : RecordedEvents.Of(change))
         {
-            byte[] name = Encoding.ASCII.GetBytes(told.Name);
-            if (Classes == KeyEventClasses.None || (Classes & told.Class) != KeyEventClasses.None)
+            if ((wanted & KeyEventLetters.ClassOf(keyEvent)) != KeyEventClasses.None)
             {
+                byte[] name = Encoding.ASCII.GetBytes(keyEvent.Name());
                 Tell(KeyEventClasses.Keyspace, $"__keyspace@{database}__:", key, name, key);
                 Tell(KeyEventClasses.Keyevent, $"__keyevent@{database}__:", name, key, key);
             }

@@ -23,6 +23,7 @@ internal static class ConfigValues
         ("daemonize", (_, _) => "no"),
         ("databases", (_, _) => KeyDatabase.Count.ToString(CultureInfo.InvariantCulture)),
         ("io-threads", (_, _) => "1"),
+        ("keyspace-event-names", (server, _) => server.KeyEvents.UsesLegacyNames ? "legacy" : "redis"),
         ("lazyfree-lazy-user-flush", (_, _) => "yes"),
         ("lfu-decay-time", (_, _) => "1"),
         ("lfu-log-factor", (_, _) => "10"),
@@ -66,7 +67,15 @@ internal static class ConfigValues
         {
             return KeyEventLetters.Read(text) is { } classes
                 ? (null, () => server.KeyEvents.Classes = classes)
-                : ("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.", null);
+                : ("Invalid event class character. Use 'Ag$lshzxeKEtmdnoc'.", null);
+        }
+
+        if (name == "keyspace-event-names")
+        {
+            bool isLegacy = Ascii.EqualsIgnoreCase(text, "legacy");
+            return isLegacy || Ascii.EqualsIgnoreCase(text, "redis")
+                ? (null, () => server.KeyEvents.UsesLegacyNames = isLegacy)
+                : ("argument(s) must be one of the following: redis, legacy", null);
         }
 
         if (name is "maxmemory" or "maxmemory-policy" or "maxmemory-samples")

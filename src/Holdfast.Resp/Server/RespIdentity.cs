@@ -17,6 +17,9 @@ public sealed record RespIdentity
     /// <summary>The most connections; zero is unknown.</summary>
     public int MaxClients { get; init; } = 30_000;
 
+    /// <summary>Whether keyspace notifications start with the event names of earlier versions.</summary>
+    public bool LegacyEventNames { get; init; }
+
     /// <summary>The limit and policy of <see cref="Memory"/>.</summary>
     public MemorySettings MemorySettings => Memory?.MemorySettings ?? new(MaxBytes: 0, EvictionPolicy.NoEviction, MemorySettings.DefaultSamples);
 }

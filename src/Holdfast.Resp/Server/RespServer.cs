@@ -96,7 +96,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     internal ChangeFeed Changes { get => field ??= new(Gate, Clock, Incidents); private init; }
 
     /// <summary>What is told of changes of keys.</summary>
-    internal KeyEvents KeyEvents { get => field ??= new KeyEvents(Changes); private init; }
+    internal KeyEvents KeyEvents { get => field ??= new(Changes) { UsesLegacyNames = Identity.LegacyEventNames }; private init; }
 
     /// <summary>Which clients cache which keys.</summary>
     internal Tracker Tracker { get => field ??= new Tracker(Changes); private init; }

@@ -78,6 +78,11 @@ internal sealed class Tracker(ChangeFeed feed) : IChangeReader
     /// <inheritdoc/>
     public void OnChange(in ChangeItem change)
     {
+        if (change.Kind == ChangeKind.Events)
+        {
+            return;
+        }
+
         if (change.Kind == ChangeKind.Flush)
         {
             // Once one partition has applied a flush of all, reads of the others wait for it: one invalidation covers them.

@@ -92,6 +92,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             Port = options.Port,
             Memory = memory,
             MaxClients = clients.Most,
+            LegacyEventNames = options.LegacyEventNames,
         };
         var resp = new RespServer(gate, engine.View, clock, identity) { Access = _access, Routes = engine.Routes, Slow = engine.Requests.Slow, Messages = engine.Requests.Messages, Libraries = () => engine.Libraries, Incidents = engine.Requests.Incidents, RefusedConnections = () => clients.Refused };
         _loops =

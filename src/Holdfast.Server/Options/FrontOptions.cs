@@ -72,4 +72,7 @@ public record FrontOptions
 
     /// <summary>The most keys that the Redis command KEYS answers with.</summary>
     public int MaxKeysReply { get; init; } = 100_000;
+
+    /// <summary>Whether keyspace notifications use the event names of earlier versions.</summary>
+    public bool LegacyEventNames { get; init; }
 }

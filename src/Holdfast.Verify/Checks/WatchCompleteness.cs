@@ -30,6 +30,11 @@ internal static class WatchCompleteness
         ulong last = 0;
         foreach (WatchedChange change in watch.Changes)
         {
+            while (last + 1 < change.Revision && watch.EventRevisions.Contains(last + 1))
+            {
+                last++;
+            }
+
             if (change.Revision <= last || (!mayHaveGaps && watch.HasAllKeys && change.Revision != last + 1))
             {
                 return $"partition {watch.Partition}: revision {last} was followed by {change}";

@@ -10,4 +10,7 @@ public sealed record WatchedPartition(PartitionId Partition, IReadOnlyList<Watch
 {
     /// <summary>Whether it was told of all keys, so that revisions follow one another.</summary>
     public bool HasAllKeys { get; init; } = true;
+
+    /// <summary>The revisions of entries that hold only keyspace events, and so need not have a change.</summary>
+    public IReadOnlySet<ulong> EventRevisions { get; init; } = new HashSet<ulong>();
 }

@@ -102,6 +102,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         move: admin
         mset: writer admin
         msetnx: writer admin
+        notify: writer admin
         object encoding: reader writer admin
         pfadd: writer admin
         pfcount: reader writer admin

@@ -48,7 +48,7 @@ public sealed class CheckCommandTests : IDisposable
                 + "Holdfast evicts only if all nodes are started with --maxmemory-policy allkeys-lru "
                 + "and a --max-memory limit, such as 200MiB",
                 "differs 2 admin commands ",
-                "differs keyspace notifications in Holdfast, notifications report what happened to a key",
+                "differs keyspace notifications in Holdfast, notifications are in order for each key",
                 "differs 1 user shop: they are not migrated, nor are",
                 "fine 1 function library shop: they are copied by 'migrate follow' and by importing append-only files",
                 "fine 1 connection shop at ",

@@ -50,7 +50,7 @@ public sealed class MemorySettingTests
 
     [Fact]
     public void An_eviction_has_an_event_of_its_own() =>
-        Assert.Equal([new KeyEvent(KeyEventClasses.Evicted, "evicted")], KeyEvent.Of(new ChangeItem { Kind = ChangeKind.Delete, IsEvicted = true }));
+        Assert.Equal([KeyEvent.Evicted], RecordedEvents.Of(new ChangeItem { Kind = ChangeKind.Delete, IsEvicted = true }));
 
     private sealed class FakeMemory : IMemoryControl
     {

@@ -200,7 +200,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     {
         public IReplySink Sink { get; } = sink;
 
-        private readonly List<(ulong Id, PartitionId Partition, Revision After, RequestFlags Flags)> _polls = [];
+        private readonly List<(ulong Id, PartitionId Partition, Revision After, RequestFlags Flags, byte[] Value)> _polls = [];
 
         public List<byte[]> Replies { get; } = [];
 
@@ -214,7 +214,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
                 gate.Requests++;
                 if (request.Operation == Operation.Changes && request.Flags.HasFlag(RequestFlags.Stale))
                 {
-                    _polls.Add((request.Id, request.Partition, request.Revision, request.Flags));
+                    _polls.Add((request.Id, request.Partition, request.Revision, request.Flags, request.Value.ToArray()));
                     AnswerPolls();
                 }
                 else if (request.Operation == Operation.Await)
@@ -239,7 +239,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
                 Partition = poll.Partition,
                 Revision = poll.After,
                 Flags = poll.Flags,
-                Value = ChangeItem.AskForEdits,
+                Value = poll.Value,
             });
             Reply.TryRead(encoded, out Reply reply, out _);
             bool isAnswered = !reply.Payload.IsEmpty || reply.Flags.HasFlag(ReplyFlags.Gap) || isFirst || evenOfNothing;

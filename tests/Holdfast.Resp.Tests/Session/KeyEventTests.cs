@@ -41,6 +41,68 @@ public sealed class KeyEventTests : IDisposable
         Assert.Equal(events, string.Join(' ', told));
     }
 
+    [Theory]
+    [InlineData("redis", "incrby rpush rpush ltrim lrem lpop del")]
+    [InlineData("legacy", "set lpush rpush rpop del")]
+    public void A_setting_chooses_the_names(string names, string events)
+    {
+        Assert.Equal("+OK\r\n", _writer.Send($"CONFIG SET keyspace-event-names {names}\r\n"));
+        Assert.EndsWith($"\r\n{names}\r\n", _writer.Send("CONFIG GET keyspace-event-names\r\n"), StringComparison.Ordinal);
+        _listener.Send("SUBSCRIBE __keyspace@0__:{k}1 __keyspace@0__:{k}2\r\n");
+        _writer.Send("INCR {k}1\r\n");
+        string messages = _listener.Send("");
+        _writer.Send("RPUSH {k}2 a\r\nRPUSH {k}2 b\r\nLTRIM {k}2 0 -1\r\nLREM {k}2 1 b\r\nLPOP {k}2\r\n");
+        Assert.Equal(events, NamesIn(messages + _listener.Send("")));
+    }
+
+    [Theory]
+    [InlineData("BLPOP other k 0", "rpush lpop del")]
+    [InlineData("BRPOPLPUSH k other 0", "rpush rpop del")]
+    public void A_client_that_was_blocked_pops_after_the_push(string pop, string events)
+    {
+        using FakeConnection blocked = _node.Connect();
+        _listener.Send("SUBSCRIBE __keyspace@0__:k\r\n");
+        Assert.Equal("", blocked.Send(pop + "\r\n"));
+        _writer.Send("RPUSH k a\r\n");
+        Assert.Equal(events, NamesIn(_listener.Send("")));
+    }
+
+    [Fact]
+    public void Expired_fields_are_published_and_the_last_one_deletes_the_hash()
+    {
+        _writer.Send("HSETEX k PX 100 FIELDS 2 a 1 b 1\r\nHSETEX k EX 5 FIELDS 1 c 1\r\n");
+        _listener.Send("SUBSCRIBE __keyspace@0__:k\r\n");
+        foreach (string events in (string[])["hexpired", "hexpired del"])
+        {
+            _node.Clock.UnixTimeMicroseconds += 3_000_000;
+            _writer.Send("SET other v\r\n");
+            Assert.Equal(events, NamesIn(_listener.Send("")));
+        }
+    }
+
+    [Theory]
+    [InlineData(10, "incrby")]
+    [InlineData(2_500, "set")]
+    public void A_script_whose_events_would_exceed_the_commit_succeeds_with_legacy_events(int keys, string events)
+    {
+        _listener.Send("SUBSCRIBE __keyspace@0__:k\r\n");
+        string script = $"for i = 1, {keys} do redis.call('INCR', string.rep('x', 4000) .. i) end return redis.call('INCR', 'k')";
+        Assert.Equal(":1\r\n", _writer.Call("EVAL", script, "0"));
+        Assert.Equal(events, NamesIn(_listener.Send("")));
+    }
+
+    [Theory]
+    [InlineData(10, "incrby")]
+    [InlineData(2_500, "set")]
+    public void A_transaction_whose_events_would_exceed_the_commit_succeeds_with_legacy_events(int keys, string events)
+    {
+        _listener.Send("SUBSCRIBE __keyspace@0__:k\r\n");
+        string increments = string.Concat(Enumerable.Range(1, keys - 1).Select(i => $"INCR {new string('x', 4000)}{i}\r\n"));
+        string reply = _writer.Send($"MULTI\r\n{increments}INCR k\r\nMSETNX a 1 b 1 c 1 d 1\r\nEXEC\r\n");
+        Assert.EndsWith($"*{keys + 1}\r\n" + string.Concat(Enumerable.Repeat(":1\r\n", keys + 1)), reply, StringComparison.Ordinal);
+        Assert.Equal(events, NamesIn(_listener.Send("")));
+    }
+
     [Fact]
     public void That_a_key_has_expired_is_told_in_its_channel()
     {
@@ -74,4 +136,6 @@ public sealed class KeyEventTests : IDisposable
         _node.Gate.DeliverAll();
         Assert.Equal(before, _node.Gate.Log.Count);
     }
+
+    private static string NamesIn(string messages) => string.Join(' ', messages.Split("\r\n").Where((_, line) => line % 7 == 6));
 }

@@ -16,12 +16,13 @@ internal sealed class PartitionWatch(World world, PartitionId partition, SeededR
     private const double CutOff = 0.02;
 
     private readonly List<WatchedChange> _changes = [];
+    private readonly HashSet<ulong> _eventRevisions = [];
     private SimHost? _host;
     private ulong _asked;
     private bool _isOver;
 
     /// <summary>All that it was told.</summary>
-    public WatchedPartition Told => new(partition, _changes, Gaps);
+    public WatchedPartition Told => new(partition, _changes, Gaps) { EventRevisions = _eventRevisions };
 
     /// <summary>The partition.</summary>
     public PartitionId Partition => partition;
@@ -68,7 +69,9 @@ internal sealed class PartitionWatch(World world, PartitionId partition, SeededR
             Partition = partition,
             Revision = new Revision(Position),
             Argument = random.Next(3) * 200,
-            Value = world.Options.Bug == PlantedBug.TellsEvictionsAsDeletes ? ChangeItem.AskForEdits : ChangeItem.AndEvictions(ChangeItem.AskForEdits),
+            Value = ChangeItem.AndCauses(world.Options.Bug == PlantedBug.TellsEvictionsAsDeletes
+                ? ChangeItem.AskForEdits
+                : ChangeItem.AndEvictions(ChangeItem.AskForEdits)),
         };
         Send(request, (in Reply reply) =>
         {
@@ -130,6 +133,12 @@ internal sealed class PartitionWatch(World world, PartitionId partition, SeededR
     {
         while (ChangeItem.TryRead(ref page, out ChangeItem item))
         {
+            if (item.Kind == ChangeKind.Events)
+            {
+                _eventRevisions.Add(item.Revision.Value);
+                continue;
+            }
+
             _changes.Add(new WatchedChange(
                 item.Revision.Value, item.Kind, Encoding.Latin1.GetString(item.Key), Encoding.Latin1.GetString(item.Value), item.DeadlineMs != 0,
                 item.Transaction, item.IsEvicted));

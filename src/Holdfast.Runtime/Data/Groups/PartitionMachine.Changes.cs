@@ -55,6 +55,7 @@ internal sealed partial class PartitionMachine
             LastOnlyUntil = filter.LastOnlyUntil,
             After = after < _skipped ? _skipped : after,
             Prefix = request.Key,
+            WithEvents = ChangeItem.RequestsCauses(request.Value),
             MaxBytes = Limits.PageBytes,
             MaxScannedBytes = ScannedAtOnce,
         };
@@ -63,6 +64,7 @@ internal sealed partial class PartitionMachine
         var page = new ChangeWriter(this, request.Value.StartsWith(ChangeItem.AskForTransactions), tellsEdits, isBrief, ChangeItem.AsksForEvictions(request.Value))
         {
             KnowsFieldExpiry = ChangeItem.AsksForFieldExpiry(request.Value),
+            WithCauses = query.WithEvents,
         };
         ChangesResult result = State.ReadChanges(query, ref page);
         reply.Number = (long)result.Through.Value;
@@ -77,6 +79,8 @@ internal sealed partial class PartitionMachine
     private readonly struct ChangeWriter(PartitionMachine machine, bool namesTransactions, bool tellsEdits, bool isBrief, bool marksEvictions) : IChangeVisitor
     {
         public bool KnowsFieldExpiry { get; init; }
+
+        public bool WithCauses { get; init; }
 
         public void Visit(ChangeView change)
         {
@@ -108,6 +112,7 @@ internal sealed partial class PartitionMachine
                 Revision = change.Revision,
                 DeadlineMs = change.DeadlineMs,
                 TimeToLiveMs = machine.TimeToLive(change.DeadlineMs),
+                Cause = WithCauses ? change.Cause : default,
                 Key = change.Key,
                 Value = value,
                 Transaction = namesTransactions ? machine.Complete(change.Transaction) : default,

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
 using Holdfast.Api;
@@ -26,6 +27,8 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     // The parts that are in the batch. The others hold only operations of a script that was not accepted.
     private readonly List<Part> _used = [];
+    private readonly bool _hasEvents = services.FeatureLevel() >= FeatureLevels.KeyEvents;
+    private long _eventBytes;
     private int _operations;
     private int _acceptedKeys;
     private int _acceptedRanges;
@@ -114,13 +117,20 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
                 .Write(Use(PartOf(range.Partition)).Listings ??= new());
         }
 
-        var operations = new ArrayBufferWriter<byte>((int)Math.Min(Bytes, MaxBytes) + 256);
+        var operations = new ArrayBufferWriter<byte>((int)Math.Min(Bytes + _eventBytes, MaxBytes) + 256);
         bool isNested = IsNested;
         var effects = new ArrayBufferWriter<byte>();
         Part? home = null;
         foreach (Part part in _used)
         {
             home ??= services.Table.LocalReplica(part.Partition) is { Serves: true } ? part : null;
+
+            // Events must not make a commit fail that would fit without them.
+            if (Bytes + _eventBytes + workspace.Listings.Bytes > MaxBytes)
+            {
+                part.DropEvents();
+            }
+
             if (isNested)
             {
                 effects.ResetWrittenCount();
@@ -149,6 +159,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         bool exists = workspace.State!.TryGet(key.Slot, key.Name, out ValueView now);
         if (now.Revision == key.Committed)
         {
+            hasWritten |= AddEvents(key, operations: 0, write: default, ref logs);
             return true;
         }
 
@@ -183,13 +194,14 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             SetCondition(key, ref change);
         }
 
+        AddEvents(key, operations: 1, change, ref logs);
         Add(key, change).PendingWritten = key.Name;
         (key.Committed, key.MayExpire, hasWritten) = (now.Revision, deadlineMs != 0, true);
         return true;
     }
 
     // False if the string has to be logged whole.
-    private bool TryAddOverwrites(ScriptKey key, CollectionLogs logs, int length, ulong deadlineMs)
+    private bool TryAddOverwrites(ScriptKey key, [DisallowNull] CollectionLogs? logs, int length, ulong deadlineMs)
     {
         if (logs.OverwritesOf(key.Name, length, out bool hasNewDeadline) is not { } calls)
         {
@@ -197,6 +209,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
 
         AddChecksForEdit(key);
+        AddEvents(key, calls.Count + (hasNewDeadline ? 1 : 0), write: default, ref logs);
         calls.ForEach(call => Add(key, new Request { Operation = Operation.Call, Key = key.Name, Value = call }));
         if (hasNewDeadline)
         {
@@ -205,6 +218,27 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
 
         PartOf(key.Partition).PendingWritten = key.Name;
+        return true;
+    }
+
+    private bool AddEvents(ScriptKey key, int operations, in Request write, ref CollectionLogs? logs)
+    {
+        if (!_hasEvents || workspace.State!.Revision == workspace.ScriptStart)
+        {
+            return false;
+        }
+
+        logs ??= new CollectionLogs(workspace.State, workspace.ScriptStart, workspace.IsCopy);
+        if (!logs.TryGetNotify(key.Name, operations, write, out Request notify))
+        {
+            return false;
+        }
+
+        Part part = PartOf(key.Partition);
+        part.Key ??= key.Name;
+        part.PendingWritten = key.Name;
+        notify.Write(part.Operations);
+        _eventBytes += notify.EncodedBytes;
         return true;
     }
 
@@ -302,7 +336,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
         public byte[]? Key { get; set; }
 
-        public ArrayBufferWriter<byte> Operations { get; } = new();
+        public ArrayBufferWriter<byte> Operations { get; private set; } = new();
 
         public ArrayBufferWriter<byte>? Receipts { get; set; }
 
@@ -322,5 +356,20 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         };
 
         public void Accept() => (_acceptedBytes, Written) = (Operations.WrittenCount, PendingWritten);
+
+        public void DropEvents()
+        {
+            var kept = new ArrayBufferWriter<byte>();
+            ReadOnlySpan<byte> rest = Effects.Operations;
+            for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
+            {
+                if (operation.Operation != Operation.Call || CallBody.FunctionOf(operation.Value) != Function.Notify)
+                {
+                    kept.Write(rest[..consumed]);
+                }
+            }
+
+            (Operations, _acceptedBytes) = (kept, kept.WrittenCount);
+        }
     }
 }

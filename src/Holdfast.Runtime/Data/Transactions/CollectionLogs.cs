@@ -8,7 +8,8 @@ using Holdfast.Primitives;
 namespace Holdfast.Runtime.Data.Transactions;
 
 /// <summary>
-/// The steps that the collections and long strings of a scratch keyspace have taken since a revision, read from its history in one pass.
+/// The steps that the collections and long strings of a scratch keyspace have taken since a revision, and the causes of all changes. They
+/// are read from its history in one pass.
 /// </summary>
 internal sealed class CollectionLogs : IChangeVisitor
 {
@@ -21,7 +22,7 @@ internal sealed class CollectionLogs : IChangeVisitor
     {
         _isCopy = isCopy;
         CollectionLogs visitor = this;
-        var query = new ChangeQuery { After = revision, MaxBytes = long.MaxValue, MaxScannedBytes = long.MaxValue };
+        var query = new ChangeQuery { After = revision, WithEvents = true };
         ChangesResult result = state.ReadChanges(query, ref visitor);
         Invariant.Require(!result.HasGap && !result.More, "a scratch keyspace keeps all its changes");
     }
@@ -67,6 +68,23 @@ internal sealed class CollectionLogs : IChangeVisitor
         return calls;
     }
 
+    /// <summary>The call that gives a key's causes to the operations that store it. False if they have the same ones anyway.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="operations">How many operations follow the call.</param>
+    /// <param name="write">The operation, if there is only one.</param>
+    /// <param name="notify">The call.</param>
+    public bool TryGetNotify(byte[] key, int operations, scoped in Request write, out Request notify)
+    {
+        ReadOnlySpan<byte> causes = _logs.TryGetValue(key, out KeyLog? log) ? log.Causes.WrittenSpan : default;
+        ChangeCause own = write.Operation == Operation.Delete
+            ? new(KeyEvent.Del)
+            : new(KeyEvent.Set, write.Expiry.Kind == ExpiryKind.At ? KeyEvent.Expire : default);
+        bool isOwn = write.Operation is Operation.Put or Operation.Delete && causes.Length == ChangeCause.Size
+            && ChangeCause.Read(causes).After(PriorValue.SameType) == own;
+        notify = causes.IsEmpty || isOwn ? default : NotifyCall.Of(key, causes, operations);
+        return !notify.Value.IsEmpty;
+    }
+
     /// <inheritdoc/>
     public void Visit(ChangeView change)
     {
@@ -77,7 +95,11 @@ internal sealed class CollectionLogs : IChangeVisitor
 
         if (change.Kind == ChangeKind.Flush)
         {
-            _logs.Clear();
+            foreach (KeyLog flushed in _logs.Values)
+            {
+                flushed.Remove();
+            }
+
             _wasFlushed = true;
             return;
         }
@@ -97,19 +119,39 @@ internal sealed class CollectionLogs : IChangeVisitor
 
         public ArrayBufferWriter<byte> Steps { get; } = new();
 
+        /// <summary>A list of <see cref="ChangeCause"/>.</summary>
+        public ArrayBufferWriter<byte> Causes { get; } = new(4 * ChangeCause.Size);
+
         /// <summary>Whether more was done than the steps say.</summary>
         public bool IsUntold { get; private set; }
 
         /// <summary>Whether a change had no steps, and so changed only the deadline.</summary>
         public bool HasNewDeadline { get; private set; }
 
+        /// <summary>Forgets the steps so far, because the value is gone.</summary>
+        public void Remove()
+        {
+            Steps.ResetWrittenCount();
+            (_wasRemoved, IsUntold) = (true, false);
+        }
+
         public void Add(ChangeView change)
         {
+            if (change.Kind == ChangeKind.Events)
+            {
+                Causes.Write(change.Value);
+                return;
+            }
+
+            if (change.Cause != default)
+            {
+                change.Cause.Write(Causes.GetSpan(ChangeCause.Size));
+                Causes.Advance(ChangeCause.Size);
+            }
+
             if (change.Kind != ChangeKind.Edit)
             {
-                // What it had before counts no more.
-                Steps.ResetWrittenCount();
-                (_wasRemoved, IsUntold) = (true, false);
+                Remove();
                 return;
             }
 

@@ -76,10 +76,10 @@ internal sealed partial class Coordinator
 
     private void Compute(Transaction transaction, KeyReading reading)
     {
-        TransactionId id = transaction.Id;
+        (TransactionId id, uint level) = (transaction.Id, transaction.Home.Machine.State.FeatureLevel);
         if (reading.Keys.Sum(static key => key.Type == KeyType.String ? 0L : key.Value.Length) <= _options.SliceSteps)
         {
-            PrepareComputed(transaction, Compute(_newScratch(), transaction.Request.Decode(), reading, id));
+            PrepareComputed(transaction, Compute(_newScratch(), transaction.Request.Decode(), reading, id, level));
             return;
         }
 
@@ -92,7 +92,7 @@ internal sealed partial class Coordinator
             scratch =>
             {
                 _ = Request.TryRead(request, out Request batch, out _);
-                computed = Compute(scratch, batch, reading, id);
+                computed = Compute(scratch, batch, reading, id, level);
             },
             isWanted: () => transaction.Id == id && transaction.Phase == TransactionPhase.Reads,
             done: () =>
@@ -102,9 +102,9 @@ internal sealed partial class Coordinator
             }));
     }
 
-    private Computation Compute(KeyspaceState scratch, in Request batch, KeyReading reading, TransactionId id)
+    private Computation Compute(KeyspaceState scratch, in Request batch, KeyReading reading, TransactionId id, uint level)
     {
-        using var run = new ScratchRun(scratch, reading, _table.PartitionBy, _options.Self, _clock);
+        using var run = new ScratchRun(scratch, reading, _table.PartitionBy, _options.Self, _clock) { FeatureLevel = level };
         ReadOnlyMemory<byte> reply = run.Run(batch, reading, id);
         return new Computation(reply, run.DescribeChanges(reading), run.Scope, run.Database);
     }
@@ -132,7 +132,8 @@ internal sealed partial class Coordinator
         Prepare(transaction);
     }
 
-    private ScratchRun NewRun(KeyReading reading) => new(_newScratch(), reading, _table.PartitionBy, _options.Self, _clock);
+    private ScratchRun NewRun(KeyReading reading, uint level) =>
+        new(_newScratch(), reading, _table.PartitionBy, _options.Self, _clock) { FeatureLevel = level };
 
     /// <summary>The copies exceed a limit. A plan that copies nothing can still succeed; otherwise the request is refused.</summary>
     private void AbandonCopies(Transaction transaction, string limit)

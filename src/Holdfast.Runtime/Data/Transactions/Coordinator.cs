@@ -90,7 +90,7 @@ internal sealed partial class Coordinator : IReplySink
         var transaction = new Transaction(request, home, batch, NewAge());
         if (batch is null && home.Machine.State.FeatureLevel >= FeatureLevels.PreparedHome)
         {
-            transaction.Plan = BatchPlan.TryCreate(request.Decode(), _table, NewRun);
+            transaction.Plan = BatchPlan.TryCreate(request.Decode(), _table, reading => NewRun(reading, home.Machine.State.FeatureLevel));
         }
         else if (batch is not null && home.Machine.State.FeatureLevel >= FeatureLevels.MergedRounds
             && MergeRules.CanMerge(request.Decode()))

@@ -35,6 +35,9 @@ internal sealed class ScratchRun : IDisposable
     /// <summary>The database whose keys go, where it is one.</summary>
     public byte Database { get; private set; }
 
+    /// <summary>The feature level that the changes may use.</summary>
+    public uint FeatureLevel { get; init; }
+
     private bool IsFlushed => (Scope & TransactionFlags.Flushes) != TransactionFlags.None;
 
     /// <summary>A run on what was read.</summary>
@@ -182,7 +185,12 @@ internal sealed class ScratchRun : IDisposable
     }
 
     /// <summary>What the run changed: an operation for each key, on condition that it still is what was read. Null when it is more than a batch may be.</summary>
-    public BatchBuilder? DescribeChanges(KeyReading reading)
+    /// <remarks>Events are included if the feature level allows them and they fit.</remarks>
+    public BatchBuilder? DescribeChanges(KeyReading reading) =>
+        (FeatureLevel >= FeatureLevels.KeyEvents && !_isFailed ? Describe(reading, withEvents: true) : null)
+        ?? Describe(reading, withEvents: false);
+
+    private BatchBuilder? Describe(KeyReading reading, bool withEvents)
     {
         var changes = new BatchBuilder();
         CollectionLogs? logs = null;
@@ -225,6 +233,14 @@ internal sealed class ScratchRun : IDisposable
             else if (!_isFailed && wasThere && !isThere && !IsGone(key.Name))
             {
                 change.Operation = Operation.Delete;
+            }
+
+            int writes = change.Operation == Operation.Check ? 0 : 1;
+            if (withEvents
+                && (logs ??= new CollectionLogs(_machine.State, _lastRead)).TryGetNotify(key.Name, writes, change, out Request notify)
+                && !TryAdd(changes, notify))
+            {
+                return null;
             }
 
             if (!TryAdd(changes, change))

@@ -180,7 +180,7 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         {
             yield return Differs("keyspace notifications",
                 $"{(state.KeyEvents is null ? "they may be in use (CONFIG GET was refused). In" : "in")} Holdfast, notifications "
-                + $"report what happened to a key, not which command did it: INCR is reported as 'set'");
+                + $"are in order for each key but not across keys, and 'keymiss' is never sent");
         }
 
         if (Info.Number("number_of_libraries") is > 0 and var libraries)

@@ -5,7 +5,7 @@ namespace Holdfast.Runtime.Data.Transactions.Plans;
 
 /// <summary>
 /// An operation that needs its keys whole, such as RENAME or SUNIONSTORE, in a batch that also pops or moves. Only its own keys are
-/// copied. Each has three steps: one reads its content, one its deadline, and one writes what the operation made of it.
+/// copied. Each has four steps: two read its content and its deadline, one names its events, and one writes the result.
 /// </summary>
 internal sealed class CopiedOperation : SplitOperation
 {
@@ -18,7 +18,7 @@ internal sealed class CopiedOperation : SplitOperation
     private byte[] _item = [];
 
     public CopiedOperation(in Request operation, byte[][] keys, Func<KeyReading, ScratchRun> newRun)
-        : base(3 * keys.Length)
+        : base(4 * keys.Length)
     {
         _operation.Add(operation);
         (_keys, _newRun) = (keys, newRun);
@@ -85,7 +85,8 @@ internal sealed class CopiedOperation : SplitOperation
             }
 
             (change.Flags, change.Revision) = (RequestFlags.None, default);
-            steps[(2 * _keys.Length) + key] = change.Operation == Operation.Check ? null : Encode(change);
+            bool isNotify = change.Operation == Operation.Call && CallBody.FunctionOf(change.Value) == Function.Notify;
+            steps[(2 * (_keys.Length + key)) + (isNotify ? 0 : 1)] = change.Operation == Operation.Check ? null : Encode(change);
         }
 
         return true;

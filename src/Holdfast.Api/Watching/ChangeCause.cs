@@ -1,0 +1,58 @@
+using System.Buffers.Binary;
+
+namespace Holdfast.Api;
+
+/// <summary>What a key held before a change. The numbers are in logs and snapshots.</summary>
+public enum PriorValue : byte
+{
+    /// <summary>A value of the type that it has now.</summary>
+    SameType = 0,
+
+    /// <summary>Nothing.</summary>
+    Absent = 1,
+
+    /// <summary>A value of another type.</summary>
+    OtherType = 2,
+
+    /// <summary>A collection whose last element the events removed.</summary>
+    Emptied = 3,
+}
+
+/// <summary>
+/// What caused a change, for keyspace notifications (docs/adr/0062): one or two events in 7 bits each, the first one lowest, and a
+/// <see cref="PriorValue"/> in the highest 2 bits. Zero means that the cause was not recorded.
+/// </summary>
+/// <param name="Bits">The stored form.</param>
+public readonly record struct ChangeCause(ushort Bits)
+{
+    /// <summary>The bytes of one cause in a list, which is little-endian.</summary>
+    public const int Size = sizeof(ushort);
+
+    private const int EventBits = 7;
+    private const int EventMask = (1 << EventBits) - 1;
+    private const int PriorShift = 2 * EventBits;
+
+    /// <summary>A cause with one or two events.</summary>
+    public ChangeCause(KeyEvent first, KeyEvent second = KeyEvent.Unknown)
+        : this((ushort)((int)first | ((int)second << EventBits)))
+    {
+    }
+
+    /// <summary>The first event.</summary>
+    public KeyEvent First => (KeyEvent)(Bits & EventMask);
+
+    /// <summary>The second event; <see cref="KeyEvent.Unknown"/> if there is none.</summary>
+    public KeyEvent Second => (KeyEvent)((Bits >> EventBits) & EventMask);
+
+    /// <summary>What the key held before.</summary>
+    public PriorValue Prior => (PriorValue)(Bits >> PriorShift);
+
+    /// <summary>Reads the first cause of a list.</summary>
+    public static ChangeCause Read(ReadOnlySpan<byte> causes) => new(BinaryPrimitives.ReadUInt16LittleEndian(causes));
+
+    /// <summary>Writes the cause at the start of a span.</summary>
+    public void Write(Span<byte> output) => BinaryPrimitives.WriteUInt16LittleEndian(output, Bits);
+
+    /// <summary>The same events with another prior value.</summary>
+    public ChangeCause After(PriorValue prior) => new((ushort)((Bits & ((1 << PriorShift) - 1)) | ((int)prior << PriorShift)));
+}
