@@ -24,6 +24,13 @@ public static class LimitErrors
     /// <summary>A key is too long.</summary>
     public static string KeyTooLong { get; } = Text($"a key must have at most {Limits.MaxKeyBytes} bytes");
 
+    /// <summary>A call has too many keys.</summary>
+    public static string TooManyKeys { get; } = Text($"too many keys: the limit for this command is {Limits.MaxCallKeys}");
+
+    /// <summary>A transaction would have to copy too many keys.</summary>
+    public static string TooManyKeysToCopy { get; } = Text(
+        $"too many keys: the limit is {Limits.MaxCopiedKeys} if one command combines keys of several partitions; use a hash tag");
+
     /// <summary>The arguments of a call are too long.</summary>
     public static string ArgumentsTooLong { get; } = Text(
         $"the arguments of a command must total at most {Limits.MaxBatchBytes / MiB} MiB");

@@ -26,6 +26,12 @@ public static class Limits
     /// <summary>The most operations in a batch below <see cref="FeatureLevels.LargeRequests"/>, and in a merged round.</summary>
     public const int MaxSmallBatchOperations = 10_000;
 
+    /// <summary>The most keys of a command such as SUNION, which opens all of them without interruption.</summary>
+    public const int MaxCallKeys = 100_000;
+
+    /// <summary>The most keys of a transaction that runs on copies. It reads them all at once, with two requests each.</summary>
+    public const int MaxCopiedKeys = 65_535;
+
     /// <summary>The most items or commands in the JSON body of an HTTP request.</summary>
     public const int MaxJsonItems = 10_000;
 

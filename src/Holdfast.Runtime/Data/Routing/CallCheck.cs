@@ -25,6 +25,11 @@ internal static class CallCheck
                 "wrong operation for this command: use Call for a command that writes, and Query for a read-only command");
         }
 
+        if (body.KeyCount > Limits.MaxCallKeys && body.Function is not (Function.MSet or Function.Absent))
+        {
+            return RequestCheck.Fault(FaultCode.ValueTooLarge, LimitErrors.TooManyKeys);
+        }
+
         ArgumentReader arguments = body.Arguments;
         for (int i = 0; i < body.KeyCount; i++)
         {

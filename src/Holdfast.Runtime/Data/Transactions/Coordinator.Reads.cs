@@ -17,6 +17,12 @@ internal sealed partial class Coordinator
     {
         transaction.Phase = TransactionPhase.Reads;
         transaction.Reading = KeyReading.Of(transaction.Request.Decode());
+        if (transaction.Reading.Keys.Count > Limits.MaxCopiedKeys)
+        {
+            AbandonCopies(transaction, LimitErrors.TooManyKeysToCopy);
+            return;
+        }
+
         foreach (ReadKey key in transaction.Reading.Keys)
         {
             Read(transaction, key, transaction.Home.Machine.State.FeatureLevel < FeatureLevels.Collections ? Operation.Get : Operation.Query);
