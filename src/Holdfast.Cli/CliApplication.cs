@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
+using Holdfast.Cli.Settings.RedisServer;
 using Holdfast.Client;
 using Holdfast.Transfer;
 using Holdfast.Workbench;
@@ -25,7 +26,7 @@ internal static class CliApplication
     {
         try
         {
-            ParseResult parsed = Parse(root, arguments is ["help", ..] ? [.. arguments.Skip(1), "--help"] : [.. arguments]);
+            ParseResult parsed = Parse(root, arguments is ["help", ..] ? [.. arguments.Skip(1), "--help"] : RedisFlags.Pack(arguments));
             if (MistypedFlag(parsed) is { } flag)
             {
                 string? meant = Suggestions.For(flag, [.. parsed.CommandResult.Command.Options.Where(known => !known.Hidden).Select(known => known.Name)]);

@@ -21,6 +21,9 @@ public static class FeatureLevels
     /// <summary>The first level at which changes record their causes, for keyspace notifications.</summary>
     public const uint KeyEvents = 15;
 
+    /// <summary>The first level at which group 0 stores settings, and slow hashes of short passwords.</summary>
+    public const uint SharedSettings = 15;
+
     /// <summary>The first level at which logs may hold calls of functions: those on strings and bitmaps.</summary>
     public const uint Functions = 1;
 

@@ -170,6 +170,13 @@ internal sealed class RestFrontEnd : IDisposable
     {
         try
         {
+            if (_admission.CheckPassword(http.Request) is { } check)
+            {
+                // The call continues on the thread pool.
+                loop = null;
+                await check;
+            }
+
             return _admission.Check(http, verb.Needs, out Login login)
                 ?? QueryParameters.Parse(target.Query, out QueryParameters query)
                 ?? await verb.Handler(new RestCall(http, target, query, login, loop));

@@ -265,7 +265,8 @@ public class NativeFormatTests
             "Get=1 Measure=2 Put=3 Append=4 Delete=5 Increment=6 List=7 Scan=8 Count=9 Clear=10 Flush=11 Expire=12 Deadline=13 "
             + "Batch=14 Check=15 Copy=16 Rename=17 Changes=18 Call=19 Query=20 Move=21 Place=22 ReadIndex=23 SetUser=24 LogIn=25 "
             + "CountRange=26 Prepare=27 Decide=28 Finish=29 Resolve=30 Cut=31 EndCut=32 RaiseRevision=33 Publish=34 Subscribe=35 "
-            + "Unsubscribe=36 Listeners=37 Await=38 AwaitAbsence=39 SetLibraries=40 Script=41 Effects=42 ReadBatch=43",
+            + "Unsubscribe=36 Listeners=37 Await=38 AwaitAbsence=39 SetLibraries=40 Script=41 Effects=42 ReadBatch=43 "
+            + "SetSetting=47",
             Numbers<Operation>());
         Assert.Equal(
             "None=0 Stale=1 IfAbsent=2 IfPresent=4 IfRevision=8 ReturnOld=16 KeysOnly=32 AfterStart=64 "

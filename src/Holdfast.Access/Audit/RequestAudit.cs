@@ -15,6 +15,7 @@ public static class RequestAudit
         Operation.Move => DescribeMove(request),
         Operation.SetUser => Read(request.Value, UserJson.Default.UserChange) is { } change ? Describe(change) : new Deed("user", "?", null),
         Operation.SetLibraries => Read(request.Value, LibraryJson.Default.LibraryChange) is { } change ? Describe(change) : new Deed("function", "?", null),
+        Operation.SetSetting => DescribeSetting(Encoding.UTF8.GetString(request.Key), Encoding.UTF8.GetString(request.Value)),
         Operation.Clear when IsFirst(request) => DescribeClear(request.Key),
         Operation.Flush when IsFirst(request) => DescribeFlush("flush"),
         _ => null,
@@ -36,6 +37,10 @@ public static class RequestAudit
             _ => $"The function library {loaded} was loaded, replacing {removed}",
         });
     }
+
+    /// <summary>A change of a setting for the whole cluster.</summary>
+    public static Deed DescribeSetting(string name, string value) =>
+        new("cluster", $"{name} {value}", $"The setting {Deed.Quote(name)} was set to {Deed.Quote(value)}");
 
     /// <summary>A deletion of all keys with a prefix.</summary>
     public static Deed DescribeClear(ReadOnlySpan<byte> prefix)
@@ -94,6 +99,8 @@ public static class RequestAudit
             { AddSecrets.Count: > 0, Rules.Count: 0 } => $"{user} was given a new secret",
             { RemoveSecrets.Count: > 0, Rules.Count: 0 } => $"A secret of user {name} was revoked",
             { Password: not null, Rules.Count: 0 } => $"The console password of user {name} was changed or removed",
+            { Kind: UserChangeKind.Set } when change.Rules.Any(rule => rule is ['#', .. var hash] && PasswordHash.Read(hash) is not null) =>
+                $"{user} was given a short password, which is easier to guess than one from ACL GENPASS",
             { Kind: UserChangeKind.Set } => $"{user} was created or updated",
             _ => $"{user} was changed",
         };

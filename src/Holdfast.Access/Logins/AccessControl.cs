@@ -15,6 +15,10 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
 {
     private readonly ConcurrentDictionary<string, UserMeter> _meters = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<SecretHash, long> _uses = new();
+    private readonly CheckedPasswords _passwords = new();
+
+    /// <summary>Checks short passwords off the event loop; null refuses them.</summary>
+    public ISlowWorker? Worker { get; init; }
 
     /// <summary>Whether who comes from another machine may be the default user without a secret, too.</summary>
     public bool TakesStrangers { get; init; }
@@ -76,8 +80,10 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
     {
         UserDirectory directory = Users;
         SecretHash hash = SecretHash.Of(secret);
-        if (directory.Find(hash) is var found && found is { } known && IsAsSaid(known.User, name) && known.User.IsOn && !known.Secret.HasEnded(clock.UnixMs))
+        (User User, Secret Secret)? found = FindSecret(directory, name, hash);
+        if (found is { } known && IsAsSaid(known.User, name) && known.User.IsOn && !known.Secret.HasEnded(clock.UnixMs))
         {
+            hash = known.Secret.Hash;
             _uses[hash] = clock.UnixMs;
             return Welcome(new Login(directory, known.User, caller, LoginKind.Secret) { Secret = hash, EndsMs = known.Secret.EndsMs, Meter = MeterOf(known.User) });
         }
@@ -93,6 +99,35 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
             ? "the secret has expired"
             : "refused");
         return null;
+    }
+
+    /// <summary>Whether a login would be refused only because its password has not been compared with a slow hash yet.</summary>
+    public bool NeedsPasswordCheck(string? name, ReadOnlySpan<byte> secret) =>
+        Users is { HasShortPasswords: true } directory && directory.Find(name ?? User.DefaultName) is { IsOn: true } user
+        && SecretHash.Of(secret) is var hash && directory.Find(hash)?.User != user && _passwords.IsUndecided(user, hash);
+
+    /// <summary>
+    /// Starts the slow check that a login needs, and calls <paramref name="done"/> on another thread when the login can be decided.
+    /// Returns false if it needs none, or if too many are waiting.
+    /// </summary>
+    public bool TryBeginPasswordCheck(string? name, ReadOnlySpan<byte> secret, Action done)
+    {
+        if (Worker is null || !NeedsPasswordCheck(name, secret))
+        {
+            return false;
+        }
+
+        byte[] password = secret.ToArray();
+        return Worker.TryRun((name, SecretHash.Of(secret)), () => CheckPassword(name, password), done);
+    }
+
+    /// <summary>Does the slow check that a login needs, if any. Never call it on an event loop.</summary>
+    public void CheckPassword(string? name, byte[] password)
+    {
+        if (Users is var directory && directory.Find(name ?? User.DefaultName) is { } user && NeedsPasswordCheck(name, password))
+        {
+            _passwords.Check(directory, user, password);
+        }
     }
 
     /// <summary>Goes on with the session of a browser, whose signature was checked; null when it holds no more.</summary>
@@ -185,6 +220,18 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
         UserMeter meter = _meters.GetOrAdd(user.Name, static (_, limits) => new UserMeter(limits), user.Limits);
         meter.Limits = user.Limits;
         return meter;
+    }
+
+    // The identifier of a slow hash is the fast hash of its text, which ACL LIST shows. That text must not work as a password.
+    private (User User, Secret Secret)? FindSecret(UserDirectory directory, string? name, SecretHash hash)
+    {
+        if (directory.HasShortPasswords && directory.Find(name ?? User.DefaultName) is { } user
+            && _passwords.Find(user, hash) is { } secret)
+        {
+            return (user, secret);
+        }
+
+        return directory.Find(hash) is { Secret.SlowHash: null } found ? found : null;
     }
 
     private Login BeginAsDefault(Caller caller)

@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace Holdfast.Access;
 
 /// <summary>
-/// A password that a person chose, hashed slowly (PBKDF2), since it can be guessed. Only browsers log in with it: the time that it takes is of no account
-/// there, and would be for each connection of a program.
+/// A password that a person chose, hashed slowly (PBKDF2), since it can be guessed.
+/// It is a console password, or a short Redis password.
 /// </summary>
 public sealed record PasswordHash
 {

@@ -8,7 +8,7 @@ public static class SecretText
     /// <summary>How many random bytes a secret is made of.</summary>
     public const int RandomBytes = 32;
 
-    /// <summary>Secrets that people chose are refused below this: they could be guessed from their hash.</summary>
+    /// <summary>A shorter secret could be guessed from a fast hash, so it gets a slow one.</summary>
     public const int LeastLength = 32;
 
     /// <summary>Secret scanners find it by this where it must not be.</summary>

@@ -104,7 +104,7 @@ public static class UserChanges
     }
 
     private static Secret? ReadSecret(SecretRecord record) =>
-        SecretHash.Read(record.Hash) is { } hash ? new Secret(record.Name, hash, record.MadeMs, record.EndsMs, record.UsedMs) : null;
+        Secret.Read(record.Name, record.Hash, record.MadeMs, record.EndsMs, record.UsedMs);
 
     /// <summary>Whether somebody who could log in before can't any more, if only as another user of this name.</summary>
     private static bool HasOtherLogin(User? before, User after) =>

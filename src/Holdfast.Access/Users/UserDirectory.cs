@@ -22,6 +22,7 @@ public sealed class UserDirectory
             {
                 bool isOwn = _secrets.TryAdd(secret.Hash, (user, secret));
                 Invariant.Require(isOwn, "a secret is that of one user");
+                HasShortPasswords |= secret.SlowHash is not null;
             }
         }
     }
@@ -31,6 +32,9 @@ public sealed class UserDirectory
 
     /// <summary>Grows with each change; 0 until the first.</summary>
     public ulong Version { get; }
+
+    /// <summary>Whether any secret has a slow hash.</summary>
+    public bool HasShortPasswords { get; }
 
     /// <summary>What sessions of browsers are signed with.</summary>
     public SessionKeys SessionKeys { get; }

@@ -65,9 +65,9 @@ public static class UserWords
             '~' or '%' => KeyPattern.Read(word) is { } pattern ? (user with { Keys = user.Keys.With(pattern) }, "") : (null,
                 "invalid key pattern; expected a form such as ~app/*, %R~app/* or %W~app/*"),
             '&' => (user with { Channels = [.. user.Channels.Where(channel => channel != word[1..]), word[1..]] }, ""),
-            '#' => SecretHash.Read(word[1..]) is { } added ? (With(user, added), "") : (null,
+            '#' => Secret.Read("", word[1..]) is { } added ? (With(user, added), "") : (null,
                 "the hash of a secret must have 64 hexadecimal digits"),
-            '!' => SecretHash.Read(word[1..]) is not { } removed ? (null, "the hash of a secret must have 64 hexadecimal digits")
+            '!' => Secret.Read("", word[1..])?.Hash is not { } removed ? (null, "the hash of a secret must have 64 hexadecimal digits")
                 : user.Secrets.Any(secret => secret.Hash == removed) ? (user with { Secrets = [.. user.Secrets.Where(secret => secret.Hash != removed)] }, "")
                 : (null, "the user has no such secret"),
             '(' => (null, "selectors are not supported; create a separate user instead"),
@@ -75,9 +75,9 @@ public static class UserWords
         };
     }
 
-    private static User With(User user, SecretHash hash) => user.Secrets.Any(secret => secret.Hash == hash) ? user : user with
+    private static User With(User user, Secret added) => user.Secrets.Any(secret => secret.Hash == added.Hash) ? user : user with
     {
         NeedsNoSecret = false,
-        Secrets = [.. user.Secrets, new Secret("sha256-" + hash.ToString()[..12], hash, MadeMs: 0, EndsMs: 0)],
+        Secrets = [.. user.Secrets, added with { Name = (added.SlowHash is null ? "sha256-" : "short-") + added.Hash.ToString()[..12] }],
     };
 }

@@ -275,6 +275,14 @@ public sealed record NodeView
     /// </summary>
     [JsonIgnore]
     public int? RespClusterPort { get; init; }
+
+    /// <summary>Its port for Sentinel clients; zero is none.</summary>
+    [JsonIgnore]
+    public int SentinelPort { get; init; }
+
+    /// <summary>Its main port, if its address has a port for peers only; otherwise zero.</summary>
+    [JsonIgnore]
+    public int ClientPort { get; init; }
 }
 
 /// <summary>The state of a partition.</summary>

@@ -207,6 +207,12 @@ public enum Operation : byte
     /// <see cref="RequestFlags.IfRevision"/>, the reply says More if a key may have changed after <see cref="Request.Revision"/>.
     /// </summary>
     ReadBatch = 43,
+
+    /// <summary>
+    /// Sets the one of the <see cref="SharedSettings"/> that <see cref="Request.Key"/> names to <see cref="Request.Value"/>. The reply
+    /// comes once all nodes that are up have the new value. Any partition may be named.
+    /// </summary>
+    SetSetting = 47,
 }
 
 /// <summary>How an operation is to be done. The numbers are on the wire: never change or reuse one.</summary>

@@ -68,6 +68,10 @@ public static class OperationTable
             Command = "exec", IsAdmin = true, Level = FeatureLevels.MergedRounds,
             Refuses = ~(RequestFlags.Sequential | RequestFlags.IfRevision),
         },
+        Unknown,
+        Unknown,
+        Unknown,
+        new("set-setting", OperationPlace.Request, KeyUse.None) { Command = "config|set", IsAdmin = true, Refuses = ~RequestFlags.None },
     }];
 
     private static OperationRow OfScripts(string name, OperationPlace place, KeyUse keys) =>

@@ -67,7 +67,7 @@ public sealed record UserChange
 
 /// <summary>A secret of a user, as the cluster keeps it.</summary>
 /// <param name="Name">What the user calls it.</param>
-/// <param name="Hash">Its SHA-256, as 64 hexadecimal digits.</param>
+/// <param name="Hash">Its SHA-256, as 64 hexadecimal digits, or the slow hash of a short password.</param>
 /// <param name="MadeMs">When it was made, in ms since the Unix epoch.</param>
 /// <param name="EndsMs">When it ends, in ms since the Unix epoch; 0 is never.</param>
 /// <param name="UsedMs">When it was last used, within an hour or so; 0 is never.</param>

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Settings;
+using Holdfast.Cli.Settings.RedisServer;
+using Holdfast.Server;
 
 namespace Holdfast.Cli.Commands;
 
@@ -15,11 +17,26 @@ internal sealed class ServerCommand : Command
             Options.Add(setting.CreateFlag());
         }
 
+        Option<string[]> redisFlags = RedisFlags.CreateOption();
+        var redisFile = new Argument<string?>("redis.conf")
+        {
+            Description = "A configuration file of Redis. The flags of redis-server, such as --requirepass and --dir, work too.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        Options.Add(redisFlags);
+        Arguments.Add(redisFile);
         SetAction(async (flags, cancellationToken) =>
         {
             host.RequireLinux("server");
             SettingSources sources = await SettingSources.OfAsync(flags, host.Variable, cancellationToken);
-            return await host.Servers.RunServerAsync(ServerSettings.Server(sources), cancellationToken);
+            (ServerOptions options, IReadOnlyList<string> warnings) = await RedisConfiguration.ReadAsync(
+                flags.GetValue(redisFile), (flags.GetValue(redisFlags) ?? []).Select(RedisFlags.Unpack), sources, cancellationToken);
+            foreach (string warning in warnings)
+            {
+                await host.Error.WriteLineAsync($"holdfast server: warning: {warning}");
+            }
+
+            return await host.Servers.RunServerAsync(options, cancellationToken);
         });
     }
 }

@@ -9,6 +9,10 @@ internal static class SecurityChecks
     /// <summary>Only the secret's hash is stored, and a shorter secret could be guessed from it.</summary>
     private const int MinSecretLength = 32;
 
+    /// <summary>The first user's secret. It has no flag, because other users can see the arguments of a process.</summary>
+    public static string? AdminSecret =>
+        Environment.GetEnvironmentVariable("HOLDFAST_ADMIN_SECRET") is { Length: > 0 } secret ? secret : null;
+
     /// <exception cref="UsageException">The options are unsafe.</exception>
     public static void RefuseUnsafe(FrontOptions options)
     {
@@ -23,6 +27,18 @@ internal static class SecurityChecks
             throw new UsageException(
                 "HOLDFAST_ADMIN_SECRET needs a cluster secret: without one, any client could bypass the login by posing as a node; "
                 + "add --cluster-secret-file");
+        }
+
+        if (options is { Users.Count: > 0, AdminSecret: not null })
+        {
+            throw new UsageException("HOLDFAST_ADMIN_SECRET can't be combined with requirepass or 'user' lines; remove one of them");
+        }
+
+        if (options is { Users.Count: > 0, ProvesPeers: false })
+        {
+            throw new UsageException(
+                "requirepass and 'user' lines need a cluster secret: without one, any client could bypass the login by posing as a node; "
+                + "give all nodes the same --cluster-secret-file");
         }
 
         if (options is { ClusterSecretOptional: true, ClusterSecretFile: null })

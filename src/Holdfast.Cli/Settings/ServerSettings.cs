@@ -241,12 +241,6 @@ internal static class ServerSettings
         "max-keys-reply", new(Subject.Memory, "n", "Maximum number of keys that the Redis KEYS command returns", "100000"),
         100_000, Parsers.Between(1, int.MaxValue), "a positive integer");
 
-    private static readonly Setting<bool> EventNames = new(
-        "keyspace-event-names",
-        new(Subject.Network, "names", "Event names in keyspace notifications: redis, or legacy for those of earlier versions", "redis"),
-        false, static (string text, out bool value) => Parsers.Word(text, out value, ("redis", false), ("legacy", true)),
-        "redis or legacy");
-
     private static readonly Setting<int> Nodes = new(
         "nodes", new(Subject.Cluster, "n", "Number of nodes, 1 to 15", "3"),
         3, Parsers.Between(1, 15), "a number from 1 to 15");
@@ -258,11 +252,11 @@ internal static class ServerSettings
     [
         Id, Port, Peers, Join, Zone, Weight, DeadAfter, Data, Partitions, Replicas, PartitionKey, Bind, Advertise, Insecure, SecretFile, SecretOptional, AuditLog, OtlpEndpoint, Backups, Engines, Reads, MaxClockDrift, Fsync,
         DiskFaults, IdlePoll, MaxMemory, Eviction, EvictionSamples, MaxValueBytes, History, MaxFeatureLevel, HttpPort, RespPort, RespClusterPort, PeerPort, AllowedHosts, MaxKeysReply,
-        EventNames, .. TlsSettings.All,
+        .. TlsSettings.All, .. RedisSettings.All,
     ];
 
     /// <summary>What <c>proxy</c> takes.</summary>
-    public static IReadOnlyList<Setting> OfProxy { get; } = [Port, Cluster, Bind, Advertise, Insecure, SecretFile, SecretOptional, AuditLog, OtlpEndpoint, Backups, IdlePoll, HttpPort, RespPort, PeerPort, AllowedHosts, MaxKeysReply, EventNames, .. TlsSettings.All];
+    public static IReadOnlyList<Setting> OfProxy { get; } = [Port, Cluster, Bind, Advertise, Insecure, SecretFile, SecretOptional, AuditLog, OtlpEndpoint, Backups, IdlePoll, HttpPort, RespPort, PeerPort, AllowedHosts, MaxKeysReply, .. TlsSettings.All, .. RedisSettings.All];
 
     /// <summary>What <c>dev</c> takes.</summary>
     public static IReadOnlyList<Setting> OfDev { get; } =
@@ -272,7 +266,7 @@ internal static class ServerSettings
     /// <exception cref="UsageException">A setting can't be read.</exception>
     public static Endpoint OwnEndpoint(SettingSources sources) => Endpoint.Default with { Port = Port.In(sources) };
 
-    /// <exception cref="UsageException">A setting can't be read, contradicts another, or is unsafe by accident.</exception>
+    /// <exception cref="UsageException">A setting can't be read, or contradicts another.</exception>
     public static ServerOptions Server(SettingSources sources)
     {
         IReadOnlyList<Endpoint> joined = Join.In(sources);
@@ -310,7 +304,7 @@ internal static class ServerSettings
             AuditLog = AuditLog.In(sources),
             OtlpEndpoint = OtlpEndpoint.In(sources),
             Backups = Backups.In(sources),
-            AdminSecret = AdminSecret,
+            AdminSecret = SecurityChecks.AdminSecret,
             Engines = Engines.In(sources),
             ReadMode = Reads.In(sources),
             MaxClockDriftPercent = MaxClockDrift.In(sources),
@@ -330,9 +324,8 @@ internal static class ServerSettings
             PeerPort = PeerPort.In(sources),
             AllowedHosts = AllowedHosts.In(sources),
             MaxKeysReply = MaxKeysReply.In(sources),
-            LegacyEventNames = EventNames.In(sources),
         };
-        SecurityChecks.RefuseUnsafe(options);
+        options = RedisSettings.AddTo(options, sources);
         if (options is { PartitionBy: PartitionBy.FirstLevel, RespClusterPort: > 0 })
         {
             throw new UsageException(
@@ -359,15 +352,15 @@ internal static class ServerSettings
             AuditLog = AuditLog.In(sources),
             OtlpEndpoint = OtlpEndpoint.In(sources),
             Backups = Backups.In(sources),
-            AdminSecret = AdminSecret,
+            AdminSecret = SecurityChecks.AdminSecret,
             IdlePoll = IdlePoll.In(sources),
             HttpPort = HttpPort.In(sources),
             RespPort = RespPort.In(sources),
             PeerPort = PeerPort.In(sources),
             AllowedHosts = AllowedHosts.In(sources),
             MaxKeysReply = MaxKeysReply.In(sources),
-            LegacyEventNames = EventNames.In(sources),
         };
+        options = RedisSettings.AddTo(options, sources);
         SecurityChecks.RefuseUnsafe(options);
         return options;
     }
@@ -402,7 +395,4 @@ internal static class ServerSettings
 
     private static Setting<int?> PortFor(string name, string help) =>
         new(name, new(Subject.Network, "port", help), null, Parsers.Optional<int>(Parsers.Port), PortText);
-
-    /// <summary>Only a variable, since others see the arguments of a process.</summary>
-    private static string? AdminSecret => Environment.GetEnvironmentVariable("HOLDFAST_ADMIN_SECRET") is { Length: > 0 } secret ? secret : null;
 }

@@ -17,6 +17,7 @@ internal sealed class SettingSources
     private readonly Func<string, string?> _variable;
     private readonly string? _path;
     private readonly Dictionary<string, string> _file = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Text, string From, bool IsFlag)> _redis = new(StringComparer.Ordinal);
 
     private SettingSources(ParseResult flags, Func<string, string?> variable, string? path)
     {
@@ -49,7 +50,12 @@ internal sealed class SettingSources
     }
 
     /// <summary>A setting's text and who set it; null when nobody did.</summary>
-    public (string Text, string From)? Find(Setting setting) => FindFlag(setting) ?? FindVariable(setting) ?? FindInFile(setting);
+    public (string Text, string From)? Find(Setting setting) =>
+        FindFlag(setting) ?? FindInRedis(setting, isFlag: true) ?? FindVariable(setting) ?? FindInFile(setting)
+        ?? FindInRedis(setting, isFlag: false);
+
+    /// <summary>Adds a value from a Redis flag, which ranks after our own flags, or from a redis.conf, which ranks last.</summary>
+    public void AddFromRedis(string setting, string text, string from, bool isFlag) => _redis[setting] = (text, from, isFlag);
 
     /// <summary>Of several settings for one thing the one that counts, which is that of the first source; null when none is set.</summary>
     public Setting? FirstOf(params IReadOnlyList<Setting> settings) =>
@@ -68,6 +74,11 @@ internal sealed class SettingSources
 
     private (string Text, string From)? FindInFile(Setting setting) =>
         _file.TryGetValue(setting.Name, out string? value) ? (value, $"{_path}: \"{setting.Name}\"") : null;
+
+    private (string Text, string From)? FindInRedis(Setting setting, bool isFlag) =>
+        _redis.TryGetValue(setting.Name, out (string Text, string From, bool IsFlag) value) && value.IsFlag == isFlag
+            ? (value.Text, value.From)
+            : null;
 
     private void Take(JsonElement root)
     {

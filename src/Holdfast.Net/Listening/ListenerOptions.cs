@@ -35,6 +35,15 @@ public sealed record ListenerOptions
     /// <summary>How TLS is spoken; null refuses it.</summary>
     public TlsSettings? Tls { get; init; }
 
+    /// <summary>Whether this port refuses plaintext, even if others accept it.</summary>
+    public bool RequiresTls { get; init; }
+
+    /// <summary>Whether a TLS client must present a certificate that a trusted CA has signed.</summary>
+    public bool RequiresClientCertificate { get; init; }
+
+    /// <summary>A Unix socket to listen on instead of <see cref="Addresses"/>; null is none.</summary>
+    public UnixSocketFile? UnixSocket { get; init; }
+
     /// <summary>
     /// How long a connection may take to show its protocol once it has begun to, in microseconds. Where Redis is served it may begin when it likes.
     /// </summary>

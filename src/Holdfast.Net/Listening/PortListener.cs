@@ -31,26 +31,30 @@ public sealed class PortListener : IDisposable
     private readonly byte[] _sniffBuffer = GC.AllocateUninitializedArray<byte>(ProtocolSniffer.MaxBytes);
     private readonly Action _clientGone;
     private readonly Action _peerGone;
+    private UnixSocketFile? _socketFile;
     private int _connections;
     private int _securedSurplus;
 
-    private PortListener(EventLoop loop, ListenerOptions options, IReadOnlyList<BoundAddress> bound)
+    private PortListener(EventLoop loop, ListenerOptions options, IReadOnlyList<BoundAddress> bound, IEnumerable<int> descriptors)
     {
         _loop = loop;
         _options = options;
+        _socketFile = options.UnixSocket;
         _undecided = new UndecidedConnections(loop, options.SilenceMicros, CloseSilent);
         _surplus = new UndecidedConnections(loop, SurplusSilenceMicros, RefuseSilent);
         _clientGone = ClientGone;
         _peerGone = PeerGone;
         EndPoints = [.. bound.Select(address => address.EndPoint)];
-        _sockets = [.. bound.Select(address => new AcceptingSocket(this, loop, address.Fd))];
+        _sockets = [.. descriptors.Select(fd => new AcceptingSocket(this, loop, fd))];
     }
 
     /// <summary>Binds at once and accepts as soon as the loop runs. Any thread may call.</summary>
     /// <exception cref="SocketException">An address can't be bound; the message names it.</exception>
     public static PortListener Open(EventLoop loop, ListenerOptions options)
     {
-        var listener = new PortListener(loop, options, BoundAddress.BindAll(options.Addresses, options.Backlog));
+        IReadOnlyList<BoundAddress> bound = options.UnixSocket is null ? BoundAddress.BindAll(options.Addresses, options.Backlog) : [];
+        int[] descriptors = options.UnixSocket is { } file ? [file.Listen(options.Backlog)] : [.. bound.Select(address => address.Fd)];
+        var listener = new PortListener(loop, options, bound, descriptors);
         loop.Post(new Begin(listener));
         return listener;
     }
@@ -131,6 +135,11 @@ public sealed class PortListener : IDisposable
     /// <summary>As above, for what is spoken within TLS. Returns how much of it was consumed.</summary>
     internal int Decided(LoopConnection connection, bool isSurplus, Protocol protocol, ReadOnlySpan<byte> data)
     {
+        if (_options.RequiresClientCertificate && connection.ClientCertificate is null)
+        {
+            return Refuse(connection, protocol, RefusalReason.CertificateNotConfirmed, data);
+        }
+
         if (RefusalOf(protocol, isSurplus, isSecured: true) is { } reason)
         {
             return Refuse(connection, protocol, reason, data);
@@ -210,7 +219,7 @@ public sealed class PortListener : IDisposable
             Protocol.Tls when mode == TlsMode.Off => RefusalReason.TlsNotSupported,
             Protocol.Tls when isSecured => RefusalReason.ProtocolNotServed,
             Protocol.Tls => isSurplus && _securedSurplus == MaxUndecidedSurplus ? RefusalReason.TooManyConnections : null,
-            _ when mode == TlsMode.Require && !isSecured => RefusalReason.TlsRequired,
+            _ when (mode == TlsMode.Require || _options.RequiresTls) && !isSecured => RefusalReason.TlsRequired,
             Protocol.UnknownNative => RefusalReason.ProtocolNotServed,
             _ when !Serves(protocol) => RefusalReason.ProtocolNotServed,
             Protocol.Peer => null,
@@ -267,6 +276,9 @@ public sealed class PortListener : IDisposable
             {
                 socket.Finish();
             }
+
+            listener._socketFile?.Remove();
+            listener._socketFile = null;
         }
     }
 }

@@ -70,6 +70,19 @@ internal sealed class RespCall(
     }
 
     /// <inheritdoc/>
+    public void Post(Action work) => post(() =>
+    {
+        try
+        {
+            work();
+        }
+        catch (Exception failure) when (failure is not EngineFailedException)
+        {
+            Fail(failure);
+        }
+    });
+
+    /// <inheritdoc/>
     public void Changed()
     {
         if (!_isConsuming && !_hasEnded)

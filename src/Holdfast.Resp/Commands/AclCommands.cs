@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Pending;
@@ -43,7 +42,7 @@ internal static class AclCommands
         writer.Bulk("flags"u8);
         WriteStatuses(writer, [user.IsOn ? "on" : "off", .. user.NeedsNoSecret ? ["nopass"] : (string[])[], .. user.TakesCertificate ? ["cert"] : (string[])[]]);
         writer.Bulk("passwords"u8);
-        WriteAll(writer, user.Secrets.Select(secret => secret.Hash.ToString()));
+        WriteAll(writer, user.Secrets.Select(secret => secret.HashText));
         writer.Bulk("commands"u8);
         writer.Bulk(user.Commands.ToString());
         writer.Bulk("keys"u8);
@@ -103,20 +102,50 @@ internal static class AclCommands
                 return;
             }
 
-            rules.Add(WithoutSecret(word));
+            rules.Add(word);
         }
 
-        UserDirectory users = session.Server.Access.Users;
-        if (UserWords.Apply(users.Find(name) ?? new User(name), rules) is { User: null, Problem: var refusal })
+        var reply = new SequentialReply { Number = session.NextNumber, IsWrite = true };
+        if (AddUserChange(session.Server, reply, name, rules) is { } refusal)
         {
-            session.Writer.Error($"ERR Error in ACL SETUSER modifier {refusal}");
+            session.Writer.Error($"ERR {refusal}");
             return;
         }
 
-        var change = new UserChange { Kind = UserChangeKind.Set, Name = name, Rules = rules };
-        var changes = new UserChangesReply([change], countsUsers: false) { Number = session.NextNumber, IsWrite = true };
-        session.Gather(changes, exclusive: true);
-        changes.Start(session);
+        reply.Start(session);
+    }
+
+    /// <summary>Adds the steps of CONFIG SET requirepass. Returns why the client may not do that, or null.</summary>
+    /// <param name="session">The client. If it is the default user, it stays logged in, as in Redis.</param>
+    /// <param name="reply">Takes the steps.</param>
+    /// <param name="finish">Takes what has to happen after the steps.</param>
+    /// <param name="password">The new password; empty removes it.</param>
+    public static string? AddRequirePass(RespSession session, SequentialReply reply, List<Action> finish, byte[] password)
+    {
+        AccessControl access = session.Server.Access;
+        if (password.Length == 0 && access.Users.Default.NeedsNoSecret)
+        {
+            return null;
+        }
+
+        if (!session.Login.User.Commands.Allows(CommandWord.Of(Operation.SetUser.Row())))
+        {
+            return "changing the password requires permission to run ACL SETUSER";
+        }
+
+        string[] rules = password.Length == 0 ? ["nopass"] : ["resetpass", ">" + Text(password)];
+        string? refusal = RefuseWord(rules[^1]) ?? AddUserChange(session.Server, reply, User.DefaultName, rules);
+        if (session.Login.User.Name == User.DefaultName && !session.Context.IsCall)
+        {
+            reply.AddWork(() =>
+            {
+                access.CheckPassword(User.DefaultName, password);
+                return null;
+            });
+            finish.Add(() => session.Access.TryLogIn(User.DefaultName, password, out _));
+        }
+
+        return refusal;
     }
 
     /// <summary>ACL DELUSER username [username ...].</summary>
@@ -142,7 +171,7 @@ internal static class AclCommands
             return;
         }
 
-        var removal = new UserChangesReply(changes, countsUsers: true) { Number = session.NextNumber, IsWrite = true };
+        var removal = new UserRemovalReply(changes) { Number = session.NextNumber, IsWrite = true };
         session.Gather(removal, exclusive: true);
         removal.Start(session);
     }
@@ -229,14 +258,13 @@ internal static class AclCommands
     }
 
     private static string Describe(User user) => string.Join(
-        ' ', ["user", user.Name, user.Words[0], .. user.Secrets.Select(secret => "#" + secret.Hash), .. user.Words.Skip(1)]);
+        ' ', ["user", user.Name, user.Words[0], .. user.Secrets.Select(secret => "#" + secret.HashText), .. user.Words.Skip(1)]);
 
     private static string? RefuseWord(string word) => word switch
     {
         ['+' or '-', not '@', ..] when !IsCommand(word[1..]) => "Unknown command or category name in ACL",
-        ['>', ..] when word.Length <= SecretText.LeastLength =>
-            $"a secret must have at least {SecretText.LeastLength} characters; generate one with ACL GENPASS, "
-            + "or import an existing secret with the rule #HASH, where HASH is the secret's hash",
+        ['>', ..] when PasswordRules.IsShort(word) && (word.Contains('\uFFFD', StringComparison.Ordinal) || word.EndsWith('\0')) =>
+            "the password must be UTF-8 text",
         _ => null,
     };
 
@@ -245,13 +273,35 @@ internal static class AclCommands
         CommandTable.FindByFullName(Encoding.UTF8.GetBytes(name)) is not null
         || Enum.GetValues<Operation>().Any(operation => string.Equals(operation.Row().Command, name, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>A secret itself leaves this node in no message, and comes into no log.</summary>
-    private static string WithoutSecret(string word) => word switch
+    /// <summary>Adds the steps that hash the passwords and change a user. Returns the error, if one is known already.</summary>
+    private static string? AddUserChange(RespServer server, SequentialReply reply, string name, IReadOnlyList<string> words)
     {
-        ['>', .. var secret] => "#" + SecretText.Hash(secret),
-        ['<', .. var secret] => "!" + SecretText.Hash(secret),
-        _ => word,
-    };
+        List<string> rules = [];
+        string? Prepare()
+        {
+            User user = server.Access.Users.Find(name) ?? new User(name);
+            rules = PasswordRules.Hash(user, words, static () => RandomNumberGenerator.GetBytes(PasswordHash.SaltBytes));
+            return UserWords.Apply(user, rules) is (null, var problem) ? $"Error in ACL SETUSER modifier {problem}" : null;
+        }
+
+        if (words.Count(PasswordRules.IsShort) > UserChanges.MaxSecrets)
+        {
+            return $"a user can have at most {UserChanges.MaxSecrets} secrets";
+        }
+
+        if (words.Any(PasswordRules.IsShort))
+        {
+            reply.AddWork(Prepare);
+        }
+        else if (Prepare() is { } refusal)
+        {
+            return refusal;
+        }
+
+        reply.AddRequest(Operation.SetUser, () =>
+            ([], UserRemovalReply.Encode(server, new UserChange { Kind = UserChangeKind.Set, Name = name, Rules = rules })));
+        return null;
+    }
 
     private static string Text(ReadOnlySpan<byte> bytes) => Encoding.UTF8.GetString(bytes);
 

@@ -126,7 +126,7 @@ internal static class ConnectionCommands
         {
             session.Writer.Error("ERR syntax error"u8);
         }
-        else if (command.Count == 2 && session.Server.Access.Users.Default.NeedsNoSecret)
+        else if (command.Count == 2 && !session.Options.Sentinel && session.Server.Access.Users.Default.NeedsNoSecret)
         {
             session.Writer.Error(NoPassword);
         }
@@ -220,7 +220,7 @@ internal static class ConnectionCommands
         writer.Bulk("id"u8);
         writer.Integer(session.Client.Id);
         writer.Bulk("mode"u8);
-        writer.Bulk(ServerInfo.ModeOf(session.IsCluster));
+        writer.Bulk(session.Options.Sentinel ? "sentinel" : ServerInfo.ModeOf(session.IsCluster));
         writer.Bulk("role"u8);
         writer.Bulk("master"u8);
         writer.Bulk("modules"u8);
@@ -230,6 +230,12 @@ internal static class ConnectionCommands
     /// <summary>Logs in with a secret, or writes the error reply and returns false.</summary>
     private static bool TryLogIn(RespSession session, string name, ReadOnlySpan<byte> secret)
     {
+        if (session.Options.Sentinel)
+        {
+            // Some clients send the master's credentials to sentinels too. They grant nothing here, so they aren't checked.
+            return true;
+        }
+
         if (session.Server.Gate.PartitionCount == 0)
         {
             session.Writer.Error(FaultText.Starting);

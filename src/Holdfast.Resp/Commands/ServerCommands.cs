@@ -1,6 +1,9 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Commands;
@@ -17,7 +20,8 @@ internal static class ServerCommands
             sections.Add(Encoding.Latin1.GetString(command[i]));
         }
 
-        session.Writer.Text(ServerInfo.Of(session.Server, session.IsCluster, sections));
+        RespServer server = session.Server;
+        session.Writer.Text(session.Options.Sentinel ? server.Sentinel.Info() : ServerInfo.Of(server, session.IsCluster, sections));
     }
 
     /// <summary>CONFIG GET pattern [pattern ...].</summary>
@@ -49,6 +53,8 @@ internal static class ServerCommands
 
         HashSet<string> seen = [];
         List<Action> changes = [];
+        void Finish() => changes.ForEach(static change => change());
+        var reply = new SequentialReply { Number = session.NextNumber, IsWrite = true, Finish = Finish };
         (int Argument, string Why)? refusal = null;
         for (int i = 2; i < command.Count; i += 2)
         {
@@ -62,6 +68,18 @@ internal static class ServerCommands
             {
                 refusal = (i, "duplicate parameter");
                 break;
+            }
+
+            if (name == "requirepass")
+            {
+                string? denial = AclCommands.AddRequirePass(session, reply, changes, command[i + 1].ToArray());
+                refusal ??= denial is null ? null : (i, denial);
+                continue;
+            }
+
+            if (TryAddClusterChange(session, reply, name, command[i + 1]))
+            {
+                continue;
             }
 
             (string? unfit, Action? change) = ConfigValues.Plan(session.Server, name, command[i + 1]);
@@ -82,13 +100,22 @@ internal static class ServerCommands
             return;
         }
 
-        changes.ForEach(static change => change());
-        session.Writer.Ok();
+        reply.Start(session);
     }
 
-    /// <summary>CONFIG REWRITE: what was given to the node when it started stays its own.</summary>
-    public static void ConfigRewrite(RespSession session, in RespCommand command) =>
-        session.Writer.Error("ERR The server is running without a config file"u8);
+    /// <summary>CONFIG REWRITE: saves this node's changed settings in its data directory.</summary>
+    public static void ConfigRewrite(RespSession session, in RespCommand command)
+    {
+        if (session.Server.RuntimeSettings?.PlanRewrite() is not { } save)
+        {
+            session.Writer.Error("ERR The server is running without a config file"u8);
+            return;
+        }
+
+        var reply = new SequentialReply { Number = session.NextNumber };
+        reply.AddWork(save);
+        reply.Start(session);
+    }
 
     /// <summary>CONFIG RESETSTAT.</summary>
     public static void ConfigResetStat(RespSession session, in RespCommand command)
@@ -118,5 +145,20 @@ internal static class ServerCommands
             ClusterView cluster = session.Server.Cluster.Current;
             session.Writer.Integer(Math.Min(cluster.Replicas, cluster.Nodes.Count) / 2);
         }
+    }
+
+    /// <summary>Adds the steps that set a valid value for the whole cluster; false if this node handles the setting itself.</summary>
+    private static bool TryAddClusterChange(RespSession session, SequentialReply reply, string name, ReadOnlySpan<byte> text)
+    {
+        bool isShared = name == SharedSettings.KeyspaceEvents
+            && session.Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.SharedSettings;
+        if (!isShared || KeyEventLetters.Read(text) is not { } classes)
+        {
+            return false;
+        }
+
+        string letters = KeyEventLetters.Write(classes);
+        reply.AddRequest(Operation.SetSetting, () => (Encoding.ASCII.GetBytes(name), Encoding.ASCII.GetBytes(letters)));
+        return true;
     }
 }

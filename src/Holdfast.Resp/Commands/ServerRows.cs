@@ -101,8 +101,8 @@ internal static class ServerRows
                 {
                     Group = "server",
                     Since = "2.8.0",
-                    Summary = "Rewrite the configuration file with the in memory configuration",
-                    Limits = "is refused: nodes read their settings at startup",
+                    Summary = "Save the settings that CONFIG SET has changed",
+                    RunsAt = RunsAt.FirstEngine,
                 },
                 new("set", -4, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ServerCommands.ConfigSet)
                 {

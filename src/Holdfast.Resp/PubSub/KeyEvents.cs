@@ -10,15 +10,16 @@ namespace Holdfast.Resp.PubSub;
 /// <summary>
 /// Tells those who listen at this node what happens to keys. It reads the feed while somebody listens to channels for that. Used on the first engine's thread.
 /// </summary>
-internal sealed class KeyEvents(ChangeFeed feed) : IChangeReader
+internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : IChangeReader
 {
     private static readonly byte[] Ours = "__key"u8.ToArray();
 
     private readonly HashSet<Subscriptions> _listeners = [];
     private readonly ArrayBufferWriter<byte> _channel = new();
+    private SharedClasses _shared = new(SharedSettings.None, null);
 
     /// <summary>What is told to those who listen to more than these channels. Who names them is told all, if nothing else is set.</summary>
-    public KeyEventClasses Classes { get; set; }
+    public KeyEventClasses Classes { get => FindSharedClasses() ?? field; set; }
 
     /// <summary>Whether events are named after the effect of a change, as in earlier versions, and not as in Redis.</summary>
     public bool UsesLegacyNames { get; set; }
@@ -75,4 +76,19 @@ internal sealed class KeyEvents(ChangeFeed feed) : IChangeReader
             subscriber.OnKeyEvent(key, _channel.WrittenSpan, text, toAllPatterns: Classes != KeyEventClasses.None);
         }
     }
+
+    /// <summary>The value that the cluster stores, which overrides this node's own. CONFIG GET calls this from any engine.</summary>
+    private KeyEventClasses? FindSharedClasses()
+    {
+        (SharedSettings settings, SharedClasses known) = (shared(), _shared);
+        if (!ReferenceEquals(settings, known.Settings))
+        {
+            string? letters = settings.Values.GetValueOrDefault(SharedSettings.KeyspaceEvents);
+            _shared = known = new(settings, letters is null ? null : KeyEventLetters.Read(Encoding.ASCII.GetBytes(letters)));
+        }
+
+        return known.Classes;
+    }
+
+    private sealed record SharedClasses(SharedSettings Settings, KeyEventClasses? Classes);
 }

@@ -12,6 +12,9 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
     /// <summary>The channels and patterns that the client is subscribed to.</summary>
     public ClientChannels Channels { get; private set; } = new();
 
+    /// <summary>Whether the client is on the Sentinel port, where it gets neither published messages nor keyspace events.</summary>
+    public bool IsOnSentinelPort => context.Options.Sentinel;
+
     /// <summary>Subscribes to a channel or pattern, unless the client already is.</summary>
     public void Subscribe(ChannelKind kind, ReadOnlySpan<byte> name)
     {
@@ -71,17 +74,11 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
             return;
         }
 
-        OnMessage(new PublishedMessage { Kind = ChannelKind.Channel, Channel = channel, Text = text });
-
-        // A delivery can run the client's next commands, which may change its patterns.
-        foreach (byte[] pattern in Channels[ChannelKind.Pattern].ToArray())
-        {
-            if ((toAllPatterns || KeyEvents.IsOurs(pattern)) && GlobPattern.Matches(pattern, channel))
-            {
-                OnMessage(new PublishedMessage { Kind = ChannelKind.Pattern, Pattern = pattern, Channel = channel, Text = text });
-            }
-        }
+        Deliver(channel, text, toAllPatterns);
     }
+
+    /// <summary>Delivers a Sentinel event. On other ports, a pattern such as <c>*</c> is meant for the application's messages.</summary>
+    public void OnSentinelEvent(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> text) => Deliver(channel, text, IsOnSentinelPort);
 
     /// <summary>Disconnects the client and returns false if its user has lost access to a subscribed channel, as Redis does.</summary>
     public bool CheckAccess()
@@ -95,12 +92,30 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
         return false;
     }
 
+    private void Deliver(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> text, bool toAllPatterns)
+    {
+        OnMessage(new PublishedMessage { Kind = ChannelKind.Channel, Channel = channel, Text = text });
+
+        // A delivery can run the client's next commands, which may change its patterns.
+        foreach (byte[] pattern in Channels[ChannelKind.Pattern].ToArray())
+        {
+            if ((toAllPatterns || KeyEvents.IsOurs(pattern)) && GlobPattern.Matches(pattern, channel))
+            {
+                OnMessage(new PublishedMessage { Kind = ChannelKind.Pattern, Pattern = pattern, Channel = channel, Text = text });
+            }
+        }
+    }
+
     private bool MayUseAllChannels() => Kinds.All(kind => Channels[kind].All(name => access.Login.User.MayUseChannel(name, kind)));
 
     // The change travels with the session's other requests, so the node applies it before the client's next command.
     private void Register(Operation operation, ChannelKind kind, ReadOnlySpan<byte> name)
     {
-        requests.Append(new Request { Operation = operation, Argument = (long)kind, Key = name, Id = RequestId.Unheard });
+        if (!IsOnSentinelPort)
+        {
+            requests.Append(new Request { Operation = operation, Argument = (long)kind, Key = name, Id = RequestId.Unheard });
+        }
+
         OnChannelsChanged();
         requests.FlushIfFull();
     }
@@ -108,6 +123,10 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
     private void OnChannelsChanged()
     {
         context.Client.Listens(Channels);
-        context.Server.KeyEvents.Update(this);
+        context.Server.Sentinel.Update(this);
+        if (!IsOnSentinelPort)
+        {
+            context.Server.KeyEvents.Update(this);
+        }
     }
 }

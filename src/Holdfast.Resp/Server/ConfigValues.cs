@@ -90,6 +90,11 @@ internal static class ConfigValues
             : (null, null);
     }
 
+    /// <summary>The settings that can be changed at this node, with their current values.</summary>
+    public static IEnumerable<(string Name, string Value)> Changeables(RespServer server) => Values
+        .Select(setting => (setting.Name, Value: setting.Value(server, false)))
+        .Where(setting => Plan(server, setting.Name, Encoding.ASCII.GetBytes(setting.Value)).Change is not null);
+
     /// <summary>The settings whose names match any of the patterns, each once, by name.</summary>
     public static List<(string Name, string Value)> Matching(RespServer server, bool cluster, IReadOnlyCollection<byte[]> patterns)
     {

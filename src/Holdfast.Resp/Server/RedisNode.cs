@@ -41,6 +41,9 @@ internal sealed class RedisNode
     /// <summary>The port that other nodes reach it at.</summary>
     public int BusPort { get; }
 
+    /// <summary>The port for ordinary Redis clients.</summary>
+    public int ClientPort => View.ClientPort > 0 ? View.ClientPort : BusPort;
+
     /// <summary><c>host:port</c>, as a redirection names it.</summary>
     public byte[] Address { get; }
 }

@@ -20,6 +20,9 @@ public sealed record RespIdentity
     /// <summary>Whether keyspace notifications start with the event names of earlier versions.</summary>
     public bool LegacyEventNames { get; init; }
 
+    /// <summary>The master names that SENTINEL MASTERS lists.</summary>
+    public IReadOnlyList<string> MasterNames { get; init; } = ["mymaster"];
+
     /// <summary>The limit and policy of <see cref="Memory"/>.</summary>
     public MemorySettings MemorySettings => Memory?.MemorySettings ?? new(MaxBytes: 0, EvictionPolicy.NoEviction, MemorySettings.DefaultSamples);
 }

@@ -54,6 +54,9 @@ public sealed record RespOptions
     /// </summary>
     public bool Cluster { get; init; }
 
+    /// <summary>Whether this is the Sentinel port, which serves only discovery and needs no login.</summary>
+    public bool Sentinel { get; init; }
+
     /// <summary>The deadline of each request in ms; zero is the gate's own.</summary>
     public uint RequestTimeoutMs { get; init; }
 

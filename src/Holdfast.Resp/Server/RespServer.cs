@@ -6,6 +6,7 @@ using Holdfast.Resp.Changes;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Scripts.Functions;
+using Holdfast.Resp.Sentinel;
 using Holdfast.Resp.Server;
 using Holdfast.Resp.Tracking;
 
@@ -89,6 +90,18 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>The libraries of functions, as the node knows them.</summary>
     public Func<FunctionLibraries> Libraries { get; init; } = static () => FunctionLibraries.None;
 
+    /// <summary>The settings that the cluster stores for all nodes, as this node knows them.</summary>
+    public Func<SharedSettings> SharedSettings { get; init; } = static () => Api.SharedSettings.None;
+
+    /// <summary>Saves the runtime settings for CONFIG REWRITE; null where nothing does. Set on the first engine's server.</summary>
+    public RuntimeSettings? RuntimeSettings { get; set; }
+
+    /// <summary>Runs work that is too slow for the event loop; null refuses such work.</summary>
+    public ISlowWorker? Worker { get; init; }
+
+    /// <summary>What Sentinel clients are told.</summary>
+    public SentinelService Sentinel { get => field ??= new(this); private init; }
+
     /// <summary>The functions that they have.</summary>
     internal FunctionStore Functions => field ??= new FunctionStore(Libraries);
 
@@ -96,7 +109,11 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     internal ChangeFeed Changes { get => field ??= new(Gate, Clock, Incidents); private init; }
 
     /// <summary>What is told of changes of keys.</summary>
-    internal KeyEvents KeyEvents { get => field ??= new(Changes) { UsesLegacyNames = Identity.LegacyEventNames }; private init; }
+    internal KeyEvents KeyEvents
+    {
+        get => field ??= new(Changes, SharedSettings) { UsesLegacyNames = Identity.LegacyEventNames };
+        private init;
+    }
 
     /// <summary>Which clients cache which keys.</summary>
     internal Tracker Tracker { get => field ??= new Tracker(Changes); private init; }
@@ -155,6 +172,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             RefusedConnections = RefusedConnections,
             Incidents = Incidents,
             Libraries = Libraries,
+            SharedSettings = SharedSettings,
+            Worker = Worker,
+            Sentinel = Sentinel,
             Clients = Clients,
             Scripts = Scripts,
             Changes = Changes,

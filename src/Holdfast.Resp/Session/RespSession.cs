@@ -45,13 +45,13 @@ public sealed partial class RespSession : IClientSink, IDisposable
     /// Whether <see cref="Consume"/> can make progress now. The host stops reading from the connection while it is false,
     /// keeps what was not consumed, and offers that again when it turns true.
     /// </summary>
-    public bool WantsInput => AcceptsCommand && !(_waitsForPending && Replies.Count > 0);
+    public bool WantsInput => AcceptsCommand && !Access.IsCheckingPassword && !(_waitsForPending && Replies.Count > 0);
 
     /// <summary>Whether the connection closes once the output is sent (QUIT, protocol error). Nothing more is read or written.</summary>
     public bool CloseAfterFlush => Context.IsClosing && Replies.Count == 0;
 
     /// <summary>Whether every consumed command has its reply, except for one that is blocked.</summary>
-    public bool IsIdle => Replies.Count == 0 || IsBlocked;
+    public bool IsIdle => (Replies.Count == 0 && !Access.IsCheckingPassword) || IsBlocked;
 
     /// <summary>
     /// The least length of input, with what was not consumed, at which the next <see cref="Consume"/> can make progress; at
@@ -263,7 +263,7 @@ public sealed partial class RespSession : IClientSink, IDisposable
         }
 
         HasKeysOverPartitions = spec is not null && SpansPartitions(spec, command);
-        if (WaitsForReplies(spec, command))
+        if (WaitsForReplies(spec, command) || Access.BeginsPasswordCheck(spec, command))
         {
             _waitsForPending = true;
             return false;

@@ -1,8 +1,10 @@
 using System.Collections.Frozen;
+using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Sentinel;
 using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp;
@@ -21,6 +23,7 @@ internal sealed class SessionAccess
     private readonly ReplyQueue _replies;
     private readonly AccessControl _control;
     private readonly Caller _caller;
+    private readonly bool _isOnSentinelPort;
     private bool[] _allowedCommands = [];
     private UserMeter _connectionMeter = UserMeter.Unlimited;
     private bool _isCallCounted;
@@ -28,7 +31,9 @@ internal sealed class SessionAccess
     /// <summary>Starts with the login of a call, or else with the one that a new connection gets.</summary>
     public SessionAccess(SessionContext context, ReplyQueue replies, Caller caller, Login? login)
     {
-        (_context, _replies, _control, _caller) = (context, replies, context.Server.Access, caller);
+        (_context, _replies, _caller) = (context, replies, caller);
+        _isOnSentinelPort = context.Options.Sentinel;
+        _control = _isOnSentinelPort ? AccessControl.Open : context.Server.Access;
         Login = login ?? _control.Begin(caller);
         TrySwitchTo(Login);
     }
@@ -45,6 +50,9 @@ internal sealed class SessionAccess
     /// <summary>Whether the login is still valid and no user has changed since it was checked.</summary>
     public bool IsCurrent => _control.IsCurrent(Login);
 
+    /// <summary>Whether the next command is a login that waits for a slow password check.</summary>
+    public bool IsCheckingPassword { get; private set; }
+
     /// <summary>Whether the user may read every key.</summary>
     public bool MayReadAll => Login.IsUnchecked || Login.User.Keys.AllowsRange(default, default, KeyAccess.Read);
 
@@ -54,12 +62,18 @@ internal sealed class SessionAccess
     /// <summary>Whether the user may read a key.</summary>
     public bool MayRead(ReadOnlySpan<byte> key) => Login.IsUnchecked || Login.User.Keys.Allows(key, KeyAccess.Read);
 
+    /// <summary>If a command logs in with an unchecked short password, starts the check. The command is dispatched again later.</summary>
+    public bool BeginsPasswordCheck(CommandSpec? spec, in RespCommand command) =>
+        spec is not null && (spec.Traits & CommandTraits.NoAuth) != CommandTraits.None && TryBeginPasswordCheck(spec, command);
+
     /// <summary>Logs in with a secret, or returns false with the error reply.</summary>
     public bool TryLogIn(string? name, ReadOnlySpan<byte> secret, out string error)
     {
         if (_control.LogIn(name, secret, _caller) is not { } login)
         {
-            error = "WRONGPASS invalid username-password pair or user is disabled.";
+            error = _control.NeedsPasswordCheck(name, secret)
+                ? "TRYAGAIN not-applied: too many password checks are waiting"
+                : "WRONGPASS invalid username-password pair or user is disabled.";
             return false;
         }
 
@@ -91,6 +105,11 @@ internal sealed class SessionAccess
             return false;
         }
 
+        if (_isOnSentinelPort && !SentinelPort.Serves(spec.FullName))
+        {
+            return Deny($"ERR unknown command '{spec.FullName}' on the Sentinel port; send it to the master");
+        }
+
         if (_context.IsCall && !IsFraming && !IsAllowedInCall(spec, inTransaction))
         {
             return Deny(NeedsConnection(spec.FullName));
@@ -102,6 +121,29 @@ internal sealed class SessionAccess
     // A call must not block: its caller could leave unnoticed, and the element that it then gets would be lost.
     private static bool IsAllowedInCall(CommandSpec spec, bool inTransaction) =>
         !ConnectionOnlyCommands.Contains(spec.FullName) && (inTransaction || spec is not { MayBlock: true, Keys.StreamsFrom: 0 });
+
+    private bool TryBeginPasswordCheck(CommandSpec spec, in RespCommand command)
+    {
+        int at = spec.Name == "auth" && command.Count is 2 or 3 ? command.Count - 1 : 0;
+        for (int i = 2; spec.Name == "hello" && at == 0 && i + 2 < command.Count; i += 2)
+        {
+            at = Ascii.EqualsIgnoreCase(command[i], "auth"u8) ? i + 2 : 0;
+        }
+
+        string? name = at > 1 ? Encoding.UTF8.GetString(command[at - 1]) : null;
+        IsCheckingPassword = at > 0 && !_context.IsCall
+            && _control.TryBeginPasswordCheck(name, command[at], () => _context.Output.Post(EndPasswordCheck));
+        return IsCheckingPassword;
+    }
+
+    private void EndPasswordCheck()
+    {
+        IsCheckingPassword = false;
+        if (!_context.IsDisposed)
+        {
+            _context.Output.Changed();
+        }
+    }
 
     private bool TrySwitchTo(Login login)
     {

@@ -20,8 +20,8 @@ internal readonly record struct Credentials(string Authorization, string Session
         : Session.Length > 0 ? sessions.Find(Session, caller)
         : access.Begin(caller);
 
-    /// <summary>By <c>Bearer SECRET</c> or <c>Basic user:secret</c>, whose user may be empty.</summary>
-    private Login? LogInByHeader(AccessControl access, BrowserSessions sessions, Caller caller)
+    /// <summary>The secret in <c>Bearer SECRET</c> or <c>Basic user:secret</c>, whose user may be empty; null if there is none.</summary>
+    public (string? Name, byte[] Secret)? ReadSecret()
     {
         if (!AuthenticationHeaderValue.TryParse(Authorization, out AuthenticationHeaderValue? header) || header.Parameter is not { } given)
         {
@@ -30,7 +30,7 @@ internal readonly record struct Credentials(string Authorization, string Session
 
         if (string.Equals(header.Scheme, "Bearer", StringComparison.OrdinalIgnoreCase))
         {
-            return BrowserSessions.IsToken(given) ? sessions.FindToken(given, caller) : access.LogIn(null, Encoding.UTF8.GetBytes(given), caller);
+            return BrowserSessions.IsToken(given) ? null : (null, Encoding.UTF8.GetBytes(given));
         }
 
         byte[] pair = new byte[given.Length];
@@ -40,6 +40,19 @@ internal readonly record struct Credentials(string Authorization, string Session
         }
 
         int colon = pair.AsSpan(0, length).IndexOf((byte)':');
-        return colon < 0 ? null : access.LogIn(colon == 0 ? null : Encoding.UTF8.GetString(pair, 0, colon), pair.AsSpan(colon + 1, length - colon - 1), caller);
+        return colon < 0 ? null : (colon == 0 ? null : Encoding.UTF8.GetString(pair, 0, colon), pair[(colon + 1)..length]);
+    }
+
+    private Login? LogInByHeader(AccessControl access, BrowserSessions sessions, Caller caller)
+    {
+        if (ReadSecret() is var (name, secret))
+        {
+            return access.LogIn(name, secret, caller);
+        }
+
+        return AuthenticationHeaderValue.TryParse(Authorization, out AuthenticationHeaderValue? header) && header.Parameter is { } token
+            && string.Equals(header.Scheme, "Bearer", StringComparison.OrdinalIgnoreCase)
+            ? sessions.FindToken(token, caller)
+            : null;
     }
 }

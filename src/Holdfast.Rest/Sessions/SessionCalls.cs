@@ -58,11 +58,15 @@ internal sealed class SessionCalls(AccessControl access, BrowserSessions session
         return await BeginAsync(call, isRight, name);
     }
 
-    private async ValueTask<Problem?> BeginBySecretAsync(RestCall call, string secret) =>
-        access.LogIn(null, System.Text.Encoding.UTF8.GetBytes(secret), call.Login.Caller) is { } login
+    private async ValueTask<Problem?> BeginBySecretAsync(RestCall call, string secret)
+    {
+        byte[] bytes = System.Text.Encoding.UTF8.GetBytes(secret);
+        await (Logins.Admission.CheckPassword(access, name: null, bytes) ?? Task.CompletedTask);
+        return access.LogIn(null, bytes, call.Login.Caller) is { } login
             && sessions.Begin(call.Response, login.User.Name, login.EndsMs, login.Caller) is { } session
             ? await AnswerAsync(call, session, sessions.MakeToken(session))
             : Refused();
+    }
 
     private ValueTask<Problem?> BeginByLinkAsync(RestCall call, string link) =>
         BeginAsync(call, links.TryUse(link) && access.Users.Default.NeedsNoSecret, User.DefaultName);

@@ -117,6 +117,6 @@ internal sealed class ControlReceiver(
         }
 
         parts.PeerTracker.Apply(peer, report);
-        parts.Requests.SystemRequests.Libraries.Process();
+        parts.Requests.SystemRequests.OnPeerReport();
     }
 }

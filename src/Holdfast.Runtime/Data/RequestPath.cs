@@ -4,6 +4,7 @@ using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Libraries;
 using Holdfast.Runtime.Control.Membership;
+using Holdfast.Runtime.Control.Settings;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Control.Users;
@@ -77,6 +78,7 @@ internal sealed class RequestPath
         SystemRequests = new SystemRequests(
             new UserRequests(options, Records, setup.SystemGroup, clock),
             new LibraryRequests(options.Self, Records, setup.SystemGroup, setup.Peers, clock, setup.Random),
+            new SettingRequests(options.Self, Records, setup.SystemGroup, setup.Peers, clock),
             setup.Placement);
         Router = new Router(setup, Messages, SystemRequests);
         Router.SetTime(clock.Micros);

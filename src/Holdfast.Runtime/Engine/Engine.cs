@@ -107,6 +107,9 @@ public sealed partial class Engine : IEngine, IMemoryControl
     public FunctionLibraries Libraries => _requests.Records.Libraries;
 
     /// <inheritdoc/>
+    public SharedSettings Settings => _requests.Records.Settings;
+
+    /// <inheritdoc/>
     public IProgramLoader? ScriptLoader { get => _requests.Router.Scripts.Loader; set => _requests.Router.Scripts.Loader = value; }
 
     /// <inheritdoc/>

@@ -129,6 +129,12 @@ public sealed record EngineOptions
     /// <summary>Whether other nodes and proxies have to prove that they are it. Else there can be no users: whoever passes for a node needs none.</summary>
     public bool ProvesPeers { get; init; }
 
+    /// <inheritdoc cref="Api.NodeView.SentinelPort"/>
+    public int SentinelPort { get; init; }
+
+    /// <inheritdoc cref="Api.NodeView.ClientPort"/>
+    public int ClientPort { get; init; }
+
     /// <summary>The program's version, for status.</summary>
     public string Version { get; init; } = "0.0.0";
 

@@ -22,6 +22,9 @@ public interface IEngine : IDisposable
     /// <summary>The libraries of functions for scripts, as the node knows them. Any thread may ask.</summary>
     FunctionLibraries Libraries { get; }
 
+    /// <summary>The local copy of the settings that apply to the whole cluster. Thread-safe.</summary>
+    SharedSettings Settings { get; }
+
     /// <summary>Decodes the scripts that other nodes forward. Set before the engine runs; without it they are handed back.</summary>
     IProgramLoader? ScriptLoader { get; set; }
 

@@ -29,7 +29,7 @@ internal sealed class BackedUpNode(IRequestGate gate, IRouteMap routes, ICluster
         Kind = UserChangeKind.Set,
         Name = user.Name,
         Rules = ["reset", .. user.Words],
-        AddSecrets = [.. user.Secrets.Select(static secret => new SecretRecord(secret.Name, secret.Hash.ToString(), secret.MadeMs, secret.EndsMs, secret.UsedMs))],
+        AddSecrets = [.. user.Secrets.Select(static secret => new SecretRecord(secret.Name, secret.HashText, secret.MadeMs, secret.EndsMs, secret.UsedMs))],
         Password = user.Password?.ToString() ?? "",
         Limits = user.Limits,
     };

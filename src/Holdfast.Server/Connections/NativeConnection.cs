@@ -89,6 +89,11 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
                 Refuse(request.Id);
                 passed = end + consumed;
             }
+            else if (request.Operation == Operation.LogIn && _user!.BeginsPasswordCheck(request))
+            {
+                connection.Pause();
+                break;
+            }
             else if (!_user!.Lets(request))
             {
                 // What came before was asked for by who the client was then.

@@ -104,13 +104,16 @@ internal sealed class NativeUser(AccessControl access, IRequestGate gate, LoopCo
         return _pages.TryShow(keys, reply, output);
     }
 
+    /// <summary>If a login has an unchecked short password, starts the check, and resumes the connection when it has ended.</summary>
+    public bool BeginsPasswordCheck(in Request login) =>
+        access.TryBeginPasswordCheck(NameIn(login), login.Value, () => connection.Post(new LoopWork(connection.Resume)));
+
     /// <summary>The client is gone.</summary>
     public void Leave() => _connectedAs.Disconnect();
 
     private void LogIn(in Request request, IBufferWriter<byte> output)
     {
-        string? name = request.Key.IsEmpty ? null : Encoding.UTF8.GetString(request.Key);
-        if (access.LogIn(name, request.Value, _caller) is not { } login)
+        if (access.LogIn(NameIn(request), request.Value, _caller) is not { } login)
         {
             Answer(request.Id, new Fault(FaultCode.LoginRequired, Outcome.NotApplied,
                 "invalid user name or secret, or the user is disabled"), output);
@@ -143,6 +146,8 @@ internal sealed class NativeUser(AccessControl access, IRequestGate gate, LoopCo
         _login = login;
         return true;
     }
+
+    private static string? NameIn(in Request login) => login.Key.IsEmpty ? null : Encoding.UTF8.GetString(login.Key);
 
     private static void Answer(ulong id, in Fault fault, IBufferWriter<byte> output) => new Reply
     {

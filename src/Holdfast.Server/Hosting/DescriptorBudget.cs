@@ -37,7 +37,7 @@ internal static class DescriptorBudget
         int others = nodes.Sum(node => (ConnectionsOfPeer * node.Peers.Count * EnginesOf(node)) + (PortsOf(node) * PortListener.MaxSurplus));
         int clients = Math.Max(limit - least - others, (limit - least) / LeastShare);
         return clients > 0
-            ? new ClientLimit(Math.Min(clients, MostClients))
+            ? new ClientLimit(Math.Min(clients, nodes.Min(node => node.MaxClients) ?? MostClients))
             : throw new NodeStoppedException(string.Create(
                 CultureInfo.InvariantCulture,
                 $"the open file limit is {limit}, but this process needs more than {least}: raise the limit (ulimit -n {Usual})"));
@@ -46,5 +46,7 @@ internal static class DescriptorBudget
     private static int EnginesOf(FrontOptions node) => node is ServerOptions server ? NodeSettings.EnginesOf(server) : 1;
 
     private static int PortsOf(FrontOptions node) =>
-        1 + new[] { node.HttpPort, node.RespPort, node.PeerPort, node is ServerOptions server ? NodeSettings.ClusterPortOf(server) : null }.Count(port => port is not null);
+        1 + new[] { node.HttpPort, node.RespPort, node.PeerPort, node.SentinelPort, node.Tls.Port }.Count(port => port is not null)
+        + (node.UnixSocket is null ? 0 : 1)
+        + (node is ServerOptions server && NodeSettings.ClusterPortOf(server) is not null ? 1 : 0);
 }

@@ -45,6 +45,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly List<PortListener> _listeners = [];
     private readonly UserKeeper _users;
+    private readonly ConfiguredUsers _configuredUsers;
     private readonly Action<string> _say;
     private readonly AccessControl _access;
     private readonly BackupService _backups;
@@ -60,7 +61,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     /// <param name="tls">How TLS is spoken; null where it isn't.</param>
     /// <param name="clients">How many clients there may be.</param>
     /// <param name="audit">Takes what operators may have to account for; null where nobody asked for it.</param>
-    /// <param name="directory">The node's data; null where it has none.</param>
+    /// <param name="files">The node's data directory; null where it has none.</param>
     /// <param name="say">Is told what an operator should know.</param>
     public FrontEnds(
         FrontOptions options,
@@ -70,7 +71,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         TlsSettings? tls,
         ClientLimit clients,
         IAccessLog? audit,
-        string? directory,
+        DataFiles? files,
         Action<string> say)
     {
         _options = options;
@@ -81,11 +82,14 @@ internal sealed class FrontEnds : IAsyncDisposable
         _clientLimit = clients;
         _tls = tls;
         _respOptions = new RespOptions { MaxKeysReply = options.MaxKeysReply };
-        var gate = new LoopGate(engines);
+        ConfiguredUsers configured = _configuredUsers = new(options.Users, files, () => engine.Users, say);
+        engine.View.FindOtherWait = () => configured.IsPending ? "the configured users to be stored" : null;
+        var gate = new LoopGate(engines, heldBy: configured);
         var clock = new SystemClock();
         var story = new AccessStory(audit, clock);
         engine.EventSource = story;
-        _access = new AccessControl(() => engine.Users, clock, story) { TakesStrangers = options.Insecure };
+        var worker = new SlowWorker(engine.Requests.Incidents);
+        _access = new AccessControl(() => configured.Current, clock, story) { TakesStrangers = options.Insecure, Worker = worker };
         var identity = new RespIdentity
         {
             RunId = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20)),
@@ -93,8 +97,21 @@ internal sealed class FrontEnds : IAsyncDisposable
             Memory = memory,
             MaxClients = clients.Most,
             LegacyEventNames = options.LegacyEventNames,
+            MasterNames = options.SentinelMasterNames,
         };
-        var resp = new RespServer(gate, engine.View, clock, identity) { Access = _access, Routes = engine.Routes, Slow = engine.Requests.Slow, Messages = engine.Requests.Messages, Libraries = () => engine.Libraries, Incidents = engine.Requests.Incidents, RefusedConnections = () => clients.Refused };
+        var resp = new RespServer(gate, engine.View, clock, identity)
+        {
+            Access = _access,
+            Routes = engine.Routes,
+            Slow = engine.Requests.Slow,
+            Messages = engine.Requests.Messages,
+            Libraries = () => engine.Libraries,
+            SharedSettings = () => engine.Settings,
+            Worker = worker,
+            Incidents = engine.Requests.Incidents,
+            RefusedConnections = () => clients.Refused,
+        };
+        RespUpkeep.Start(options, files, loop, resp, say);
         _loops =
         [
             .. engines.Select((running, number) =>
@@ -117,7 +134,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries), options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, say, shown => engine.Backup = shown);
         _app = HttpHost.Create(_http, gate, _access, engine.View, engine.Routes, engine.Requests, _backups, restOptions);
         _say = say;
-        _users = new UserKeeper(options, directory, gate, engine.View, _access, secret, say);
+        _users = new UserKeeper(options, files?.Directory, gate, engine.View, _access, secret, say);
         IConnectionHandler? Handle(Protocol protocol) => protocol switch
         {
             Protocol.Resp => new RespConnection(_respOptions, _loops, NextEngine(), address.ToString()),
@@ -129,6 +146,21 @@ internal sealed class FrontEnds : IAsyncDisposable
         Listen(options.HttpPort, Handle, new HashSet<Protocol> { Protocol.Http1, Protocol.Http2 });
         Listen(options.RespPort, Handle, new HashSet<Protocol> { Protocol.Resp });
         Listen(options.PeerPort, Handle, new HashSet<Protocol> { Protocol.Peer, Protocol.NativeClient });
+        RespOptions sentinel = _respOptions with { Sentinel = true };
+        IConnectionHandler HandleSentinel(Protocol protocol) => new RespConnection(sentinel, _loops, engine: 0, address.ToString());
+        Listen(options.SentinelPort, HandleSentinel, new HashSet<Protocol> { Protocol.Resp });
+        Listen(options.Tls.Port, Handle, only: null, requiresTls: true);
+        if (options.UnixSocket is { } path)
+        {
+            _listeners.Add(PortListener.Open(loop, new ListenerOptions
+            {
+                Addresses = [],
+                UnixSocket = new UnixSocketFile(path, options.UnixSocketMode),
+                Handlers = Handle,
+                Clients = clients,
+                Only = new HashSet<Protocol> { Protocol.Resp },
+            }));
+        }
     }
 
     /// <summary>Where the console is. While the default user needs no secret, whoever opens that address within ten minutes is logged in as that, wherever the browser runs.</summary>
@@ -154,7 +186,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     /// <summary>Starts to serve HTTP; the rest is served once the loop runs.</summary>
     public Task StartAsync()
     {
-        _users.Start();
+        _users.Start(stop => _configuredUsers.ApplyAsync(new LoopGate(_engines), stop));
         _loops[0].Resp.Start();
         _push = MetricsPush.Start(_options.OtlpEndpoint, _address.ToString(), _app.Services.GetRequiredService<NodeMetrics>(), _say);
         _backups.Start();
@@ -212,7 +244,7 @@ internal sealed class FrontEnds : IAsyncDisposable
 
     private void CloseListeners() => _listeners.ForEach(listener => listener.Dispose());
 
-    private void Listen(int? port, Func<Protocol, IConnectionHandler?> handlers, IReadOnlySet<Protocol>? only)
+    private void Listen(int? port, Func<Protocol, IConnectionHandler?> handlers, IReadOnlySet<Protocol>? only, bool requiresTls = false)
     {
         if (port is { } number)
         {
@@ -224,6 +256,8 @@ internal sealed class FrontEnds : IAsyncDisposable
                 Clients = _clientLimit,
                 Only = only,
                 Tls = _tls,
+                RequiresTls = requiresTls,
+                RequiresClientCertificate = _options.Tls.RequiresClientCertificate,
             }));
         }
     }

@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Net.Loop;
 using Holdfast.Runtime;
+using Holdfast.Server.Users;
 
 namespace Holdfast.Server.Hosting;
 
@@ -11,12 +12,13 @@ namespace Holdfast.Server.Hosting;
 /// </summary>
 /// <param name="engines">The node's engines. The first knows when all can serve.</param>
 /// <param name="own">The one that it leads to.</param>
-internal sealed class LoopGate(IReadOnlyList<RunningEngine> engines, int own = 0) : IRequestGate
+/// <param name="heldBy">While these users are pending, the node counts as starting.</param>
+internal sealed class LoopGate(IReadOnlyList<RunningEngine> engines, int own = 0, ConfiguredUsers? heldBy = null) : IRequestGate
 {
     private readonly IEngine _first = engines[0].Engine;
 
     /// <inheritdoc/>
-    public int PartitionCount => _first.PartitionCount;
+    public int PartitionCount => heldBy is { IsPending: true } ? 0 : _first.PartitionCount;
 
     /// <inheritdoc/>
     public int MaxValueBytes => _first.MaxValueBytes;
@@ -25,7 +27,7 @@ internal sealed class LoopGate(IReadOnlyList<RunningEngine> engines, int own = 0
     public IRequestSession Open(IReplySink sink) => new Session(engines[own].Loop, GuardedSession.Open(engines[own].Engine.Open, sink));
 
     /// <inheritdoc/>
-    public IRequestGate OfEngine(int number) => number == own ? this : new LoopGate(engines, number);
+    public IRequestGate OfEngine(int number) => number == own ? this : new LoopGate(engines, number, heldBy);
 
     private sealed class Session(EventLoop loop, IRequestSession inner) : IRequestSession
     {

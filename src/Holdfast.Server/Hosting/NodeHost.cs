@@ -54,7 +54,9 @@ internal sealed class NodeHost : IHost, IEngineChannel
         _engines = [.. recovered.Others.Prepend(recovered).Select(part => new EngineHost(parts, part, random.Fork(), PortsOf(part.EngineIndex)))];
         RecoveryGarbage.Release();
         _audit = AuditLog.Open(options.AuditLog, log.Say);
-        _front = new FrontEnds(options, address, [.. _engines.Select(static engine => engine.Running)], secret, tls?.Settings, clients, _audit, options.Data, log.Say);
+        RunningEngine[] running = [.. _engines.Select(static engine => engine.Running)];
+        var files = new DataFiles(options.Data, _disk);
+        _front = new FrontEnds(options, address, running, secret, tls?.Settings, clients, _audit, files, log.Say);
         ListenToClusterClients();
         _loads = new LoadThreads(recovered.Loads, load => _engines[load.EngineIndex.Number].Loaded.Add(load));
     }

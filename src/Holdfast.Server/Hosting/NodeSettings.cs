@@ -69,6 +69,8 @@ internal static class NodeSettings
             Raft = new RaftOptions { KeepsLeases = true, MaxTrailingBytes = MaxTrailingBytes },
             MaxFeatureLevel = Math.Min((uint?)options.MaxFeatureLevel ?? uint.MaxValue, FeatureLevels.Newest),
             ProvesPeers = options.ProvesPeers,
+            SentinelPort = options.SentinelPort ?? 0,
+            ClientPort = options.PeerPort is null ? 0 : options.Port,
             FailsOnPurpose = options.DiskFaults is null ? null : "--disk-faults",
             Version = Version,
             UnixOffsetMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - Environment.TickCount64,

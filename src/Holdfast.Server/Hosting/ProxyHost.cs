@@ -23,7 +23,7 @@ internal sealed class ProxyHost : IHost
         _link = new ProxyLink(options, address, secret, tls?.Settings, log);
         _audit = AuditLog.Open(options.AuditLog, log.Say);
         _front = new FrontEnds(
-            options, address, [_link.Running], secret, tls?.Settings, clients, _audit, directory: null, log.Say);
+            options, address, [_link.Running], secret, tls?.Settings, clients, _audit, files: null, log.Say);
     }
 
     /// <inheritdoc/>

@@ -62,12 +62,17 @@ internal static class SecretFile
         var owned = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())
         {
+            // The file may be the first one in a new data directory.
+            const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+            Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!, Private);
             owned.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
         using (var file = new StreamWriter(draft, owned))
         {
             file.WriteLine(Prefix + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(SecretBytes)));
+            file.Flush();
+            ((FileStream)file.BaseStream).Flush(flushToDisk: true);
         }
 
         try

@@ -49,8 +49,8 @@ public record FrontOptions
     /// <summary>Whether other nodes and proxies have to prove that they are it.</summary>
     public bool ProvesPeers => (ClusterSecretFile is not null && !ClusterSecretOptional) || Tls.PeerCertificate is not null;
 
-    /// <summary>Whether it may listen beyond this machine: who comes from there has to log in, and nobody on the way can listen.</summary>
-    public bool IsGuarded => ProvesPeers && Tls.Mode != TlsMode.Off;
+    /// <summary>Whether it may listen beyond this machine: clients log in, over TLS or with a configured Redis password.</summary>
+    public bool IsGuarded => ProvesPeers && (Tls.Mode != TlsMode.Off || Users.Count > 0);
 
     /// <summary>Where backups go: a folder or <c>s3://bucket/folder</c>, the same for all nodes; null takes none.</summary>
     public string? Backups { get; init; }
@@ -75,4 +75,28 @@ public record FrontOptions
 
     /// <summary>Whether keyspace notifications use the event names of earlier versions.</summary>
     public bool LegacyEventNames { get; init; }
+
+    /// <summary>A port that serves only Sentinel discovery, without a login; null is none.</summary>
+    public int? SentinelPort { get; init; }
+
+    /// <summary>The master names that SENTINEL MASTERS lists.</summary>
+    public IReadOnlyList<string> SentinelMasterNames { get; init; } = DefaultMasterNames;
+
+    /// <summary>Initial values of settings that CONFIG SET can change, by their Redis names.</summary>
+    public IReadOnlyList<(string Name, string Value)> RedisSettings { get; init; } = [];
+
+    /// <summary>The file of a Unix socket for the Redis protocol; null is none.</summary>
+    public string? UnixSocket { get; init; }
+
+    /// <summary>The permissions of that file; null leaves them to the umask.</summary>
+    public UnixFileMode? UnixSocketMode { get; init; }
+
+    /// <summary>The maximum number of clients; null is as many as the limit of open files allows.</summary>
+    public int? MaxClients { get; init; }
+
+    /// <summary>The users that a Redis configuration defines.</summary>
+    public IReadOnlyList<ConfiguredUser> Users { get; init; } = [];
+
+    /// <summary>The master name in Redis Sentinel's own examples, which most applications keep.</summary>
+    public static IReadOnlyList<string> DefaultMasterNames { get; } = ["mymaster"];
 }

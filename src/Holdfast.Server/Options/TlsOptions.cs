@@ -19,4 +19,10 @@ public sealed record TlsOptions
 
     /// <summary>The name in the certificates by which nodes and proxies prove who they are; null where they need none.</summary>
     public string? PeerCertificate { get; init; }
+
+    /// <summary>An additional port that accepts only TLS; null is none.</summary>
+    public int? Port { get; init; }
+
+    /// <summary>Whether every TLS client must present a certificate that a CA in <see cref="AuthorityFile"/> has signed.</summary>
+    public bool RequiresClientCertificate { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Holdfast.Api;
+using Holdfast.Net.Listening;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
 using Holdfast.Server.Hosting;
@@ -45,7 +46,13 @@ public static class ServerProgram
         NodeHost host;
         try
         {
-            host = await NodeHost.StartAsync(self, options, DescriptorBudget.ClientsOf([options]), log);
+            ClientLimit clients = DescriptorBudget.ClientsOf([options]);
+            if (clients.Most < options.MaxClients)
+            {
+                log.Say($"maxclients is {clients.Most}, not {options.MaxClients}, because of the limit of open files (ulimit -n)");
+            }
+
+            host = await NodeHost.StartAsync(self, options, clients, log);
         }
         catch (NodeStoppedException removed) when (removed.IsRemoved)
         {

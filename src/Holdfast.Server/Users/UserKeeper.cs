@@ -37,8 +37,8 @@ internal sealed class UserKeeper(
     private bool _isReset;
     private int _failures;
 
-    /// <summary>Begins.</summary>
-    public void Start() => _work = RunAsync();
+    /// <summary>Begins, with work that must end before the rest starts.</summary>
+    public void Start(Func<CancellationToken, Task> first) => _work = Task.Run(() => RunAsync(first));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -48,12 +48,13 @@ internal sealed class UserKeeper(
         _stopping.Dispose();
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(Func<CancellationToken, Task> first)
     {
         using var timer = new PeriodicTimer(Period);
         long usesToldMs = Environment.TickCount64;
         try
         {
+            await first(_stopping.Token);
             while (await timer.WaitForNextTickAsync(_stopping.Token))
             {
                 if (gate.PartitionCount == 0)

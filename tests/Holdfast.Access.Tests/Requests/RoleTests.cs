@@ -128,6 +128,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         sdiff: reader writer admin
         sdiffstore: writer admin
         set-libraries: admin
+        set-setting: admin
         set-user: admin
         setbit: writer admin
         setrange: writer admin

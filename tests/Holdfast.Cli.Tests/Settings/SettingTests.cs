@@ -36,7 +36,9 @@ public sealed class SettingTests : IDisposable
         string data = Path.Combine("data", "node-0");
         Assert.Equal(
             new ServerOptions { Data = data, Peers = server.Peers, Given = server.Given, Bind = server.Bind, AllowedHosts = server.AllowedHosts },
-            server);
+            server with { Users = [], RedisSettings = [] });
+        Assert.Empty(server.Users);
+        Assert.Empty(server.RedisSettings);
         Assert.Empty(server.Peers);
         Assert.Empty(server.Given);
         Assert.Empty(server.Bind);
@@ -93,6 +95,8 @@ public sealed class SettingTests : IDisposable
                 RespPort = 82,
                 PeerPort = 83,
                 AllowedHosts = server.AllowedHosts,
+                Users = server.Users,
+                RedisSettings = server.RedisSettings,
                 MaxKeysReply = 10,
             },
             server);

@@ -34,6 +34,8 @@ public sealed partial class SettingsPageTests
         Keys ignore case, dashes and underscores. Comments and trailing commas are allowed. An unknown key is an error. A command ignores
         the keys that belong to other commands, so a server and its clients can share one file. The encoding can be UTF-8, UTF-16 or UTF-32.
 
+        `holdfast server` also reads a [`redis.conf` and the flags of `redis-server`](../operations/redis-conf.md).
+
         ## Secrets
 
         These secrets have no flag, because other users on the machine can see command lines.

@@ -56,7 +56,7 @@ public sealed class AclCommandTests : IDisposable
     [Theory]
     [InlineData("+nonsense", "Unknown command or category name in ACL")]
     [InlineData("+@nonsense", "unknown category")]
-    [InlineData(">short", "a secret must have at least 32 characters")]
+    [InlineData(">short\u00ff", "must be UTF-8 text")]
     [InlineData("nopass", "only the user 'default' can log in without a secret")]
     [InlineData("blah", "unknown rule")]
     public void A_word_that_is_no_rule_is_refused_and_named(string word, string problem)

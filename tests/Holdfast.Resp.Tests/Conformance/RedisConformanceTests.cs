@@ -205,6 +205,7 @@ public sealed class RedisConformanceTests
         string[] lines =
         [
             .. CommandTable.Rows.Where(spec => spec.Subcommands.Count == 0 && Version.Parse(spec.Since) < new Version(7, 1) && !spec.Summary.EndsWith("(Holdfast only)", StringComparison.Ordinal))
+                .Where(spec => spec.Group != "sentinel") // Redis has these only when it runs as a sentinel
                 .Select(spec => $"COMMAND INFO {spec.FullName}"),
         ];
         Compare("", lines);

@@ -60,6 +60,8 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     /// <summary>The value of the last request.</summary>
     public byte[] LastValue { get; private set; } = [];
 
+    public SharedSettings Settings { get; set; } = SharedSettings.None;
+
     /// <summary>The libraries of functions.</summary>
     public FunctionLibraries Libraries => _store?.Libraries ?? FunctionLibraries.None;
 
@@ -169,7 +171,13 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             return Encode(GuardedPop.Declined with { Id = request.Id });
         }
 
-        if (request.Operation == Operation.SetUser)
+        if (request.Operation == Operation.SetSetting)
+        {
+            (string name, string value) = (Encoding.UTF8.GetString(request.Key), Encoding.UTF8.GetString(request.Value));
+            Settings = new(Settings.Version + 1, new Dictionary<string, string>(Settings.Values) { [name] = value });
+        }
+
+        if (request.Operation is Operation.SetUser or Operation.SetSetting)
         {
             return Encode(new Reply { Id = request.Id, Outcome = Outcome.Done });
         }

@@ -19,7 +19,7 @@ public sealed class FakeClock : IRespClock
 /// <summary>A cluster of one node and one partition with ten keys.</summary>
 public sealed class FakeCluster : IClusterViewSource
 {
-    public ClusterView Current { get; } = new()
+    public ClusterView Current { get; set; } = new()
     {
         Epoch = 1,
         Version = "0.1.0",
@@ -56,10 +56,19 @@ public sealed class FakeNode
     {
         Gate = new FakeGate(partitions) { NowMs = () => Clock.UnixTimeMicroseconds / 1_000 };
         var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000, Memory = memory };
-        Server = new RespServer(Gate, cluster ?? new FakeCluster(), Clock, identity) { Access = access ?? AccessControl.Open, Routes = routes, Libraries = () => Gate.Libraries };
+        Server = new RespServer(Gate, cluster ?? new FakeCluster(), Clock, identity)
+        {
+            Access = access ?? AccessControl.Open,
+            Routes = routes,
+            Libraries = () => Gate.Libraries,
+            SharedSettings = () => Gate.Settings,
+            Worker = Worker,
+        };
     }
 
     public FakeGate Gate { get; }
+
+    public FakeWorker Worker { get; } = new();
 
     public FakeClock Clock { get; } = new();
 

@@ -7,7 +7,9 @@ internal sealed class FakeUsers : IAccessClock, IAccessLog
 {
     private UserDirectory _users = UserDirectory.Open;
 
-    public FakeUsers() => Access = new AccessControl(() => _users, this, this);
+    public FakeUsers() => Access = new AccessControl(() => _users, this, this) { Worker = Worker };
+
+    public FakeWorker Worker { get; } = new();
 
     public AccessControl Access { get; }
 

@@ -26,6 +26,7 @@ internal static class CommandPage
         ("string", "Strings"), ("bitmap", "Bitmaps"), ("hash", "Hashes"), ("list", "Lists"), ("set", "Sets"), ("sorted-set", "Sorted sets"),
         ("stream", "Streams"), ("hyperloglog", "HyperLogLog"), ("geo", "Geospatial"), ("generic", "Keys"), ("transactions", "Transactions"),
         ("scripting", "Scripting"), ("pubsub", "Channels"), ("connection", "Connection"), ("server", "Server"), ("cluster", "Cluster"),
+        ("sentinel", "Sentinel"),
     ];
 
     /// <summary>The commands that a client can run. A container such as CLIENT is listed through its subcommands.</summary>

@@ -163,6 +163,7 @@ public class ControlFormatTests
         NodeRecord.zone=2 String
         NodeReport.asks=15 Bool
         NodeReport.backup=27 Message BackupReport
+        NodeReport.client_port=42 UInt32
         NodeReport.cluster_ms=10 Int64
         NodeReport.confirmed=22 Message GroupReport repeated
         NodeReport.disk_free_bytes=3 Int64
@@ -187,6 +188,8 @@ public class ControlFormatTests
         NodeReport.problems=16 Message NodeProblem repeated
         NodeReport.replicas=6 UInt32
         NodeReport.resp_cluster_port=8 UInt32
+        NodeReport.sentinel_port=41 UInt32
+        NodeReport.setting_version=40 UInt64
         NodeReport.states=24 Message StateReport repeated
         NodeReport.sync_us=29 Int64
         NodeReport.takes_messages=28 Bool
@@ -220,6 +223,10 @@ public class ControlFormatTests
         ReplicaReport.is_learner=4 Bool
         ReplicaReport.match=2 UInt64
         ReplicaReport.replica=1 UInt64
+        SettingRecord.name=1 String
+        SettingRecord.value=2 String
+        SettingState.settings=2 Message SettingRecord repeated
+        SettingState.version=1 UInt64
         SnapshotHeader.configuration=4 Bytes
         SnapshotHeader.format=1 UInt32
         SnapshotHeader.index=2 UInt64
@@ -252,6 +259,7 @@ public class ControlFormatTests
         SystemCommand.feature_level=2 UInt32
         SystemCommand.libraries=6 Message LibraryUpdate
         SystemCommand.map=3 Message ClusterMap
+        SystemCommand.settings=40 Message SettingState
         SystemCommand.user=4 Message UserUpdate
         SystemSnapshot.events=6 Message EventState
         SystemSnapshot.feature_level=3 UInt32
@@ -259,6 +267,7 @@ public class ControlFormatTests
         SystemSnapshot.libraries=7 Message LibraryState
         SystemSnapshot.map=2 Message ClusterMap
         SystemSnapshot.newest_map=4 Message ClusterMap
+        SystemSnapshot.settings=40 Message SettingState
         SystemSnapshot.users=5 Message UserState
         UserRecord.max_bytes=6 Int64
         UserRecord.max_connections=7 Int32
@@ -288,6 +297,7 @@ public class ControlFormatTests
         Welcome.formation=1 Message Formation
         Welcome.libraries=5 Message LibraryState
         Welcome.map=2 Message ClusterMap
+        Welcome.settings=40 Message SettingState
         Welcome.users=4 Message UserState
         WishedPartition.nodes=1 UInt32 repeated
         WishedPlacement.nodes=2 Message PlannedNode repeated

@@ -15,7 +15,7 @@ internal sealed class MapAnnouncer(LocalNode node, GroupSet groups, SeedConnecti
 
     private long _repliedMicros;
 
-    /// <summary>Sends the map, the feature level, the users and the function libraries.</summary>
+    /// <summary>Sends the map, the feature level, the users, the function libraries and the settings.</summary>
     public void Send(Peer to) => to.SendReport(WelcomeFrame());
 
     /// <summary>
@@ -53,5 +53,6 @@ internal sealed class MapAnnouncer(LocalNode node, GroupSet groups, SeedConnecti
             FeatureLevel = node.FeatureLevel,
             Users = groups.System?.State.Users,
             Libraries = groups.System?.State.Libraries,
+            Settings = groups.System?.State.Settings,
         });
 }

@@ -17,7 +17,7 @@ internal sealed class ProxyService(
     NodeReporter reporter,
     EventRecorder events)
 {
-    private (ulong Map, uint Level, ulong Users, ulong Libraries) _announced;
+    private (ulong Map, uint Level, ulong Users, ulong Libraries, ulong Settings) _announced;
 
     /// <summary>A proxy says hello once a second, and requests a welcome until it has got one.</summary>
     public void ReceiveHello(in PeerFrame header, ReadOnlySpan<byte> body)
@@ -50,8 +50,8 @@ internal sealed class ProxyService(
     /// <summary>Sends the metadata to all proxies if it has changed.</summary>
     public void AnnounceChanges()
     {
-        (ulong, uint, ulong, ulong) versions =
-            (node.Map?.Version ?? 0, node.FeatureLevel, records.Users.Version, records.Libraries.Version);
+        (ulong, uint, ulong, ulong, ulong) versions =
+            (node.Map?.Version ?? 0, node.FeatureLevel, records.Users.Version, records.Libraries.Version, records.Settings.Version);
         if (versions != _announced)
         {
             _announced = versions;

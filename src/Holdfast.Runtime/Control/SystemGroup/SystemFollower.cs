@@ -12,8 +12,8 @@ using Holdfast.Wire.Control;
 namespace Holdfast.Runtime.Control.SystemGroup;
 
 /// <summary>
-/// Makes the node follow the state of group 0: the map with its nodes, the users and the function libraries. A map takes effect only
-/// once it is in the manifest.
+/// Makes the node follow the state of group 0: the map with its nodes, the users, the function libraries and the settings. A map takes
+/// effect only once it is in the manifest.
 /// </summary>
 internal sealed class SystemFollower(
     EngineParts parts, FormationMachine formation, LevelRaiser levels, NodeReporter reporter, EventRecorder events)
@@ -45,6 +45,7 @@ internal sealed class SystemFollower(
         AdoptMap();
         AdoptUsers();
         AdoptLibraries();
+        AdoptSettings();
     }
 
     public void AdoptMap()
@@ -199,6 +200,16 @@ internal sealed class SystemFollower(
             // The client that made the change waits until all nodes report the new version.
             reporter.Broadcast();
             _requests.Libraries.Process();
+        }
+    }
+
+    private void AdoptSettings()
+    {
+        if (parts.Groups.System?.State.Settings is { } state && state.Version != _records.Settings.Version)
+        {
+            _records.SetSettings(state);
+            reporter.Broadcast();
+            _requests.Settings.Process();
         }
     }
 }

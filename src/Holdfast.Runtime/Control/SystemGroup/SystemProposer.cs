@@ -12,14 +12,15 @@ using Holdfast.Wire.Frames;
 namespace Holdfast.Runtime.Control.SystemGroup;
 
 /// <summary>
-/// Proposes changes of the map, the users and the libraries to group 0, here or at its leader. Each change builds on the newest
-/// version of its record, so only one of each kind is in flight.
+/// Proposes changes of the map, the users, the libraries and the settings to group 0, here or at its leader. Each change builds on
+/// the newest version of its record, so only one of each kind is in flight.
 /// </summary>
 internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable peers) : ISystemGroup
 {
     private EntryId _lastMap;
     private EntryId _lastUser;
     private EntryId _lastLibraries;
+    private EntryId _lastSettings;
 
     /// <inheritdoc/>
     public uint FeatureLevel => node.FeatureLevel;
@@ -49,6 +50,10 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
         {
             _lastLibraries = groups.ProposeOnce(system, _lastLibraries, command.ToByteArray());
         }
+        else if (command.Settings is not null && FeatureLevel >= FeatureLevels.SharedSettings)
+        {
+            _lastSettings = groups.ProposeOnce(system, _lastSettings, command.ToByteArray());
+        }
     }
 
     /// <summary>
@@ -59,6 +64,7 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
     {
         bool isAllowed = command.User is not null
             || command.Libraries is not null
+            || command.Settings is not null
             || (command.Map is not null && !isFromProxy && FeatureLevel >= FeatureLevels.ReplicaMoves);
         if (isAllowed && (isFromProxy || groups.System is { IsLeader: true }))
         {

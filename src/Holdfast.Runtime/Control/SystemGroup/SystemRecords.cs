@@ -6,15 +6,18 @@ using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.SystemGroup;
 
-/// <summary>The local copy of the users and function libraries that group 0 stores. Front ends read it from any thread.</summary>
+/// <summary>The local copy of the users, function libraries and settings that group 0 stores. Any thread may read it.</summary>
 internal sealed class SystemRecords
 {
     private volatile UserDirectory _users = UserDirectory.Open;
     private volatile FunctionLibraries _libraries = FunctionLibraries.None;
+    private volatile SharedSettings _settings = SharedSettings.None;
 
     public UserDirectory Users => _users;
 
     public FunctionLibraries Libraries => _libraries;
+
+    public SharedSettings Settings => _settings;
 
     /// <summary>The libraries as group 0 stores them, with the ids of recent changes. For the engine's thread only.</summary>
     public LibraryState? StoredLibraries { get; private set; }
@@ -26,4 +29,7 @@ internal sealed class SystemRecords
         StoredLibraries = state;
         _libraries = LibraryRecords.Read(state);
     }
+
+    public void SetSettings(SettingState state) =>
+        _settings = new(state.Version, state.Settings.ToDictionary(setting => setting.Name, setting => setting.Value));
 }

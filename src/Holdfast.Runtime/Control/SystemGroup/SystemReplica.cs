@@ -60,6 +60,9 @@ internal sealed class SystemReplica(RaftNode raft, SystemSnapshot state) : Repli
             case SystemCommand.CommandOneofCase.Libraries:
                 LibraryRecords.Apply(state, decoded.Libraries);
                 break;
+            case SystemCommand.CommandOneofCase.Settings:
+                state.Settings = decoded.Settings.Version == (state.Settings?.Version ?? 0) + 1 ? decoded.Settings : state.Settings;
+                break;
             case SystemCommand.CommandOneofCase.Events:
                 state.Events ??= new EventState();
                 EventRecords.Apply(state.Events, decoded.Events.Events);

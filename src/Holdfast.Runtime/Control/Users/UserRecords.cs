@@ -18,7 +18,10 @@ internal static class UserRecords
             new SessionKeys(state.SessionKey.Memory, state.PreviousSessionKey.Memory, state.RotatedMs));
 
     /// <summary>The feature level that a change needs.</summary>
-    public static uint LevelOf(UserUpdate update) => update.RotatedMs > 0 ? FeatureLevels.SessionKeyRotation : FeatureLevels.Users;
+    public static uint LevelOf(UserUpdate update) =>
+        update.User?.Secrets.Any(secret => PasswordHash.Read(secret.Hash) is not null) == true ? FeatureLevels.SharedSettings
+        : update.RotatedMs > 0 ? FeatureLevels.SessionKeyRotation
+        : FeatureLevels.Users;
 
     /// <summary>A user's record.</summary>
     public static UserRecord Write(User user) => new()
@@ -29,7 +32,7 @@ internal static class UserRecords
         {
             user.Secrets.Select(secret => new UserSecret
             {
-                Name = secret.Name, Hash = secret.Hash.ToString(), MadeMs = secret.MadeMs, EndsMs = secret.EndsMs, UsedMs = secret.UsedMs,
+                Name = secret.Name, Hash = secret.HashText, MadeMs = secret.MadeMs, EndsMs = secret.EndsMs, UsedMs = secret.UsedMs,
             }),
         },
         Password = user.Password?.ToString() ?? "",
@@ -89,5 +92,5 @@ internal static class UserRecords
     }
 
     private static Secret? ReadSecret(UserSecret secret) =>
-        SecretHash.Read(secret.Hash) is { } hash ? new Secret(secret.Name, hash, secret.MadeMs, secret.EndsMs, secret.UsedMs) : null;
+        Secret.Read(secret.Name, secret.Hash, secret.MadeMs, secret.EndsMs, secret.UsedMs);
 }

@@ -46,6 +46,11 @@ internal sealed class UserRequests(EngineOptions options, SystemRecords records,
             return (null, fault);
         }
 
+        if (FeatureLevel < UserRecords.LevelOf(update))
+        {
+            return (null, BadRequest("passwords of fewer than 32 characters can't be stored until all nodes are upgraded"));
+        }
+
         update.Version = records.Users.Version + 1;
         update.SessionKey = ByteString.CopyFrom(wanted.SessionKey.Span);
         return (new SystemCommand { User = update }, null);

@@ -167,6 +167,8 @@ internal sealed class ClusterDescriber(
             Disk = new DiskView(DiskStateOf(report), report?.DiskFreeBytes ?? 0, report?.FsyncP99Us ?? 0) { TotalBytes = report?.DiskTotalBytes ?? 0 },
             LastSeenMs = peer is { LastHeardMicros: >= 0 } ? (clock.Micros - peer.LastHeardMicros) / 1000 : null,
             RespClusterPort = report is { HasRespClusterPort: true, RespClusterPort: <= ushort.MaxValue } ? (int)report.RespClusterPort : null,
+            SentinelPort = (ushort)(report?.SentinelPort ?? 0),
+            ClientPort = (ushort)(report?.ClientPort ?? 0),
         };
     }
 

@@ -32,6 +32,9 @@ public sealed class ClusterViewSource : IClusterViewSource
     /// <summary>Finds problems that the process sees and its engine can't. The engine's thread calls.</summary>
     public Func<IEnumerable<ProblemView>>? FindOthers { get; set; }
 
+    /// <summary>Finds what the process waits for after its engine is ready; null is nothing. The engine's thread calls.</summary>
+    public Func<string?>? FindOtherWait { get; set; }
+
     /// <inheritdoc/>
     public ClusterView Current
     {
@@ -56,6 +59,10 @@ public sealed class ClusterViewSource : IClusterViewSource
     internal void Refresh()
     {
         ClusterView view = _build();
-        Volatile.Write(ref _current, view with { Problems = [.. view.Problems, .. FindOthers?.Invoke() ?? []] });
+        Volatile.Write(ref _current, view with
+        {
+            Problems = [.. view.Problems, .. FindOthers?.Invoke() ?? []],
+            WaitingFor = view.WaitingFor ?? FindOtherWait?.Invoke(),
+        });
     }
 }

@@ -81,6 +81,8 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             },
             LastSeenMs = 0,
             RespClusterPort = (int)ClusterPort,
+            SentinelPort = parts.Options.SentinelPort,
+            ClientPort = parts.Options.ClientPort,
         };
     }
 
@@ -125,6 +127,9 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             SyncUs = Math.Max(usualSyncMicros, syncInProgressMicros),
             IsDiskBehind = _node.IsDiskBehind,
             LibraryVersion = parts.Requests.Records.Libraries.Version,
+            SettingVersion = parts.Requests.Records.Settings.Version,
+            SentinelPort = (uint)parts.Options.SentinelPort,
+            ClientPort = (uint)parts.Options.ClientPort,
             Engines = (uint)_node.EngineIndex.Count,
         };
         if (options.Zone is { } zone)

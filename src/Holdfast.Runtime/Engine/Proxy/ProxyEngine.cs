@@ -109,6 +109,9 @@ public sealed class ProxyEngine : IEngine
     public FunctionLibraries Libraries => _requests.Records.Libraries;
 
     /// <inheritdoc/>
+    public SharedSettings Settings => _requests.Records.Settings;
+
+    /// <inheritdoc/>
     public IProgramLoader? ScriptLoader { get => _requests.Router.Scripts.Loader; set => _requests.Router.Scripts.Loader = value; }
 
     /// <inheritdoc/>
@@ -313,6 +316,12 @@ public sealed class ProxyEngine : IEngine
             _requests.SystemRequests.Libraries.Process();
         }
 
+        if (welcome.Settings?.Version > Settings.Version)
+        {
+            _requests.Records.SetSettings(welcome.Settings);
+            _requests.SystemRequests.Settings.Process();
+        }
+
         if (_manifest.Map is null || welcome.Map.Version > _manifest.Map.Version)
         {
             Follow(welcome.Formation, welcome.Map);
@@ -343,6 +352,6 @@ public sealed class ProxyEngine : IEngine
         _loads.Hear(peer.Id, report, _clock.Micros);
         _wallClock.Heard(peer.Id, report.UnixMs, report.ClusterMs);
         _requests.Table.Hint(report.Led, peer.Id);
-        _requests.SystemRequests.Libraries.Process();
+        _requests.SystemRequests.OnPeerReport();
     }
 }

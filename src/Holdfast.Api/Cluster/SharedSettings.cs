@@ -1,0 +1,16 @@
+namespace Holdfast.Api;
+
+/// <summary>The settings that group 0 stores for all nodes and proxies. Immutable.</summary>
+/// <param name="Version">Grows with each change; 0 until the first.</param>
+/// <param name="Values">The values by name. A setting that was never changed is absent.</param>
+public sealed record SharedSettings(ulong Version, IReadOnlyDictionary<string, string> Values)
+{
+    /// <summary>The name of the setting that selects keyspace notifications.</summary>
+    public const string KeyspaceEvents = "notify-keyspace-events";
+
+    /// <summary>The maximum length of a value.</summary>
+    public const int MaxValueBytes = 256;
+
+    /// <summary>The settings of a cluster in which none was changed.</summary>
+    public static readonly SharedSettings None = new(0, new Dictionary<string, string>());
+}

@@ -1,0 +1,270 @@
+using Holdfast.Cli.Hosting;
+using Holdfast.Primitives;
+using Holdfast.Server;
+
+namespace Holdfast.Cli.Settings.RedisServer;
+
+/// <summary>Translates a redis.conf and the flags of redis-server into a node's options. The last directive of a name counts.</summary>
+internal sealed class RedisConfiguration
+{
+    private const string DefaultUser = "default";
+
+    private static readonly string[] RuntimeSettings =
+        ["slowlog-log-slower-than", "slowlog-max-len", "latency-monitor-threshold", "tracking-table-max-keys"];
+
+    private static readonly string[] SharedNames =
+        ["maxmemory-policy", "maxmemory-samples", "maxclients", "unixsocketperm", "notify-keyspace-events"];
+
+    private readonly List<Directive> _directives;
+    private readonly SettingSources _sources;
+    private readonly HashSet<string> _used = [];
+    private readonly List<(string Setting, Directive Directive)> _translated = [];
+    private readonly List<string> _warnings = [];
+
+    private RedisConfiguration(List<Directive> directives, SettingSources sources) => (_directives, _sources) = (directives, sources);
+
+    /// <summary>The options of a node, and the warnings for its operator.</summary>
+    /// <param name="file">The redis.conf; null if there is none.</param>
+    /// <param name="flags">The flags of redis-server.</param>
+    /// <param name="sources">Holdfast's own settings.</param>
+    /// <param name="cancellationToken">Ends the reading.</param>
+    /// <exception cref="UsageException">The configuration is malformed, or asks for something that Holdfast must not ignore.</exception>
+    public static async Task<(ServerOptions Options, IReadOnlyList<string> Warnings)> ReadAsync(
+        string? file, IEnumerable<Directive> flags, SettingSources sources, CancellationToken cancellationToken)
+    {
+        List<Directive> directives = [];
+        if (file is not null)
+        {
+            await ConfFile.ReadAsync(file, directives, depth: 0, cancellationToken);
+        }
+
+        foreach (Directive flag in flags)
+        {
+            await ConfFile.AddAsync(flag, directives, depth: 0, cancellationToken);
+        }
+
+        var configuration = new RedisConfiguration(directives, sources);
+        return (configuration.Translate(file), configuration._warnings);
+    }
+
+    private ServerOptions Translate(string? file)
+    {
+        RefuseUnsupported();
+        TranslateSettings();
+        Directive? tlsPort = TranslateNetwork(file);
+        ServerOptions options = AddUsers(ServerSettings.Server(_sources));
+        options = options with
+        {
+            Tls = AddTls(options.Tls, tlsPort, options.Port),
+            RedisSettings = [.. options.RedisSettings, .. RuntimeSettings.Select(Use).OfType<Directive>().Select(d => (d.Name, d.Value()))],
+        };
+        CheckDurability(options);
+        SecurityChecks.RefuseUnsafe(options);
+        WarnOfIgnored();
+        return options;
+    }
+
+    private void RefuseUnsupported()
+    {
+        foreach (Directive directive in _directives)
+        {
+            if (!DirectiveNames.Contains(directive.Name))
+            {
+                // The line may be a password that was wrapped, so it isn't shown.
+                throw new UsageException($"{directive.Line}: unknown directive; for a JSON file of Holdfast's settings, use --config");
+            }
+
+            bool counts = directive.Name == "rename-command" || ReferenceEquals(directive, Find(directive.Name));
+            if (counts && UnsafeDirectives.Explain(directive) is { } problem)
+            {
+                throw directive.Error(problem);
+            }
+        }
+    }
+
+    private void TranslateSettings()
+    {
+        string folder = Find("dir")?.Value() ?? "";
+        string InFolder(Directive directive) => directive.Value() is { Length: > 0 } path ? Path.Combine(folder, path) : "";
+        Set("data", Use("dir"));
+        Set("max-memory", Use("maxmemory"), RedisValues.MaxMemory);
+        Set("bind", Use("bind"), RedisValues.Bind);
+        Set("unixsocket", Use("unixsocket"), InFolder);
+        Set("tls-cert", Use("tls-cert-file"), InFolder);
+        Set("tls-key", Use("tls-key-file"), InFolder);
+        Set("tls-ca", Use("tls-ca-cert-file"), InFolder);
+        foreach (string name in SharedNames)
+        {
+            Set(name, Use(name));
+        }
+    }
+
+    /// <summary>Returns the directive of the TLS port; null if there is none.</summary>
+    private Directive? TranslateNetwork(string? file)
+    {
+        Directive? port = Use("port");
+        Directive? tlsPort = Use("tls-port") is { } given && given.Value() != "0" ? given : null;
+        if (port?.Value() == "0")
+        {
+            Directive onlyPort = tlsPort ?? throw port.Error("a node always needs a TCP port; choose one, and protect it with requirepass");
+            Set("port", onlyPort with { Line = port.Line });
+            Set("tls", onlyPort, static _ => "require");
+        }
+        else
+        {
+            Set("port", port);
+        }
+
+        if (port is null && file is not null)
+        {
+            _sources.AddFromRedis("port", "6379", file, isFlag: false);
+        }
+
+        Directive? unprotected = Use("protected-mode") is { } mode && !mode.IsYes() ? mode : null;
+        Set("insecure", unprotected, static _ => "true");
+
+        // A firewall that was set up for Redis doesn't cover a second port.
+        if (file is not null || unprotected is not null || tlsPort is not null)
+        {
+            _sources.AddFromRedis("resp-cluster-port", "off", "the Redis configuration", isFlag: false);
+        }
+
+        return tlsPort;
+    }
+
+    private TlsOptions AddTls(TlsOptions tls, Directive? tlsPort, int mainPort)
+    {
+        Directive? auth = Use("tls-auth-clients");
+        bool requiresCertificate = auth is null ? tlsPort is not null : auth.OneOf("yes", "no", "optional") == "yes";
+        if (tlsPort is null)
+        {
+            return tls with { RequiresClientCertificate = requiresCertificate && tls.Mode != TlsMode.Off };
+        }
+
+        if (tls.Mode == TlsMode.Off || !Parsers.Port(tlsPort.Value(), out int port))
+        {
+            throw tlsPort.Error("needs a port from 1 to 65535, tls-cert-file and tls-key-file");
+        }
+
+        if (port == mainPort && tls.Mode != TlsMode.Require)
+        {
+            throw tlsPort.Error("is the same as the plaintext port; add 'port 0' to accept only TLS");
+        }
+
+        return requiresCertificate && tls.AuthorityFile is null
+            ? throw tlsPort.Error("clients must present a certificate, as in Redis; add tls-ca-cert-file, or set 'tls-auth-clients no'")
+            : tls with { Port = port == mainPort ? null : port, RequiresClientCertificate = requiresCertificate };
+    }
+
+    private ServerOptions AddUsers(ServerOptions options)
+    {
+        List<ConfiguredUser> users = ReadUsers();
+        foreach (ConfiguredUser user in users.Where(user => user.HasShortPassword))
+        {
+            _warnings.Add($"user '{user.Name}' has a short password, which is easier to guess; use 32 or more random characters");
+        }
+
+        if (users.Count > 0 && options is { OpenAddress: { } open, Tls.Mode: TlsMode.Off })
+        {
+            _warnings.Add($"passwords and data on {open} are not encrypted; add --tls-cert and --tls-key");
+        }
+
+        // Users need a cluster secret. A node on its own keeps one with its data, and needs it for as long as it has those users.
+        string ownSecret = Path.Combine(options.Data, "cluster-secret");
+        bool needsSecret = options is { ClusterSecretFile: null, Tls.PeerCertificate: null };
+        bool usesOwn = needsSecret && (File.Exists(ownSecret) || (users.Count > 0 && options.Peers.Count == 0));
+        return options with { Users = users, ClusterSecretFile = usesOwn ? ownSecret : options.ClusterSecretFile };
+    }
+
+    private List<ConfiguredUser> ReadUsers()
+    {
+        bool hasAllChannels = Use("acl-pubsub-default")?.OneOf("allchannels", "resetchannels") == "allchannels";
+        string[] reset = hasAllChannels ? ["reset", "allchannels"] : ["reset"];
+        List<ConfiguredUser> users = [];
+        _used.Add("user");
+        foreach (Directive line in _directives.Where(directive => directive.Name == "user"))
+        {
+            string name = line.Words.Count > 0 ? line.Words[0] : throw line.Error("expected a name");
+            var user = new ConfiguredUser(name, [.. reset, .. line.Words.Skip(1)]);
+            if ((users.Exists(other => other.Name == user.Name) ? "the user is defined twice" : user.FindProblem()) is { } problem)
+            {
+                throw line.Error(problem);
+            }
+
+            users.Add(user);
+        }
+
+        if (Use("requirepass")?.Value() is { Length: > 0 } password)
+        {
+            IReadOnlyList<string> rules = users.Find(user => user.Name == DefaultUser)?.Rules ?? [];
+            users.RemoveAll(user => user.Name == DefaultUser);
+            users.Add(new ConfiguredUser(DefaultUser, [.. rules, "resetpass", ">" + password]));
+        }
+
+        // CONFIG REWRITE in Redis writes a line for the default user even if it is unchanged. That line alone needs no cluster secret.
+        string[] open = ["reset", "on", "nopass", "sanitize-payload", "~*", "&*", "allchannels", "+@all"];
+        bool isUnchanged = users is [{ Name: DefaultUser, Rules: var only }] && only.All(open.Contains)
+            && only.Intersect(["on", "nopass", "~*", "+@all"]).Count() == 4 && only.Intersect(["&*", "allchannels"]).Any();
+        return isUnchanged ? [] : users;
+    }
+
+    private void CheckDurability(ServerOptions options)
+    {
+        foreach ((string name, string honored) in new[] { ("appendonly", "yes"), ("appendfsync", "always") })
+        {
+            if (Find(name) is { } directive && directive.Value().Equals(honored, StringComparison.OrdinalIgnoreCase))
+            {
+                _used.Add(options.Fsync ? name : throw directive.Error("contradicts --fsync off; remove one of them"));
+            }
+        }
+
+        string[] files =
+        [
+            Find("dbfilename")?.Value() ?? "dump.rdb", Find("appenddirname")?.Value() ?? "appendonlydir",
+            Find("appendfilename")?.Value() ?? "appendonly.aof",
+        ];
+        foreach (string path in files.Where(name => name.Length > 0).Select(name => Path.Combine(options.Data, name)).Where(Path.Exists))
+        {
+            _warnings.Add($"{path} is data of Redis, which a node doesn't load; if you haven't yet, copy it in with 'holdfast import'");
+        }
+    }
+
+    private void WarnOfIgnored()
+    {
+        IEnumerable<string> overridden =
+            from pair in _translated
+            let winner = _sources.Find(ServerSettings.OfServer.First(setting => setting.Name == pair.Setting))?.From
+            where winner != pair.Directive.From
+            select $"{pair.Directive.Name} (overridden by {winner})";
+        string[] ignored = [.. _directives.Select(directive => directive.Name).Except(_used), .. overridden];
+        if (ignored.Length > 0)
+        {
+            bool namesPersistence = ignored.Any(name => name is "save" or "appendonly" or "appendfsync");
+            string note = namesPersistence ? ". Every write is always stored on disk" : "";
+            _warnings.Add($"these Redis settings have no effect: {string.Join(", ", ignored)}{note}");
+        }
+    }
+
+    private Directive? Find(string name) => _directives.FindLast(directive => directive.Name == name);
+
+    private Directive? Use(string name)
+    {
+        _used.Add(name);
+        return Find(name);
+    }
+
+    private void Set(string setting, Directive? directive, Func<Directive, string>? convert = null)
+    {
+        if (directive is null)
+        {
+            return;
+        }
+
+        string text = convert is null ? directive.Value() : convert(directive);
+        if (text.Length > 0 || setting is "bind" or "data")
+        {
+            _sources.AddFromRedis(setting, text, directive.From, isFlag: directive.Line is null);
+            _translated.Add((setting, directive));
+        }
+    }
+}

@@ -1,0 +1,68 @@
+using Holdfast.Api;
+using Holdfast.Cli.Hosting;
+using Holdfast.Server;
+
+namespace Holdfast.Cli.Settings;
+
+/// <summary>The settings of <c>server</c> and <c>proxy</c> that exist for Redis clients.</summary>
+internal static class RedisSettings
+{
+    private static readonly Setting<bool> EventNames = new(
+        "keyspace-event-names",
+        new(Subject.Network, "names", "Event names in keyspace notifications: redis, or legacy for those of earlier versions", "redis"),
+        false, static (string text, out bool value) => Parsers.Word(text, out value, ("redis", false), ("legacy", true)),
+        "redis or legacy");
+
+    private static readonly Setting<int?> SentinelPort = new(
+        "sentinel-port",
+        new(Subject.Network, "port", "Additional port for Sentinel clients, such as 26379. It shows node addresses without a login."),
+        null, Parsers.Optional<int>(Parsers.Port), "a port from 1 to 65535");
+
+    private static readonly Setting<IReadOnlyList<string>> MasterNames = new(
+        "sentinel-master-name",
+        new(Subject.Network, "names", "Master names that SENTINEL MASTERS lists: NAME[,NAME...]", "mymaster"),
+        FrontOptions.DefaultMasterNames, Parsers.Words, "a list of names");
+
+    private static readonly Setting<string?> KeyspaceEvents = new(
+        SharedSettings.KeyspaceEvents,
+        new(Subject.Network, "classes", "Keyspace notifications to send, as in Redis, until CONFIG SET stores a value in the cluster"),
+        null, static (string text, out string? value) => (value = text).All(char.IsAscii), "a list of event classes, such as KEA");
+
+    private static readonly Setting<string?> UnixSocket = new(
+        "unixsocket", new(Subject.Network, "file", "Unix socket for the Redis protocol. It never uses TLS."),
+        null, Parsers.Text!, "a file");
+
+    private static readonly Setting<UnixFileMode?> UnixSocketMode = new(
+        "unixsocketperm", new(Subject.Network, "mode", "Permissions of the Unix socket in octal, such as 770", "set by the umask"),
+        null, TryParseMode, "an octal mode such as 770");
+
+    private static readonly Setting<int?> MaxClients = new(
+        "maxclients", new(Subject.Memory, "n", "Maximum number of client connections", "30000, or less if the open file limit is low"),
+        null, Parsers.Optional(Parsers.Between(1, int.MaxValue)), "a positive integer");
+
+    public static IReadOnlyList<Setting> All { get; } =
+        [EventNames, SentinelPort, MasterNames, KeyspaceEvents, UnixSocket, UnixSocketMode, MaxClients];
+
+    /// <summary>Adds these settings to the options of a node or a proxy.</summary>
+    /// <exception cref="UsageException">A setting can't be read.</exception>
+    public static T AddTo<T>(T options, SettingSources sources)
+        where T : FrontOptions => (T)((FrontOptions)options with
+        {
+            LegacyEventNames = EventNames.In(sources),
+            SentinelPort = SentinelPort.In(sources),
+            SentinelMasterNames = MasterNames.In(sources),
+            UnixSocket = UnixSocket.In(sources),
+            UnixSocketMode = UnixSocketMode.In(sources),
+            MaxClients = MaxClients.In(sources),
+            RedisSettings = KeyspaceEvents.In(sources) is { } classes ? [(KeyspaceEvents.Name, classes)] : options.RedisSettings,
+        });
+
+    // As in Redis, 0 leaves the permissions to the umask.
+    private static bool TryParseMode(string text, out UnixFileMode? mode)
+    {
+        string digits = text.TrimStart('0');
+        bool isOctal = text.Length > 0 && digits.Length <= 3 && digits.All(static digit => digit is >= '0' and <= '7');
+        mode = isOctal && digits.Length > 0 ? (UnixFileMode)Convert.ToInt32(digits, 8) : null;
+        return isOctal;
+    }
+}

@@ -1,0 +1,69 @@
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Consensus;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Control.SystemGroup;
+using Holdfast.Runtime.Peers;
+using Holdfast.Wire.Control;
+
+namespace Holdfast.Runtime.Control.Settings;
+
+/// <summary>
+/// Changes of the shared settings. The reply waits until all nodes that are up have the change, so a client that enables
+/// notifications at one node can subscribe at another.
+/// </summary>
+internal sealed class SettingRequests(NodeId self, SystemRecords records, ISystemGroup group, PeerTable peers, RaftClock clock)
+    : SystemRequestQueue(self, group, clock)
+{
+    private const long SpreadTimeoutMicros = 2_000_000;
+
+    /// <inheritdoc/>
+    protected override Progress Check(Change change)
+    {
+        SharedSettings current = records.Settings;
+        if (change.CommittedMicros is null)
+        {
+            (string name, string value) = Read(change);
+            if (!IsSuperseded(change) || current.Values.GetValueOrDefault(name) != value)
+            {
+                return Progress.Pending;
+            }
+
+            change.CommittedMicros = NowMicros;
+        }
+
+        ulong version = change.Proposed!.Settings.Version;
+        long untilMicros = Math.Min(change.CommittedMicros.Value + SpreadTimeoutMicros, change.Request.DeadlineMicros);
+        bool isSpread = peers.All.All(peer => !peers.IsUp(peer) || peer.Report?.SettingVersion >= version);
+        return isSpread || NowMicros >= untilMicros ? Succeed(change, version) : Progress.Committed;
+    }
+
+    /// <inheritdoc/>
+    protected override bool IsSuperseded(Change change) => change.Proposed?.Settings.Version <= records.Settings.Version;
+
+    /// <inheritdoc/>
+    protected override (SystemCommand? Command, Fault? Fault) Plan(Change change)
+    {
+        (string name, string value) = Read(change);
+        if (FeatureLevel < FeatureLevels.SharedSettings)
+        {
+            return (null, BadRequest("the cluster can't store settings until all nodes run a version that supports that"));
+        }
+
+        if (name != SharedSettings.KeyspaceEvents || value.Length > SharedSettings.MaxValueBytes)
+        {
+            return (null, BadRequest("the cluster stores no setting with this name, or the value is too long"));
+        }
+
+        SortedDictionary<string, string> values = new(records.Settings.Values.ToDictionary(), StringComparer.Ordinal) { [name] = value };
+        var state = new SettingState { Version = records.Settings.Version + 1 };
+        state.Settings.Add(values.Select(static setting => new SettingRecord { Name = setting.Key, Value = setting.Value }));
+        return (new SystemCommand { Settings = state }, null);
+    }
+
+    private static (string Name, string Value) Read(Change change)
+    {
+        Request request = change.Request.Decode();
+        return (Encoding.UTF8.GetString(request.Key), Encoding.UTF8.GetString(request.Value));
+    }
+}

@@ -1,0 +1,103 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Holdfast.Api;
+using Holdfast.Net.Loop;
+using Holdfast.Resp;
+using Holdfast.Runtime;
+
+namespace Holdfast.Server.Hosting;
+
+/// <summary>The Redis front end's own work on the first loop: it applies the runtime settings at startup, and polls for changes.</summary>
+internal sealed class RespUpkeep : ILoopWork
+{
+    private const string FileName = "saved-settings.json";
+    private const long PollMicros = 100_000;
+
+    private readonly EventLoop _loop;
+    private readonly RespServer _server;
+    private readonly Action<string> _log;
+    private string? _configuredEvents;
+
+    private RespUpkeep(EventLoop loop, RespServer server, string? configuredEvents, Action<string> log) =>
+        (_loop, _server, _configuredEvents, _log) = (loop, server, configuredEvents, log);
+
+    /// <summary>Checks the settings, and applies them when the loop starts.</summary>
+    /// <exception cref="NodeStoppedException">A configured value is not valid, or the saved settings can't be read.</exception>
+    public static void Start(FrontOptions options, DataFiles? files, EventLoop loop, RespServer server, Action<string> log)
+    {
+        string? events = options.RedisSettings.LastOrDefault(setting => setting.Name == SharedSettings.KeyspaceEvents).Value;
+        var upkeep = new RespUpkeep(loop, server, events, log);
+        void Save(IReadOnlyList<SavedSetting> kept) =>
+            files!.Replace(FileName, JsonSerializer.SerializeToUtf8Bytes(kept.ToArray(), SavedSettingsJson.Default.SavedSettingArray));
+        var settings = new RuntimeSettings(server, files is null ? null : Save);
+        server.RuntimeSettings = settings;
+        List<Action> configured = Plan(settings, options);
+        SavedSetting[] saved = Read(files);
+        loop.Post(new LoopWork(() =>
+        {
+            configured.ForEach(static change => change());
+            IReadOnlyList<SavedSetting> applied = settings.Restore(saved);
+            foreach (SavedSetting setting in saved)
+            {
+                log(applied.Contains(setting)
+                    ? $"{setting.Name} is '{setting.Value}', as CONFIG REWRITE saved it"
+                    : $"dropped the saved value '{setting.Value}' of {setting.Name}, because the configured value has changed since");
+            }
+
+            if (applied.Count < saved.Length)
+            {
+                server.Worker?.TryRun(upkeep, () => Save(applied), static () => { });
+            }
+
+            upkeep.Execute();
+        }));
+    }
+
+    /// <inheritdoc/>
+    public void Execute()
+    {
+        _loop.Schedule(_loop.NowMicros + PollMicros, this);
+        _server.Sentinel.Poll();
+        if (_configuredEvents is { Length: > 0 }
+            && _server.SharedSettings().Values.TryGetValue(SharedSettings.KeyspaceEvents, out string? set))
+        {
+            _log($"notify-keyspace-events is '{set}', as CONFIG SET stored it in the cluster; the configured value no longer applies");
+            _configuredEvents = null;
+        }
+    }
+
+    private static List<Action> Plan(RuntimeSettings settings, FrontOptions options)
+    {
+        try
+        {
+            return [.. options.RedisSettings.Select(setting => settings.Plan(setting.Name, setting.Value))];
+        }
+        catch (FormatException invalid)
+        {
+            throw new NodeStoppedException(invalid.Message);
+        }
+    }
+
+    private static SavedSetting[] Read(DataFiles? files)
+    {
+        try
+        {
+            byte[]? json = files?.Read(FileName);
+            return json is null ? [] : JsonSerializer.Deserialize(json, SavedSettingsJson.Default.SavedSettingArray) ?? [];
+        }
+        catch (Exception failure) when (failure is IOException or JsonException)
+        {
+            throw new NodeStoppedException(
+                $"can't read {FileName} in the data directory: {failure.Message} Delete the file to discard what CONFIG REWRITE saved");
+        }
+    }
+}
+
+/// <summary>The format of the file that CONFIG REWRITE writes.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    WriteIndented = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(SavedSetting[]))]
+internal sealed partial class SavedSettingsJson : JsonSerializerContext;

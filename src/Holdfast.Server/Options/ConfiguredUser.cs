@@ -1,0 +1,20 @@
+using Holdfast.Access;
+
+namespace Holdfast.Server;
+
+/// <summary>A user that <c>requirepass</c> or a <c>user</c> line of a Redis configuration defines.</summary>
+/// <param name="Name">The user's name.</param>
+/// <param name="Rules">The rules of ACL SETUSER, which may contain passwords.</param>
+public sealed record ConfiguredUser(string Name, IReadOnlyList<string> Rules)
+{
+    /// <summary>Whether one of its passwords is short enough to be guessed.</summary>
+    public bool HasShortPassword => Rules.Any(PasswordRules.IsShort);
+
+    /// <summary>Why the rules are not valid; null if they are. Passwords are left out of the check, and so of the message.</summary>
+    public string? FindProblem()
+    {
+        string[] rules = [.. Rules.Where(rule => rule is not ['>' or '<', ..])];
+        var change = new Api.UserChange { Kind = Api.UserChangeKind.Set, Name = Name, Rules = rules, Force = true };
+        return UserChanges.Apply(UserDirectory.Open, change).Fault?.Detail;
+    }
+}

@@ -1,0 +1,96 @@
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Resp.Tests.Fakes;
+
+namespace Holdfast.Resp.Tests.Commands;
+
+public sealed class RuntimeSettingTests
+{
+    private const string Events = SharedSettings.KeyspaceEvents;
+
+    [Theory]
+    [InlineData(FeatureLevels.SharedSettings, "gE")]
+    [InlineData(FeatureLevels.SharedSettings - 1, null)]
+    public void Notifications_are_stored_in_the_cluster_once_its_feature_level_allows_that(uint level, string? stored)
+    {
+        FakeNode node = NodeAt(level);
+        using FakeConnection client = node.Connect();
+
+        Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", Events, "Eg", "slowlog-max-len", "7"));
+
+        Assert.Equal(stored, node.Gate.Settings.Values.GetValueOrDefault(Events));
+        Assert.Equal(("gE", "7"), (Get(client, Events), Get(client, "slowlog-max-len")));
+    }
+
+    [Fact]
+    public void A_value_that_another_node_stored_overrides_the_configured_one()
+    {
+        var node = new FakeNode();
+        using FakeConnection client = node.Connect();
+        new RuntimeSettings(node.Server, save: null).Plan(Events, "KEA")();
+        Assert.Equal("AKE", Get(client, Events));
+
+        node.Gate.Settings = new(1, new Dictionary<string, string> { [Events] = "" });
+
+        Assert.Equal("", Get(client, Events));
+    }
+
+    [Fact]
+    public void No_local_setting_changes_if_the_cluster_refuses_its_part()
+    {
+        FakeNode node = NodeAt(FeatureLevels.SharedSettings);
+        using FakeConnection client = node.Connect();
+        node.Gate.Fails = (_, _) => new Fault(FaultCode.Timeout, Outcome.NotApplied, "no leader");
+
+        Assert.StartsWith("-", client.Call("CONFIG", "SET", "slowlog-max-len", "7", Events, "KEA"), StringComparison.Ordinal);
+
+        Assert.Equal("128", Get(client, "slowlog-max-len"));
+    }
+
+    [Theory]
+    [InlineData("50", "7")]
+    [InlineData("60", "60")]
+    public void A_saved_value_applies_after_a_restart_unless_the_configured_value_has_changed(string configuredLater, string expected)
+    {
+        IReadOnlyList<SavedSetting> saved = [];
+        FakeNode first = Start("50", [], settings => saved = settings);
+        using FakeConnection client = first.Connect();
+        client.Call("CONFIG", "SET", "slowlog-max-len", "7");
+        Assert.Equal("", client.Call("CONFIG", "REWRITE"));
+        first.Worker.RunAll();
+        Assert.Equal("+OK\r\n", client.Take());
+        Assert.Equal([new SavedSetting("slowlog-max-len", "7", "50")], saved);
+
+        using FakeConnection later = Start(configuredLater, saved, _ => { }).Connect();
+
+        Assert.Equal(expected, Get(later, "slowlog-max-len"));
+    }
+
+    [Fact]
+    public void A_rewrite_that_cannot_write_its_file_reports_the_cause()
+    {
+        FakeNode node = Start("50", [], _ => throw new IOException("No space left on device"));
+        using FakeConnection client = node.Connect();
+        client.Call("CONFIG", "REWRITE");
+        node.Worker.RunAll();
+        Assert.Equal("-ERR Rewriting config file: No space left on device\r\n", client.Take());
+    }
+
+    private static FakeNode Start(string slowLogLength, IReadOnlyList<SavedSetting> saved, Action<IReadOnlyList<SavedSetting>> save)
+    {
+        var node = new FakeNode();
+        RuntimeSettings settings = node.Server.RuntimeSettings = new RuntimeSettings(node.Server, save);
+        settings.Plan("slowlog-max-len", slowLogLength)();
+        settings.Restore(saved);
+        return node;
+    }
+
+    private static FakeNode NodeAt(uint level)
+    {
+        var cluster = new FakeCluster();
+        cluster.Current = cluster.Current with { FeatureLevel = new FeatureLevelView(level, level, []) };
+        return new FakeNode(cluster: cluster);
+    }
+
+    private static string Get(FakeConnection client, string name) => client.Call("CONFIG", "GET", name).Split("\r\n")[4];
+}
