@@ -31,7 +31,9 @@ public sealed class MemoryStore : ITransport, IDiskLanes, IReplySink, IDisposabl
     /// <param name="partitions">How many partitions it has.</param>
     /// <param name="unixMs">The time, which may be moved on by any amount between requests.</param>
     /// <param name="maxValueBytes">The longest value.</param>
-    public MemoryStore(int partitions, Func<long> unixMs, int maxValueBytes = Limits.DefaultMaxValueBytes)
+    /// <param name="level">Its feature level.</param>
+    public MemoryStore(
+        int partitions, Func<long> unixMs, int maxValueBytes = Limits.DefaultMaxValueBytes, uint level = FeatureLevels.Newest)
     {
         _unixMs = unixMs;
         var options = new EngineOptions
@@ -43,6 +45,7 @@ public sealed class MemoryStore : ITransport, IDiskLanes, IReplySink, IDisposabl
             Replicas = 1,
             MaxValueBytes = maxValueBytes,
             MaxCommitDelayMicros = 0,
+            MaxFeatureLevel = level,
         };
         var random = new SeededRandom(1);
         RecoveredNode recovered = NodeRecovery.Open(_disk, options, _arena, SegmentBytes, synced: true, random);

@@ -15,168 +15,122 @@ public enum Function : ushort
     None = 0,
 
     // Strings and keys
-    [Read("getrange", Functions, keys: 1, arguments: 2, ShowsValues = true)]
-    GetRange = 1,
-    [Write("setrange", Functions, keys: 1, arguments: 2, Access = KeyAccess.Write, Event = KeyEvent.SetRange)]
-    SetRange = 2,
-    [Write("incrbyfloat", Functions, keys: 1, arguments: 1, Event = KeyEvent.IncrByFloat)]
-    IncrByFloat = 3,
-    [Read("lcs", Functions, keys: 2, arguments: 0, Variadic = true, ShowsValues = true)]
-    Lcs = 4,
-    [Read("object encoding", Functions, keys: 1, arguments: 0, Access = KeyAccess.None)]
-    ObjectEncoding = 5,
-    [Read("memory usage", Functions, keys: 1, arguments: 0, Variadic = true, Access = KeyAccess.None)]
-    MemoryUsage = 6,
+    [Read("getrange", Functions, keys: 1, arguments: 2, ShowsValues = true)] GetRange = 1,
+    [Write("setrange", Functions, keys: 1, arguments: 2, Access = KeyAccess.Write, Event = KeyEvent.SetRange)] SetRange = 2,
+    [Write("incrbyfloat", Functions, keys: 1, arguments: 1, Event = KeyEvent.IncrByFloat)] IncrByFloat = 3,
+    [Read("lcs", Functions, keys: 2, arguments: 0, Variadic = true, ShowsValues = true)] Lcs = 4,
+    [Read("object encoding", Functions, keys: 1, arguments: 0, Access = KeyAccess.None)] ObjectEncoding = 5,
+    [Read("memory usage", Functions, keys: 1, arguments: 0, Variadic = true, Access = KeyAccess.None)] MemoryUsage = 6,
     [Write("delifeq", DeleteIfEqual, keys: 1, arguments: 1, Access = KeyAccess.Write, Needs = WriteNeed.Nothing, Event = KeyEvent.Del)]
     DelIfEq = 7,
+    /// <summary>SET with IFEQ, IFNE, IFDEQ or IFDNE.</summary>
+    [Write("set if", NewerRedis, keys: 1, arguments: 1, Variadic = true, Command = "set", NeedsTime = true, Event = KeyEvent.Set)]
+    SetIf = 8,
+    [Write("delex", NewerRedis, keys: 1, arguments: 0, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.Del)]
+    DelEx = 9,
+    [Read("digest", NewerRedis, keys: 1, arguments: 0)] Digest = 18,
+    [Write("increx", NewerRedis, keys: 1, arguments: 0, Variadic = true, NeedsTime = true, Event = KeyEvent.IncrBy)] IncrEx = 19,
+    /// <summary>The keys, a value for each, and the options.</summary>
+    [Write("msetex", NewerRedis, keys: 1, arguments: 1, Variadic = true, StartsWithKey = false, Access = KeyAccess.Write,
+        OtherAccess = KeyAccess.Write, NeedsTime = true, Event = KeyEvent.Set)]
+    MSetEx = 77,
 
     // Bitmaps, and MSETNX
-    [Read("getbit", Functions, keys: 1, arguments: 1)]
-    GetBit = 10,
-    [Write("setbit", Functions, keys: 1, arguments: 2, Event = KeyEvent.SetBit)]
-    SetBit = 11,
-    [Read("bitcount", Functions, keys: 1, arguments: 0, Variadic = true)]
-    BitCount = 12,
-    [Read("bitpos", Functions, keys: 1, arguments: 1, Variadic = true)]
-    BitPos = 13,
+    [Read("getbit", Functions, keys: 1, arguments: 1)] GetBit = 10,
+    [Write("setbit", Functions, keys: 1, arguments: 2, Event = KeyEvent.SetBit)] SetBit = 11,
+    [Read("bitcount", Functions, keys: 1, arguments: 0, Variadic = true)] BitCount = 12,
+    [Read("bitpos", Functions, keys: 1, arguments: 1, Variadic = true)] BitPos = 13,
     /// <summary>The destination, the sources, and the operation.</summary>
     [Write("bitop", Functions, keys: 2, arguments: 1, Variadic = true, StartsWithKey = false, Access = KeyAccess.Write,
         Event = KeyEvent.Set)]
     BitOp = 14,
-    [Write("bitfield", Functions, keys: 1, arguments: 0, Variadic = true, Event = KeyEvent.SetBit)]
-    BitField = 15,
-    [Read("bitfield_ro", Functions, keys: 1, arguments: 0, Variadic = true)]
-    BitFieldReadOnly = 16,
+    [Write("bitfield", Functions, keys: 1, arguments: 0, Variadic = true, Event = KeyEvent.SetBit)] BitField = 15,
+    [Read("bitfield_ro", Functions, keys: 1, arguments: 0, Variadic = true)] BitFieldReadOnly = 16,
     /// <summary>The keys, then a value for each.</summary>
     [Write("msetnx", Transactions, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, OtherAccess = KeyAccess.Write,
         Event = KeyEvent.Set)]
     MSetNx = 17,
 
     // Hashes
-    [Write("hset", Collections, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.HSet)]
-    HSet = 20,
-    [Write("hmset", Collections, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.HSet)]
-    HMSet = 21,
-    [Write("hsetnx", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Event = KeyEvent.HSet)]
-    HSetNx = 22,
-    [Read("hget", Collections, keys: 1, arguments: 1, ShowsValues = true)]
-    HGet = 23,
-    [Read("hmget", Collections, keys: 1, arguments: 1, Variadic = true, ShowsValues = true)]
-    HMGet = 24,
-    [Read("hgetall", Collections, keys: 1, arguments: 0, ShowsValues = true)]
-    HGetAll = 25,
-    [Read("hkeys", Collections, keys: 1, arguments: 0, ShowsValues = true)]
-    HKeys = 26,
-    [Read("hvals", Collections, keys: 1, arguments: 0, ShowsValues = true)]
-    HVals = 27,
-    [Read("hlen", Collections, keys: 1, arguments: 0, Access = KeyAccess.None)]
-    HLen = 28,
-    [Read("hexists", Collections, keys: 1, arguments: 1, Access = KeyAccess.None)]
-    HExists = 29,
-    [Read("hstrlen", Collections, keys: 1, arguments: 1, Access = KeyAccess.None)]
-    HStrLen = 30,
+    [Write("hset", Collections, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.HSet)] HSet = 20,
+    [Write("hmset", Collections, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.HSet)] HMSet = 21,
+    [Write("hsetnx", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Event = KeyEvent.HSet)] HSetNx = 22,
+    [Read("hget", Collections, keys: 1, arguments: 1, ShowsValues = true)] HGet = 23,
+    [Read("hmget", Collections, keys: 1, arguments: 1, Variadic = true, ShowsValues = true)] HMGet = 24,
+    [Read("hgetall", Collections, keys: 1, arguments: 0, ShowsValues = true)] HGetAll = 25,
+    [Read("hkeys", Collections, keys: 1, arguments: 0, ShowsValues = true)] HKeys = 26,
+    [Read("hvals", Collections, keys: 1, arguments: 0, ShowsValues = true)] HVals = 27,
+    [Read("hlen", Collections, keys: 1, arguments: 0, Access = KeyAccess.None)] HLen = 28,
+    [Read("hexists", Collections, keys: 1, arguments: 1, Access = KeyAccess.None)] HExists = 29,
+    [Read("hstrlen", Collections, keys: 1, arguments: 1, Access = KeyAccess.None)] HStrLen = 30,
     [Write("hdel", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
         Event = KeyEvent.HDel)]
     HDel = 31,
-    [Write("hincrby", Collections, keys: 1, arguments: 2, Event = KeyEvent.HIncrBy)]
-    HIncrBy = 32,
-    [Write("hincrbyfloat", Collections, keys: 1, arguments: 2, Event = KeyEvent.HIncrByFloat)]
-    HIncrByFloat = 33,
-    [Read("hrandfield", Collections, keys: 1, arguments: 0, Variadic = true, Seeded = true, ShowsValues = true)]
-    HRandField = 34,
-    [Read("hscan", Collections, keys: 1, arguments: 1, Variadic = true, ShowsValues = true)]
-    HScan = 35,
+    [Write("hincrby", Collections, keys: 1, arguments: 2, Event = KeyEvent.HIncrBy)] HIncrBy = 32,
+    [Write("hincrbyfloat", Collections, keys: 1, arguments: 2, Event = KeyEvent.HIncrByFloat)] HIncrByFloat = 33,
+    [Read("hrandfield", Collections, keys: 1, arguments: 0, Variadic = true, Seeded = true, ShowsValues = true)] HRandField = 34,
+    [Read("hscan", Collections, keys: 1, arguments: 1, Variadic = true, ShowsValues = true)] HScan = 35,
 
     // Lists
-    [Write("lpush", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.LPush)]
-    LPush = 40,
-    [Write("rpush", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.RPush)]
-    RPush = 41,
-    [Write("lpushx", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.LPush)]
-    LPushX = 42,
-    [Write("rpushx", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.RPush)]
-    RPushX = 43,
-    [Write("lpop", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.LPop)]
-    LPop = 44,
-    [Write("rpop", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.RPop)]
-    RPop = 45,
-    [Read("llen", Collections, keys: 1, arguments: 0, Access = KeyAccess.None)]
-    LLen = 46,
-    [Read("lindex", Collections, keys: 1, arguments: 1, ShowsValues = true)]
-    LIndex = 47,
-    [Write("lset", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Event = KeyEvent.LSet)]
-    LSet = 48,
-    [Write("linsert", Collections, keys: 1, arguments: 3, Access = KeyAccess.Write, Event = KeyEvent.LInsert)]
-    LInsert = 49,
-    [Read("lrange", Collections, keys: 1, arguments: 2, ShowsValues = true)]
-    LRange = 50,
+    [Write("lpush", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.LPush)] LPush = 40,
+    [Write("rpush", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.RPush)] RPush = 41,
+    [Write("lpushx", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.LPush)] LPushX = 42,
+    [Write("rpushx", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.RPush)] RPushX = 43,
+    [Write("lpop", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.LPop)] LPop = 44,
+    [Write("rpop", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.RPop)] RPop = 45,
+    [Read("llen", Collections, keys: 1, arguments: 0, Access = KeyAccess.None)] LLen = 46,
+    [Read("lindex", Collections, keys: 1, arguments: 1, ShowsValues = true)] LIndex = 47,
+    [Write("lset", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Event = KeyEvent.LSet)] LSet = 48,
+    [Write("linsert", Collections, keys: 1, arguments: 3, Access = KeyAccess.Write, Event = KeyEvent.LInsert)] LInsert = 49,
+    [Read("lrange", Collections, keys: 1, arguments: 2, ShowsValues = true)] LRange = 50,
     [Write("ltrim", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing, Event = KeyEvent.LTrim)]
     LTrim = 51,
     [Write("lrem", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing, Event = KeyEvent.LRem)]
     LRem = 52,
-    [Read("lpos", Collections, keys: 1, arguments: 1, Variadic = true)]
-    LPos = 53,
-    [Write("lmove", Collections, keys: 2, arguments: 2, OtherAccess = KeyAccess.Write, Event = KeyEvent.Varies)]
-    LMove = 54,
+    [Read("lpos", Collections, keys: 1, arguments: 1, Variadic = true)] LPos = 53,
+    [Write("lmove", Collections, keys: 2, arguments: 2, OtherAccess = KeyAccess.Write, Event = KeyEvent.Varies)] LMove = 54,
     [Write("lmpop", Collections, keys: 1, arguments: 1, Variadic = true, StartsWithKey = false, OtherAccess = KeyAccess.Both,
         Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)]
     LMPop = 55,
 
     // Sets
-    [Write("sadd", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.SAdd)]
-    SAdd = 60,
+    [Write("sadd", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.SAdd)] SAdd = 60,
     [Write("srem", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
         Event = KeyEvent.SRem)]
     SRem = 61,
-    [Read("scard", Collections, keys: 1, arguments: 0, Access = KeyAccess.None)]
-    SCard = 62,
-    [Read("sismember", Collections, keys: 1, arguments: 1, Access = KeyAccess.None)]
-    SIsMember = 63,
-    [Read("smismember", Collections, keys: 1, arguments: 1, Variadic = true)]
-    SMIsMember = 64,
-    [Read("smembers", Collections, keys: 1, arguments: 0, ShowsValues = true)]
-    SMembers = 65,
+    [Read("scard", Collections, keys: 1, arguments: 0, Access = KeyAccess.None)] SCard = 62,
+    [Read("sismember", Collections, keys: 1, arguments: 1, Access = KeyAccess.None)] SIsMember = 63,
+    [Read("smismember", Collections, keys: 1, arguments: 1, Variadic = true)] SMIsMember = 64,
+    [Read("smembers", Collections, keys: 1, arguments: 0, ShowsValues = true)] SMembers = 65,
     [Write("smove", Collections, keys: 2, arguments: 1, OtherAccess = KeyAccess.Write, Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)]
     SMove = 66,
     [Write("spop", Collections, keys: 1, arguments: 0, Variadic = true, Seeded = true, Needs = WriteNeed.Nothing, Event = KeyEvent.SPop)]
     SPop = 67,
-    [Read("srandmember", Collections, keys: 1, arguments: 0, Variadic = true, Seeded = true, ShowsValues = true)]
-    SRandMember = 68,
-    [Read("sscan", Collections, keys: 1, arguments: 1, Variadic = true, ShowsValues = true)]
-    SScan = 69,
-    [Read("sinter", Collections, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)]
-    SInter = 70,
-    [Read("sintercard", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false)]
-    SInterCard = 71,
+    [Read("srandmember", Collections, keys: 1, arguments: 0, Variadic = true, Seeded = true, ShowsValues = true)] SRandMember = 68,
+    [Read("sscan", Collections, keys: 1, arguments: 1, Variadic = true, ShowsValues = true)] SScan = 69,
+    [Read("sinter", Collections, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)] SInter = 70,
+    [Read("sintercard", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false)] SInterCard = 71,
     [Write("sinterstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.SInterStore)]
     SInterStore = 72,
-    [Read("sunion", Collections, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)]
-    SUnion = 73,
+    [Read("sunion", Collections, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)] SUnion = 73,
     [Write("sunionstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.SUnionStore)]
     SUnionStore = 74,
-    [Read("sdiff", Collections, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)]
-    SDiff = 75,
+    [Read("sdiff", Collections, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)] SDiff = 75,
     [Write("sdiffstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.SDiffStore)]
     SDiffStore = 76,
 
     // Sorted sets
-    [Write("zadd", Collections, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.Varies)]
-    ZAdd = 80,
-    [Write("zincrby", Collections, keys: 1, arguments: 2, Event = KeyEvent.ZIncr)]
-    ZIncrBy = 81,
+    [Write("zadd", Collections, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.Varies)] ZAdd = 80,
+    [Write("zincrby", Collections, keys: 1, arguments: 2, Event = KeyEvent.ZIncr)] ZIncrBy = 81,
     [Write("zrem", Collections, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
         Event = KeyEvent.ZRem)]
     ZRem = 82,
-    [Read("zcard", Collections, keys: 1, arguments: 0, Access = KeyAccess.None)]
-    ZCard = 83,
-    [Read("zscore", Collections, keys: 1, arguments: 1)]
-    ZScore = 84,
-    [Read("zmscore", Collections, keys: 1, arguments: 1, Variadic = true)]
-    ZMScore = 85,
-    [Read("zrank", Collections, keys: 1, arguments: 1)]
-    ZRank = 86,
-    [Read("zrevrank", Collections, keys: 1, arguments: 1)]
-    ZRevRank = 87,
+    [Read("zcard", Collections, keys: 1, arguments: 0, Access = KeyAccess.None)] ZCard = 83,
+    [Read("zscore", Collections, keys: 1, arguments: 1)] ZScore = 84,
+    [Read("zmscore", Collections, keys: 1, arguments: 1, Variadic = true)] ZMScore = 85,
+    [Read("zrank", Collections, keys: 1, arguments: 1)] ZRank = 86,
+    [Read("zrevrank", Collections, keys: 1, arguments: 1)] ZRevRank = 87,
     [Write("zpopmin", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.ZPopMin)]
     ZPopMin = 88,
     [Write("zpopmax", Collections, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.ZPopMax)]
@@ -184,28 +138,18 @@ public enum Function : ushort
     [Write("zmpop", Collections, keys: 1, arguments: 1, Variadic = true, StartsWithKey = false, OtherAccess = KeyAccess.Both,
         Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)]
     ZMPop = 90,
-    [Read("zrandmember", Collections, keys: 1, arguments: 0, Variadic = true, Seeded = true, ShowsValues = true)]
-    ZRandMember = 91,
-    [Read("zscan", Collections, keys: 1, arguments: 1, Variadic = true, ShowsValues = true)]
-    ZScan = 92,
-    [Read("zrange", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)]
-    ZRange = 93,
-    [Read("zrevrange", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)]
-    ZRevRange = 94,
-    [Read("zrangebyscore", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)]
-    ZRangeByScore = 95,
-    [Read("zrevrangebyscore", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)]
-    ZRevRangeByScore = 96,
-    [Read("zrangebylex", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)]
-    ZRangeByLex = 97,
-    [Read("zrevrangebylex", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)]
-    ZRevRangeByLex = 98,
+    [Read("zrandmember", Collections, keys: 1, arguments: 0, Variadic = true, Seeded = true, ShowsValues = true)] ZRandMember = 91,
+    [Read("zscan", Collections, keys: 1, arguments: 1, Variadic = true, ShowsValues = true)] ZScan = 92,
+    [Read("zrange", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)] ZRange = 93,
+    [Read("zrevrange", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)] ZRevRange = 94,
+    [Read("zrangebyscore", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)] ZRangeByScore = 95,
+    [Read("zrevrangebyscore", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)] ZRevRangeByScore = 96,
+    [Read("zrangebylex", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)] ZRangeByLex = 97,
+    [Read("zrevrangebylex", Collections, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)] ZRevRangeByLex = 98,
     [Write("zrangestore", Collections, keys: 2, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.ZRangeStore)]
     ZRangeStore = 99,
-    [Read("zcount", Collections, keys: 1, arguments: 2)]
-    ZCount = 100,
-    [Read("zlexcount", Collections, keys: 1, arguments: 2)]
-    ZLexCount = 101,
+    [Read("zcount", Collections, keys: 1, arguments: 2)] ZCount = 100,
+    [Read("zlexcount", Collections, keys: 1, arguments: 2)] ZLexCount = 101,
     [Write("zremrangebyrank", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
         Event = KeyEvent.ZRemRangeByRank)]
     ZRemRangeByRank = 102,
@@ -215,32 +159,25 @@ public enum Function : ushort
     [Write("zremrangebylex", Collections, keys: 1, arguments: 2, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
         Event = KeyEvent.ZRemRangeByLex)]
     ZRemRangeByLex = 104,
-    [Read("zunion", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false, ShowsValues = true)]
-    ZUnion = 105,
-    [Read("zinter", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false, ShowsValues = true)]
-    ZInter = 106,
-    [Read("zdiff", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false, ShowsValues = true)]
-    ZDiff = 107,
+    [Read("zunion", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false, ShowsValues = true)] ZUnion = 105,
+    [Read("zinter", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false, ShowsValues = true)] ZInter = 106,
+    [Read("zdiff", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false, ShowsValues = true)] ZDiff = 107,
     [Write("zunionstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.ZUnionStore)]
     ZUnionStore = 108,
     [Write("zinterstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.ZInterStore)]
     ZInterStore = 109,
     [Write("zdiffstore", Collections, keys: 2, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.ZDiffStore)]
     ZDiffStore = 110,
-    [Read("zintercard", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false)]
-    ZInterCard = 111,
+    [Read("zintercard", Collections, keys: 1, arguments: 0, Variadic = true, StartsWithKey = false)] ZInterCard = 111,
+    [Read("zrank withscore", NewerRedis, keys: 1, arguments: 2, Command = "zrank")] ZRankWithScore = 112,
+    [Read("zrevrank withscore", NewerRedis, keys: 1, arguments: 2, Command = "zrevrank")] ZRevRankWithScore = 113,
 
     // Geo
-    [Write("geoadd", Collections, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.ZAdd)]
-    GeoAdd = 120,
-    [Read("geodist", Collections, keys: 1, arguments: 2, Variadic = true)]
-    GeoDist = 121,
-    [Read("geohash", Collections, keys: 1, arguments: 0, Variadic = true)]
-    GeoHash = 122,
-    [Read("geopos", Collections, keys: 1, arguments: 0, Variadic = true)]
-    GeoPos = 123,
-    [Read("geosearch", Collections, keys: 1, arguments: 5, Variadic = true, ShowsValues = true)]
-    GeoSearch = 124,
+    [Write("geoadd", Collections, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.ZAdd)] GeoAdd = 120,
+    [Read("geodist", Collections, keys: 1, arguments: 2, Variadic = true)] GeoDist = 121,
+    [Read("geohash", Collections, keys: 1, arguments: 0, Variadic = true)] GeoHash = 122,
+    [Read("geopos", Collections, keys: 1, arguments: 0, Variadic = true)] GeoPos = 123,
+    [Read("geosearch", Collections, keys: 1, arguments: 5, Variadic = true, ShowsValues = true)] GeoSearch = 124,
     [Write("geosearchstore", Collections, keys: 2, arguments: 5, Variadic = true, Access = KeyAccess.Write,
         Event = KeyEvent.GeoSearchStore)]
     GeoSearchStore = 125,
@@ -260,12 +197,9 @@ public enum Function : ushort
     GeoRadiusByMemberStore = 129,
 
     // HyperLogLog
-    [Write("pfadd", Collections, keys: 1, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.PfAdd)]
-    PfAdd = 140,
-    [Read("pfcount", Collections, keys: 1, arguments: 0, Variadic = true)]
-    PfCount = 141,
-    [Write("pfmerge", Collections, keys: 1, arguments: 0, Variadic = true, Event = KeyEvent.PfAdd)]
-    PfMerge = 142,
+    [Write("pfadd", Collections, keys: 1, arguments: 0, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.PfAdd)] PfAdd = 140,
+    [Read("pfcount", Collections, keys: 1, arguments: 0, Variadic = true)] PfCount = 141,
+    [Write("pfmerge", Collections, keys: 1, arguments: 0, Variadic = true, Event = KeyEvent.PfAdd)] PfMerge = 142,
 
     // Whole values
     /// <summary>SORT without patterns of other keys, and without STORE.</summary>
@@ -366,12 +300,9 @@ public enum Function : ushort
     // Streams
     [Write("xadd", Streams, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, NeedsTime = true, Event = KeyEvent.XAdd)]
     XAdd = 200,
-    [Read("xrange", Streams, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)]
-    XRange = 201,
-    [Read("xrevrange", Streams, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)]
-    XRevRange = 202,
-    [Read("xlen", Streams, keys: 1, arguments: 0, Access = KeyAccess.None)]
-    XLen = 203,
+    [Read("xrange", Streams, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)] XRange = 201,
+    [Read("xrevrange", Streams, keys: 1, arguments: 2, Variadic = true, ShowsValues = true)] XRevRange = 202,
+    [Read("xlen", Streams, keys: 1, arguments: 0, Access = KeyAccess.None)] XLen = 203,
     [Write("xdel", Streams, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
         Event = KeyEvent.XDel)]
     XDel = 204,
@@ -383,21 +314,24 @@ public enum Function : ushort
     [Write("xtrim step", Streams, keys: 1, arguments: 0, Variadic = true, Command = "xtrim", Access = KeyAccess.Write,
         Needs = WriteNeed.Nothing, Event = KeyEvent.XTrim)]
     XTrimStep = 206,
-    [Write("xsetid", Streams, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.XSetId)]
-    XSetId = 207,
+    [Write("xsetid", Streams, keys: 1, arguments: 1, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.XSetId)] XSetId = 207,
     /// <summary>
     /// The keys, COUNT (0: none), <see cref="StreamReadOptions"/>, and an ID for each key. Returns an array of keys with their entries,
     /// or none.
     /// </summary>
     [Read("xread", Streams, keys: 1, arguments: 3, Variadic = true, StartsWithKey = false, ShowsValues = true)]
     XRead = 210,
-    /// <summary>Like <see cref="XRead"/>, with the group and the consumer after the keys.</summary>
+    /// <summary>
+    /// Like <see cref="XRead"/>, with the group and the consumer after the keys. For CLAIM, the byte of options is followed by the
+    /// minimum idle time in ms (i64), in the same argument.
+    /// </summary>
     [Write("xreadgroup", Streams, keys: 1, arguments: 5, Variadic = true, StartsWithKey = false, OtherAccess = KeyAccess.Both,
         Needs = WriteNeed.NoValue, NeedsTime = true, Event = KeyEvent.None)]
     XReadGroup = 211,
     /// <summary>
     /// A key, its ID as in XREAD or XREADGROUP, and optionally the group. Returns whether a read would find something (1 or 0), and
-    /// the ID that it would read after.
+    /// the ID that it would read after. The group may be followed by the consumer and the minimum idle time of CLAIM. With that time, a
+    /// third result says after how many ms to check again.
     /// </summary>
     [Read("xread peek", Streams, keys: 1, arguments: 1, Variadic = true, Command = "xread")]
     XPeek = 212,
@@ -418,17 +352,27 @@ public enum Function : ushort
     [Write("xack", Streams, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
         Event = KeyEvent.None)]
     XAck = 225,
-    [Read("xpending", Streams, keys: 1, arguments: 1, Variadic = true, ShowsValues = true)]
-    XPending = 226,
+    [Read("xpending", Streams, keys: 1, arguments: 1, Variadic = true, ShowsValues = true)] XPending = 226,
     [Write("xclaim", Streams, keys: 1, arguments: 4, Variadic = true, Needs = WriteNeed.NoValue, NeedsTime = true, Event = KeyEvent.None)]
     XClaim = 227,
     [Write("xautoclaim", Streams, keys: 1, arguments: 4, Variadic = true, Needs = WriteNeed.NoValue, NeedsTime = true,
         Event = KeyEvent.None)]
     XAutoClaim = 228,
-    [Read("xinfo stream", Streams, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)]
-    XInfoStream = 230,
-    [Read("xinfo groups", Streams, keys: 1, arguments: 0)]
-    XInfoGroups = 231,
-    [Read("xinfo consumers", Streams, keys: 1, arguments: 1)]
-    XInfoConsumers = 232,
+    [Read("xinfo stream", Streams, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)] XInfoStream = 230,
+    [Read("xinfo groups", Streams, keys: 1, arguments: 0)] XInfoGroups = 231,
+    [Read("xinfo consumers", Streams, keys: 1, arguments: 1)] XInfoConsumers = 232,
+    [Write("xdelex", NewerRedis, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.XDel)]
+    XDelEx = 233,
+    [Write("xackdel", NewerRedis, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
+        Event = KeyEvent.XDel)]
+    XAckDel = 234,
+    [Write("xnack", NewerRedis, keys: 1, arguments: 5, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
+        Event = KeyEvent.None)]
+    XNack = 235,
+    [Write("xcfgset", NewerRedis, keys: 1, arguments: 0, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
+        Event = KeyEvent.None)]
+    XCfgSet = 236,
+    [Write("xidmprecord", NewerRedis, keys: 1, arguments: 3, Access = KeyAccess.Write, NeedsTime = true, Event = KeyEvent.None)]
+    XIdmpRecord = 237,
 }

@@ -23,6 +23,7 @@ public enum StreamPart : byte
     Group = 3,
 
     /// <summary>A consumer. Name: <see cref="StreamItem.Group"/>, <see cref="StreamItem.Consumer"/>. Value: the <see cref="StreamItem.TimeMs"/> it was last seen at.</summary>
+    /// <remarks>If <see cref="StreamItem.ActiveMs"/> differs from that time, it follows as a signed varint.</remarks>
     Consumer = 4,
 
     /// <summary>
@@ -36,6 +37,23 @@ public enum StreamPart : byte
     /// <see cref="EditLog"/> has it.
     /// </summary>
     Owned = 6,
+
+    /// <summary>
+    /// The state of idempotent XADD. Value: <see cref="StreamItem.Idempotency"/>. It is absent until a producer or XCFGSET needs it.
+    /// </summary>
+    Idempotency = 7,
+
+    /// <summary>
+    /// A message that a producer has added. Name: <see cref="StreamItem.Producer"/>, <see cref="StreamItem.Message"/>. Value: the
+    /// <see cref="StreamItem.Id"/> of its entry.
+    /// </summary>
+    Produced = 8,
+
+    /// <summary>
+    /// The index of produced messages by age. Name: <see cref="StreamItem.Producer"/>, <see cref="StreamItem.Id"/>,
+    /// <see cref="StreamItem.Message"/>. Like <see cref="Owned"/>, it is in no <see cref="EditLog"/>.
+    /// </summary>
+    ProducedByAge = 9,
 }
 
 /// <summary>
@@ -49,6 +67,17 @@ public readonly ref struct StreamItem
 
     /// <summary>The <see cref="Count"/> of a group that doesn't know how many entries it has read.</summary>
     public const long UnknownCount = -1;
+
+    /// <summary>The <see cref="ActiveMs"/> of a consumer that has never received an entry.</summary>
+    public const long NeverActive = -1;
+
+    /// <summary>
+    /// XNACK releases a pending entry by giving it the empty consumer name and a time below this one. That time is its place among the
+    /// released entries.
+    /// </summary>
+    public const ulong ReleasedBeforeMs = 1UL << 38;
+
+    private readonly long? _activeMs;
 
     /// <summary>What it is, and which of the rest it has.</summary>
     public StreamPart Part { get; init; }
@@ -73,6 +102,31 @@ public readonly ref struct StreamItem
 
     /// <summary>In ms since the Unix epoch.</summary>
     public ulong TimeMs { get; init; }
+
+    /// <summary>When a consumer last received an entry, in ms since the Unix epoch, or <see cref="NeverActive"/>.</summary>
+    public long ActiveMs { get => _activeMs ?? (long)TimeMs; init => _activeMs = value; }
+
+    /// <summary>The producer ID of XADD IDMP. It is stored in the place of <see cref="Group"/>.</summary>
+    public ReadOnlySpan<byte> Producer { get => Group; init => Group = value; }
+
+    /// <summary>The idempotent ID of XADD IDMP. It is stored in the place of <see cref="Consumer"/>.</summary>
+    public ReadOnlySpan<byte> Message { get => Consumer; init => Consumer = value; }
+
+    /// <summary>The value of <see cref="StreamPart.Idempotency"/>. It is stored as two IDs.</summary>
+    public StreamIdempotency Idempotency
+    {
+        get => new(Id.Ms, Id.Sequence, MaxDeletedId.Ms, MaxDeletedId.Sequence);
+        init => (Id, MaxDeletedId) = (new(value.DurationSeconds, value.MaxMessages), new(value.Added, value.Duplicates));
+    }
+
+    /// <summary>Whether a pending entry was released by XNACK, and has no owner.</summary>
+    public bool IsReleased => Consumer.IsEmpty && TimeMs < ReleasedBeforeMs;
+
+    /// <summary>Whether it belongs to an index that follows from other items.</summary>
+    public bool IsDerived => Part is StreamPart.Owned or StreamPart.ProducedByAge;
+
+    /// <summary>Whether only nodes at <see cref="FeatureLevels.NewerRedis"/> can read it.</summary>
+    public bool NeedsNewerRedis => Part > StreamPart.Owned || ActiveMs != (long)TimeMs;
 
     /// <summary>A buffer of this length holds name and value.</summary>
     public int MaxBytes => 1 + (2 * (sizeof(ushort) + StreamId.MaxStoredBytes + ByteWriter.MaxVarintSize)) + Group.Length + Consumer.Length + Fields.Length;
@@ -100,8 +154,8 @@ public readonly ref struct StreamItem
         var reader = new ByteReader(step.Name);
         return TryReadName(ref reader, out item) && reader.IsAtEnd && step.Step switch
         {
-            EditStep.Add or EditStep.Put => item.Part != StreamPart.Owned && TryReadValue(step.Value, ref item) && item.HasWholeFields,
-            EditStep.Take => item.Part is not (StreamPart.Counters or StreamPart.Owned),
+            EditStep.Add or EditStep.Put => !item.IsDerived && TryReadValue(step.Value, ref item) && item.HasWholeFields,
+            EditStep.Take => item.Part != StreamPart.Counters && !item.IsDerived,
             EditStep.Trim => item.Part == StreamPart.Entry,
             _ => false,
         };
@@ -140,6 +194,18 @@ public readonly ref struct StreamItem
                 break;
             case StreamPart.Consumer:
                 writer.Varint(TimeMs);
+                if (ActiveMs != (long)TimeMs)
+                {
+                    writer.SignedVarint(ActiveMs);
+                }
+
+                break;
+            case StreamPart.Idempotency:
+                Id.Write(ref writer);
+                MaxDeletedId.Write(ref writer);
+                break;
+            case StreamPart.Produced:
+                Id.Write(ref writer);
                 break;
             case StreamPart.Pending:
                 WriteText(ref writer, Consumer);
@@ -160,12 +226,12 @@ public readonly ref struct StreamItem
     {
         var writer = new ByteWriter(buffer);
         writer.Byte((byte)Part);
-        if (Part > StreamPart.Group || (Part == StreamPart.Group && withLast))
+        if (HasGroupInName(Part) && (Part != StreamPart.Group || withLast))
         {
             WriteText(ref writer, Group);
         }
 
-        if (Part == StreamPart.Owned || (Part == StreamPart.Consumer && withLast))
+        if (Part == StreamPart.Owned || (Part is StreamPart.Consumer or StreamPart.Produced && withLast))
         {
             WriteText(ref writer, Consumer);
         }
@@ -175,20 +241,31 @@ public readonly ref struct StreamItem
             Id.Write(ref writer);
         }
 
+        if (withLast && Part == StreamPart.ProducedByAge)
+        {
+            WriteText(ref writer, Message);
+        }
+
         return writer.Written;
     }
 
-    private static bool HasIdInName(StreamPart part) => part is StreamPart.Entry or StreamPart.Pending or StreamPart.Owned;
+    private static bool HasGroupInName(StreamPart part) => part is >= StreamPart.Group and not StreamPart.Idempotency;
+
+    private static bool HasIdInName(StreamPart part) =>
+        part is StreamPart.Entry or StreamPart.Pending or StreamPart.Owned or StreamPart.ProducedByAge;
 
     private static bool TryReadName(scoped ref ByteReader reader, out StreamItem item)
     {
         var part = (StreamPart)reader.Byte();
-        ReadOnlySpan<byte> group = part >= StreamPart.Group ? ReadText(ref reader) : default;
-        ReadOnlySpan<byte> consumer = part is StreamPart.Consumer or StreamPart.Owned ? ReadText(ref reader) : default;
+        ReadOnlySpan<byte> group = HasGroupInName(part) ? ReadText(ref reader) : default;
+        ReadOnlySpan<byte> consumer =
+            part is StreamPart.Consumer or StreamPart.Owned or StreamPart.Produced ? ReadText(ref reader) : default;
         StreamId id = default;
         bool isId = !HasIdInName(part) || StreamId.TryRead(ref reader, out id);
+        consumer = part == StreamPart.ProducedByAge ? ReadText(ref reader) : consumer;
         item = new StreamItem { Part = part, Group = group, Consumer = consumer, Id = id };
-        return isId && !reader.Failed && part is >= StreamPart.Entry and <= StreamPart.Owned && Math.Max(group.Length, consumer.Length) <= MaxNameBytes;
+        return isId && !reader.Failed && part is >= StreamPart.Entry and <= StreamPart.ProducedByAge
+            && Math.Max(group.Length, consumer.Length) <= MaxNameBytes;
     }
 
     private static bool TryReadValue(ReadOnlySpan<byte> value, scoped ref StreamItem item)
@@ -210,6 +287,16 @@ public readonly ref struct StreamItem
                 break;
             case StreamPart.Consumer:
                 item = item with { TimeMs = reader.Varint() };
+                item = reader.IsAtEnd ? item : item with { ActiveMs = reader.SignedVarint() };
+                break;
+            case StreamPart.Idempotency:
+                isWell = StreamId.TryRead(ref reader, out StreamId settings) & StreamId.TryRead(ref reader, out StreamId counts);
+                item = item with { Id = settings, MaxDeletedId = counts };
+                isWell &= item.Idempotency.IsValid;
+                break;
+            case StreamPart.Produced:
+                isWell = StreamId.TryRead(ref reader, out StreamId entry);
+                item = item with { Id = entry };
                 break;
             case StreamPart.Pending:
                 item = item with { Consumer = ReadText(ref reader), TimeMs = reader.Varint(), Count = reader.SignedVarint() };

@@ -17,7 +17,14 @@ public static class StreamItemJson
     {
         bool isText = IsText(item);
         json.WriteString("part"u8, item.Part.Word());
-        if (item.Part >= StreamPart.Group)
+        if (item.Part == StreamPart.Produced)
+        {
+            json.WritePropertyName("producer"u8);
+            Write(json, item.Producer, isText);
+            json.WritePropertyName("message"u8);
+            Write(json, item.Message, isText);
+        }
+        else if (item.Part is >= StreamPart.Group and <= StreamPart.Pending)
         {
             json.WritePropertyName("group"u8);
             Write(json, item.Group, isText);
@@ -73,6 +80,20 @@ public static class StreamItemJson
                 break;
             case StreamPart.Consumer:
                 json.WriteNumber("seen_ms"u8, item.TimeMs);
+                if (item.ActiveMs != (long)item.TimeMs)
+                {
+                    json.WriteNumber("active_ms"u8, item.ActiveMs);
+                }
+
+                break;
+            case StreamPart.Idempotency:
+                json.WriteNumber("duration_seconds"u8, item.Idempotency.DurationSeconds);
+                json.WriteNumber("max_messages"u8, item.Idempotency.MaxMessages);
+                json.WriteNumber("added"u8, item.Idempotency.Added);
+                json.WriteNumber("duplicates"u8, item.Idempotency.Duplicates);
+                break;
+            case StreamPart.Produced:
+                json.WriteString("id"u8, item.Id.ToString());
                 break;
             default:
                 json.WriteNumber("delivered_ms"u8, item.TimeMs);

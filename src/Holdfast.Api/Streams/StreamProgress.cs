@@ -24,6 +24,20 @@ public readonly struct StreamProgress
         return read == StreamItem.UnknownCount ? null : _added - read;
     }
 
+    /// <summary>Like <see cref="ReadWith"/> by the rules of Redis 8, which account for entries that were trimmed unread.</summary>
+    public long ReadInRedis8(StreamId next, scoped in StreamItem group) =>
+        group.Count != StreamItem.UnknownCount && group.Id >= _first && !HasDeletionFrom(group.Id) ? group.Count + 1
+        : _added > 0 ? EstimateInRedis8(next)
+        : group.Count;
+
+    /// <summary>Like <see cref="LagOf"/>, by the rules of Redis 8.</summary>
+    public long? LagInRedis8(scoped in StreamItem group) =>
+        _added == 0 || _length == 0 ? 0
+        : group.Id < _first && _maxDeleted < _first ? _length
+        : group.Count != StreamItem.UnknownCount && !HasDeletionFrom(group.Id) ? _added - group.Count
+        : EstimateInRedis8(group.Id) is not StreamItem.UnknownCount and var read ? _added - read
+        : null;
+
     /// <summary>How many entries were ever added up to an ID, or <see cref="StreamItem.UnknownCount"/>.</summary>
     public long Estimate(StreamId id)
     {
@@ -35,6 +49,10 @@ public readonly struct StreamProgress
         bool isWhole = _maxDeleted == StreamId.Zero || _maxDeleted < _first;
         return id > _last || id > _first || !isWhole ? StreamItem.UnknownCount : _added - _length + (id == _first ? 1 : 0);
     }
+
+    private long EstimateInRedis8(StreamId id) => id != StreamId.Zero && id < _maxDeleted ? StreamItem.UnknownCount : Estimate(id);
+
+    private bool HasDeletionFrom(StreamId id) => _maxDeleted != StreamId.Zero && id <= _maxDeleted;
 
     private bool HasGapFrom(StreamId id) => _length > 0 && _maxDeleted != StreamId.Zero && _first <= _maxDeleted && id <= _maxDeleted;
 }

@@ -173,6 +173,37 @@ public static class EditLog
         }
     }
 
+    /// <summary>Whether a log has stream items that need <see cref="FeatureLevels.NewerRedis"/>.</summary>
+    public static bool HasNewerStreamItems(ReadOnlySpan<byte> log)
+    {
+        for (var reader = new EditReader(log); reader.Type == KeyType.Stream && reader.TryRead(out EditItem step);)
+        {
+            if (StreamItem.TryRead(step, out StreamItem item) && item.NeedsNewerRedis)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Rewrites a stream's log for a reader that knows neither idempotent producers nor when a consumer was active.</summary>
+    public static void WithoutNewerStreamItems(ReadOnlySpan<byte> log, IBufferWriter<byte> output)
+    {
+        Begin(KeyType.Stream, output);
+        for (var reader = new EditReader(log); reader.TryRead(out EditItem step);)
+        {
+            if (!StreamItem.TryRead(step, out StreamItem item) || !item.NeedsNewerRedis)
+            {
+                Add(step, output);
+            }
+            else if (item.Part == StreamPart.Consumer)
+            {
+                (item with { ActiveMs = (long)item.TimeMs }).AddTo(output, step.Step);
+            }
+        }
+    }
+
     /// <summary>Adds a step.</summary>
     public static void Add(in EditItem item, IBufferWriter<byte> output)
     {

@@ -57,7 +57,7 @@ internal static class EditText
     {
         StreamPart.Entry => $" {item.Id}",
         StreamPart.Group => $" {PlainText.Of(item.Group)}",
-        StreamPart.Consumer => $" {PlainText.Of(item.Group)} {PlainText.Of(item.Consumer)}",
+        StreamPart.Consumer or StreamPart.Produced => $" {PlainText.Of(item.Group)} {PlainText.Of(item.Consumer)}",
         StreamPart.Pending => $" {PlainText.Of(item.Group)} {item.Id}",
         _ => "",
     };
@@ -66,7 +66,7 @@ internal static class EditText
     {
         List<string> words = item.Part switch
         {
-            StreamPart.Counters or StreamPart.Group => [item.Id.ToString()],
+            StreamPart.Counters or StreamPart.Group or StreamPart.Produced => [item.Id.ToString()],
             StreamPart.Pending => [PlainText.Of(item.Consumer)],
             _ => [],
         };

@@ -77,10 +77,16 @@ internal static unsafe class CollectionItems
                 value = score;
             }
 
-            if (record.Type == KeyType.Stream && name[0] == (byte)StreamPart.Owned)
+            if (record.Type == KeyType.Stream && (StreamPart)name[0] is StreamPart.Owned or StreamPart.ProducedByAge)
             {
-                // These come last, and follow from the others.
-                break;
+                // These indexes follow from the other items.
+                if ((StreamPart)name[0] == StreamPart.ProducedByAge)
+                {
+                    break;
+                }
+
+                cursor = Of(record, StreamView.Of(record).AllOf(StreamPart.Owned).End);
+                continue;
             }
 
             long bytes = (long)output.WrittenCount + (deadlines?.WrittenCount ?? 0) + name.Length + value.Length;

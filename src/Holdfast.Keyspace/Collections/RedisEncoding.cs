@@ -8,7 +8,7 @@ internal static class RedisEncoding
     // The default limits of Redis 7.0 for a listpack and an intset.
     private const int MaxListpackEntries = 128;
     private const int MaxListpackValueBytes = 64;
-    public const int MaxIntsetEntries = 512;
+    private const int MaxIntsetEntries = 512;
 
     /// <summary>Goes by the current elements. Redis also remembers longer ones that are gone.</summary>
     public static ReadOnlySpan<byte> Of(Record record, KeyType type)

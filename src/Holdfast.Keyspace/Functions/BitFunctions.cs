@@ -16,8 +16,8 @@ internal static class BitFunctions
     [
         new(Function.GetBit, GetBit) { FirstString = 0 },
         new(Function.SetBit, SetBit) { FirstString = 0, Reach = ReachOfSetBit },
-        new(Function.BitCount, BitCount) { FirstString = 0 },
-        new(Function.BitPos, BitPos) { FirstString = 0 },
+        new(Function.BitCount, BitCount) { FirstString = 0, ChecksArgumentsFirst = true },
+        new(Function.BitPos, BitPos) { FirstString = 0, ChecksArgumentsFirst = true },
         new(Function.BitOp, BitOp) { FirstString = 1 },
     ];
 
@@ -79,10 +79,11 @@ internal static class BitFunctions
     /// <summary>BITCOUNT key [start end [BYTE|BIT]].</summary>
     private static ApplyStatus BitCount(ref CallContext call)
     {
-        ReadOnlySpan<byte> value = call.Peek(call.NextKey(), out bool found);
+        CallKey key = call.NextKey();
+        ReadOnlySpan<byte> value = call.Peek(key, out bool found);
         int arguments = call.ArgumentsLeft;
         BitRange range = BitRange.All(value.Length);
-        if (found && arguments > 0)
+        if ((found || call.FollowsRedis8) && arguments > 0)
         {
             if (arguments is 1 or > 3)
             {
@@ -94,15 +95,20 @@ internal static class BitFunctions
                 return ApplyStatus.NotAnInteger;
             }
 
-            // Such a range is empty whatever the unit, and Redis answers without reading it.
+            // Such a range is empty whatever the unit, and Redis 7.0 answers without reading it.
             bool isBackward = start < 0 && end < start;
             bool inBits = false;
-            if (!isBackward && arguments == 3 && !TryReadUnit(call.Next(), out inBits))
+            if ((!isBackward || call.FollowsRedis8) && arguments == 3 && !TryReadUnit(call.Next(), out inBits))
             {
                 return call.RefuseSyntax();
             }
 
             range = isBackward ? BitRange.None : BitRange.Of(start, end, inBits, value.Length);
+        }
+
+        if (found && call.TypeOf(key) != KeyType.String)
+        {
+            return ApplyStatus.WrongType;
         }
 
         call.CountWork(range.Length >> 3);
@@ -113,7 +119,8 @@ internal static class BitFunctions
     /// <summary>BITPOS key bit [start [end [BYTE|BIT]]]: without an end, the value counts as followed by zeros.</summary>
     private static ApplyStatus BitPos(ref CallContext call)
     {
-        ReadOnlySpan<byte> value = call.Peek(call.NextKey(), out bool found);
+        CallKey key = call.NextKey();
+        ReadOnlySpan<byte> value = call.Peek(key, out bool found);
         if (!DecimalInteger.TryParse(call.Next(), out long bit))
         {
             return ApplyStatus.NotAnInteger;
@@ -124,7 +131,7 @@ internal static class BitFunctions
             return call.Refuse("The bit argument must be 1 or 0."u8);
         }
 
-        if (!found)
+        if (!found && !call.FollowsRedis8)
         {
             call.Result.Integer(-bit);
             return ApplyStatus.Applied;
@@ -154,15 +161,20 @@ internal static class BitFunctions
             return ApplyStatus.NotAnInteger;
         }
 
+        if (found && call.TypeOf(key) != KeyType.String)
+        {
+            return ApplyStatus.WrongType;
+        }
+
         BitRange range = BitRange.Of(start, end, inBits, value.Length);
         long position = BitSpan.Find(value, bit == 1, range);
         call.CountWork((position < 0 ? range.Length : position - range.First) >> 3);
         bool isAfterEnd = position < 0 && bit == 0 && arguments < 2 && !range.IsEmpty;
-        call.Result.Integer(isAfterEnd ? value.Length * 8L : position);
+        call.Result.Integer(!found ? -bit : isAfterEnd ? value.Length * 8L : position);
         return ApplyStatus.Applied;
     }
 
-    /// <summary>BITOP, with arguments in the order destination, sources, AND|OR|XOR|NOT: shorter values count as padded with zeros.</summary>
+    /// <summary>BITOP, with arguments in the order destination, sources, operation: shorter values count as padded with zeros.</summary>
     private static ApplyStatus BitOp(ref CallContext call)
     {
         CallKey destination = call.NextKey();
@@ -174,9 +186,10 @@ internal static class BitFunctions
             length = Math.Max(length, call.Peek(call.NextKey(), out _).Length);
         }
 
-        if (!TryReadOperation(call.Next(), out BitOperation operation))
+        ReadOnlySpan<byte> name = call.Next();
+        if (!TryReadOperation(name, out BitOperation operation))
         {
-            return call.RefuseSyntax();
+            return call.FollowsRedis8 ? CompareSources(sources, destination, name, length) : call.RefuseSyntax();
         }
 
         if (operation == BitOperation.Not && keys != 1)
@@ -199,7 +212,49 @@ internal static class BitFunctions
             open = operation == BitOperation.And ? open[..source.Length] : open;
         }
 
-        if (length > 0)
+        return StoreBits(call, destination, combined);
+    }
+
+    // DIFF, DIFF1 and ANDOR compare the first source with the union of the others. ONE keeps the bits that exactly one source has.
+    private static ApplyStatus CompareSources(CallContext call, scoped in CallKey destination, scoped ReadOnlySpan<byte> name, int length)
+    {
+        bool isOne = name.Is("one"u8);
+        if (!isOne && !name.Is("diff"u8) && !name.Is("diff1"u8) && !name.Is("andor"u8))
+        {
+            return call.RefuseSyntax();
+        }
+
+        if (!isOne && call.KeysLeft < 2)
+        {
+            byte[] shown = name.ToArray();
+            Ascii.ToUpperInPlace(shown, out _);
+            return call.Refuse([.. "BITOP "u8, .. shown, .. " must be called with at least two source keys."u8]);
+        }
+
+        Span<byte> both = call.Copy(call.Get(call.NextKey(), out _), 2 * length);
+        Span<byte> result = both[..length];
+        Span<byte> others = both[length..];
+        while (call.KeysLeft > 0)
+        {
+            ReadOnlySpan<byte> source = call.Get(call.NextKey(), out _);
+            if (isOne)
+            {
+                BitSpan.AddCounting(seen: result, seenTwice: others, source);
+            }
+            else
+            {
+                BitSpan.Combine(BitOperation.Or, others, source);
+            }
+        }
+
+        BitOperation last = name.Is("andor"u8) ? BitOperation.And : name.Is("diff1"u8) ? BitOperation.OnlySecond : BitOperation.OnlyFirst;
+        BitSpan.Combine(last, result, others);
+        return StoreBits(call, destination, result);
+    }
+
+    private static ApplyStatus StoreBits(in CallContext call, in CallKey destination, ReadOnlySpan<byte> combined)
+    {
+        if (!combined.IsEmpty)
         {
             call.PutLasting(destination, combined);
         }
@@ -208,7 +263,7 @@ internal static class BitFunctions
             call.Remove(destination);
         }
 
-        call.Result.Integer(length);
+        call.Result.Integer(combined.Length);
         return ApplyStatus.Applied;
     }
 

@@ -10,6 +10,8 @@ internal enum BitOperation
     And,
     Or,
     Xor,
+    OnlyFirst,
+    OnlySecond,
 
     /// <summary>Inverts the second value and ignores the first.</summary>
     Not,
@@ -58,6 +60,21 @@ internal static class BitSpan
         {
             into[with.Length..].Clear();
         }
+    }
+
+    /// <summary>Adds the bits of a value to those that were seen at least once, and at least twice.</summary>
+    public static void AddCounting(Span<byte> seen, Span<byte> seenTwice, ReadOnlySpan<byte> value)
+    {
+        Span<byte> buffer = stackalloc byte[4096];
+        for (int at = 0; at < value.Length; at += buffer.Length)
+        {
+            Span<byte> repeated = buffer[..Math.Min(buffer.Length, value.Length - at)];
+            value.Slice(at, repeated.Length).CopyTo(repeated);
+            Combine(BitOperation.And, repeated, seen.Slice(at, repeated.Length));
+            Combine(BitOperation.Or, seenTwice[at..], repeated);
+        }
+
+        Combine(BitOperation.Or, seen, value);
     }
 
     /// <summary>The number of bits of a range that are 1.</summary>
@@ -126,6 +143,8 @@ internal static class BitSpan
         BitOperation.And => left & right,
         BitOperation.Or => left | right,
         BitOperation.Xor => left ^ right,
+        BitOperation.OnlyFirst => left & ~right,
+        BitOperation.OnlySecond => ~left & right,
         _ => ~right,
     };
 

@@ -44,6 +44,9 @@ internal ref struct CallContext
     /// <summary>Whether the partition has reached <see cref="FeatureLevels.FieldExpiry"/>.</summary>
     public readonly bool HasFieldExpiry => _keyspace.HasFieldExpiry;
 
+    /// <summary>Whether released functions follow Redis 8 instead of Redis 7.0, with its options and results.</summary>
+    public readonly bool FollowsRedis8 => _keyspace.FeatureLevel >= FeatureLevels.NewerRedis;
+
     /// <summary>The longest value, in bytes.</summary>
     public readonly int MaxValueBytes => _keyspace.MaxValueBytes;
 
@@ -66,6 +69,9 @@ internal ref struct CallContext
 
     /// <summary>Adds a part of the result that was written elsewhere.</summary>
     public readonly void WriteResult(ReadOnlySpan<byte> part) => _result.Write(part);
+
+    /// <summary>Whether a function on strings is called even for a key of another type.</summary>
+    public readonly bool ChecksTypeItself(Function function) => FollowsRedis8 && FunctionBodies.Of(function).ChecksArgumentsFirst;
 
     /// <summary>The next key.</summary>
     public CallKey NextKey()
@@ -97,6 +103,9 @@ internal ref struct CallContext
     /// <summary>How many items a key's collection has; zero for a string or an absent key.</summary>
     public readonly long ItemsOf(in CallKey key) =>
         _keyspace.FindInCall(key) is { IsNone: false, Type: not KeyType.String } record ? CollectionItems.CountOf(record) : 0;
+
+    /// <summary>Whether a key exists and has an expiry time.</summary>
+    public readonly bool Expires(in CallKey key) => _keyspace.FindInCall(key) is { IsNone: false, DeadlineMs: not 0 };
 
     /// <summary>The bytes of memory that a key takes; zero when it is absent.</summary>
     public readonly long MemoryOf(in CallKey key) => _keyspace.MemoryOf(key);

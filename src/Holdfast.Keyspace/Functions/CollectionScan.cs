@@ -32,15 +32,17 @@ internal static class CollectionScan
 
     /// <summary>Reads the options, and writes the next cursor and what was seen.</summary>
     /// <param name="call">The call.</param>
+    /// <param name="type">The type of the collection.</param>
     /// <param name="cursor">Where to go on.</param>
     /// <param name="items">The items.</param>
     /// <param name="isLarge">Whether they begin with their hashes, and are in that order.</param>
     /// <param name="memberOf">Finds the member in an item.</param>
     /// <param name="writeValue">Writes what belongs to a member; null where nothing does.</param>
     /// <param name="fields">For a hash, tells which fields have expired.</param>
+    /// <param name="order">The indexes of all items, if they are returned in that order and in one step.</param>
     public static ApplyStatus Run(
-        ref CallContext call, uint cursor, BlockTree items, bool isLarge, MemberReader memberOf, ScannedWriter? writeValue,
-        HashEdit? fields = null)
+        ref CallContext call, KeyType type, uint cursor, BlockTree items, bool isLarge, MemberReader memberOf, ScannedWriter? writeValue,
+        HashEdit? fields = null, int[]? order = null)
     {
         long count = DefaultCount;
         ReadOnlySpan<byte> pattern = "*"u8;
@@ -50,6 +52,17 @@ internal static class CollectionScan
             if (call.ArgumentsLeft > 0 && Ascii.EqualsIgnoreCase(option, "match"u8))
             {
                 pattern = call.Next();
+            }
+            else if (call.FollowsRedis8 && (option.Is("novalues"u8) || option.Is("noscores"u8)))
+            {
+                bool isOfHash = option.Is("novalues"u8);
+                if (type != (isOfHash ? KeyType.Hash : KeyType.SortedSet))
+                {
+                    return call.Refuse(
+                        isOfHash ? "NOVALUES option can only be used in HSCAN"u8 : "NOSCORES option can only be used in ZSCAN"u8);
+                }
+
+                writeValue = null;
             }
             else if (call.ArgumentsLeft == 0 || !Ascii.EqualsIgnoreCase(option, "count"u8))
             {
@@ -72,11 +85,12 @@ internal static class CollectionScan
         uint next = 0;
         Span<byte> from = stackalloc byte[sizeof(uint)];
         BinaryPrimitives.WriteUInt32BigEndian(from, cursor);
+        isLarge &= order is null;
         ItemCursor at = items.From(isLarge ? items.Find(from, isBeginning: true, out _) : 0);
         uint last = 0;
         for (long seen = 0; at.MoveNext(); seen++)
         {
-            ReadOnlySpan<byte> item = at.Current;
+            ReadOnlySpan<byte> item = order is null ? at.Current : items[order[seen]];
             uint hash = isLarge ? MapEdit.HashOf(item) : 0;
             if (isLarge && seen >= count && hash != last)
             {

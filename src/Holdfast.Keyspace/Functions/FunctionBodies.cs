@@ -14,7 +14,8 @@ internal static class FunctionBodies
         .. SortedSetFunctions.All, .. SortedSetRanges.All, .. StringFunctions.All, .. WholeFunctions.All,
         .. ClaimFunctions.All, .. EntryFunctions.All, .. GroupFunctions.All, .. InfoFunctions.All, .. PendingFunctions.All,
         .. FieldExpiryFunctions.All,
-        .. ReadFunctions.All,
+        .. ReadFunctions.All, .. ConditionalWrites.All, .. BoundedIncrement.All, .. DeletionFunctions.All, .. ReleaseFunction.All,
+        .. IdempotencyFunctions.All,
     ]);
 
     /// <summary>The implementation of a function that was validated when its request or log entry was read.</summary>

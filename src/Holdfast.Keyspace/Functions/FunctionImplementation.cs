@@ -16,6 +16,9 @@ internal sealed record FunctionImplementation(Function Function, FunctionBody Ru
     /// </summary>
     public int? FirstString { get; init; }
 
+    /// <summary>Whether it checks the type of its key itself, after its arguments, once it follows Redis 8.</summary>
+    public bool ChecksArgumentsFirst { get; init; }
+
     /// <summary>For a write that overwrites a part of a string and may pad it, as SETBIT does.</summary>
     public FunctionReach? Reach { get; init; }
 

@@ -37,6 +37,7 @@ internal sealed class GeoSearch
     private bool _isAroundPlace;
     private bool _isCircle;
     private bool _isBox;
+    private GeoPolygon? _polygon;
 
     private GeoSearch(GeoSearchForm form, bool stores, SortedSetEdit set) => (_form, _stores, _set) = (form, stores, set);
 
@@ -72,7 +73,7 @@ internal sealed class GeoSearch
     /// <summary>Finds the places, in the order in which they are shown.</summary>
     public List<FoundPlace> Find(in CallContext call, SortedSetEdit set)
     {
-        var shape = new GeoShape(_center, _width * UnitMeters, _height * UnitMeters, _isBox);
+        var shape = new GeoShape(_center, _width * UnitMeters, _height * UnitMeters, _isBox) { Polygon = _polygon };
         List<FoundPlace> places = [];
         foreach (GeoCell cell in shape.Cells())
         {
@@ -81,7 +82,7 @@ internal sealed class GeoSearch
             call.CountWork((end - rank) * 100);
             for (ItemCursor cursor = set.Items.From(rank); rank < end && cursor.MoveNext() && !HasEnough(places); rank++)
             {
-                call.Meter.Add(WorkMeter.TreeSteps / 2);
+                call.Meter.Add((WorkMeter.TreeSteps / 2) + ((_polygon?.VertexCount ?? 0) / 4));
                 SortedSetEdit.Split(cursor.Current, out double score);
                 if (shape.Has(GeoPoint.OfScore(score), out double distance))
                 {
@@ -201,6 +202,16 @@ internal sealed class GeoSearch
     {
         int left = call.ArgumentsLeft;
         ApplyStatus status;
+        if (_polygon is not null)
+        {
+            return call.RefuseSyntax();
+        }
+
+        if (call.FollowsRedis8 && word.Is("bypolygon"u8) && left > 1 && !(_isAroundMember || _isAroundPlace || _isCircle || _isBox))
+        {
+            return ReadPolygon(ref call);
+        }
+
         if (Ascii.EqualsIgnoreCase(word, "frommember"u8) && left > 0 && !_isAroundPlace)
         {
             _isAroundMember = true;
@@ -227,6 +238,33 @@ internal sealed class GeoSearch
         }
 
         return call.RefuseSyntax();
+    }
+
+    private ApplyStatus ReadPolygon(ref CallContext call)
+    {
+        if (!DecimalInteger.TryParse(call.Next(), out long count) || count != (int)count)
+        {
+            return call.Refuse("invalid number of vertices"u8);
+        }
+
+        if (count < 3 || count > call.ArgumentsLeft / 2)
+        {
+            return call.Refuse("GEOSEARCH BYPOLYGON must have at least 3 vertices"u8);
+        }
+
+        var vertices = new GeoPoint[count];
+        foreach (ref GeoPoint vertex in vertices.AsSpan())
+        {
+            if (!GeoFunctions.TryReadPoint(ref call, out vertex, out ApplyStatus status))
+            {
+                return status;
+            }
+        }
+
+        _polygon = new GeoPolygon(vertices);
+        _center = _polygon.Center;
+        _width = _height = 2 * _polygon.Radius;
+        return ApplyStatus.Applied;
     }
 
     private ApplyStatus ReadRadius(ref CallContext call)
@@ -278,10 +316,12 @@ internal sealed class GeoSearch
     private ApplyStatus Check(in CallContext call)
     {
         bool isSearch = _form == GeoSearchForm.Search;
+        bool needsCenter = isSearch && _polygon is null;
         ReadOnlySpan<byte> name = _stores ? "geosearchstore"u8 : "geosearch"u8;
         return _stores && (WithDistance || WithScore || WithPoint) ? call.Refuse([.. isSearch ? "GEOSEARCHSTORE"u8 : "STORE option in GEORADIUS"u8, .. " is not compatible with WITHDIST, WITHHASH and WITHCOORD options"u8])
-            : isSearch && !_isAroundMember && !_isAroundPlace ? call.Refuse([.. "exactly one of FROMMEMBER or FROMLONLAT can be specified for "u8, .. name])
-            : isSearch && !_isCircle && !_isBox ? call.Refuse([.. "exactly one of BYRADIUS and BYBOX can be specified for "u8, .. name])
+            : needsCenter && !_isAroundMember && !_isAroundPlace
+                ? call.Refuse([.. "exactly one of FROMMEMBER or FROMLONLAT can be specified for "u8, .. name])
+            : needsCenter && !_isCircle && !_isBox ? call.Refuse([.. "exactly one of BYRADIUS and BYBOX can be specified for "u8, .. name])
             : _takesAny && _count == 0 ? call.Refuse("the ANY argument requires COUNT argument"u8)
             : ApplyStatus.Applied;
     }

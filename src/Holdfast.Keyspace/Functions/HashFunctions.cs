@@ -334,7 +334,7 @@ internal static class HashFunctions
             return ApplyStatus.WrongType;
         }
 
-        return CollectionScan.Run(ref call, cursor, hash.Items, hash.IsSorted, MapEdit.FieldOf, static (call, item) =>
+        return CollectionScan.Run(ref call, KeyType.Hash, cursor, hash.Items, hash.IsSorted, MapEdit.FieldOf, static (call, item) =>
         {
             MapEdit.Split(item, out _, out ReadOnlySpan<byte> value);
             call.Result.Bytes(value);

@@ -290,7 +290,7 @@ public sealed partial class KeyspaceState
         Invariant.Require(read, "a call was read before");
         var call = new CallContext(this, body, command.Slots, _frame.Result);
         ApplyStatus status = !body.HasRequiredArguments ? call.Refuse("wrong number of arguments"u8)
-            : !this.HasStrings(body, command.Slots) ? ApplyStatus.WrongType
+            : !this.HasStrings(body, command.Slots) && !call.ChecksTypeItself(body.Function) ? ApplyStatus.WrongType
             : !this.ValuesFit(body, command.Slots) ? call.Refuse(StoredErrors.ValuesTooLarge)
             : TakeFinished(Lookahead, command, _actingMs) is { } done ? Adopt(done)
             : FunctionBodies.Of(body.Function).Run(ref call);

@@ -32,6 +32,13 @@ internal readonly struct LongDouble
         _exponent = exponent;
     }
 
+    /// <summary>The highest finite number.</summary>
+    public static LongDouble MaxValue => new(ulong.MaxValue, MaxExponent - Precision);
+
+    public LongDouble Negated => new(-_mantissa, _exponent);
+
+    public bool IsNegative => _mantissa.Sign < 0;
+
     /// <summary>Whether it was read from a word for infinity.</summary>
     public bool IsInfinite => _exponent > MaxExponent;
 
@@ -43,7 +50,7 @@ internal readonly struct LongDouble
         ReadOnlySpan<byte> rest = text is [(byte)'-' or (byte)'+', ..] ? text[1..] : text;
         if (Ascii.EqualsIgnoreCase(rest, "inf"u8) || Ascii.EqualsIgnoreCase(rest, "infinity"u8))
         {
-            number = Infinity;
+            number = isNegative ? Infinity.Negated : Infinity;
             return true;
         }
 
@@ -91,6 +98,12 @@ internal readonly struct LongDouble
         sum = default;
         return exact.IsZero || TryRound(
             BigInteger.Abs(exact) << Math.Max(exponent, 0), BigInteger.One << Math.Max(-exponent, 0), exact.Sign < 0, out sum);
+    }
+
+    public bool IsAbove(in LongDouble other)
+    {
+        int exponent = Math.Min(_exponent, other._exponent);
+        return _mantissa << (_exponent - exponent) > other._mantissa << (other._exponent - exponent);
     }
 
     /// <summary>The number with up to 17 decimals, without zeros at the end.</summary>

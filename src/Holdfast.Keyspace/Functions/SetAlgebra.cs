@@ -91,7 +91,11 @@ internal static class SetAlgebra
         }
 
         call.Result.Set(count);
-        call.WriteResult(found.WrittenSpan);
+        if (!IntegerSets.TryWriteSorted(call, found.WrittenSpan, count))
+        {
+            call.WriteResult(found.WrittenSpan);
+        }
+
         return ApplyStatus.Applied;
     }
 

@@ -106,11 +106,12 @@ internal static class SetFunctions
     private static bool Write(in CallContext call, MapEdit set)
     {
         call.Result.Set((int)set.Count);
+        int[]? order = IntegerSets.OrderOf(call, set);
         ItemCursor cursor = set.Items.From(0);
         while (!call.HasLongResult && cursor.MoveNext())
         {
             call.CountWork(cursor.Current.Length);
-            call.Result.Bytes(MapEdit.FieldOf(cursor.Current));
+            call.Result.Bytes(MapEdit.FieldOf(order is null ? cursor.Current : set.Items[order[cursor.Index]]));
         }
 
         return !call.HasLongResult;
@@ -217,12 +218,9 @@ internal static class SetFunctions
         }
 
         return call.TryOpenSet(key, out MapEdit set)
-            ? CollectionScan.Run(ref call, cursor, set.Items, set.IsLarge && !IsOnePage(call, key, set), MapEdit.FieldOf, writeValue: null)
+            ? CollectionScan.Run(
+                ref call, KeyType.Set, cursor, set.Items, set is { IsLarge: true, IsCompact: false }, MapEdit.FieldOf, writeValue: null,
+                order: IntegerSets.OrderOf(call, set))
             : ApplyStatus.WrongType;
     }
-
-    // Redis returns a listpack or an intset in one page.
-    private static bool IsOnePage(in CallContext call, in CallKey key, MapEdit set) =>
-        set.IsCompact || (call.HasFieldExpiry && set.Count <= RedisEncoding.MaxIntsetEntries
-            && call.EncodingOf(key, KeyType.Set).SequenceEqual("intset"u8));
 }

@@ -30,6 +30,7 @@ internal static class SortFunctions
         KeyType type = call.TypeOf(key) ?? KeyType.List;
         SortedElements elements = new();
         ItemCursor cursor;
+        (BlockTree Items, int[] Order)? integers = null;
         switch (type)
         {
             case KeyType.List when call.TryOpenList(key, out ListEdit list):
@@ -37,6 +38,7 @@ internal static class SortFunctions
                 break;
             case KeyType.Set when call.TryOpenSet(key, out MapEdit set):
                 cursor = set.Items.From(0);
+                integers = IntegerSets.OrderOf(call, set) is { } ascending ? (set.Items, ascending) : null;
                 break;
             case KeyType.SortedSet when call.TryOpenSortedSet(key, out SortedSetEdit sortedSet):
                 cursor = sortedSet.Items.From(0);
@@ -56,7 +58,8 @@ internal static class SortFunctions
                 return call.Refuse(Encoding.ASCII.GetBytes(SortedElements.TooMany));
             }
 
-            ReadOnlySpan<byte> name = CollectionItems.Split(type, cursor.Current, out ReadOnlySpan<byte> value);
+            ReadOnlySpan<byte> item = integers is { } sorted ? sorted.Items[sorted.Order[cursor.Index]] : cursor.Current;
+            ReadOnlySpan<byte> name = CollectionItems.Split(type, item, out ReadOnlySpan<byte> value);
             ReadOnlySpan<byte> element = type == KeyType.List ? value : name;
             if ((bytes += element.Length) >= Array.MaxLength)
             {

@@ -21,6 +21,9 @@ internal static class SortedSetAlgebra
         Sum,
         Lowest,
         Highest,
+
+        /// <summary>The sum of the weights; scores are ignored.</summary>
+        Count,
     }
 
     public static FunctionImplementation[] All { get; } =
@@ -152,6 +155,7 @@ internal static class SortedSetAlgebra
             {
                 ReadOnlySpan<byte> word = call.Next();
                 aggregate = Ascii.EqualsIgnoreCase(word, "min"u8) ? Aggregate.Lowest : Ascii.EqualsIgnoreCase(word, "max"u8) ? Aggregate.Highest : Aggregate.Sum;
+                aggregate = call.FollowsRedis8 && word.Is("count"u8) ? Aggregate.Count : aggregate;
                 status = aggregate == Aggregate.Sum && !Ascii.EqualsIgnoreCase(word, "sum"u8) ? call.RefuseSyntax() : status;
             }
             else if (shows && Ascii.EqualsIgnoreCase(option, "withscores"u8))
@@ -202,7 +206,7 @@ internal static class SortedSetAlgebra
         for (MemberWalk walk = sources[0].Walk(); walk.MoveNext();)
         {
             call.CountWork(walk.Member.Length * sources.Length);
-            double score = exclusion is null ? Weigh(walk.Score, sources[0].Weight) : walk.Score;
+            double score = exclusion is null ? Weigh(walk.Score, sources[0].Weight, aggregate) : walk.Score;
             if (exclusion?.Has(walk) ?? !TryAddAll(sources.AsSpan(1), walk, aggregate, ref score))
             {
                 continue;
@@ -229,7 +233,7 @@ internal static class SortedSetAlgebra
             do
             {
                 call.CountWork(member.Length * sources.Length);
-                double score = Weigh(merge.Current.Score, merge.Weight);
+                double score = Weigh(merge.Current.Score, merge.Weight, aggregate);
                 total = total is { } present ? Add(present, score, aggregate) : score;
                 merge.Advance();
             }
@@ -246,7 +250,7 @@ internal static class SortedSetAlgebra
             for (MemberWalk walk = source.WalkAsShown(); walk.MoveNext();)
             {
                 call.CountWork(walk.Member.Length * sources.Length);
-                double score = Weigh(walk.Score, source.Weight);
+                double score = Weigh(walk.Score, source.Weight, aggregate);
                 result.Put(walk.Member, result.TryGetScore(walk.Member, out double present) ? Add(present, score, aggregate) : score);
             }
         }
@@ -261,14 +265,15 @@ internal static class SortedSetAlgebra
                 return false;
             }
 
-            score = Add(score, Weigh(other, source.Weight), aggregate);
+            score = Add(score, Weigh(other, source.Weight, aggregate), aggregate);
         }
 
         return true;
     }
 
     // What is no number counts as zero: infinity times nothing, or less infinity.
-    private static double Weigh(double score, double weight) => ZeroIfNone(score * weight);
+    private static double Weigh(double score, double weight, Aggregate aggregate) =>
+        aggregate == Aggregate.Count ? weight : ZeroIfNone(score * weight);
 
     private static double Add(double left, double right, Aggregate aggregate) => aggregate switch
     {

@@ -16,6 +16,8 @@ internal static class SortedSetFunctions
         new(Function.ZMScore, ZMScore),
         new(Function.ZRank, (ref call) => Rank(ref call, isReversed: false)),
         new(Function.ZRevRank, (ref call) => Rank(ref call, isReversed: true)),
+        new(Function.ZRankWithScore, (ref call) => RankWithScore(ref call, isReversed: false)),
+        new(Function.ZRevRankWithScore, (ref call) => RankWithScore(ref call, isReversed: true)),
         new(Function.ZPopMin, (ref call) => Pop(ref call, takesLowest: true)) { Effort = WriteEffort.Pop },
         new(Function.ZPopMax, (ref call) => Pop(ref call, takesLowest: false)) { Effort = WriteEffort.Pop },
         new(Function.ZMPop, ZMPop) { Effort = WriteEffort.Pop },
@@ -172,6 +174,35 @@ internal static class SortedSetFunctions
         return ApplyStatus.Applied;
     }
 
+    private static ApplyStatus RankWithScore(ref CallContext call, bool isReversed)
+    {
+        CallKey key = call.NextKey();
+        ReadOnlySpan<byte> member = call.Next();
+        if (!call.Next().Is("withscore"u8))
+        {
+            return call.RefuseSyntax();
+        }
+
+        if (!call.TryOpenSortedSet(key, out SortedSetEdit set))
+        {
+            return ApplyStatus.WrongType;
+        }
+
+        if (set.TryGetScore(member, out double score))
+        {
+            long rank = set.RankOf(member, score);
+            call.Result.Array(2);
+            call.Result.Integer(isReversed ? set.Count - 1 - rank : rank);
+            call.Result.Double(score);
+        }
+        else
+        {
+            call.Result.NullArray();
+        }
+
+        return ApplyStatus.Applied;
+    }
+
     private static ApplyStatus Pop(ref CallContext call, bool takesLowest)
     {
         CallKey key = call.NextKey();
@@ -317,15 +348,19 @@ internal static class SortedSetFunctions
         }
 
         return set is { IsLarge: true, IsCompact: false }
-            ? CollectionScan.Run(ref call, cursor, set.Members, isLarge: true, MapEdit.FieldOf, static (call, item) =>
+            ? CollectionScan.Run(ref call, KeyType.SortedSet, cursor, set.Members, isLarge: true, MapEdit.FieldOf, static (call, item) =>
             {
                 SortedSetEdit.SplitMember(item, out double score);
-                call.Result.Bytes(DoubleText.Format(score));
+                WriteScanned(call, score);
             })
-            : CollectionScan.Run(ref call, cursor, set.Items, isLarge: false, static item => SortedSetEdit.Split(item, out _), static (call, item) =>
+            : CollectionScan.Run(ref call, KeyType.SortedSet, cursor, set.Items, isLarge: false,
+                static item => SortedSetEdit.Split(item, out _), static (call, item) =>
             {
                 SortedSetEdit.Split(item, out double score);
-                call.Result.Bytes(DoubleText.Format(score));
+                WriteScanned(call, score);
             });
     }
+
+    private static void WriteScanned(in CallContext call, double score) =>
+        call.Result.Bytes(call.FollowsRedis8 ? ScoreText.Format(score, stackalloc byte[ScoreText.MaxLength]) : DoubleText.Format(score));
 }

@@ -1,6 +1,6 @@
 namespace Holdfast.Keyspace;
 
-/// <summary>A circle or a box on the earth, and the cells that places in it can be in. All sizes are in meters.</summary>
+/// <summary>A circle, a box or a polygon on the earth, and the cells that places in it can be in. All sizes are in meters.</summary>
 /// <param name="Center">Its middle.</param>
 /// <param name="Width">From west to east; the diameter of a circle.</param>
 /// <param name="Height">From south to north; the diameter of a circle.</param>
@@ -13,6 +13,9 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
     // From the middle, then as Redis goes around, which shows where nothing is sorted.
     private static readonly (int East, int North)[] Around = [(0, 0), (0, 1), (0, -1), (1, 0), (-1, 0), (1, 1), (-1, 1), (1, -1), (-1, -1)];
 
+    /// <summary>The polygon, if it is one. The sizes are then those of a circle around it.</summary>
+    public GeoPolygon? Polygon { get; init; }
+
     /// <summary>Whether a place is in it, and how far from the middle that is.</summary>
     public bool Has(in GeoPoint place, out double distance)
     {
@@ -24,7 +27,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         }
 
         distance = Center.DistanceTo(place);
-        return IsBox || distance <= Width / 2;
+        return Polygon?.Contains(place) ?? (IsBox || distance <= Width / 2);
     }
 
     /// <summary>The cells that cover it: the one of its middle, and those around it that it reaches.</summary>
@@ -34,8 +37,14 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         int step = StepFor(reach, Center.Latitude);
 
         // What covers a quarter of the map or more has nothing to leave out.
-        GeoArea bounds = step > 1 ? Bounds() : default;
+        GeoArea bounds = Polygon?.Bounds ?? (step > 1 ? Bounds() : default);
         if (step > 1 && !IsCovered(bounds, step))
+        {
+            step--;
+        }
+
+        // The center of a polygon may be far from the middle of its bounds.
+        while (Polygon is not null && step > 1 && !IsCovered(bounds, step))
         {
             step--;
         }
@@ -57,7 +66,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
             }
         }
 
-        return cells;
+        return Polygon is null ? cells : [.. cells.Distinct()];
     }
 
     private static int StepFor(double reach, double latitude)

@@ -27,7 +27,7 @@ internal static class ClaimFunctions
     private static ApplyStatus Claim(ref CallContext call)
     {
         CallKey key = call.NextKey();
-        var claim = new Claimant(call.Next(), call.Next(), call.NowMs);
+        var claim = new Claimant(call.Next(), call.Next(), call.NowMs, call.FollowsRedis8);
         ApplyStatus status = Open(call, key, claim, out StreamEdit stream);
         if (status != ApplyStatus.Applied)
         {
@@ -66,6 +66,7 @@ internal static class ClaimFunctions
             claim.Try(stream, id);
         }
 
+        claim.NoteAttempt(stream);
         claim.Write(call.Result, stream.View);
         return status;
     }
@@ -105,7 +106,7 @@ internal static class ClaimFunctions
     private static ApplyStatus AutoClaim(ref CallContext call)
     {
         CallKey key = call.NextKey();
-        var claim = new Claimant(call.Next(), call.Next(), call.NowMs);
+        var claim = new Claimant(call.Next(), call.Next(), call.NowMs, call.FollowsRedis8);
         ApplyStatus status = ReadAutoClaim(ref call, ref claim, out StreamId start, out long count);
         if (status != ApplyStatus.Applied || (status = Open(call, key, claim, out StreamEdit stream)) != ApplyStatus.Applied)
         {
@@ -128,6 +129,7 @@ internal static class ClaimFunctions
             next++;
         }
 
+        claim.NoteAttempt(stream);
         call.Result.Array(3);
         call.Result.Id(next < ids.Count ? ids[next] : StreamId.Zero);
         claim.Write(call.Result, stream.View);
@@ -169,7 +171,7 @@ internal static class ClaimFunctions
         return status == ApplyStatus.Applied && claim.Consumer.Length > StreamItem.MaxNameBytes ? call.RefuseLongName() : status;
     }
 
-    private ref struct Claimant(ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, ulong nowMs)
+    private ref struct Claimant(ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, ulong nowMs, bool followsRedis8)
     {
         public long LeastIdleMs;
 
@@ -200,7 +202,8 @@ internal static class ClaimFunctions
             }
 
             bool isPending = stream.View.TryGet(claimed, out StreamItem pending);
-            if (isPending ? (long)(_nowMs - Math.Min(pending.TimeMs, _nowMs)) < LeastIdleMs : !Forces)
+            bool isReleased = followsRedis8 && pending.IsReleased;
+            if (isPending ? !isReleased && (long)(_nowMs - Math.Min(pending.TimeMs, _nowMs)) < LeastIdleMs : !Forces)
             {
                 return Verdict.Left;
             }
@@ -210,7 +213,8 @@ internal static class ClaimFunctions
                 return Verdict.ResultIsFull;
             }
 
-            long deliveries = Deliveries >= 0 ? Deliveries : (isPending ? pending.Count : 1) + (ShowsIdsAlone ? 0 : 1);
+            long before = isPending ? pending.Count : 1;
+            long deliveries = Deliveries >= 0 ? Deliveries : before + (ShowsIdsAlone || (followsRedis8 && before == long.MaxValue) ? 0 : 1);
             if (_claimed.Count == 0)
             {
                 stream.See(Group, Consumer, _nowMs);
@@ -219,6 +223,14 @@ internal static class ClaimFunctions
             stream.Put(claimed with { Count = deliveries });
             _claimed.Add(id);
             return Verdict.Claimed;
+        }
+
+        public readonly void NoteAttempt(StreamEdit stream)
+        {
+            if (followsRedis8)
+            {
+                stream.SeeAttempt(Group, Consumer, _nowMs);
+            }
         }
 
         /// <summary>Writes the array of what it has claimed.</summary>

@@ -21,7 +21,8 @@ internal static class EntryFunctions
     private static ApplyStatus Add(ref CallContext call)
     {
         CallKey key = call.NextKey();
-        ApplyStatus status = ReadAdd(ref call, out StreamTrim trim, out WantedId wanted, out bool makesStream);
+        ProducedMessage message = default;
+        ApplyStatus status = ReadAdd(ref call, ref message, out StreamTrim trim, out WantedId wanted, out bool makesStream);
         if (status != ApplyStatus.Applied)
         {
             return status;
@@ -35,6 +36,12 @@ internal static class EntryFunctions
         if (!stream.View.Exists && !makesStream)
         {
             call.Result.Null();
+            return ApplyStatus.Applied;
+        }
+
+        if (message is { IsGiven: true, IsReplayed: false } && message.FindDuplicate(stream, call.NowMs) is { } original)
+        {
+            call.Result.Id(original);
             return ApplyStatus.Applied;
         }
 
@@ -63,13 +70,19 @@ internal static class EntryFunctions
 
         stream.Put(new StreamItem { Part = StreamPart.Entry, Id = id, Fields = fields });
         stream.Put(counters with { Id = id, Count = counters.Count + 1 });
+        if (message.IsGiven)
+        {
+            message.Remember(stream, id, call.NowMs);
+        }
+
         trim.Apply(stream, out _);
         call.Result.Id(id);
         return ApplyStatus.Applied;
     }
 
     // Up to the first field.
-    private static ApplyStatus ReadAdd(ref CallContext call, out StreamTrim trim, out WantedId wanted, out bool makesStream)
+    private static ApplyStatus ReadAdd(
+        ref CallContext call, ref ProducedMessage message, out StreamTrim trim, out WantedId wanted, out bool makesStream)
     {
         (trim, wanted, makesStream) = (default, default, true);
         ApplyStatus status = ApplyStatus.Applied;
@@ -77,7 +90,7 @@ internal static class EntryFunctions
         while (status == ApplyStatus.Applied && !hasId && call.ArgumentsLeft > 0)
         {
             ReadOnlySpan<byte> word = call.Next();
-            if (trim.Read(word, ref call) is { } read)
+            if ((trim.Read(word, ref call) ?? message.ReadOption(word, ref call)) is { } read)
             {
                 status = read;
             }
@@ -88,7 +101,11 @@ internal static class EntryFunctions
             else
             {
                 hasId = true;
-                status = WantedId.TryParse(word, out wanted) ? status : call.RefuseId();
+                status = !WantedId.TryParse(word, out wanted) ? call.RefuseId()
+                    : message is { IsGiven: true, IsReplayed: false } && wanted.Ms is not null
+                        ? call.Refuse("syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs"u8)
+                    : status;
+                message.IdentifyByFields(call);
             }
         }
 

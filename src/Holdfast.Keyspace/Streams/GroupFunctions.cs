@@ -48,7 +48,7 @@ internal static class GroupFunctions
             stream.Put(new StreamItem { Part = StreamPart.Counters });
         }
 
-        stream.Put(new StreamItem { Part = StreamPart.Group, Group = group, Id = id, Count = read });
+        stream.Put(new StreamItem { Part = StreamPart.Group, Group = group, Id = id, Count = LimitRead(call, stream, read) });
         call.Result.Ok();
         return status;
     }
@@ -71,7 +71,7 @@ internal static class GroupFunctions
             return hasTooMany ? RefuseForm(call, isCreating: false) : call.RefuseId();
         }
 
-        stream.Put(new StreamItem { Part = StreamPart.Group, Group = group, Id = id, Count = read });
+        stream.Put(new StreamItem { Part = StreamPart.Group, Group = group, Id = id, Count = LimitRead(call, stream, read) });
         call.Result.Ok();
         return status;
     }
@@ -107,6 +107,7 @@ internal static class GroupFunctions
             return call.RefuseLongName();
         }
 
+        consumer = call.FollowsRedis8 ? consumer with { ActiveMs = StreamItem.NeverActive } : consumer;
         call.Result.Integer(!stream.View.TryGet(consumer, out _) && stream.Put(consumer) ? 1 : 0);
         return status;
     }
@@ -118,12 +119,15 @@ internal static class GroupFunctions
         ApplyStatus status = OpenGroup(call, key, consumer.Group, out StreamEdit stream);
         if (status == ApplyStatus.Applied)
         {
-            call.Result.Integer(stream.View.OwnedBy(consumer.Group, consumer.Consumer).Count);
-            stream.Take(consumer);
+            long owned = stream.View.OwnedBy(consumer.Group, consumer.Consumer).Count;
+            call.Result.Integer(stream.Take(consumer) || !call.FollowsRedis8 ? owned : 0);
         }
 
         return status;
     }
+
+    private static long LimitRead(in CallContext call, StreamEdit stream, long read) =>
+        call.FollowsRedis8 ? Math.Min(read, stream.View.Counters.Count) : read;
 
     private static ApplyStatus OpenGroup(in CallContext call, in CallKey key, ReadOnlySpan<byte> group, out StreamEdit stream) =>
         !call.TryOpenStream(key, out stream) ? ApplyStatus.WrongType

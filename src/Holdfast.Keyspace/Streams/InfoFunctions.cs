@@ -37,7 +37,7 @@ internal static class InfoFunctions
         ResultWriter result = call.Result;
         StreamItem counters = stream.Counters;
         long nodes = (stream.Length + EntriesOfNode - 1) / EntriesOfNode;
-        result.Map(isFull ? 9 : 10);
+        result.Map((isFull ? 9 : 10) + (call.FollowsRedis8 ? 6 : 0));
         result.Named("length"u8).Integer(stream.Length);
         result.Named("radix-tree-keys"u8).Integer(nodes);
         result.Named("radix-tree-nodes"u8).Integer(nodes + 1);
@@ -45,6 +45,11 @@ internal static class InfoFunctions
         result.Named("max-deleted-entry-id"u8).Id(counters.MaxDeletedId);
         result.Named("entries-added"u8).Integer(counters.Count);
         result.Named("recorded-first-entry-id"u8).Id(stream.FirstId);
+        if (call.FollowsRedis8)
+        {
+            WriteIdempotency(call, stream);
+        }
+
         if (isFull)
         {
             WriteAll(call, stream, count < 0 ? DefaultCount : count == 0 ? long.MaxValue : count);
@@ -57,6 +62,30 @@ internal static class InfoFunctions
         }
 
         return call.EndReading();
+    }
+
+    private static void WriteIdempotency(in CallContext call, StreamView stream)
+    {
+        StreamIdempotency state = stream.Idempotency;
+        (long producers, long messages) = (0, 0);
+        ReadOnlySpan<byte> last = default;
+        foreach (StreamItem item in stream.In(stream.AllOf(StreamPart.Produced)))
+        {
+            call.Meter.Add(4);
+            if (!state.HasExpired(item.Id, call.NowMs))
+            {
+                (producers, messages) = (producers + (item.Producer.SequenceEqual(last) ? 0 : 1), messages + 1);
+                last = item.Producer;
+            }
+        }
+
+        ResultWriter result = call.Result;
+        result.Named("idmp-duration"u8).Integer((long)state.DurationSeconds);
+        result.Named("idmp-maxsize"u8).Integer((long)state.MaxMessages);
+        result.Named("pids-tracked"u8).Integer(producers);
+        result.Named("iids-tracked"u8).Integer(messages);
+        result.Named("iids-added"u8).Integer((long)state.Added);
+        result.Named("iids-duplicates"u8).Integer((long)state.Duplicates);
     }
 
     private static void WriteEnd(ResultWriter result, StreamView stream, long index)
@@ -81,9 +110,15 @@ internal static class InfoFunctions
         {
             call.Meter.Add(8 * WorkMeter.TreeSteps);
             StreamItem group = stream[index];
-            result.Map(7);
+            result.Map(call.FollowsRedis8 ? 8 : 7);
             result.Named("name"u8).Bytes(group.Group);
-            WriteProgress(result, stream, group);
+            WriteProgress(call, stream, group);
+            result.Named("pel-count"u8).Integer(stream.PendingOf(group.Group).Count);
+            if (call.FollowsRedis8)
+            {
+                result.Named("nacked-count"u8).Integer(ReleaseFunction.Survey(call, stream, group.Group).Count);
+            }
+
             WritePending(call, stream, stream.PendingOf(group.Group), count);
             ItemRange consumers = stream.ConsumersOf(group.Group);
             result.Named("consumers"u8).Array((int)consumers.Count);
@@ -91,10 +126,17 @@ internal static class InfoFunctions
             {
                 call.Meter.Add(4 * WorkMeter.TreeSteps);
                 StreamItem consumer = stream[at];
-                result.Map(4);
+                result.Map(call.FollowsRedis8 ? 5 : 4);
                 result.Named("name"u8).Bytes(consumer.Consumer);
                 result.Named("seen-time"u8).Integer((long)consumer.TimeMs);
-                WritePending(call, stream, stream.OwnedBy(group.Group, consumer.Consumer), count);
+                if (call.FollowsRedis8)
+                {
+                    result.Named("active-time"u8).Integer(consumer.ActiveMs);
+                }
+
+                ItemRange owned = stream.OwnedBy(group.Group, consumer.Consumer);
+                result.Named("pel-count"u8).Integer(owned.Count);
+                WritePending(call, stream, owned, count);
             }
         }
     }
@@ -102,7 +144,6 @@ internal static class InfoFunctions
     private static void WritePending(in CallContext call, StreamView stream, ItemRange range, long count)
     {
         ResultWriter result = call.Result;
-        result.Named("pel-count"u8).Integer(range.Count);
         result.Named("pending"u8).Array((int)range.Take(count).Count);
         for (StreamCursor items = stream.In(range.Take(count)); !call.HasLongResult && items.MoveNext();)
         {
@@ -116,7 +157,7 @@ internal static class InfoFunctions
                 result.Bytes(pending.Consumer);
             }
 
-            result.Integer((long)pending.TimeMs);
+            result.Integer(call.FollowsRedis8 && pending.IsReleased ? 0 : (long)pending.TimeMs);
             result.Integer(pending.Count);
         }
     }
@@ -139,17 +180,18 @@ internal static class InfoFunctions
             result.Named("name"u8).Bytes(group.Group);
             result.Named("consumers"u8).Integer(stream.ConsumersOf(group.Group).Count);
             result.Named("pending"u8).Integer(stream.PendingOf(group.Group).Count);
-            WriteProgress(result, stream, group);
+            WriteProgress(call, stream, group);
         }
 
         return call.EndReading();
     }
 
-    private static void WriteProgress(ResultWriter result, StreamView stream, scoped in StreamItem group)
+    private static void WriteProgress(in CallContext call, StreamView stream, scoped in StreamItem group)
     {
+        ResultWriter result = call.Result;
         result.Named("last-delivered-id"u8).Id(group.Id);
         result.Named("entries-read"u8).IntegerOrNull(group.Count == StreamItem.UnknownCount ? null : group.Count);
-        result.Named("lag"u8).IntegerOrNull(stream.Progress.LagOf(group));
+        result.Named("lag"u8).IntegerOrNull(call.FollowsRedis8 ? stream.Progress.LagInRedis8(group) : stream.Progress.LagOf(group));
     }
 
     private static ApplyStatus Consumers(ref CallContext call)
@@ -169,10 +211,15 @@ internal static class InfoFunctions
         {
             call.Meter.Add(4 * WorkMeter.TreeSteps);
             StreamItem consumer = stream[index];
-            result.Map(3);
+            result.Map(call.FollowsRedis8 ? 4 : 3);
             result.Named("name"u8).Bytes(consumer.Consumer);
             result.Named("pending"u8).Integer(stream.OwnedBy(group, consumer.Consumer).Count);
             result.Named("idle"u8).Integer(call.IdleSince(consumer.TimeMs));
+            if (call.FollowsRedis8)
+            {
+                long inactiveMs = consumer.ActiveMs < 0 ? StreamItem.NeverActive : call.IdleSince((ulong)consumer.ActiveMs);
+                result.Named("inactive"u8).Integer(inactiveMs);
+            }
         }
 
         return call.EndReading();

@@ -140,7 +140,8 @@ internal static class PendingFunctions
             call.CountWork(CostOfPending);
             call.Meter.Add(WorkMeter.TreeSteps);
             StreamItem pending = view.PendingAt(items.Current);
-            if (call.IdleSince(pending.TimeMs) is var idle && idle >= leastIdle)
+            long idle = call.FollowsRedis8 && pending.IsReleased ? -1 : call.IdleSince(pending.TimeMs);
+            if (idle < 0 || idle >= leastIdle)
             {
                 shown++;
                 listing.Result.Array(4);

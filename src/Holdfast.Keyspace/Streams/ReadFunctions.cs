@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using Holdfast.Api;
 
 namespace Holdfast.Keyspace;
@@ -6,10 +7,16 @@ namespace Holdfast.Keyspace;
 /// <summary>XREAD and XREADGROUP. Blocking is the front end's business.</summary>
 internal static class ReadFunctions
 {
+    // A blocked consumer that finds nothing writes its seen-time at most this often.
+    private const int SeenIntervalMs = 1000;
+
+    // No waiter is woken when an entry becomes claimable, so CLAIM polls: at this interval, plus 1 ms for each 100 pending entries.
+    private const int ClaimPollMs = 200;
+
     public static FunctionImplementation[] All { get; } =
     [
         new(Function.XRead, static (ref call) => Read(ref call, hasGroup: false)),
-        new(Function.XReadGroup, static (ref call) => Read(ref call, hasGroup: true)),
+        new(Function.XReadGroup, static (ref call) => Read(ref call, hasGroup: true)) { Effort = new WriteEffort(EstimateClaim) },
         new(Function.XPeek, Peek),
     ];
 
@@ -22,11 +29,13 @@ internal static class ReadFunctions
         }
 
         var reader = new Reader { HasGroup = hasGroup, Group = hasGroup ? call.Next() : default, Consumer = hasGroup ? call.Next() : default };
-        if (!DecimalInteger.TryParse(call.Next(), out long count) || call.Next() is not [var options] || call.ArgumentsLeft != keys.KeysLeft)
+        if (!DecimalInteger.TryParse(call.Next(), out long count) || call.Next() is not [var options, .. var claim]
+            || !(claim.IsEmpty || (hasGroup && call.FollowsRedis8 && claim.Length == sizeof(long))) || call.ArgumentsLeft != keys.KeysLeft)
         {
             return call.RefuseSyntax();
         }
 
+        reader.MinIdleMs = claim.IsEmpty ? null : BinaryPrimitives.ReadInt64LittleEndian(claim);
         reader.Options = (StreamReadOptions)options;
         reader.Count = Math.Min(count > 0 ? count : long.MaxValue, hasGroup ? StreamCalls.MostDelivered : long.MaxValue);
         ApplyStatus status = reader.Consumer.Length > StreamItem.MaxNameBytes ? call.RefuseLongName() : Check(reader, keys, ids: call);
@@ -56,6 +65,24 @@ internal static class ReadFunctions
         return status;
     }
 
+    // Only CLAIM can take long: it scans the pending entries.
+    private static long EstimateClaim(CallContext call)
+    {
+        CallContext keys = call;
+        for (int skipped = call.KeysLeft + 3; skipped > 0; skipped--)
+        {
+            call.Next();
+        }
+
+        long pending = 0;
+        for (bool claims = call.Next().Length > 1; claims && keys.KeysLeft > 0;)
+        {
+            pending += keys.TryOpenStream(keys.NextKey(), out StreamEdit stream) ? stream.View.AllOf(StreamPart.Pending).Count : 0;
+        }
+
+        return pending;
+    }
+
     private static ApplyStatus Check(scoped in Reader reader, CallContext keys, CallContext ids)
     {
         ApplyStatus status = ApplyStatus.Applied;
@@ -73,13 +100,30 @@ internal static class ReadFunctions
         ReadOnlySpan<byte> id = call.Next();
         var reader = new Reader { HasGroup = call.ArgumentsLeft > 0, Group = call.ArgumentsLeft > 0 ? call.Next() : default };
         ApplyStatus status = reader.Open(call, key, id, out StreamEdit? stream, out StreamId? after);
-        if (status == ApplyStatus.Applied)
+        if (status != ApplyStatus.Applied)
         {
-            StreamView view = stream!.View;
-            bool isHistory = reader.HasGroup && after is not null;
-            call.Result.Array(2);
-            call.Result.Integer(isHistory || view.EntriesAfter(after ?? LastDelivered(view, reader.Group).Id).Count > 0 ? 1 : 0);
-            call.Result.Id(after ?? StreamId.Max);
+            return status;
+        }
+
+        StreamView view = stream!.View;
+        bool isHistory = reader.HasGroup && after is not null;
+        bool needsRead = isHistory || view.EntriesAfter(after ?? LastDelivered(view, reader.Group).Id).Count > 0;
+        if (call.FollowsRedis8 && call.ArgumentsLeft > 0)
+        {
+            var consumer = new StreamItem { Part = StreamPart.Consumer, Group = reader.Group, Consumer = call.Next() };
+            needsRead |= !view.TryGet(consumer, out StreamItem known) || call.IdleSince(known.TimeMs) >= SeenIntervalMs;
+        }
+
+        long? delayMs = call.FollowsRedis8 && call.ArgumentsLeft > 0 && DecimalInteger.TryParse(call.Next(), out long minIdleMs)
+            ? IdleEntries.DelayMs(call, view, reader.Group, minIdleMs)
+            : null;
+        needsRead |= delayMs == 0;
+        call.Result.Array(delayMs is null ? 2 : 3);
+        call.Result.Integer(needsRead ? 1 : 0);
+        call.Result.Id(after ?? StreamId.Max);
+        if (delayMs is { } delay)
+        {
+            call.Result.Integer(Math.Clamp(delay, 1, ClaimPollMs + (view.PendingOf(reader.Group).Count / 100)));
         }
 
         return status;
@@ -105,10 +149,14 @@ internal static class ReadFunctions
 
         public long Count { get; set; }
 
+        /// <summary>The argument of CLAIM; null without that option.</summary>
+        public long? MinIdleMs { get; set; }
+
         /// <summary>Finds a stream, and after which ID it is read: null for what the group has not been delivered. A reader that waited passes over another type.</summary>
         public readonly ApplyStatus Open(scoped in CallContext call, scoped in CallKey key, scoped ReadOnlySpan<byte> id, out StreamEdit? stream, out StreamId? after)
         {
-            bool hasWaited = (Options & StreamReadOptions.HasWaited) != StreamReadOptions.None;
+            // Redis 8 gives a consumer that has waited the same errors as any other.
+            bool hasWaited = (Options & StreamReadOptions.HasWaited) != StreamReadOptions.None && !(HasGroup && call.FollowsRedis8);
             stream = call.TryOpenStream(key, out StreamEdit opened) ? opened : null;
             after = null;
             if (HasGroup && hasWaited && stream is not { View.Exists: true })
@@ -135,6 +183,14 @@ internal static class ReadFunctions
                 case [(byte)'$']:
                     after = stream.View.Counters.Id;
                     return ApplyStatus.Applied;
+                case [(byte)'+'] when call.FollowsRedis8 && HasGroup:
+                    return call.Refuse([
+                        .. "The + ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by "u8,
+                        .. "specifying a proper ID, or use the > ID to get new messages. "u8,
+                        .. "The + ID would just return an empty result set."u8]);
+                case [(byte)'+'] when call.FollowsRedis8:
+                    after = (stream.View.Length > 0 ? stream.View[stream.View.Length - 1].Id.Previous : null) ?? StreamId.Zero;
+                    return ApplyStatus.Applied;
                 case [(byte)'>']:
                     return HasGroup ? ApplyStatus.Applied : call.Refuse("The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option."u8);
                 default:
@@ -155,20 +211,84 @@ internal static class ReadFunctions
             }
 
             StreamView view = stream.View;
-            ItemRange range = Afford(view, view.EntriesAfter(after ?? LastDelivered(view, Group).Id).Take(Count));
-            if (range.Count == 0)
+            List<StreamId>? idle = MinIdleMs is { } minIdleMs ? Afford(view, IdleEntries.Find(call, view, Group, minIdleMs, Count)) : null;
+            int claimed = idle?.Count ?? 0;
+            ItemRange range = Afford(view, view.EntriesAfter(after ?? LastDelivered(view, Group).Id).Take(Count - claimed));
+            if (range.Count + claimed == 0)
             {
+                if (HasGroup && call.FollowsRedis8)
+                {
+                    stream.SeeAttempt(Group, Consumer, call.NowMs);
+                }
+
                 return false;
             }
 
             BeginStream(call, key);
-            call.WriteEntries(view, range);
+            if (idle is null)
+            {
+                call.WriteEntries(view, range);
+            }
+            else
+            {
+                Claim(call, stream, idle, range);
+            }
+
             if (HasGroup)
             {
-                Deliver(call, stream, view.IdsOf(range));
+                Deliver(call, stream, stream.View.IdsOf(range), hasClaimed: claimed > 0);
             }
 
             return true;
+        }
+
+        // Writes the claimed entries and then the new ones, each with its idle time and the number of its earlier deliveries.
+        private readonly void Claim(scoped in CallContext call, StreamEdit stream, List<StreamId> idle, ItemRange fresh)
+        {
+            call.Result.Array(idle.Count + (int)fresh.Count);
+            foreach (StreamId id in idle)
+            {
+                _ = stream.View.TryGetEntry(id, out StreamItem entry);
+                _ = stream.View.TryGetPending(Group, id, out StreamItem pending);
+                call.Result.Entry(entry, parts: 4);
+                call.Result.Integer(IdleEntries.IdleMsOf(call, pending));
+                call.Result.Integer(pending.Count);
+                stream.Put(Delivery(call, id, call.CountDelivery(pending.Count)));
+            }
+
+            foreach (StreamItem entry in stream.View.In(fresh))
+            {
+                call.Result.Entry(entry, parts: 4);
+                call.Result.Integer(0);
+                call.Result.Integer(0);
+            }
+        }
+
+        // Keeps as many of the first IDs as fit into the result.
+        private List<StreamId> Afford(StreamView stream, List<StreamId> ids)
+        {
+            int count = 0;
+            while (count < ids.Count
+                && StreamCalls.TryAfford(stream.TryGetEntry(ids[count], out StreamItem next) ? next : default, ref _budget))
+            {
+                count++;
+            }
+
+            ids.RemoveRange(count, ids.Count - count);
+            return ids;
+        }
+
+        // In Redis 8, a consumer is active only when entries become pending for it.
+        private readonly void See(scoped in CallContext call, StreamEdit stream, bool isActive)
+        {
+            if (isActive || !call.FollowsRedis8)
+            {
+                stream.See(Group, Consumer, call.NowMs);
+            }
+            else
+            {
+                stream.SeeAttempt(Group, Consumer, call.NowMs);
+            }
         }
 
         private static void BeginStream(scoped in CallContext call, scoped in CallKey key)
@@ -188,15 +308,17 @@ internal static class ReadFunctions
             return range.Take(count);
         }
 
-        private readonly void Deliver(scoped in CallContext call, StreamEdit stream, List<StreamId> ids)
+        private readonly void Deliver(scoped in CallContext call, StreamEdit stream, List<StreamId> ids, bool hasClaimed)
         {
             StreamProgress progress = stream.View.Progress;
             StreamItem group = LastDelivered(stream.View, Group);
-            stream.See(Group, Consumer, call.NowMs);
+            bool needsAck = (Options & StreamReadOptions.NoAck) == StreamReadOptions.None;
+            See(call, stream, isActive: needsAck || hasClaimed);
             foreach (StreamId id in ids)
             {
-                group = group with { Id = id, Count = progress.ReadWith(id, group.Count) };
-                if ((Options & StreamReadOptions.NoAck) == StreamReadOptions.None)
+                long read = call.FollowsRedis8 ? progress.ReadInRedis8(id, group) : progress.ReadWith(id, group.Count);
+                group = group with { Id = id, Count = read };
+                if (needsAck)
                 {
                     stream.Put(Delivery(call, id, deliveries: 1));
                 }
@@ -208,21 +330,16 @@ internal static class ReadFunctions
         // The consumer's own pending entries; of one that was deleted meanwhile, the ID alone.
         private void ServeAgain(scoped in CallContext call, StreamEdit stream, StreamId after)
         {
-            stream.See(Group, Consumer, call.NowMs);
-            List<StreamId> ids = stream.View.IdsOf(stream.View.OwnedBy(Group, Consumer, after.Next ?? after, StreamId.Max).Take(Count));
-            int count = 0;
-            while (count < ids.Count && StreamCalls.TryAfford(stream.View.TryGetEntry(ids[count], out StreamItem next) ? next : default, ref _budget))
-            {
-                count++;
-            }
-
-            call.Result.Array(count);
-            foreach (StreamId id in ids.Take(count))
+            See(call, stream, isActive: false);
+            ItemRange owned = stream.View.OwnedBy(Group, Consumer, after.Next ?? after, StreamId.Max).Take(Count);
+            List<StreamId> ids = Afford(stream.View, stream.View.IdsOf(owned));
+            call.Result.Array(ids.Count);
+            foreach (StreamId id in ids)
             {
                 if (stream.View.TryGetEntry(id, out StreamItem entry) && stream.View.TryGetPending(Group, id, out StreamItem pending))
                 {
                     call.Result.Entry(entry);
-                    stream.Put(Delivery(call, id, pending.Count + 1));
+                    stream.Put(Delivery(call, id, call.CountDelivery(pending.Count)));
                 }
                 else
                 {

@@ -111,12 +111,17 @@ internal static class StreamCalls
     /// <summary>How long ago a time was; zero for one that is still to come.</summary>
     public static long IdleSince(this in CallContext call, ulong timeMs) => (long)(call.NowMs - Math.Min(timeMs, call.NowMs));
 
+    /// <summary>One more delivery. XNACK FATAL sets the highest count, which must stay.</summary>
+    public static long CountDelivery(this in CallContext call, long deliveries) =>
+        deliveries == long.MaxValue && call.FollowsRedis8 ? deliveries : deliveries + 1;
+
     public static void Id(this ResultWriter result, StreamId id) => result.Bytes(id.Format(stackalloc byte[StreamId.MaxTextBytes]));
 
     /// <summary>Writes an entry: its ID, and its fields and values.</summary>
-    public static void Entry(this ResultWriter result, scoped in StreamItem entry)
+    /// <remarks>If <paramref name="parts"/> is above two, the caller writes the remaining parts.</remarks>
+    public static void Entry(this ResultWriter result, scoped in StreamItem entry, int parts = 2)
     {
-        result.Array(2);
+        result.Array(parts);
         result.Id(entry.Id);
         result.Array(StreamFields.Count(entry.Fields));
         for (var fields = new StreamFields(entry.Fields); fields.TryRead(out ReadOnlySpan<byte> text);)

@@ -2,7 +2,7 @@ using Holdfast.Api;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>Changes a stream (<see cref="StreamView"/>), and keeps its index of pending entries by consumer right. What it is given must not lie in the stream.</summary>
+/// <summary>Changes a stream (<see cref="StreamView"/>), and maintains its indexes. What it is given must not lie in the stream.</summary>
 internal sealed class StreamEdit : CollectionEdit
 {
     // What a long entry needed is not kept for the next.
@@ -17,10 +17,10 @@ internal sealed class StreamEdit : CollectionEdit
     public bool Put(scoped in StreamItem item)
     {
         Touch();
-        if (item.Part == StreamPart.Pending)
+        if (item.Part is StreamPart.Pending or StreamPart.Produced)
         {
-            Disown(item);
-            Store(item with { Part = StreamPart.Owned });
+            Unindex(item);
+            Store(IndexItemOf(item));
         }
 
         return Store(item);
@@ -32,6 +32,17 @@ internal sealed class StreamEdit : CollectionEdit
         if (Put(new StreamItem { Part = StreamPart.Consumer, Group = group, Consumer = consumer, TimeMs = nowMs }))
         {
             Notify(KeyEvent.XGroupCreateConsumer);
+        }
+    }
+
+    /// <summary>Notes that a consumer tried to get entries, which doesn't make it active. Adds it if it is new.</summary>
+    public void SeeAttempt(ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, ulong nowMs)
+    {
+        var seen = new StreamItem { Part = StreamPart.Consumer, Group = group, Consumer = consumer, TimeMs = nowMs };
+        bool exists = View.TryGet(seen, out StreamItem known);
+        if (!exists || known.TimeMs != nowMs)
+        {
+            Put(seen with { ActiveMs = exists ? known.ActiveMs : StreamItem.NeverActive });
         }
     }
 
@@ -57,8 +68,8 @@ internal sealed class StreamEdit : CollectionEdit
             case StreamPart.Consumer:
                 TakePending(named.Group, named.Consumer);
                 break;
-            case StreamPart.Pending:
-                Disown(named);
+            case StreamPart.Pending or StreamPart.Produced:
+                Unindex(named);
                 break;
             default:
                 break;
@@ -111,7 +122,7 @@ internal sealed class StreamEdit : CollectionEdit
     {
         ReadOnlySpan<byte> stored = item.Write(BufferFor(item), out int nameLength);
         long index = Items.Find(stored[..nameLength], isBeginning: true, out bool found);
-        if (item.Part != StreamPart.Owned)
+        if (!item.IsDerived)
         {
             Tell(new EditItem { Step = found ? EditStep.Put : EditStep.Add, Name = stored[..nameLength], Value = stored[nameLength..] });
         }
@@ -131,11 +142,14 @@ internal sealed class StreamEdit : CollectionEdit
         return !found;
     }
 
-    private void Disown(scoped in StreamItem pending)
+    private static StreamItem IndexItemOf(StreamItem item) =>
+        item with { Part = item.Part == StreamPart.Pending ? StreamPart.Owned : StreamPart.ProducedByAge };
+
+    private void Unindex(scoped in StreamItem named)
     {
-        if (View.TryGet(pending, out StreamItem former))
+        if (View.TryGet(named, out StreamItem former))
         {
-            Remove(former with { Part = StreamPart.Owned });
+            Remove(IndexItemOf(former));
         }
     }
 

@@ -15,6 +15,10 @@ internal struct StreamTrim
     private const int MostEntries = 50_000;
     private const int MostBytes = 16 << 20;
 
+    // With DELREF or ACKED, one call looks up no more entries in groups than this.
+    private const int MaxLookups = 50_000;
+
+    private ReferencePolicy? _policy;
     private long? _maxLength;
     private StreamId? _minId;
     private long? _limit;
@@ -24,7 +28,8 @@ internal struct StreamTrim
 
     /// <summary>Reads an option with its arguments; null when the word is none.</summary>
     public ApplyStatus? Read(scoped ReadOnlySpan<byte> word, ref CallContext call) =>
-        call.ArgumentsLeft == 0 ? null
+        _policy is null && call.FollowsRedis8 && (_policy = GroupReferences.ParsePolicy(word)) is not null ? ApplyStatus.Applied
+        : call.ArgumentsLeft == 0 ? null
         : word.Is("maxlen"u8) ? ReadStrategy(ref call, isByLength: true)
         : word.Is("minid"u8) ? ReadStrategy(ref call, isByLength: false)
         : word.Is("limit"u8) ? ReadLimit(ref call)
@@ -52,6 +57,13 @@ internal struct StreamTrim
         long excess = _maxLength is { } length ? view.Length - length : _minId?.Previous is { } last ? view.Entries(StreamId.Zero, last).Count : 0;
         long limit = !_isApproximate || _limit == 0 ? long.MaxValue : _limit ?? DefaultLimit;
         long wanted = Math.Min(excess, limit);
+        if (_policy is ReferencePolicy.Delete or ReferencePolicy.Acknowledged)
+        {
+            long removed = ApplyPolicy(stream, _policy.Value, wanted, _maxLength is null ? excess : view.Length, out hasMore);
+            hasMore &= limit == long.MaxValue;
+            return removed;
+        }
+
         long gone = view.Counters.Count - view.Length;
         long seen = 0;
         long bytes = 0;
@@ -71,6 +83,47 @@ internal struct StreamTrim
         hasMore = seen < wanted && limit == long.MaxValue;
         stream.Trim(count);
         return count;
+    }
+
+    // As in Redis, these policies trim exactly even with ~, and ACKED passes over the entries that a group still needs.
+    private static long ApplyPolicy(StreamEdit stream, ReferencePolicy policy, long wanted, long candidates, out bool hasMore)
+    {
+        hasMore = false;
+        if (wanted <= 0)
+        {
+            return 0;
+        }
+
+        var references = new GroupReferences(stream);
+        StreamId last = policy == ReferencePolicy.Acknowledged ? references.LastReadByAll : StreamId.Max;
+        candidates = Math.Min(candidates, stream.View.Entries(StreamId.Zero, last).Count);
+        long maxSeen = Math.Min(candidates, 1 + (MaxLookups / (1 + references.LookupsPerEntry)));
+        List<StreamId> scattered = [];
+        (long seen, long leading, long bytes) = (0, 0, 0);
+        for (; seen < maxSeen && leading + scattered.Count < wanted && bytes < MostBytes; seen++)
+        {
+            // Entries come before all other items, so releasing references doesn't move them.
+            (StreamId id, int length) = (stream.View[seen].Id, stream.View[seen].Fields.Length);
+            if (!references.Release(id, policy))
+            {
+                continue;
+            }
+
+            bytes += length;
+            if (leading == seen)
+            {
+                leading++;
+            }
+            else
+            {
+                scattered.Add(id);
+            }
+        }
+
+        stream.Trim(leading);
+        scattered.ForEach(id => stream.Take(new StreamItem { Part = StreamPart.Entry, Id = id }));
+        hasMore = seen < candidates && leading + scattered.Count < wanted;
+        return leading + scattered.Count;
     }
 
     private ApplyStatus ReadStrategy(ref CallContext call, bool isByLength)

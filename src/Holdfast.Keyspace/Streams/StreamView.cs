@@ -36,6 +36,9 @@ internal readonly struct StreamView(Block root, long count)
 
     public ItemRange Groups => SiblingsOf(new StreamItem { Part = StreamPart.Group });
 
+    public StreamIdempotency Idempotency =>
+        TryGet(new StreamItem { Part = StreamPart.Idempotency }, out StreamItem item) ? item.Idempotency : StreamIdempotency.Default;
+
     public StreamItem this[long index] => StreamItem.Read(BlockTree.LeafOf(root, index, out int at)[at]);
 
     /// <summary>The stream that a record holds.</summary>
@@ -96,6 +99,14 @@ internal readonly struct StreamView(Block root, long count)
         Between(new StreamItem { Part = StreamPart.Owned, Group = group, Consumer = consumer }, first, last);
 
     public ItemRange OwnedBy(ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer) => OwnedBy(group, consumer, StreamId.Zero, StreamId.Max);
+
+    /// <summary>All items of a kind.</summary>
+    public ItemRange AllOf(StreamPart part) => new(
+        BlockTree.Find(root, [(byte)part], isBeginning: false, out _), BlockTree.Find(root, [(byte)(part + 1)], isBeginning: false, out _));
+
+    /// <summary>The messages that are remembered of a producer, the oldest first.</summary>
+    public ItemRange ProducedBy(ReadOnlySpan<byte> producer) =>
+        SiblingsOf(new StreamItem { Part = StreamPart.ProducedByAge, Producer = producer });
 
     /// <summary>The IDs of some items, to go through while the stream changes.</summary>
     public List<StreamId> IdsOf(ItemRange range)

@@ -23,6 +23,7 @@ internal sealed class RdbStreamReader(RdbType type)
     private StreamId _last;
     private long _length;
     private bool _hasReturned;
+    private ulong _returned;
 
     private enum Piece
     {
@@ -45,8 +46,8 @@ internal sealed class RdbStreamReader(RdbType type)
     /// <summary>Whether it was refused for a name above <see cref="StreamItem.MaxNameBytes"/>.</summary>
     public bool HasLongName { get; private set; }
 
-    /// <summary>Whether it has what XADD IDMP remembers, which is left out.</summary>
-    public bool HasProducers { get; private set; }
+    /// <summary>Whether an idempotent ID was left out, because it or its producer ID is too long.</summary>
+    public bool HasLongProducer { get; private set; }
 
     /// <summary>Reads the next piece; false when it is damaged. When the reader fails for want of bytes, nothing has changed.</summary>
     public bool TryReadPiece(ref RdbReader reader, RdbContent content) => _next switch
@@ -59,8 +60,8 @@ internal sealed class RdbStreamReader(RdbType type)
         Piece.ConsumerCount => ReadCount(ref reader, ref _consumersLeft, Piece.Consumer),
         Piece.Consumer => ReadConsumer(ref reader, content),
         Piece.Owned => ReadOwned(ref reader, content),
-        Piece.ReturnedCount => ReadReturned(ref reader, content),
-        _ => PassProducers(ref reader),
+        Piece.ReturnedCount => ReadReturned(ref reader),
+        _ => ReadProducers(ref reader, content),
     };
 
     /// <summary>Ends a part after which entries follow with counters that fit it, so that the key is a sound stream if the rest never comes.</summary>
@@ -171,7 +172,10 @@ internal sealed class RdbStreamReader(RdbType type)
         }
 
         _consumersLeft--;
-        return IsNew(_consumer, _consumers) && AddConsumer(seenMs, content) && GoTo(Piece.Owned);
+
+        // In the format of Redis 7.0, released entries are written as those of a consumer without a name.
+        var consumer = new StreamItem { Part = StreamPart.Consumer, Group = _group, Consumer = _consumer, TimeMs = seenMs };
+        return IsNew(_consumer, _consumers) && (consumer.IsReleased || content.Add(consumer)) && GoTo(Piece.Owned);
     }
 
     private bool ReadOwned(ref RdbReader reader, RdbContent content)
@@ -183,13 +187,15 @@ internal sealed class RdbStreamReader(RdbType type)
         }
 
         _left--;
-        return _unowned.Remove(id, out (ulong TimeMs, long Deliveries) delivery)
-            && content.Add(new StreamItem { Part = StreamPart.Pending, Group = _group, Id = id, Consumer = _consumer, TimeMs = delivery.TimeMs, Count = delivery.Deliveries })
+        bool isPending = _unowned.Remove(id, out (ulong TimeMs, long Deliveries) delivery);
+        var pending = new StreamItem { Part = StreamPart.Pending, Group = _group, Id = id, Consumer = _consumer };
+        return isPending
+            && content.Add(pending with { TimeMs = _hasReturned ? _returned++ : delivery.TimeMs, Count = delivery.Deliveries })
             && GoTo(Piece.Owned);
     }
 
-    // Entries that XNACK gave back have no owner. Redis shows an empty name for them, so a consumer of that name gets them.
-    private bool ReadReturned(ref RdbReader reader, RdbContent content)
+    // Entries that XNACK released have no owner.
+    private bool ReadReturned(ref RdbReader reader)
     {
         _left = reader.Length();
         if (reader.Failed)
@@ -198,31 +204,35 @@ internal sealed class RdbStreamReader(RdbType type)
         }
 
         (_consumer, _hasReturned) = ([], true);
-        return (_left == 0 || !_consumers.Add(_consumer) || AddConsumer(seenMs: 0, content)) && GoTo(Piece.Owned);
+        return GoTo(Piece.Owned);
     }
 
     // Two settings, the producers with the IDs that each has sent, and two counters.
-    private bool PassProducers(ref RdbReader reader)
+    private bool ReadProducers(ref RdbReader reader, RdbContent content)
     {
-        ReadId(ref reader);
-        ulong producers = reader.Length();
-        for (ulong left = producers; left > 0 && !reader.Failed; left--)
+        (ulong duration, ulong maxMessages) = (reader.Length(), reader.Length());
+        List<(byte[] Producer, byte[] Message, StreamId Id)> messages = [];
+        for (ulong left = reader.Length(); left > 0 && !reader.Failed; left--)
         {
-            reader.String();
+            byte[] producer = reader.String().ToArray();
             for (ulong entries = reader.Length(); entries > 0 && !reader.Failed; entries--)
             {
-                reader.String();
-                ReadId(ref reader);
+                messages.Add((producer, reader.String().ToArray(), ReadId(ref reader)));
             }
         }
 
-        ReadId(ref reader);
-        HasProducers = producers > 0;
-        return reader.Failed || GoTo(Piece.End);
-    }
+        var state = new StreamIdempotency(duration, maxMessages, reader.Length(), reader.Length());
+        if (reader.Failed || (state == StreamIdempotency.Default && messages.Count == 0))
+        {
+            return reader.Failed || GoTo(Piece.End);
+        }
 
-    private bool AddConsumer(ulong seenMs, RdbContent content) =>
-        content.Add(new StreamItem { Part = StreamPart.Consumer, Group = _group, Consumer = _consumer, TimeMs = seenMs });
+        HasLongProducer = messages.RemoveAll(known => Math.Max(known.Producer.Length, known.Message.Length) > StreamItem.MaxNameBytes) > 0;
+        return state.IsValid && content.Add(new StreamItem { Part = StreamPart.Idempotency, Idempotency = state })
+            && messages.TrueForAll(known => content.Add(
+                new StreamItem { Part = StreamPart.Produced, Producer = known.Producer, Message = known.Message, Id = known.Id }))
+            && GoTo(Piece.End);
+    }
 
     private bool IsNew(byte[] name, HashSet<byte[]> names)
     {

@@ -59,6 +59,9 @@ internal sealed class RdbStreamWriter
             case StreamPart.Group:
                 _groups[item.Group.ToArray()] = new Group(item.Id, item.Count);
                 break;
+            case StreamPart.Idempotency or StreamPart.Produced:
+                // The format of Redis 7.0 has no place for these.
+                break;
             default:
                 // A file that was written by hand may have imported members of no group.
                 _groups.GetValueOrDefault(item.Group.ToArray())?.Add(item);

@@ -32,7 +32,19 @@ internal static class BatchRows
             Complexity = "O(N) where N is the number of keys to set.",
             Tips = ["request_policy:multi_shard", "response_policy:all_succeeded"],
         },
-
+        new(Function.MSetEx)
+        {
+            Arguments = "numkeys:integer key_value{key value}... [condition(NX|XX)] [expiration(EX seconds:integer|PX "
+                + "milliseconds:integer|EXAT unix-time-seconds:unix-time|PXAT unix-time-milliseconds:unix-time|KEEPTTL)]",
+            Keys = KeyPositions.Counted(1, "OW update") with { Step = 2 },
+            Topics = CommandCategories.String,
+            Group = "string",
+            Since = "8.4.0",
+            Summary = "Set multiple keys with a shared expiration, optionally only if all or none of them exist",
+            KeyCountErrors = KeyCountErrors.Pairs,
+            Complexity = "O(N) where N is the number of keys to set.",
+            Tips = ["request_policy:multi_shard", "response_policy:all_succeeded"],
+        },
         new(Function.MSetNx, handler: BatchCommands.MSetNx)
         {
             Arguments = "key_value{key value}...",

@@ -43,7 +43,7 @@ internal static class BitRows
         },
         new(Function.BitOp)
         {
-            Arguments = "operation destkey:key key...",
+            Arguments = "operation(AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE) destkey:key key...",
             Keys = new KeyPositions(2, -1, 1, "OW update") { OtherAccess = "RO access" },
             Topics = CommandCategories.Bitmap,
             Group = "bitmap",

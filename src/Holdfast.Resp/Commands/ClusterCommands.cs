@@ -76,6 +76,17 @@ internal static class ClusterCommands
         }
     }
 
+    /// <summary>CLUSTER MYSHARDID. A shard consists of the partitions that one node leads, so it has the ID of that node.</summary>
+    public static void MyShardId(RespSession session, in RespCommand command)
+    {
+        if (TryFind(session, out RedisNode self) && TryDescribe(session, out RedisCluster cluster))
+        {
+            RedisShard? shard = cluster.Shards.FirstOrDefault(shard => shard.Master == self)
+                ?? cluster.Shards.FirstOrDefault(shard => shard.Replicas.Contains(self));
+            session.Writer.Bulk((shard?.Master ?? self).Name);
+        }
+    }
+
     /// <summary>CLUSTER KEYSLOT key.</summary>
     public static void KeySlot(RespSession session, in RespCommand command)
     {

@@ -45,6 +45,8 @@ internal static class ClusterRows
                     Complexity = "O(N) where N is the number of bytes in the key",
                 },
                 Sub("myid", 2, ClusterCommands.MyId, "Return the node id"),
+                Sub("myshardid", 2, ClusterCommands.MyShardId, "Return the id of the node's shard")
+                    with { Since = "7.2.0", Tips = Changing },
                 Sub("nodes", 2, ClusterCommands.Nodes, "Get Cluster config for the node") with { Complexity = PerNode, Tips = Changing },
                 Sub("shards", 2, ClusterCommands.Shards, "Get the shards of the cluster, with their hash slots and nodes") with
                 {

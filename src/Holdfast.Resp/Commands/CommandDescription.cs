@@ -191,7 +191,7 @@ internal static class CommandDescription
         writer.Bulk("find_keys"u8);
         if (keys.AreAllCounted)
         {
-            WriteSearch(writer, "keynum", [("keynumidx", 0), ("firstkey", 1), ("keystep", 1)]);
+            WriteSearch(writer, "keynum", [("keynumidx", 0), ("firstkey", 1), ("keystep", keys.Step)]);
             return;
         }
 

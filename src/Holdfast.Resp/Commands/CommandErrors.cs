@@ -28,6 +28,13 @@ internal static class CommandErrors
                 .. "ERR unknown subcommand '"u8, .. Shown(command[1], ShownBytes), .. "'. Try "u8,
                 .. Encoding.ASCII.GetBytes(container.Name.ToUpperInvariant()), .. " HELP."u8]);
         }
+        else if (UnsupportedFamilies.Find(command[0]) is { } family)
+        {
+            // Clients detect a missing module by the words "unknown command".
+            session.Writer.Error([
+                .. "ERR unknown command '"u8, .. command[0],
+                .. Encoding.ASCII.GetBytes($"': Holdfast does not support {family} commands")]);
+        }
         else
         {
             session.Writer.Error(Unknown(command));

@@ -2,7 +2,7 @@ using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Commands;
 
-/// <summary>Redis has three sets of messages for a wrong numkeys argument.</summary>
+/// <summary>Redis has several sets of messages for a wrong numkeys argument.</summary>
 internal enum KeyCountErrors : byte
 {
     /// <summary>Those of LMPOP.</summary>
@@ -13,6 +13,9 @@ internal enum KeyCountErrors : byte
 
     /// <summary>Those of ZUNION.</summary>
     SortedSets,
+
+    /// <summary>Those of MSETEX.</summary>
+    Pairs,
 }
 
 /// <summary>What Redis says of a command that says wrongly how many keys it has.</summary>
@@ -28,6 +31,13 @@ internal static class CountedKeyErrors
             return !isNumber ? "ERR value is not an integer or out of range"
                 : count < 1 ? $"ERR at least 1 input key is needed for '{spec.Name}' command"
                 : count > left ? "ERR syntax error"
+                : null;
+        }
+
+        if (spec.KeyCountErrors == KeyCountErrors.Pairs)
+        {
+            return !isNumber || count is < 1 or > int.MaxValue ? "ERR invalid numkeys value"
+                : count > left / 2 ? "ERR wrong number of key-value pairs"
                 : null;
         }
 

@@ -51,7 +51,11 @@ internal static class GeoRows
         },
         new(Function.GeoSearch)
         {
-            Arguments = "key from(FROMMEMBER member|FROMLONLAT longitude_latitude{longitude:double latitude:double}) by(circle{BYRADIUS radius:double unit(M|KM|FT|MI)}|box{BYBOX width:double height:double unit(M|KM|FT|MI)}) [order(ASC|DESC)] [count{COUNT count:integer [ANY]}] [WITHCOORD] [WITHDIST] [WITHHASH]",
+            Arguments = "key "
+                + "[from(FROMMEMBER member|FROMLONLAT longitude_latitude{longitude:double latitude:double})] "
+                + "by(circle{BYRADIUS radius:double unit(M|KM|FT|MI)}|box{BYBOX width:double height:double unit(M|KM|FT|MI)}|"
+                + "polygon{BYPOLYGON num-vertices:integer vertex{longitude:double latitude:double}...}) "
+                + "[order(ASC|DESC)] [count{COUNT count:integer [ANY]}] [WITHCOORD] [WITHDIST] [WITHHASH]",
             Keys = KeyPositions.One("RO access"),
             Topics = CommandCategories.Geo,
             Group = "geo",
@@ -61,7 +65,11 @@ internal static class GeoRows
         },
         new(Function.GeoSearchStore)
         {
-            Arguments = "destination:key source:key from(FROMMEMBER member|FROMLONLAT longitude_latitude{longitude:double latitude:double}) by(circle{BYRADIUS radius:double unit(M|KM|FT|MI)}|box{BYBOX width:double height:double unit(M|KM|FT|MI)}) [order(ASC|DESC)] [count{COUNT count:integer [ANY]}] [STOREDIST]",
+            Arguments = "destination:key source:key "
+                + "[from(FROMMEMBER member|FROMLONLAT longitude_latitude{longitude:double latitude:double})] "
+                + "by(circle{BYRADIUS radius:double unit(M|KM|FT|MI)}|box{BYBOX width:double height:double unit(M|KM|FT|MI)}|"
+                + "polygon{BYPOLYGON num-vertices:integer vertex{longitude:double latitude:double}...}) "
+                + "[order(ASC|DESC)] [count{COUNT count:integer [ANY]}] [STOREDIST]",
             Keys = KeyPositions.Two("OW update", "RO access"),
             Topics = CommandCategories.Geo,
             Group = "geo",

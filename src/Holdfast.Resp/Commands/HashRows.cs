@@ -158,7 +158,7 @@ internal static class HashRows
         },
         new(Function.HScan)
         {
-            Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer]",
+            Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer] [NOVALUES]",
             Keys = KeyPositions.One("RO access"),
             Topics = CommandCategories.Hash,
             Group = "hash",

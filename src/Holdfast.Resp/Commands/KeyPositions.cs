@@ -90,8 +90,10 @@ internal readonly record struct KeyPositions(int First, int Last, int Step, stri
 
         long counted = 0;
         bool isNumber = CountAt < count && IntegerText.TryParse(command[skipped + CountAt], out counted);
-        int followed = isNumber ? (int)Math.Clamp(counted, 0, count - CountAt - 1) : 0;
-        return AreAllCounted ? new KeyArguments(First, First + 1, 1, followed) : new KeyArguments(First, CountAt + 1, 1, 1 + followed);
+        int followed = isNumber ? (int)Math.Clamp(counted, 0, (count - CountAt - 1) / Step) : 0;
+        return AreAllCounted
+            ? new KeyArguments(First, First + Step, Step, followed)
+            : new KeyArguments(First, CountAt + 1, 1, 1 + followed);
     }
 
     // A group or consumer may be called so, too.

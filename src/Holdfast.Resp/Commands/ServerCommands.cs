@@ -132,19 +132,54 @@ internal static class ServerCommands
         {
             session.Writer.Error(StringCommands.NotAnInteger);
         }
-        else if (!IntegerText.TryParse(command[2], out long timeout))
+        else if (IsTimeout(session, command[2]))
         {
-            session.Writer.Error("ERR timeout is not an integer or out of range"u8);
+            session.Writer.Integer(AcknowledgingFollowers(session));
         }
-        else if (timeout < 0)
+    }
+
+    /// <summary>WAITAOF numlocal numreplicas timeout. An acknowledged write is already on the disks of a majority.</summary>
+    public static void WaitAof(RespSession session, in RespCommand command)
+    {
+        if (!IntegerText.TryParse(command[1], out long local))
         {
-            session.Writer.Error("ERR timeout is negative"u8);
+            session.Writer.Error(StringCommands.NotAnInteger);
         }
-        else
+        else if (local is not (0 or 1))
         {
-            ClusterView cluster = session.Server.Cluster.Current;
-            session.Writer.Integer(Math.Min(cluster.Replicas, cluster.Nodes.Count) / 2);
+            session.Writer.Error("ERR value is out of range, value must between 0 and 1"u8);
         }
+        else if (!IntegerText.TryParse(command[2], out long replicas))
+        {
+            session.Writer.Error(StringCommands.NotAnInteger);
+        }
+        else if (replicas < 0)
+        {
+            session.Writer.Error("ERR value is out of range, must be positive"u8);
+        }
+        else if (IsTimeout(session, command[3]))
+        {
+            session.Writer.Array(2);
+            session.Writer.Integer(1);
+            session.Writer.Integer(AcknowledgingFollowers(session));
+        }
+    }
+
+    private static int AcknowledgingFollowers(RespSession session)
+    {
+        ClusterView cluster = session.Server.Cluster.Current;
+        return Math.Min(cluster.Replicas, cluster.Nodes.Count) / 2;
+    }
+
+    private static bool IsTimeout(RespSession session, ReadOnlySpan<byte> text)
+    {
+        bool isNumber = IntegerText.TryParse(text, out long timeout);
+        if (!isNumber || timeout < 0)
+        {
+            session.Writer.Error(isNumber ? "ERR timeout is negative"u8 : "ERR timeout is not an integer or out of range"u8);
+        }
+
+        return isNumber && timeout >= 0;
     }
 
     /// <summary>Adds the steps that set a valid value for the whole cluster; false if this node handles the setting itself.</summary>

@@ -218,5 +218,15 @@ internal static class ServerRows
             Tips = ["request_policy:all_shards", "response_policy:agg_min"],
             InTransaction = TransactionRule.Queued,
         },
+        new("waitaof", 4, CommandTraits.None, ServerCommands.WaitAof)
+        {
+            Arguments = "numlocal:integer numreplicas:integer timeout:integer",
+            Topics = CommandCategories.Connection,
+            Group = "generic",
+            Since = "7.2.0",
+            Summary = "Wait until all earlier writes of this connection are on disk",
+            Tips = ["request_policy:all_shards", "response_policy:agg_min"],
+            InTransaction = TransactionRule.Queued,
+        },
     ];
 }

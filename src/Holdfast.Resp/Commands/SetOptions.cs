@@ -31,6 +31,20 @@ internal struct SetOptions
     public static bool TryParseOfGet(in RespCommand command, out SetOptions options) =>
         TryParse(command, 2, "persist"u8, out options) && options.Flags == RequestFlags.None;
 
+    /// <summary>Whether a SET has an option that compares the old value.</summary>
+    public static bool HasComparison(in RespCommand command)
+    {
+        for (int i = 3; i < command.Count; i++)
+        {
+            if (Is(command[i], "ifeq"u8) || Is(command[i], "ifne"u8) || Is(command[i], "ifdeq"u8) || Is(command[i], "ifdne"u8))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     private static bool TryParse(in RespCommand command, int first, ReadOnlySpan<byte> wordForTime, out SetOptions options)
     {
         options = default;

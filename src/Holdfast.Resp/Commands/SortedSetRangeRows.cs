@@ -131,7 +131,7 @@ internal static class SortedSetRangeRows
         },
         new(Function.ZUnion)
         {
-            Arguments = "numkeys:integer key... [WEIGHTS weight:integer]... [AGGREGATE aggregate(SUM|MIN|MAX)] [WITHSCORES]",
+            Arguments = "numkeys:integer key... [WEIGHTS weight:integer]... [AGGREGATE aggregate(SUM|MIN|MAX|COUNT)] [WITHSCORES]",
             Keys = KeyPositions.Counted(1, "RO access"),
             KeyCountErrors = KeyCountErrors.SortedSets,
             Topics = CommandCategories.SortedSet,
@@ -142,7 +142,7 @@ internal static class SortedSetRangeRows
         },
         new(Function.ZInter)
         {
-            Arguments = "numkeys:integer key... [WEIGHTS weight:integer]... [AGGREGATE aggregate(SUM|MIN|MAX)] [WITHSCORES]",
+            Arguments = "numkeys:integer key... [WEIGHTS weight:integer]... [AGGREGATE aggregate(SUM|MIN|MAX|COUNT)] [WITHSCORES]",
             Keys = KeyPositions.Counted(1, "RO access"),
             KeyCountErrors = KeyCountErrors.SortedSets,
             Topics = CommandCategories.SortedSet,
@@ -164,7 +164,7 @@ internal static class SortedSetRangeRows
         },
         new(Function.ZUnionStore)
         {
-            Arguments = "destination:key numkeys:integer key... [WEIGHTS weight:integer]... [AGGREGATE aggregate(SUM|MIN|MAX)]",
+            Arguments = "destination:key numkeys:integer key... [WEIGHTS weight:integer]... [AGGREGATE aggregate(SUM|MIN|MAX|COUNT)]",
             Keys = KeyPositions.One("OW update") with { CountAt = 2, OtherAccess = "RO access" },
             KeyCountErrors = KeyCountErrors.SortedSets,
             Topics = CommandCategories.SortedSet,
@@ -175,7 +175,7 @@ internal static class SortedSetRangeRows
         },
         new(Function.ZInterStore)
         {
-            Arguments = "destination:key numkeys:integer key... [WEIGHTS weight:integer]... [AGGREGATE aggregate(SUM|MIN|MAX)]",
+            Arguments = "destination:key numkeys:integer key... [WEIGHTS weight:integer]... [AGGREGATE aggregate(SUM|MIN|MAX|COUNT)]",
             Keys = KeyPositions.One("OW update") with { CountAt = 2, OtherAccess = "RO access" },
             KeyCountErrors = KeyCountErrors.SortedSets,
             Topics = CommandCategories.SortedSet,

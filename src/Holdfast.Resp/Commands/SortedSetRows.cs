@@ -67,9 +67,9 @@ internal static class SortedSetRows
             Summary = "Get the scores of the given members of a sorted set",
             Complexity = "O(N) where N is the number of members being requested.",
         },
-        new(Function.ZRank, CommandTraits.Fast)
+        new("zrank", -3, CommandTraits.ReadOnly | CommandTraits.Fast, RankCommands.Of(Function.ZRank, Function.ZRankWithScore))
         {
-            Arguments = "key member",
+            Arguments = "key member [WITHSCORE]",
             Keys = KeyPositions.One("RO access"),
             Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
@@ -77,9 +77,9 @@ internal static class SortedSetRows
             Summary = "Determine the index of a member in a sorted set",
             Complexity = "O(log(N))",
         },
-        new(Function.ZRevRank, CommandTraits.Fast)
+        new("zrevrank", -3, CommandTraits.ReadOnly | CommandTraits.Fast, RankCommands.Of(Function.ZRevRank, Function.ZRevRankWithScore))
         {
-            Arguments = "key member",
+            Arguments = "key member [WITHSCORE]",
             Keys = KeyPositions.One("RO access"),
             Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
@@ -130,7 +130,7 @@ internal static class SortedSetRows
         },
         new(Function.ZScan)
         {
-            Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer]",
+            Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer] [NOSCORES]",
             Keys = KeyPositions.One("RO access"),
             Topics = CommandCategories.SortedSet,
             Group = "sorted-set",

@@ -30,7 +30,7 @@ internal static class StreamCommands
     /// <summary>XREAD [COUNT count] [BLOCK ms] STREAMS key... id...</summary>
     public static void Read(RespSession session, in RespCommand command) => Read(session, command, hasGroup: false);
 
-    /// <summary>XREADGROUP GROUP group consumer [COUNT count] [BLOCK ms] [NOACK] STREAMS key... id...</summary>
+    /// <summary>XREADGROUP GROUP group consumer [COUNT count] [BLOCK ms] [CLAIM ms] [NOACK] STREAMS key... id...</summary>
     public static void ReadGroup(RespSession session, in RespCommand command) => Read(session, command, hasGroup: true);
 
     private static void Read(RespSession session, in RespCommand command, bool hasGroup)
@@ -41,10 +41,12 @@ internal static class StreamCommands
         for (int at = 1; error is null && query.Keys.Length == 0; at++)
         {
             error = at == command.Count ? Syntax
-                : IsOption(command, at, "block"u8, arguments: 1) ? ReadTimeout(session, command, ++at, out milliseconds)
+                : IsOption(command, at, "block"u8, arguments: 1) ? ReadTimeout(command, ++at, out milliseconds)
                 : ReadOption(command, ref at, hasGroup, ref query);
         }
 
+        // A script never blocks.
+        milliseconds = session.IsOfScript ? null : milliseconds;
         error ??= hasGroup && query.Group is null ? "ERR Missing GROUP option for XREADGROUP" : null;
         if (error is not null)
         {
@@ -74,8 +76,19 @@ internal static class StreamCommands
         {
             (int streams, int odd) = Math.DivRem(command.Count - at - 1, 2);
             query = query with { Keys = command.Copy(at + 1, at + 1 + streams), Ids = command.Copy(at + 1 + streams, command.Count) };
-            return odd != 0 ? "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified."
+            (string name, string ids) = hasGroup ? ("xreadgroup", "ID or '>'") : ("xread", "ID, '+', or '$'");
+            return odd != 0 ? $"ERR Unbalanced '{name}' list of streams: for each stream key an {ids} must be specified."
                 : streams > MostStreams ? "ERR one command can read at most 10,000 streams"
+                : null;
+        }
+
+        if (IsOption(command, at, "claim"u8, arguments: 1))
+        {
+            bool isNumber = IntegerText.TryParse(command[++at], out long minIdleMs);
+            query = query with { MinIdleMs = minIdleMs };
+            return !hasGroup ? "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead."
+                : !isNumber ? "ERR min-idle-time is not an integer or out of range"
+                : minIdleMs < 0 ? "ERR min-idle-time must be a positive integer"
                 : null;
         }
 
@@ -91,12 +104,11 @@ internal static class StreamCommands
             : "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.";
     }
 
-    private static string? ReadTimeout(RespSession session, in RespCommand command, int at, out long? milliseconds)
+    private static string? ReadTimeout(in RespCommand command, int at, out long? milliseconds)
     {
         bool isNumber = IntegerText.TryParse(command[at], out long given);
         milliseconds = given;
-        return session.IsOfScript ? $"ERR {Encoding.ASCII.GetString(command[0])} command is not allowed with BLOCK option from scripts"
-            : !isNumber ? "ERR timeout is not an integer or out of range"
+        return !isNumber ? "ERR timeout is not an integer or out of range"
             : given < 0 ? "ERR timeout is negative"
             : null;
     }

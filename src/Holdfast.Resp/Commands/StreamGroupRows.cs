@@ -78,7 +78,8 @@ internal static class StreamGroupRows
         },
         new("xreadgroup", -7, CommandTraits.Write | CommandTraits.Blocking, StreamCommands.ReadGroup)
         {
-            Arguments = "GROUP group_consumer{group consumer} [COUNT count:integer] [BLOCK milliseconds:integer] [NOACK] STREAMS streams{key... id...}",
+            Arguments = "GROUP group_consumer{group consumer} [COUNT count:integer] [BLOCK milliseconds:integer] "
+                + "[CLAIM min-idle-time:integer] [NOACK] STREAMS streams{key... id...}",
             Keys = KeyPositions.OfStreams(4, "RO access"),
             Topics = CommandCategories.Stream,
             Group = "stream",
@@ -96,6 +97,26 @@ internal static class StreamGroupRows
             Since = "5.0.0",
             Summary = "Acknowledge entries, so that they are no longer pending in a group",
             Complexity = "O(log(N)) for each entry",
+        },
+        new(Function.XAckDel, CommandTraits.Fast)
+        {
+            Arguments = "key group [condition(KEEPREF|DELREF|ACKED)] IDS ids{numids:integer id...}",
+            Keys = KeyPositions.One("RW update delete"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "8.2.0",
+            Summary = "Acknowledge entries and remove them from the stream",
+            Complexity = "O(log(N)) for each entry and group",
+        },
+        new(Function.XNack, CommandTraits.Fast)
+        {
+            Arguments = "key group mode(SILENT|FAIL|FATAL) IDS ids{numids:integer id...} [RETRYCOUNT count:integer] [FORCE]",
+            Keys = KeyPositions.One("RW update"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "8.8.0",
+            Summary = "Release pending entries, so that any consumer can claim them immediately",
+            Complexity = "O(log(N)) for each entry, including those released earlier",
         },
         new(Function.XPending)
         {

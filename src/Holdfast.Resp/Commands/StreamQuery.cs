@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using Holdfast.Api;
@@ -13,6 +14,9 @@ namespace Holdfast.Resp.Commands;
 /// <param name="Options">The options that the client gave.</param>
 internal sealed record StreamQuery(byte[][] Keys, byte[][] Ids, byte[]? Group, byte[] Consumer, long Count, StreamReadOptions Options)
 {
+    /// <summary>The argument of CLAIM; null without that option.</summary>
+    public long? MinIdleMs { get; init; }
+
     /// <summary>The call that reads all streams at one moment.</summary>
     public CallArguments ReadAll() => Read(Keys, Ids, Count, Options);
 
@@ -21,11 +25,25 @@ internal sealed record StreamQuery(byte[][] Keys, byte[][] Ids, byte[]? Group, b
         Read([Keys[stream]], [Encoding.ASCII.GetBytes(after.ToString())], count, Options | more);
 
     /// <summary>The call that says whether reading one would find something.</summary>
-    public CallArguments Peek(int stream) => new(Function.XPeek, [Keys[stream]], Group is null ? [Ids[stream]] : [Ids[stream], Group]);
+    public CallArguments Peek(int stream) => new(
+        Function.XPeek,
+        [Keys[stream]],
+        Group is null ? [Ids[stream]]
+        : MinIdleMs is { } minIdleMs ? [Ids[stream], Group, Consumer, Digits(minIdleMs)]
+        : [Ids[stream], Group, Consumer]);
+
+    private static byte[] Digits(long number) => Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture));
 
     private CallArguments Read(byte[][] keys, byte[][] ids, long count, StreamReadOptions options)
     {
-        byte[][] others = [Encoding.ASCII.GetBytes(count.ToString(CultureInfo.InvariantCulture)), [(byte)options], .. ids];
+        byte[] encoded = new byte[MinIdleMs is null ? 1 : 1 + sizeof(long)];
+        encoded[0] = (byte)options;
+        if (MinIdleMs is { } minIdleMs)
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(encoded.AsSpan(1), minIdleMs);
+        }
+
+        byte[][] others = [Digits(count), encoded, .. ids];
         return Group is null ? new(Function.XRead, keys, others) : new(Function.XReadGroup, keys, [Group, Consumer, .. others]);
     }
 }

@@ -11,7 +11,8 @@ internal static class StreamRows
     [
         new(Function.XAdd, CommandTraits.Fast)
         {
-            Arguments = "key [NOMKSTREAM] [trim{strategy(MAXLEN|MINID) [operator] threshold [LIMIT count:integer]}] id field_value{field value}...",
+            Arguments = "key [NOMKSTREAM] [condition(KEEPREF|DELREF|ACKED)] [idmp(IDMPAUTO pid|IDMP pid_iid{pid iid})] "
+                + "[trim{strategy(MAXLEN|MINID) [operator] threshold [LIMIT count:integer]}] id field_value{field value}...",
             Keys = KeyPositions.One("RW update"),
             KeyNotes = "UPDATE instead of INSERT because of the optional trimming feature",
             Topics = CommandCategories.Stream,
@@ -62,9 +63,39 @@ internal static class StreamRows
             Summary = "Remove entries from a stream",
             Complexity = "O(log(N)) for each entry",
         },
+        new(Function.XDelEx, CommandTraits.Fast)
+        {
+            Arguments = "key [condition(KEEPREF|DELREF|ACKED)] IDS ids{numids:integer id...}",
+            Keys = KeyPositions.One("RW delete"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "8.2.0",
+            Summary = "Remove entries from a stream, with a policy for the consumer groups that refer to them",
+            Complexity = "O(log(N)) for each entry and group",
+        },
+        new(Function.XCfgSet, CommandTraits.Fast)
+        {
+            Arguments = "key [IDMP-DURATION idmp-duration:integer] [IDMP-MAXSIZE idmp-maxsize:integer]",
+            Keys = KeyPositions.One("RW update"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "8.6.0",
+            Summary = "Set how long and how many idempotent IDs a stream remembers",
+            Complexity = "O(M*log(N)) where M is the number of idempotent IDs that are forgotten",
+        },
+        new(Function.XIdmpRecord, CommandTraits.Fast)
+        {
+            Arguments = "key pid iid stream-id",
+            Keys = KeyPositions.One("RW update"),
+            Topics = CommandCategories.Stream,
+            Group = "stream",
+            Since = "8.6.2",
+            Summary = "Give an existing entry an idempotent ID",
+            Complexity = "O(log(N))",
+        },
         new("xtrim", -4, CommandTraits.Write, StreamCommands.Trim)
         {
-            Arguments = "key trim{strategy(MAXLEN|MINID) [operator] threshold [LIMIT count:integer]}",
+            Arguments = "key trim{strategy(MAXLEN|MINID) [operator] threshold [LIMIT count:integer] [condition(KEEPREF|DELREF|ACKED)]}",
             Keys = KeyPositions.One("RW delete"),
             Topics = CommandCategories.Stream,
             Group = "stream",

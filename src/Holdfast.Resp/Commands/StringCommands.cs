@@ -7,6 +7,8 @@ namespace Holdfast.Resp.Commands;
 /// <summary>The commands on strings.</summary>
 internal static class StringCommands
 {
+    private static readonly CommandHandler SetIf = FunctionCommands.Of(Function.SetIf);
+
     /// <summary>What Redis says of an argument that should be one.</summary>
     public static ReadOnlySpan<byte> NotAnInteger => "ERR value is not an integer or out of range"u8;
 
@@ -43,7 +45,7 @@ internal static class StringCommands
         }
     }
 
-    /// <summary>SET key value [NX|XX] [GET] [EX s|PX ms|EXAT s|PXAT ms|KEEPTTL].</summary>
+    /// <summary>SET key value [NX|XX|IFEQ value|IFNE value|IFDEQ digest|IFDNE digest] [GET] [EX s|PX ms|EXAT s|PXAT ms|KEEPTTL].</summary>
     public static void Set(RespSession session, in RespCommand command)
     {
         if (command.Count == 3)
@@ -52,7 +54,12 @@ internal static class StringCommands
             return;
         }
 
-        if (!SetOptions.TryParse(command, out SetOptions options))
+        bool isPlain = SetOptions.TryParse(command, out SetOptions options);
+        if (!isPlain && SetOptions.HasComparison(command))
+        {
+            SetIf(session, command);
+        }
+        else if (!isPlain)
         {
             session.Writer.Error("ERR syntax error"u8);
         }

@@ -37,6 +37,15 @@ internal static class StringRows
             Since = "1.0.0",
             Summary = "Decrement the integer value of a key by the given number",
         },
+        new(Function.DelEx, CommandTraits.Fast)
+        {
+            Arguments = "key [condition(IFEQ ifeq-value|IFNE ifne-value|IFDEQ ifdeq-digest|IFDNE ifdne-digest)]",
+            Keys = KeyPositions.One("RW delete variable_flags"),
+            Topics = CommandCategories.String,
+            Group = "string",
+            Since = "8.4.0",
+            Summary = "Delete a key, optionally depending on its value or digest",
+        },
         new(Function.DelIfEq, CommandTraits.Fast)
         {
             Arguments = "key value",
@@ -45,6 +54,16 @@ internal static class StringRows
             Group = "string",
             Since = "9.0.0",
             Summary = "Delete a key if its value equals the given string",
+        },
+        new(Function.Digest, CommandTraits.Fast)
+        {
+            Arguments = "key",
+            Keys = KeyPositions.One("RO access"),
+            Topics = CommandCategories.String,
+            Group = "string",
+            Since = "8.4.0",
+            Summary = "Get the XXH3 hash of a string value",
+            Complexity = "O(N) where N is the length of the value.",
         },
         new("get", 2, CommandTraits.ReadOnly | CommandTraits.Fast, StringCommands.Get)
         {
@@ -110,6 +129,17 @@ internal static class StringRows
             Since = "2.6.0",
             Summary = "Increment the float value of a key by the given amount",
         },
+        new(Function.IncrEx, CommandTraits.Fast)
+        {
+            Arguments = "key [increment(BYFLOAT float:double|BYINT integer:integer)] [SATURATE] [LBOUND lowerbound] [UBOUND "
+                + "upperbound] [expiration(EX seconds:integer|PX milliseconds:integer|EXAT unix-time-seconds:unix-time|PXAT "
+                + "unix-time-milliseconds:unix-time|PERSIST)] [ENX]",
+            Keys = KeyPositions.One("RW access update"),
+            Topics = CommandCategories.String,
+            Group = "string",
+            Since = "8.8.0",
+            Summary = "Increment the value of a key within bounds, and set its expiration",
+        },
         new(Function.Lcs)
         {
             Arguments = "key1:key key2:key [LEN] [IDX] [MINMATCHLEN len:integer] [WITHMATCHLEN]",
@@ -135,7 +165,9 @@ internal static class StringRows
         },
         new("set", -3, CommandTraits.Write | CommandTraits.DenyOom, StringCommands.Set)
         {
-            Arguments = "key value [condition(NX|XX)] [GET] [expiration(EX seconds:integer|PX milliseconds:integer|EXAT unix-time-seconds:unix-time|PXAT unix-time-milliseconds:unix-time|KEEPTTL)]",
+            Arguments = "key value [condition(NX|XX|IFEQ ifeq-value|IFNE ifne-value|IFDEQ ifdeq-digest|IFDNE ifdne-digest)] [GET] "
+                + "[expiration(EX seconds:integer|PX milliseconds:integer|EXAT unix-time-seconds:unix-time|"
+                + "PXAT unix-time-milliseconds:unix-time|KEEPTTL)]",
             Keys = KeyPositions.One("RW access update variable_flags"),
             Topics = CommandCategories.String,
             Group = "string",

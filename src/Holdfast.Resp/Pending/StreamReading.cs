@@ -26,6 +26,7 @@ internal sealed class StreamReading : WaitingReply
     private bool _mayBlock;
     private bool _isPeeking = true;
     private int _unanswered;
+    private long? _pollMs;
 
     public StreamReading(StreamQuery query, User user)
         : this(query, [.. Enumerable.Range(0, query.Keys.Length).DistinctBy(stream => query.Keys[stream], BytesComparer.Instance)], user)
@@ -39,6 +40,9 @@ internal sealed class StreamReading : WaitingReply
         (_after, _hasEntries, _results) = (new StreamId[query.Keys.Length], new bool[query.Keys.Length], new HeldReply[query.Keys.Length]);
     }
 
+    /// <inheritdoc/>
+    protected override long? PollMs => _pollMs;
+
     private long CountOfWaiter => _query.Count > 0 ? _query.Count : CountAfterWaiting;
 
     /// <summary>Begins; if there is nothing it waits for so many ms, 0 standing for any time.</summary>
@@ -46,10 +50,7 @@ internal sealed class StreamReading : WaitingReply
     {
         _mayBlock = milliseconds is not null;
         Arrive(session, milliseconds ?? 0);
-        for (int stream = 0; stream < _query.Keys.Length; stream++)
-        {
-            Send(session, stream, _query.Peek(stream));
-        }
+        PeekAll(session);
     }
 
     /// <inheritdoc/>
@@ -60,7 +61,18 @@ internal sealed class StreamReading : WaitingReply
         new() { Type = KeyType.Stream, Stream = new StreamWait(_after[_awaited[key]], _query.Group, (uint)Math.Min(CountOfWaiter, uint.MaxValue)) };
 
     /// <inheritdoc/>
-    protected override void UseTurn(RespSession session, int key) => Read(session, _awaited[key]);
+    protected override void UseTurn(RespSession session, int key)
+    {
+        // With CLAIM most turns are polls, which should not cost a write.
+        if (_query.MinIdleMs is null)
+        {
+            Read(session, _awaited[key]);
+        }
+        else
+        {
+            PeekAll(session);
+        }
+    }
 
     /// <inheritdoc/>
     protected override void TakeOwn(RespSession session, int part, in Reply reply)
@@ -74,6 +86,15 @@ internal sealed class StreamReading : WaitingReply
         {
             _hasEntries[part] = result.TryRead(out _) && result.TryRead(out ResultNode found) && found.Number > 0;
             _ = result.TryRead(out ResultNode after) && StreamId.TryParse(after.Bytes, out _after[part]);
+            if (result.TryRead(out ResultNode delay))
+            {
+                _pollMs = Math.Min(_pollMs ?? long.MaxValue, delay.Number);
+            }
+            else
+            {
+                // The partition doesn't know CLAIM yet. The read is refused with an error that says so.
+                _hasEntries[part] |= _query.MinIdleMs is not null;
+            }
         }
         else if (result.TryRead(out ResultNode streams) && streams.Kind == ResultKind.Array)
         {
@@ -100,6 +121,15 @@ internal sealed class StreamReading : WaitingReply
         foreach (HeldReply result in _results.Where(static result => result.Length > 0))
         {
             ResultText.WriteKeyed(writer, result.Bytes);
+        }
+    }
+
+    private void PeekAll(RespSession session)
+    {
+        (_isPeeking, _pollMs) = (true, null);
+        for (int stream = 0; stream < _query.Keys.Length; stream++)
+        {
+            Send(session, stream, _query.Peek(stream));
         }
     }
 

@@ -31,6 +31,9 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     /// <summary>Whether it has asked for a turn.</summary>
     protected bool HasWaited { get; private set; }
 
+    /// <summary>After how many ms it takes a turn without being woken; null if it only waits to be woken.</summary>
+    protected virtual long? PollMs => null;
+
     /// <summary>Ends the wait, with an error if there is one, else as if its time were over.</summary>
     public void End(RespSession session, ReadOnlySpan<byte> error)
     {
@@ -66,7 +69,7 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     protected void Await(RespSession session)
     {
         IsWaiting = session.Client.IsBlocked = true;
-        long left = Math.Min(((_untilMicros - session.Context.NowMicros) / 1_000) + 1, MostWaitMs);
+        long left = Math.Min(((_untilMicros - session.Context.NowMicros) / 1_000) + 1, Math.Min(PollMs ?? MostWaitMs, MostWaitMs));
         for (int i = 0; i < keys.Count; i++)
         {
             if (!_asked[i])
@@ -152,6 +155,10 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
         else if (session.Context.NowMicros >= _untilMicros)
         {
             Leave(session);
+        }
+        else if (PollMs is not null)
+        {
+            BeginTurn(session, key);
         }
         else
         {

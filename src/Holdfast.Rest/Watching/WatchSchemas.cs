@@ -26,11 +26,13 @@ internal static class WatchSchemas
           "encoding":{"const":"base64","description":"Present if all names and values in this object are base64-encoded"},
           "index":{"type":"integer"},"count":{"type":"integer"},"field":{"type":"string"},"member":{"type":"string"},
           "value":{"type":"string"},"score":{"type":["number","string"]},"deadline_ms":{"type":"integer"},
-          "part":{"enum":["entry","counters","group","consumer","pending"]},
+          "part":{"enum":["entry","counters","group","consumer","pending","idempotency","produced"]},
           "id":{"type":"string"},"fields":{"type":"array","items":{"type":"string"}},
           "last_id":{"type":"string"},"max_deleted_id":{"type":"string"},"entries_added":{"type":"integer"},
           "group":{"type":"string"},"entries_read":{"type":["integer","null"]},
-          "consumer":{"type":"string"},"seen_ms":{"type":"integer"},"delivered_ms":{"type":"integer"},"deliveries":{"type":"integer"}}}
+          "consumer":{"type":"string"},"seen_ms":{"type":"integer"},"delivered_ms":{"type":"integer"},"deliveries":{"type":"integer"},
+          "active_ms":{"type":"integer"},"producer":{"type":"string"},"message":{"type":"string"},"duration_seconds":{"type":"integer"},
+          "max_messages":{"type":"integer"},"added":{"type":"integer"},"duplicates":{"type":"integer"}}}
         """;
 
     private const string Edit = """

@@ -61,7 +61,14 @@ internal sealed class RequestPathSetup
     public EngineOutbox? Outbox { get; init; }
 
     /// <summary>Creates an empty keyspace in which a script or a transaction can be tried out.</summary>
-    public KeyspaceState NewScratch() => new(Arena, Options.ScratchOptions(Manifest().Map, Table.MaxValueBytes));
+    public KeyspaceState NewScratch()
+    {
+        // What a function accepts and returns depends on the feature level.
+        var scratch = new KeyspaceState(Arena, Options.ScratchOptions(Manifest().Map, Table.MaxValueBytes));
+        ApplyResult unused = default;
+        scratch.Apply(Command.Level(SystemGroup.FeatureLevel), ref unused);
+        return scratch;
+    }
 }
 
 /// <summary>

@@ -56,7 +56,7 @@ internal sealed class StreamFormat
             item.AddTo(log);
         }
 
-        stream.Reach(StreamPart.Owned, log);
+        stream.Reach(StreamPart.ProducedByAge, log);
     }
 
     // Where a line has no counters they follow from its entries, so the key is a sound stream after each line.
@@ -64,7 +64,8 @@ internal sealed class StreamFormat
     {
         if (part < _reached)
         {
-            throw Bad("a stream's items must be in this order: entries, counters, groups, consumers, pending entries");
+            throw Bad("a stream's items must be in this order: entries, counters, groups, consumers, pending entries, "
+                + "idempotency, produced messages");
         }
 
         if (part > StreamPart.Counters && _reached < StreamPart.Counters && (_from == 0 || _entries > 0))
@@ -87,8 +88,10 @@ internal sealed class StreamFormat
             StreamPart.Counters when item.Id < _last || item.Count < _from + _entries =>
                 "the stream's counters don't match its entries: the last ID or the entry count is too low",
             StreamPart.Consumer when _from == 0 && !_groups.Contains(item.Group.ToArray()) => "a consumer belongs to an unknown group",
-            StreamPart.Pending when _from == 0 && !_consumers.Contains(consumer) =>
+            StreamPart.Pending when _from == 0 && !item.IsReleased && !_consumers.Contains(consumer) =>
                 $"the pending entry {item.Id} belongs to an unknown consumer",
+            StreamPart.Idempotency when !item.Idempotency.IsValid =>
+                "\"duration_seconds\" must be 1 to 86400, and \"max_messages\" 1 to 10000",
             _ => null,
         };
         if (problem is not null)
@@ -121,9 +124,26 @@ internal sealed class StreamFormat
             StreamPart.Entry => item with { Id = IdOf(json, "id"), Fields = FieldsOf(Member(json, "fields"), isBase64) },
             StreamPart.Counters => item with { Id = IdOf(json, "last_id"), MaxDeletedId = IdOf(json, "max_deleted_id"), Count = NumberOf(json, "entries_added", _from + _entries) },
             StreamPart.Group => item with { Id = IdOf(json, "last_id"), Count = NumberOf(json, "entries_read", StreamItem.UnknownCount) },
-            StreamPart.Consumer => item with { TimeMs = (ulong)NumberOf(json, "seen_ms", 0) },
+            StreamPart.Consumer => item with
+            {
+                TimeMs = (ulong)NumberOf(json, "seen_ms", 0),
+                ActiveMs = json.TryGetProperty("active_ms", out JsonElement active) && active.GetRawText() == "-1" ? StreamItem.NeverActive
+                    : NumberOf(json, "active_ms", NumberOf(json, "seen_ms", 0)),
+            },
+            StreamPart.Idempotency => item with
+            {
+                Idempotency = new StreamIdempotency(
+                    (ulong)NumberOf(json, "duration_seconds", 0), (ulong)NumberOf(json, "max_messages", 0),
+                    (ulong)NumberOf(json, "added", 0), (ulong)NumberOf(json, "duplicates", 0)),
+            },
+            StreamPart.Produced => item with
+            {
+                Producer = BytesOf(Member(json, "producer"), isBase64),
+                Message = BytesOf(Member(json, "message"), isBase64),
+                Id = IdOf(json, "id"),
+            },
             StreamPart.Pending => item with { Id = IdOf(json, "id"), TimeMs = (ulong)NumberOf(json, "delivered_ms", 0), Count = NumberOf(json, "deliveries", 1) },
-            _ => throw Bad("\"part\" must be entry, counters, group, consumer or pending"),
+            _ => throw Bad("\"part\" must be entry, counters, group, consumer, pending, idempotency or produced"),
         };
     }
 

@@ -46,6 +46,7 @@ internal sealed class CommandRewriter(PostponedDeadlines later, SkipReport skipR
         bool keepsCondition = !isPropagated && command.Name switch
         {
             "MSETNX" or "DELIFEQ" => true,
+            "MSETEX" => IndexOf(words, "NX", 4) > 0 || IndexOf(words, "XX", 4) > 0,
             "DELEX" => words.Length > 2,
             "SET" => Array.Exists(["NX", "XX", "IFEQ", "IFNE", "IFDEQ", "IFDNE"], condition => IndexOf(words, condition, 3) > 0),
             _ => false,

@@ -6,7 +6,11 @@ namespace Holdfast.Transfer.Replay;
 /// <param name="Trim">MAXLEN or MINID with its threshold, as a client may send it; empty if there is none.</param>
 /// <param name="Rest">Of XADD: NOMKSTREAM if given, the ID, and the fields.</param>
 /// <param name="Mode">ACKED or DELREF, which depend on consumer groups; null for the default.</param>
-internal sealed record TrimOptions(byte[][] Trim, byte[][] Rest, string? Mode);
+internal sealed record TrimOptions(byte[][] Trim, byte[][] Rest, string? Mode)
+{
+    /// <summary>IDMP or IDMPAUTO with its arguments; empty if there is none. REPLAYED follows if the entry has its ID already.</summary>
+    public byte[][] Identity { get; init; } = [];
+}
 
 /// <summary>Turns the stream commands that a Redis propagates into commands that a cluster takes from a client.</summary>
 internal static class ReplicatedStreams
@@ -19,7 +23,7 @@ internal static class ReplicatedStreams
     public static IReadOnlyList<byte[][]> Split(string name, byte[][] words) => name switch
     {
         "XADD" or "XTRIM" when words.Length > 3 && OptionsOf(words) is { Mode: null } options =>
-            [[words[0], words[1], .. options.Trim, .. options.Rest]],
+            [[words[0], words[1], .. options.Identity, .. options.Trim, .. options.Rest]],
         "XDELEX" when IdsOf(words, 2) is { } ids && ModeOf(words, 2) is null => [[Word("XDEL"), words[1], .. ids]],
 
         // With a single ID the command is propagated only if that entry was pending.
@@ -59,8 +63,12 @@ internal static class ReplicatedStreams
             .. options.Where(option => isApproximate && Is(option[0], "LIMIT")).SelectMany(static option => option),
         ];
         byte[][] names = [.. options.Select(static option => option[0])];
+        byte[][] identity = options.Find(static option => Is(option[0], "IDMP") || Is(option[0], "IDMPAUTO")) ?? [];
         return new TrimOptions(
-            trim, [.. names.Where(static name => Is(name, "NOMKSTREAM")), .. words[at..]], trim.Length > 0 ? ModeOf(names, 0) : null);
+            trim, [.. names.Where(static name => Is(name, "NOMKSTREAM")), .. words[at..]], trim.Length > 0 ? ModeOf(names, 0) : null)
+        {
+            Identity = identity.Length > 0 && at < words.Length && !Is(words[at], "*") ? [.. identity, Word("REPLAYED")] : identity,
+        };
     }
 
     // XCLAIM key group consumer 0 id TIME ms RETRYCOUNT 1 FORCE JUSTID LASTID id

@@ -20,7 +20,6 @@ internal sealed class StreamEmulation(IReplayTarget target, ReplayCommand comman
         "XDELEX" => ReplicatedStreams.IdsOf(command.Words, 2) is not null && ReplicatedStreams.ModeOf(command.Words, 2) is not null,
         "XACKDEL" => ReplicatedStreams.IdsOf(command.Words, 3) is { } ids
             && (ids.Length > 1 || ReplicatedStreams.ModeOf(command.Words, 3) is not null),
-        "XNACK" => ReplicatedStreams.IdsOf(command.Words, 4) is not null,
         _ => false,
     };
 
@@ -35,12 +34,9 @@ internal sealed class StreamEmulation(IReplayTarget target, ReplayCommand comman
                 Add([Word("XDEL"), _key], await ReleaseAsync(IdsOf(2), ReplicatedStreams.ModeOf(words, 2), acknowledgedBy: null));
                 break;
             case "XACKDEL":
-                StreamId[] pending = [.. (await PendingAsync(words[2], IdsOf(3))).Keys];
+                StreamId[] pending = [.. await PendingAsync(words[2], IdsOf(3))];
                 Add([Word("XACK"), _key, words[2]], pending);
                 Add([Word("XDEL"), _key], await ReleaseAsync(pending, ReplicatedStreams.ModeOf(words, 3), words[2]));
-                break;
-            case "XNACK":
-                await ReturnAsync(IdsOf(4));
                 break;
             default:
                 await TrimAsync(ReplicatedStreams.OptionsOf(words));
@@ -70,10 +66,10 @@ internal sealed class StreamEmulation(IReplayTarget target, ReplayCommand comman
         }
     }
 
-    /// <summary>Those of some entries that are pending in a group, with their delivery counts.</summary>
-    private async Task<Dictionary<StreamId, long>> PendingAsync(byte[] group, IReadOnlyList<StreamId> ids)
+    /// <summary>Those of some entries that are pending in a group.</summary>
+    private async Task<HashSet<StreamId>> PendingAsync(byte[] group, IReadOnlyList<StreamId> ids)
     {
-        var pending = new Dictionary<StreamId, long>();
+        var pending = new HashSet<StreamId>();
         foreach (StreamId[] page in ids.Chunk(PageSize))
         {
             IReadOnlyList<RedisReply> replies = await target.CallAsync(
@@ -81,7 +77,7 @@ internal sealed class StreamEmulation(IReplayTarget target, ReplayCommand comman
                 cancellationToken);
             foreach (RedisReply entry in replies.SelectMany(reply => reply.OrThrow().Items))
             {
-                pending[ParseId(entry.Items[0].Bytes!)] = entry.Items[3].Number;
+                pending.Add(ParseId(entry.Items[0].Bytes!));
             }
         }
 
@@ -104,29 +100,11 @@ internal sealed class StreamEmulation(IReplayTarget target, ReplayCommand comman
             {
                 free.RemoveAll(id => id > lastDelivered);
                 bool isAcknowledged = acknowledgedBy is not null && group.AsSpan().SequenceEqual(acknowledgedBy);
-                free.RemoveAll((await PendingAsync(group, isAcknowledged ? [] : free)).ContainsKey);
+                free.RemoveAll((await PendingAsync(group, isAcknowledged ? [] : free)).Contains);
             }
         }
 
         return free;
-    }
-
-    /// <summary>XNACK leaves entries pending without an owner, which Redis shows as a consumer with an empty name.</summary>
-    private async Task ReturnAsync(StreamId[] ids)
-    {
-        byte[][] words = command.Words;
-        Dictionary<StreamId, long> pending = await PendingAsync(words[2], ids);
-        long? given = IndexOf(words, "RETRYCOUNT", 4) is > 0 and var at && at + 1 < words.Length ? Number(words[at + 1]) : null;
-        foreach (StreamId id in ids.Where(id => pending.ContainsKey(id) || IndexOf(words, "FORCE", 4) > 0))
-        {
-            long before = pending.GetValueOrDefault(id);
-            pending[id] = given ?? (Is(words[3], "FATAL") ? long.MaxValue : Is(words[3], "SILENT") ? Math.Max(0, before - 1) : before);
-            _steps.Add(
-            [
-                Word("XCLAIM"), _key, words[2], [], Word(0), IdWord(id), Word("TIME"), Word(0), Word("RETRYCOUNT"), Word(pending[id]),
-                Word("FORCE"), Word("JUSTID"),
-            ]);
-        }
     }
 
     private async Task TrimAsync(TrimOptions options)
@@ -134,7 +112,7 @@ internal sealed class StreamEmulation(IReplayTarget target, ReplayCommand comman
         StreamId? added = null;
         if (command.Name == "XADD")
         {
-            _steps.Add([command.Words[0], _key, .. options.Rest]);
+            _steps.Add([command.Words[0], _key, .. options.Identity, .. options.Rest]);
             added = ParseId(options.Rest.FirstOrDefault(word => !Is(word, "NOMKSTREAM")) ?? []);
         }
 

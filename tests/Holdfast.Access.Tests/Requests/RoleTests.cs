@@ -27,8 +27,10 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         deadline: reader writer admin
         decide: admin
         delete: writer admin
+        delex: writer admin
         delifeq: writer admin
         describe: reader writer admin
+        digest: reader writer admin
         edit: writer admin
         effects: writer admin
         end-cut: reader writer admin
@@ -79,6 +81,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         hvals: reader writer admin
         incrbyfloat: writer admin
         increment: writer admin
+        increx: writer admin
         lcs: reader writer admin
         lindex: reader writer admin
         linsert: writer admin
@@ -101,6 +104,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         memory usage: reader writer admin
         move: admin
         mset: writer admin
+        msetex: writer admin
         msetnx: writer admin
         notify: writer admin
         object encoding: reader writer admin
@@ -127,6 +131,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         script: writer admin
         sdiff: reader writer admin
         sdiffstore: writer admin
+        set if: writer admin
         set-libraries: admin
         set-setting: admin
         set-user: admin
@@ -151,19 +156,24 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         unlock: writer admin
         unsubscribe: reader writer admin
         xack: writer admin
+        xackdel: writer admin
         xadd: writer admin
         xautoclaim: writer admin
+        xcfgset: writer admin
         xclaim: writer admin
         xdel: writer admin
+        xdelex: writer admin
         xgroup create: writer admin
         xgroup createconsumer: writer admin
         xgroup delconsumer: writer admin
         xgroup destroy: writer admin
         xgroup setid: writer admin
+        xidmprecord: writer admin
         xinfo consumers: reader writer admin
         xinfo groups: reader writer admin
         xinfo stream: reader writer admin
         xlen: reader writer admin
+        xnack: writer admin
         xpending: reader writer admin
         xrange: reader writer admin
         xread peek: reader writer admin
@@ -192,6 +202,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         zrangebylex: reader writer admin
         zrangebyscore: reader writer admin
         zrangestore: writer admin
+        zrank withscore: reader writer admin
         zrank: reader writer admin
         zrem: writer admin
         zremrangebylex: writer admin
@@ -200,6 +211,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         zrevrange: reader writer admin
         zrevrangebylex: reader writer admin
         zrevrangebyscore: reader writer admin
+        zrevrank withscore: reader writer admin
         zrevrank: reader writer admin
         zscan: reader writer admin
         zscore: reader writer admin

@@ -103,17 +103,12 @@ internal static class KeyspaceSnapshot
             $"last {Text(Field(value, "last-generated-id"))}",
             .. Field(value, "entries").Items.Select(Text),
             .. Field(value, "groups").Items.SelectMany(group => Field(group, "pending").Items
-                .Where(pending => !IsReturnedAndDeleted(pending, value))
                 .Select(pending => $"pending {pending.Items[0].Text} of '{pending.Items[1].Text}'")
                 .Append($"at {Text(Field(group, "last-delivered-id"))}")
                 .Select(line => $"group {Text(Field(group, "name"))} {line}")),
         ],
         _ => [Text(value)],
     };
-
-    // No command can repeat an XNACK of a deleted entry, and the next claim drops such an entry anyway.
-    private static bool IsReturnedAndDeleted(RedisReply pending, RedisReply stream) =>
-        pending.Items[1].Text == "" && Field(stream, "entries").Items.All(entry => entry.Items[0].Text != pending.Items[0].Text);
 
     // Adding zero turns -0 into 0; Redis keeps the sign in only some encodings.
     private static double Score(string text) =>

@@ -7,6 +7,7 @@ namespace Holdfast.Resp.Tests.Commands;
 /// <summary>What streams do that can't be compared with Redis byte by byte: times, waiting, and Holdfast's own bounds.</summary>
 public sealed class StreamCommandTests : IDisposable
 {
+    private const string NoGroup = "-NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option\r\n";
     private const string Entry = "*1\r\n*2\r\n$1\r\ns\r\n*1\r\n*2\r\n$3\r\n2-0\r\n*2\r\n$1\r\na\r\n$1\r\nb\r\n";
 
     private readonly FakeNode _node = new();
@@ -36,7 +37,7 @@ public sealed class StreamCommandTests : IDisposable
         _client.Send("XADD s 1 a b\r\nXGROUP CREATE s g 0\r\nXREADGROUP GROUP g c STREAMS s >\r\n");
         _node.Clock.UnixTimeMicroseconds += 300_000;
         Assert.Equal("*1\r\n*4\r\n$3\r\n1-0\r\n$1\r\nc\r\n:300\r\n:1\r\n", _client.Send("XPENDING s g - + 1\r\n"));
-        Assert.EndsWith("idle\r\n:300\r\n", _client.Send("XINFO CONSUMERS s g\r\n"), StringComparison.Ordinal);
+        Assert.EndsWith("idle\r\n:300\r\n$8\r\ninactive\r\n:300\r\n", _client.Send("XINFO CONSUMERS s g\r\n"), StringComparison.Ordinal);
         Assert.Equal("*0\r\n*1\r\n$3\r\n1-0\r\n", _client.Send("XCLAIM s g d 301 1 JUSTID\r\nXCLAIM s g d 300 1 JUSTID\r\n"));
     }
 
@@ -65,9 +66,9 @@ public sealed class StreamCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("DEL s", "-UNBLOCKED the stream key no longer exists\r\n")]
-    [InlineData("SET s text", "-UNBLOCKED the stream key no longer exists\r\n")]
-    [InlineData("MULTI\r\nXGROUP DESTROY s g\r\nXADD s 2 a b\r\nEXEC", "-NOGROUP the consumer group this client was blocked on no longer exists\r\n")]
+    [InlineData("DEL s", NoGroup)]
+    [InlineData("SET s text", "-WRONGTYPE Operation against a key holding the wrong kind of value\r\n")]
+    [InlineData("MULTI\r\nXGROUP DESTROY s g\r\nXADD s 2 a b\r\nEXEC", NoGroup)]
     public void A_blocked_consumer_hears_that_its_stream_or_group_has_gone(string change, string expected)
     {
         _client.Send("XGROUP CREATE s g $ MKSTREAM\r\nXREADGROUP GROUP g c BLOCK 0 STREAMS s >\r\n");

@@ -1,20 +1,27 @@
+using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.RegularExpressions;
+using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Conformance;
 
 /// <summary>Sends the same inline commands to a real server and to a session, and asserts that the replies are identical.</summary>
 /// <remarks>Tests that use Redis 8 or Valkey need <see cref="NewerRedisTheoryAttribute"/>, and belong to the extended tier.</remarks>
-internal static class Comparison
+internal static partial class Comparison
 {
     public const string Marker = "ECHO the-end\r\n";
     public const string MarkerReply = "$7\r\nthe-end\r\n";
 
-    public static void WithRedis7(string preamble, IEnumerable<string> lines, int partitions = 4)
+    /// <summary>The last feature level at which streams and bitmaps behave as in Redis 7.0.</summary>
+    public const uint LevelOfRedis7 = FeatureLevels.NewerRedis - 1;
+
+    public static void WithRedis7(string preamble, IEnumerable<string> lines, int partitions = 4, uint level = FeatureLevels.Newest)
     {
         using RedisServer redis = new();
-        Compare(redis, preamble, lines, partitions);
+        Compare(redis, preamble, lines, partitions, level, ShortenScores);
     }
 
     public static void WithRedis8(string preamble, IEnumerable<string> lines, int partitions = 4)
@@ -29,10 +36,25 @@ internal static class Comparison
         Compare(valkey, preamble, lines, partitions);
     }
 
-    private static void Compare(RedisServer redis, string preamble, IEnumerable<string> lines, int partitions)
+    // Redis 7.0 writes a score with 17 digits. Later versions, and Holdfast, write the same number with as few as possible.
+    private static string ShortenScores(string reply) => LongScore().Replace(reply, static match =>
+    {
+        double score = double.Parse(match.Groups["score"].Value, CultureInfo.InvariantCulture);
+        string text = Encoding.ASCII.GetString(ScoreText.Format(score, stackalloc byte[ScoreText.MaxLength]));
+        return match.Value[0] == ',' ? $",{text}\r\n" : $"${text.Length}\r\n{text}\r\n";
+    });
+
+    [GeneratedRegex(@"(?:,|\$\d+\r\n)(?<score>-?\d+(?:\.\d+(?:e[-+]\d+)?|e[-+]\d+))\r\n", RegexOptions.NonBacktracking)]
+    private static partial Regex LongScore();
+
+    private static void Compare(
+        RedisServer redis, string preamble, IEnumerable<string> lines, int partitions, uint level = FeatureLevels.Newest,
+        Func<string, string>? modernize = null)
     {
         using Socket socket = redis.Connect();
-        using FakeConnection client = new FakeNode(partitions).Connect();
+        FakeNode node = new(partitions);
+        node.Gate.Level = level;
+        using FakeConnection client = node.Connect();
         RedisServer.Exchange(socket, preamble + Marker, MarkerReply);
         client.Send(preamble + Marker);
         List<string> differences = [];
@@ -51,7 +73,7 @@ internal static class Comparison
 
             string expected = RedisServer.Exchange(socket, input, MarkerReply);
             string actual = client.Send(input);
-            if (expected + MarkerReply != actual)
+            if (expected + MarkerReply != actual && (modernize is null || modernize(expected) + MarkerReply != actual))
             {
                 differences.Add($"> {line}\nredis: {expected}\nours:  {actual}");
             }

@@ -91,13 +91,14 @@ public sealed class RedisConformanceTests
     [RedisTheory]
     [InlineData("", 1)]
     [InlineData("HELLO 3\r\n", 16)]
-    public void Commands_on_bits_are_those_of_redis(string preamble, int partitions) => Compare(preamble, [.. BitCorpus.Reads, .. BitCorpus.Writes], partitions);
+    public void Commands_on_bits_are_those_of_redis(string preamble, int partitions) =>
+        Comparison.WithRedis7(preamble, [.. BitCorpus.Reads, .. BitCorpus.Writes], partitions, Comparison.LevelOfRedis7);
 
     [RedisTheory]
     [InlineData("", 1)]
     [InlineData("HELLO 3\r\n", 2)]
     public void Any_commands_on_bits_together_are_those_of_redis(string preamble, int seed) =>
-        Compare(preamble, [.. BitCorpus.Random(seed, count: 3_000)], partitions: 1);
+        Comparison.WithRedis7(preamble, BitCorpus.Random(seed, count: 3_000), partitions: 1, Comparison.LevelOfRedis7);
 
     [RedisTheory]
     [Trait("Tier", "Extended")]
@@ -111,7 +112,8 @@ public sealed class RedisConformanceTests
     [InlineData("", 1, 1)]
     [InlineData("HELLO 3\r\n", 2, 4)]
     public void Streams_are_those_of_redis(string preamble, int seed, int partitions) =>
-        Compare(preamble, [.. StreamCorpus.Lines, .. StreamCorpus.Random(seed, count: 3_000)], partitions);
+        Comparison.WithRedis7(
+            preamble, [.. StreamCorpus.Lines, .. StreamCorpus.Random(seed, count: 3_000)], partitions, Comparison.LevelOfRedis7);
 
     [RedisTheory]
     [InlineData("", 1)]
@@ -202,10 +204,12 @@ public sealed class RedisConformanceTests
     public void Commands_are_described_as_in_redis()
     {
         // Redis 7.0 has none of the commands that came later or are our own, and containers hold more there.
+        // ZRANK has gained an option.
         string[] lines =
         [
             .. CommandTable.Rows.Where(spec => spec.Subcommands.Count == 0 && Version.Parse(spec.Since) < new Version(7, 1) && !spec.Summary.EndsWith("(Holdfast only)", StringComparison.Ordinal))
                 .Where(spec => spec.Group != "sentinel") // Redis has these only when it runs as a sentinel
+                .Where(spec => spec.Name is not ("zrank" or "zrevrank"))
                 .Select(spec => $"COMMAND INFO {spec.FullName}"),
         ];
         Compare("", lines);

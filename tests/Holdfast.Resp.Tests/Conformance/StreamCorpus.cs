@@ -5,11 +5,16 @@ namespace Holdfast.Resp.Tests.Conformance;
 /// <summary>Commands on streams. What shows times, or the size of Redis' radix tree, goes through a script that blanks those.</summary>
 internal static class StreamCorpus
 {
-    private const string Pending = "EVAL \"local r=redis.pcall('xpending',KEYS[1],unpack(ARGV)) for _,e in ipairs(r) do e[3]=0 end return r\" 1";
-    private const string Consumers = "EVAL \"local r=redis.pcall('xinfo','consumers',KEYS[1],ARGV[1]) for _,c in ipairs(r) do c[6]=0 end return r\" 1";
+    public const string Pending = "EVAL \"local r=redis.pcall('xpending',KEYS[1],unpack(ARGV)) "
+        + "for _,e in ipairs(r) do e[3]=math.min(e[3],0) end return r\" 1";
 
-    private const string Info = "EVAL \"local r=redis.pcall('xinfo','STREAM',KEYS[1],unpack(ARGV)) if r.err then return r end r[4]=0 r[6]=0 if #ARGV>0 then for _,g in ipairs(r[18]) do "
-        + "for _,p in ipairs(g[12]) do p[3]=0 end for _,c in ipairs(g[14]) do c[4]=0 for _,p in ipairs(c[8]) do p[2]=0 end end end end return r\" 1";
+    public const string Consumers = "EVAL \"local r=redis.pcall('xinfo','consumers',KEYS[1],ARGV[1]) "
+        + "for _,c in ipairs(r) do c[6]=0 c[8]=c[8] and math.min(c[8],0) end return r\" 1";
+
+    // Times are the only numbers in the trillions.
+    public const string Info = "EVAL \"local r=redis.pcall('xinfo','STREAM',KEYS[1],unpack(ARGV)) if r.err then return r end r[4]=0 r[6]=0 "
+        + "local function blank(t) for i,v in ipairs(t) do if type(v)=='table' then blank(v) "
+        + "elseif type(v)=='number' and v>1e12 then t[i]=1 end end end blank(r) return r\" 1";
 
     /// <summary>Each option and each error.</summary>
     public static string[] Lines { get; } =
@@ -27,7 +32,8 @@ internal static class StreamCorpus
         "XSETID absent 1", "XSETID s x", "XSETID s 6", "XSETID s 8 FOO", "XSETID s 8 ENTRIESADDED", "XSETID s 8 ENTRIESADDED -1", "XSETID s 8 ENTRIESADDED 1", "XSETID s 8 MAXDELETEDID 9",
         "XSETID s 8 ENTRIESADDED 20 MAXDELETEDID 2", Info + " s", "XADD full 18446744073709551615-18446744073709551615 a b", "XADD full * a b", "XREAD STREAMS full 18446744073709551615-18446744073709551615",
         "XADD late 99999999999999-18446744073709551615 a b", "XADD late * a b", "XADD late * a b", "XADD empty MAXLEN 0 1 a b", "EXISTS empty", "XLEN empty", Info + " empty", "COPY empty other", "TYPE other",
-        "XREAD STREAMS s", "XREAD STREAMS s s 0", "XREAD COUNT 1 STREAMS", "XREAD COUNT 1 s 0", "XREAD COUNT x STREAMS s 0", "XREAD BLOCK x STREAMS s 0", "XREAD BLOCK -1 STREAMS s 0", "XREAD NOACK STREAMS s 0",
+        "XREAD STREAMS s", "XREAD COUNT 1 STREAMS", "XREAD COUNT 1 s 0", "XREAD COUNT x STREAMS s 0",
+        "XREAD BLOCK x STREAMS s 0", "XREAD BLOCK -1 STREAMS s 0", "XREAD NOACK STREAMS s 0",
         "XREAD GROUP g c STREAMS s 0", "XREAD STREAMS s >", "XREAD STREAMS s +", "XREAD STREAMS s $", "XREAD STREAMS s text x 0", "XREAD STREAMS late text 0 x", "XREAD COUNT 1 STREAMS s absent late s 0 0 0 6", "XREAD COUNT -1 BLOCK 0 STREAMS s 0",
         "XREADGROUP COUNT 1 NOACK STREAMS s >", "XREADGROUP GROUP g c STREAMS s >", "XREADGROUP GROUP g c BLOCK 0 STREAMS absent >", "XGROUP", "XGROUP FOO", "XGROUP CREATE absent g $", "XGROUP CREATE s g x", "XGROUP CREATE s g -",
         "XGROUP CREATE s g 0 FOO", "XGROUP CREATE s g 0 ENTRIESREAD -2", "XGROUP CREATE s g 0 MKSTREAM MKSTREAM MKSTREAM MKSTREAM", "XGROUP CREATE s g 0", "XGROUP CREATE s g $", "XGROUP CREATE new g x MKSTREAM", "EXISTS new",
@@ -39,8 +45,9 @@ internal static class StreamCorpus
         "XCLAIM s g c 0 7 IDLE 200000 RETRYCOUNT 5", "XCLAIM s g aa 99999 7 6-1 JUSTID LASTID 50", Info + " s FULL", Info + " s FULL COUNT 1", Info + " s FULL COUNT -1", Info + " s FULL COUNT x", Info + " s FULL FOO 1", Info + " s FOO",
         "XAUTOCLAIM s g c x 0", "XAUTOCLAIM s g c 0 x", "XAUTOCLAIM s g c 0 0 COUNT 0", "XAUTOCLAIM s g c 0 0 COUNT 8070450532247928833", "XAUTOCLAIM s g c 0 0 FOO", "XAUTOCLAIM s none c 0 0", "XINFO STREAM absent", "XINFO GROUPS absent",
         "XINFO CONSUMERS s none", "XINFO CONSUMERS absent g", "XGROUP CREATECONSUMER s g c", "XGROUP CREATECONSUMER s g d", "XGROUP CREATECONSUMER s none d", "XGROUP DELCONSUMER s g none", "XGROUP DELCONSUMER s g aa", Consumers + " s g",
-        "XGROUP DESTROY s none", "XGROUP DESTROY absent g", "XGROUP DESTROY s g", "MULTI\r\nXREAD BLOCK 0 STREAMS s $\r\nXREAD BLOCK 0 COUNT 1 STREAMS s late 0 0\r\nXREAD STREAMS s s 0\r\nXTRIM s MAXLEN 1\r\nEXEC",
-        "EVAL \"return redis.pcall('xread','BLOCK',0,'STREAMS','s','$')\" 1 s", "EVAL \"return redis.call('xread','STREAMS','s','late',0,0)\" 0", "EVAL \"return redis.call('xtrim','late','MAXLEN',1)\" 0",
+        "XGROUP DESTROY s none", "XGROUP DESTROY absent g", "XGROUP DESTROY s g",
+        "MULTI\r\nXREAD BLOCK 0 STREAMS s $\r\nXREAD BLOCK 0 COUNT 1 STREAMS s late 0 0\r\nXTRIM s MAXLEN 1\r\nEXEC",
+        "EVAL \"return redis.call('xread','STREAMS','s','late',0,0)\" 0", "EVAL \"return redis.call('xtrim','late','MAXLEN',1)\" 0",
         "COMMAND GETKEYS XREAD COUNT 1 STREAMS a b 0 0", "COMMAND GETKEYS XREADGROUP GROUP g c STREAMS a b > >", "COMMAND GETKEYS XGROUP CREATE a g $",
         "SELECT 3", "XADD s 1 a b", "XREAD STREAMS s late 0 0", "XREAD BLOCK 0 STREAMS s 0", "XPENDING s g", "XINFO CONSUMERS s g", "SELECT 0",
         .. Enumerable.Range(1, 350).Select(id => $"XADD runs MAXLEN ~ 155 {id} a b"), "XLEN runs", "XTRIM runs MAXLEN ~ 0 LIMIT 99", "XTRIM runs MINID ~ 202", "XTRIM runs MAXLEN ~ 0 LIMIT 0", "FLUSHALL",

@@ -16,7 +16,9 @@ public sealed partial class StreamDumpConformanceTests
     {
         using RedisServer redis = new("--sanitize-dump-payload", "yes");
         using Socket socket = redis.Connect();
-        using FakeConnection client = new FakeNode(partitions: 1).Connect();
+        FakeNode node = new(partitions: 1);
+        node.Gate.Level = Comparison.LevelOfRedis7;
+        using FakeConnection client = node.Connect();
         var random = new Random(1);
         for (int i = 0; i < 40; i++)
         {

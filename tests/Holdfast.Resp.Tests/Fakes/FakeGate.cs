@@ -35,6 +35,9 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
 
     public int MaxValueBytes { get; set; } = Limits.DefaultMaxValueBytes;
 
+    /// <summary>The feature level of the store; to be set before the first request.</summary>
+    public uint Level { get; set; } = FeatureLevels.Newest;
+
     /// <summary>Makes requests fail: given the operation and the key, or the partition's number as text.</summary>
     public Func<Operation, string, Fault?> Fails { get; set; } = (_, _) => null;
 
@@ -134,7 +137,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
 
     private (KeyType Type, long Length) Measure(string key)
     {
-        _store ??= new MemoryStore(_partitions, NowMs, MaxValueBytes);
+        _store ??= new MemoryStore(_partitions, NowMs, MaxValueBytes, Level);
         Reply.TryRead(_store.Carry(new Request { Operation = Operation.Measure, Key = Encoding.Latin1.GetBytes(key) }), out Reply reply, out _);
         return (reply.Payload.IsEmpty ? KeyType.String : (KeyType)reply.Payload[0], (reply.Flags & ReplyFlags.Found) == ReplyFlags.None ? 0 : reply.Number);
     }
@@ -182,7 +185,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             return Encode(new Reply { Id = request.Id, Outcome = Outcome.Done });
         }
 
-        _store ??= new MemoryStore(_partitions, NowMs, MaxValueBytes);
+        _store ??= new MemoryStore(_partitions, NowMs, MaxValueBytes, Level);
         if (request.Operation == Operation.List)
         {
             request.Argument = PageKeys;
@@ -261,7 +264,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
 
         public bool TryRun(ulong id, IKeyProgram program, IReadOnlyList<byte[]> keys, uint timeoutMs)
         {
-            gate._store ??= new MemoryStore(gate._partitions, gate.NowMs, gate.MaxValueBytes);
+            gate._store ??= new MemoryStore(gate._partitions, gate.NowMs, gate.MaxValueBytes, gate.Level);
             Replies.Add(gate._store.Run(id, gate.ChangeProgram?.Invoke(program) ?? program, keys));
             return true;
         }

@@ -17,7 +17,7 @@ public sealed class NewerCommandsTests
     [InlineData("HGETDEL k FIELDS 2 f g", "HDEL k f g")]
     [InlineData("XADD k NOMKSTREAM MINID = 1-1 LIMIT 10 2-0 limit 3", "XADD k MINID = 1-1 NOMKSTREAM 2-0 limit 3")]
     [InlineData("XADD k MAXLEN ~ 5 LIMIT 10 * a 1", "XADD k MAXLEN ~ 5 LIMIT 10 * a 1")]
-    [InlineData("XADD k KEEPREF IDMP p i MAXLEN 50 2-0 a 1", "XADD k MAXLEN 50 2-0 a 1")]
+    [InlineData("XADD k KEEPREF IDMP p i MAXLEN 50 2-0 a 1", "XADD k IDMP p i REPLAYED MAXLEN 50 2-0 a 1")]
     [InlineData("XADD k ACKED MAXLEN 50 2-0 a 1", "XADD k ACKED MAXLEN 50 2-0 a 1")]
     [InlineData("XTRIM k MAXLEN = 0 LIMIT 5 KEEPREF", "XTRIM k MAXLEN = 0")]
     [InlineData("XTRIM k MAXLEN 0 ACKED", "XTRIM k MAXLEN 0 ACKED")]

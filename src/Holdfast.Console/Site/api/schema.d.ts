@@ -750,7 +750,7 @@ export interface components {
                 readonly score?: number | string;
                 readonly deadline_ms?: number;
                 /** @enum {unknown} */
-                readonly part?: "entry" | "counters" | "group" | "consumer" | "pending";
+                readonly part?: "entry" | "counters" | "group" | "consumer" | "pending" | "idempotency" | "produced";
                 readonly id?: string;
                 readonly fields?: readonly string[];
                 readonly last_id?: string;
@@ -762,6 +762,13 @@ export interface components {
                 readonly seen_ms?: number;
                 readonly delivered_ms?: number;
                 readonly deliveries?: number;
+                readonly active_ms?: number;
+                readonly producer?: string;
+                readonly message?: string;
+                readonly duration_seconds?: number;
+                readonly max_messages?: number;
+                readonly added?: number;
+                readonly duplicates?: number;
             }[];
             readonly revision: number;
             readonly partition: number;

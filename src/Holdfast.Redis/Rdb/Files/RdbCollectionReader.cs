@@ -88,7 +88,7 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long n
             Left = !isLast
                 ? ""
                 : HasFieldDeadlines ? "expiry times of hash fields"
-                : _stream is { HasProducers: true } ? "idempotency IDs of XADD IDMP" : "",
+                : _stream is { HasLongProducer: true } ? "idempotent IDs longer than 1024 bytes" : "",
         };
     }
 

@@ -103,6 +103,13 @@ internal sealed partial class PartitionMachine
                 EditLog.WithoutFieldExpiry(value, older);
                 value = older.WrittenSpan;
             }
+            else if (change.Kind == ChangeKind.Edit && !KnowsFieldExpiry && EditLog.HasNewerStreamItems(value))
+            {
+                // These came with the same release as field expiry.
+                var older = new ArrayBufferWriter<byte>(value.Length);
+                EditLog.WithoutNewerStreamItems(value, older);
+                value = older.WrittenSpan;
+            }
 
             new ChangeItem
             {

@@ -70,6 +70,11 @@ internal static class LevelCheck
     // Two functions are older than a type that they may bring.
     private static uint LevelOf(in Request request)
     {
+        if (request.Operation == Operation.Call && CallBody.TryRead(request.Value, out CallBody body) && NewerOptions.AreUsed(body))
+        {
+            return FeatureLevels.NewerRedis;
+        }
+
         if (request.Operation != Operation.Call || !CallBody.TryRead(request.Value, out CallBody call) || call is not { Function: Function.Edit or Function.Restore, ArgumentCount: > 1 })
         {
             return request.Row().Level;

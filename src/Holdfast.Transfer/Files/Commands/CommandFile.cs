@@ -96,7 +96,7 @@ internal sealed class CommandFile(PipeReader text, long firstLine, string head, 
 
                     transaction = null;
                     break;
-                case var name when CommandNames.IsLeftOut(name) && !(IsLog && name is "FUNCTION" or "XNACK"):
+                case var name when CommandNames.IsLeftOut(name) && !(IsLog && name is "FUNCTION"):
                     unknown.Add(name);
                     break;
                 default:

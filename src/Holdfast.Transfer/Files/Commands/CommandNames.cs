@@ -18,18 +18,19 @@ internal static class CommandNames
         """);
 
     /// <summary>Others that such a file may begin with.</summary>
-    private static readonly FrozenSet<string> Further = Set("SELECT SWAPDB EVAL FCALL FUNCTION SCRIPT BITOP AUTH HELLO CLIENT CONFIG GET HGETALL XGROUP");
+    private static readonly FrozenSet<string> Further =
+        Set("SELECT SWAPDB EVAL FCALL FUNCTION SCRIPT BITOP MSETEX AUTH HELLO CLIENT CONFIG GET HGETALL XGROUP");
 
     /// <summary>Those that stand alone on a line.</summary>
     private static readonly FrozenSet<string> Alone = Set("MULTI EXEC DISCARD FLUSHALL FLUSHDB PING QUIT");
 
     /// <summary>
-    /// They are about the connection that they are sent on, or about what there is none of here: functions, what XADD IDMP remembers,
+    /// They are about the connection that they are sent on, or about what there is none of here: functions,
     /// deadlines of hash fields, arrays and vector sets.
     /// </summary>
     private static readonly FrozenSet<string> WithoutUse = Set("""
         AUTH HELLO CLIENT RESET QUIT EXIT PING ECHO WATCH UNWATCH READONLY READWRITE ASKING MONITOR SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE
-        FUNCTION SCRIPT XCFGSET XIDMPRECORD XNACK HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HPERSIST
+        FUNCTION SCRIPT HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HPERSIST
         ARSET ARMSET ARDEL ARDELRANGE ARINSERT ARRING ARSEEK VADD VREM VSETATTR
         """);
 

@@ -161,6 +161,5 @@ internal sealed class RandomMigration(SourceKind kind, ulong seed)
     private static void AssertOnlyFieldDeadlinesAreLeftOut(string output) => Assert.DoesNotContain(
         output.Split('\n'),
         line => line.Contains("skipped", StringComparison.Ordinal)
-            && !line.Contains("hash field expiration is not supported", StringComparison.Ordinal)
-            && !line.Contains("XCFGSET", StringComparison.Ordinal) && !line.Contains("XIDMPRECORD", StringComparison.Ordinal));
+            && !line.Contains("hash field expiration is not supported", StringComparison.Ordinal));
 }

@@ -16,7 +16,7 @@ internal sealed class StreamsRead(Function function, byte[][] keys, byte[][] opt
     public static StreamsRead? TryCreate(Function function, byte[][] keys, byte[][] others)
     {
         int options = function == Function.XRead ? 2 : 4;
-        return others.Length == options + keys.Length && others[options - 1] is [var flags]
+        return others.Length == options + keys.Length && others[options - 1] is [var flags, ..]
             && (flags & (byte)StreamReadOptions.HasWaited) == 0
             ? new StreamsRead(function, keys, others[..options], others[options..])
             : null;

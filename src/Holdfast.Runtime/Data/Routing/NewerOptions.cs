@@ -1,0 +1,85 @@
+using System.Text;
+using Holdfast.Api;
+
+namespace Holdfast.Runtime.Data.Routing;
+
+/// <summary>
+/// Recognizes the arguments that released functions accept only at the level of Redis 8's commands. Below that level, the function would
+/// report a syntax error, which doesn't tell the user to upgrade.
+/// </summary>
+internal static class NewerOptions
+{
+    public static bool AreUsed(in CallBody call)
+    {
+        ArgumentReader arguments = call.Arguments;
+        for (int i = 0; i < call.KeyCount; i++)
+        {
+            arguments.Next();
+        }
+
+        return call.HasRequiredArguments && call.Function switch
+        {
+            Function.BitOp => IsAny(arguments.Next(), "diff", "diff1", "andor", "one"),
+            Function.XAdd or Function.XTrim or Function.XTrimStep => HasStreamOption(arguments),
+            Function.XReadGroup => Skip(arguments, 3).Next().Length > 1,
+            Function.ZUnionStore or Function.ZInterStore => Has(arguments, "count"),
+            Function.GeoSearchStore => IsAny(arguments.Next(), "bypolygon"),
+            Function.Edit or Function.Restore => EditLog.HasNewerStreamItems(arguments.Next()),
+            _ => false,
+        };
+    }
+
+    // The options end at the ID, which is the first word that is neither an option nor the argument of one.
+    private static bool HasStreamOption(ArgumentReader arguments)
+    {
+        for (bool isArgument = false; arguments.Left > 0;)
+        {
+            ReadOnlySpan<byte> word = arguments.Next();
+            bool takesArgument = IsAny(word, "maxlen", "minid", "limit", "~", "=");
+            if (!isArgument && !takesArgument && !IsAny(word, "nomkstream"))
+            {
+                return IsAny(word, "keepref", "delref", "acked", "idmp", "idmpauto");
+            }
+
+            isArgument = takesArgument;
+        }
+
+        return false;
+    }
+
+    private static ArgumentReader Skip(ArgumentReader arguments, int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            arguments.Next();
+        }
+
+        return arguments;
+    }
+
+    private static bool Has(ArgumentReader arguments, string option)
+    {
+        while (arguments.Left > 0)
+        {
+            if (IsAny(arguments.Next(), option))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static bool IsAny(ReadOnlySpan<byte> word, params ReadOnlySpan<string> options)
+    {
+        foreach (string option in options)
+        {
+            if (Ascii.EqualsIgnoreCase(word, option))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

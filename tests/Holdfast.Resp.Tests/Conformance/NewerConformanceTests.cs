@@ -1,0 +1,39 @@
+namespace Holdfast.Resp.Tests.Conformance;
+
+/// <summary>Compares what came after Redis 7.0 with Redis 8 and Valkey, in both protocols and across partitions.</summary>
+[Trait("Tier", "Extended")]
+public sealed class NewerConformanceTests
+{
+    public static TheoryData<string, int> Setups => new() { { "", 1 }, { "HELLO 3\r\n", 4 } };
+
+    [NewerRedisTheory]
+    [MemberData(nameof(Setups))]
+    public void Conditional_writes_and_bit_operations_match_redis_8(string preamble, int partitions) =>
+        Comparison.WithRedis8(preamble, NewerCorpus.Strings(seed: partitions), partitions);
+
+    [NewerRedisTheory]
+    [MemberData(nameof(Setups))]
+    public void Scores_ranks_scans_and_integer_sets_match_redis_8(string preamble, int partitions) =>
+        Comparison.WithRedis8(preamble, NewerCorpus.Collections(seed: partitions), partitions);
+
+    [NewerRedisTheory]
+    [MemberData(nameof(Setups))]
+    public void Streams_match_redis_8(string preamble, int partitions) =>
+        Comparison.WithRedis8(preamble, NewerCorpus.Streams(seed: partitions), partitions);
+
+    [NewerRedisTheory]
+    [MemberData(nameof(Setups))]
+    public void Idempotent_adds_match_redis_8(string preamble, int partitions) =>
+        Comparison.WithRedis8(preamble, NewerCorpus.Idempotency(seed: partitions), partitions);
+
+    [NewerRedisTheory]
+    [MemberData(nameof(Setups))]
+    public void Polygons_and_scans_match_valkey(string preamble, int partitions) =>
+        Comparison.WithValkey(preamble, NewerCorpus.OfValkey(seed: partitions), partitions);
+
+    [NewerRedisTheory]
+    [InlineData("")]
+    public void The_new_commands_are_described_as_in_redis_8(string preamble) => Comparison.WithRedis8(
+        preamble,
+        "delex digest msetex increx xackdel xdelex xnack xcfgset xidmprecord zrank".Split(' ').Select(name => $"COMMAND INFO {name}"));
+}
