@@ -214,7 +214,7 @@ internal static class ConnectionCommands
         writer.Bulk("server"u8);
         writer.Bulk("redis"u8);
         writer.Bulk("version"u8);
-        writer.Bulk(ServerInfo.RedisVersion);
+        writer.Bulk(ServerInfo.VersionOf(session.Server));
         writer.Bulk("proto"u8);
         writer.Integer(session.Client.Resp3 ? 3 : 2);
         writer.Bulk("id"u8);

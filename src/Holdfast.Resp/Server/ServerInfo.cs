@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 
 namespace Holdfast.Resp.Server;
@@ -10,7 +11,11 @@ namespace Holdfast.Resp.Server;
 internal static class ServerInfo
 {
     /// <summary>The version of Redis whose commands and words are spoken.</summary>
-    public const string RedisVersion = "7.0.15";
+    public const string RedisVersion = "7.4.0";
+
+    /// <summary>Clients turn features on by the version, so a cluster that is not fully upgraded reports the older one.</summary>
+    public static string VersionOf(RespServer server) =>
+        server.Cluster.Current.FeatureLevel is { Active: > 0 and < FeatureLevels.NewerRedis } ? "7.0.15" : RedisVersion;
 
     private static readonly string[] OnRequest = ["Commandstats", "Latencystats"];
 
@@ -66,7 +71,7 @@ internal static class ServerInfo
 
     private static void AppendServer(StringBuilder text, RespServer server, bool cluster)
     {
-        Line(text, "redis_version", RedisVersion);
+        Line(text, "redis_version", VersionOf(server));
         Line(text, "redis_mode", ModeOf(cluster));
         Line(text, "holdfast_version", server.Cluster.Current.Version);
         if (server.Cluster.Current.FeatureLevel is { } level)

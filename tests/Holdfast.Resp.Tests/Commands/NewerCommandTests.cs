@@ -1,3 +1,5 @@
+using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Conformance;
 using Holdfast.Resp.Tests.Fakes;
 
@@ -67,6 +69,18 @@ public sealed class NewerCommandTests : IDisposable
         Run("XGROUP CREATE s g 0 MKSTREAM;XADD t 1 acked idmp");
         Assert.Contains("needs feature level 15", Run(command), StringComparison.Ordinal);
         Assert.Equal(":0 :1", Run("XLEN s;XLEN t"));
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.NewerRedis, "7.4.0")]
+    [InlineData(Comparison.LevelOfRedis7, "7.0.15")]
+    public void The_version_is_raised_once_the_new_commands_work(uint level, string version)
+    {
+        FakeShards shards = new();
+        shards.Current = shards.Current with { FeatureLevel = new FeatureLevelView(level, FeatureLevels.Newest, []) };
+        using FakeConnection client = new FakeNode(cluster: shards).Connect();
+        Assert.Contains($"redis_version:{version}\r\n", client.Call("INFO", "server"), StringComparison.Ordinal);
+        Assert.Contains($"version {version} ", Flatten(client.Call("HELLO")), StringComparison.Ordinal);
     }
 
     [Fact]

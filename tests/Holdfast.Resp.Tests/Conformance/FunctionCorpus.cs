@@ -22,7 +22,7 @@ internal static class FunctionCorpus
     [
         "return 1", "return {KEYS[1], ARGV[1], #KEYS, #ARGV}", "return redis.call('set', KEYS[1], ARGV[1])", "return redis.call('get', KEYS[1])", "return redis.register_function('g', function() end)",
         "error('boom')", "error({err='MY error'})", "return nothing", "x = 1", "return 1 + nil", "redis.setresp(3) return redis.call('hgetall', 'none')", "return redis.pcall('nosuch')", "return redis.call('nosuch')",
-        "return redis.status_reply('fine')", "return string.format('%d', 7)", "return redis.REDIS_VERSION",
+        "return redis.status_reply('fine')", "return string.format('%d', 7)", "return type(redis.REDIS_VERSION)",
     ];
 
     /// <summary>The commands.</summary>

@@ -11,7 +11,7 @@ internal static class CommandPage
 
         <!-- Generated from the command table and tests/Holdfast.Resp.Tests/Manual/Differences.txt. Don't edit this file. -->
 
-        Holdfast implements the commands of Redis 7.0. A supported command without a note behaves as in Redis, within the general
+        Holdfast implements the commands of Redis 7.4. A supported command without a note behaves as in Redis, within the general
         [limits](limits.md). See also how [partitioning affects commands](../guides/data-types.md), and the
         [results of Redis's own tests](../guides/redis.md#compatibility-with-redis).
 
