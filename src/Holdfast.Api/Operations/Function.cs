@@ -362,10 +362,10 @@ public enum Function : ushort
     [Read("xinfo groups", Streams, keys: 1, arguments: 0)] XInfoGroups = 231,
     [Read("xinfo consumers", Streams, keys: 1, arguments: 1)] XInfoConsumers = 232,
     [Write("xdelex", NewerRedis, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
-        Event = KeyEvent.XDel)]
+        Event = KeyEvent.Varies)]
     XDelEx = 233,
     [Write("xackdel", NewerRedis, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.Nothing,
-        Event = KeyEvent.XDel)]
+        Event = KeyEvent.Varies)]
     XAckDel = 234,
     [Write("xnack", NewerRedis, keys: 1, arguments: 5, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
         Event = KeyEvent.None)]

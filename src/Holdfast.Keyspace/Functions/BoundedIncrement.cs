@@ -86,11 +86,14 @@ internal ref struct BoundedIncrement
             : ApplyStatus.Applied;
     }
 
-    // The checks that follow those of the bounds.
+    // Does the checks that follow those of the bounds, and chooses the lifetime and the events.
     private readonly ApplyStatus Prepare(in CallContext call, in CallKey key, out Lifetime lifetime)
     {
         ApplyStatus status = _expiry.Resolve(call, "increx"u8, _expiry.HasWord ? Lifetime.None : Lifetime.Keep, out lifetime);
         lifetime = _keepsExistingExpiry && call.Expires(key) ? Lifetime.Keep : lifetime;
+        call.Notify(
+            _byFloat is null ? KeyEvent.IncrBy : KeyEvent.IncrByFloat,
+            lifetime.Kind == LifetimeKind.At ? KeyEvent.Expire : _expiry.HasWord && call.Expires(key) ? KeyEvent.Persist : default);
         return _keepsExistingExpiry && !_expiry.HasTime ? call.Refuse("ENX flag requires an expiration"u8)
             : status == ApplyStatus.Applied && call.TypeOf(key) is not (null or KeyType.String) ? ApplyStatus.WrongType
             : status;

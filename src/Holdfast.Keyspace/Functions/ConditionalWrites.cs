@@ -59,6 +59,7 @@ internal static class ConditionalWrites
 
         if (isMet)
         {
+            call.Notify(KeyEvent.Set, lifetime.Kind == LifetimeKind.At ? KeyEvent.Expire : default);
             ExpiryOption.Store(call, key, value, lifetime);
         }
 
@@ -143,6 +144,7 @@ internal static class ConditionalWrites
         }
 
         bool isMet = (existing == 0 || options.Allows(exists: true)) && (existing == count || options.Allows(exists: false));
+        call.Notify(KeyEvent.Set, lifetime.Kind == LifetimeKind.At ? KeyEvent.Expire : default);
         while (isMet && keys.KeysLeft > 0)
         {
             ExpiryOption.Store(call, keys.NextKey(), values.Next(), lifetime);

@@ -62,7 +62,12 @@ internal static class DeletionFunctions
             else
             {
                 bool isDeleted = stream.Take(new StreamItem { Part = StreamPart.Entry, Id = id });
-                highest = isDeleted && id > highest ? id : highest;
+                if (isDeleted)
+                {
+                    highest = id > highest ? id : highest;
+                    stream.Notify(KeyEvent.XDel);
+                }
+
                 call.Result.Integer(isDeleted || acknowledges ? Deleted : NotFound);
             }
         }

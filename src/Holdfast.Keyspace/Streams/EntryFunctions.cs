@@ -41,6 +41,7 @@ internal static class EntryFunctions
 
         if (message is { IsGiven: true, IsReplayed: false } && message.FindDuplicate(stream, call.NowMs) is { } original)
         {
+            call.Notify(KeyEvent.None);
             call.Result.Id(original);
             return ApplyStatus.Applied;
         }

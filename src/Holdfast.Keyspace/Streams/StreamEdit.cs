@@ -40,9 +40,9 @@ internal sealed class StreamEdit : CollectionEdit
     {
         var seen = new StreamItem { Part = StreamPart.Consumer, Group = group, Consumer = consumer, TimeMs = nowMs };
         bool exists = View.TryGet(seen, out StreamItem known);
-        if (!exists || known.TimeMs != nowMs)
+        if ((!exists || known.TimeMs != nowMs) && Put(seen with { ActiveMs = exists ? known.ActiveMs : StreamItem.NeverActive }))
         {
-            Put(seen with { ActiveMs = exists ? known.ActiveMs : StreamItem.NeverActive });
+            Notify(KeyEvent.XGroupCreateConsumer);
         }
     }
 

@@ -117,6 +117,7 @@ internal struct StreamTrim
             else
             {
                 scattered.Add(id);
+                stream.Notify(KeyEvent.XTrim);
             }
         }
 
