@@ -28,9 +28,11 @@ public static class ScoreText
             return buffer[..length];
         }
 
-        // Between these bounds, Redis and .NET both write plain decimals.
+        // Redis uses an exponent for a number of 10,000 or more with seven or more decimals. Otherwise it mostly agrees with .NET.
         _ = score.TryFormat(buffer, out length, provider: CultureInfo.InvariantCulture);
-        return Math.Abs(score) is >= 0.001 and < 1e15 ? buffer[..length] : Rearrange(buffer, length);
+        int decimals = length - buffer[..length].IndexOf((byte)'.') - 1;
+        bool isSame = Math.Abs(score) >= 0.001 && Math.Abs(score) < (decimals < 7 ? 1e15 : 1e4);
+        return isSame ? buffer[..length] : Rearrange(buffer, length);
     }
 
     private static ReadOnlySpan<byte> Rearrange(Span<byte> buffer, int length)

@@ -149,11 +149,7 @@ internal static class ServerCommands
         {
             session.Writer.Error("ERR value is out of range, value must between 0 and 1"u8);
         }
-        else if (!IntegerText.TryParse(command[2], out long replicas))
-        {
-            session.Writer.Error(StringCommands.NotAnInteger);
-        }
-        else if (replicas < 0)
+        else if (!IntegerText.TryParse(command[2], out long replicas) || replicas < 0)
         {
             session.Writer.Error("ERR value is out of range, must be positive"u8);
         }

@@ -8,6 +8,9 @@ internal static class NewerCorpus
         + "if r and r[1] then table.sort(r[1][2],function(a,b) return a[1]<b[1] end) for _,e in ipairs(r[1][2]) do e[3]=0 end end "
         + "return r\" 1";
 
+    // How far Redis trims with ACKED depends on where its nodes end.
+    private const string OneNode = "CONFIG SET stream-node-max-entries 0 stream-node-max-bytes 0";
+
     private const string DigestOfV = "f7042be43fb80714";
 
     public static IEnumerable<string> Strings(int seed) => Generate(seed, 6_000, ["SET a v"], """
@@ -27,7 +30,7 @@ internal static class NewerCorpus
         <SINTER|SUNION|SDIFF> $s $s; SUNIONSTORE s1 $s $s; WAITAOF <2|x> 0 0; WAITAOF 0 <-1|x> 0; WAITAOF 0 0 <-1|x>
         """);
 
-    public static IEnumerable<string> Streams(int seed) => Generate(seed, 6_000, ["SET text v"], $"""
+    public static IEnumerable<string> Streams(int seed) => Generate(seed, 6_000, [OneNode], $"""
         XADD $x <|$policy> <|MAXLEN 12|MINID $id> $next a b; XADD $x $next a b; XADD $x $next a b; XGROUP CREATE $x $g 0 MKSTREAM
         XREADGROUP GROUP $g $c COUNT 3 <|||NOACK> STREAMS $x <$new|$new|0|+>; XACK $x $g $id $id; XREAD <|COUNT 2> STREAMS $x <+|+ +>
         XDELEX $x <|$policy> $ids; XACKDEL $x $g <|$policy> $ids <||$policy>; XTRIM $x <MAXLEN 5|MINID $id> $policy <|||$policy>
@@ -59,7 +62,7 @@ internal static class NewerCorpus
         var random = new Random(seed);
         string[] all = templates.Split([';', '\n'], StringSplitOptions.TrimEntries);
         int last = 10;
-        string Pick(string choices) => choices.Split('|') is var each ? each[random.Next(each.Length)] : "";
+        string Pick(string choices) => random.GetItems(choices.Split('|'), 1)[0];
         string Decimals(int from) => FormattableString.Invariant($"{from + (random.NextDouble() * 4):F5}");
         string Word(string name) => name switch
         {
