@@ -92,7 +92,7 @@ public sealed partial class KeyspaceState
     // At once where no other database has keys; else key by key.
     private void Flush(int database, ref ApplyResult result)
     {
-        if (_state.CountIn(database) == _state.Count)
+        if (_state.Databases.KeysIn(database) == _state.Count)
         {
             Flush(ref result);
         }

@@ -22,7 +22,7 @@ public sealed partial class KeyspaceState
     }
 
     /// <summary>How many keys a numbered database has, counted as <see cref="Count"/> does: constant time.</summary>
-    public long CountIn(int database) => _state.CountIn(database);
+    public long CountIn(int database) => _state.Databases.KeysIn(database);
 
     internal KeyPlace PlaceOf(Slot slot, ReadOnlySpan<byte> key) => _state.PlaceOf(slot, key);
 

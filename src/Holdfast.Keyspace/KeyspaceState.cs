@@ -69,6 +69,12 @@ public sealed partial class KeyspaceState : IDisposable
     /// <summary>How many keys have a deadline.</summary>
     public long CountWithDeadline => _state.CountWithDeadline;
 
+    /// <summary>The numbered databases that have keys.</summary>
+    public IReadOnlyList<DatabaseTally> Databases => _state.Databases.Sizes;
+
+    /// <summary>How many keys have expired since this object was created. Not replicated.</summary>
+    public long ExpiredKeys { get; private set; }
+
     /// <summary>Whether some key holds no string.</summary>
     public bool HasCollections => _state.Collections > 0;
 

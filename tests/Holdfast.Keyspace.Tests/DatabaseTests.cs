@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Api;
 using Holdfast.Keyspace.Tests.Support;
 using Holdfast.Primitives;
 
@@ -57,6 +58,24 @@ public sealed class DatabaseTests : IDisposable
         Revision before = _keyspace.Revision;
         Assert.Equal(1_002, Flush(0));
         Assert.Equal(before.Value + 1, _keyspace.Revision.Value);
+    }
+
+    [Fact]
+    public void The_sizes_follow_keys_and_deadlines()
+    {
+        var result = default(ApplyResult);
+        foreach ((int key, ulong deadlineMs) in new[] { (1, 900UL), (1, 100UL), (2, 200UL), (3, 600UL), (4, 700UL) })
+        {
+            byte[] name = [.. KeyDatabase.Prefix(15), .. Encoding.UTF8.GetBytes($"key {key}")];
+            _keyspace.Apply(Command.Expire(Slot, name, Lifetime.At(deadlineMs)), ref result);
+        }
+
+        Put(15, "key 4");
+        Assert.Equal([new(0, 1_002, 0, 0), new(1, 1_000, 0, 0), new DatabaseTally(15, 1_000, 3, 300)], _keyspace.Databases);
+        Flush(1);
+        _keyspace.Apply(Command.Advance(150, 10), ref result);
+        Assert.Equal([new(0, 1_002, 0, 0), new DatabaseTally(15, 999, 2, 400)], _keyspace.Databases);
+        Assert.Equal(1, _keyspace.ExpiredKeys);
     }
 
     private void Put(int database, string name) => _keyspace.Put(Slot, [.. KeyDatabase.Prefix(database), .. Encoding.UTF8.GetBytes(name)], "v"u8);

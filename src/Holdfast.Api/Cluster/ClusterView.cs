@@ -370,6 +370,14 @@ public sealed record PartitionView
     [JsonIgnore]
     public long KeysWithDeadline { get; init; }
 
+    /// <summary>The databases that have keys. Empty if the counts come from an older version.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<DatabaseTally> Databases { get; init; } = [];
+
+    /// <summary>How many keys have expired since the replica that counts them was loaded.</summary>
+    [JsonIgnore]
+    public long ExpiredKeys { get; init; }
+
     /// <summary>The bytes of its keys and values.</summary>
     public required long Bytes { get; init; }
 

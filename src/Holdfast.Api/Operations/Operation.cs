@@ -213,6 +213,12 @@ public enum Operation : byte
     /// comes once all nodes that are up have the new value. Any partition may be named.
     /// </summary>
     SetSetting = 47,
+
+    /// <summary>
+    /// Between Redis front ends: gives <see cref="Request.Value"/> to the <see cref="INodeService"/> of all other nodes and proxies. The
+    /// reply's payload is their replies, concatenated, as far as they came in time.
+    /// </summary>
+    Broadcast = 49,
 }
 
 /// <summary>How an operation is to be done. The numbers are on the wire: never change or reuse one.</summary>

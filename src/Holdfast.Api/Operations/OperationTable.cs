@@ -72,6 +72,8 @@ public static class OperationTable
         Unknown,
         Unknown,
         new("set-setting", OperationPlace.Request, KeyUse.None) { Command = "config|set", IsAdmin = true, Refuses = ~RequestFlags.None },
+        Unknown,
+        new("broadcast", OperationPlace.Request, KeyUse.None) { IsAdmin = true, Refuses = ~RequestFlags.None },
     }];
 
     private static OperationRow OfScripts(string name, OperationPlace place, KeyUse keys) =>

@@ -14,7 +14,7 @@ internal static unsafe class DatabaseFlush
         Span<Record> batch = stackalloc Record[BatchKeys];
         Span<KeyPlace> places = stackalloc KeyPlace[BatchKeys];
         Record lastSpared = Record.None;
-        for (long left = table.CountIn(database); left > 0;)
+        for (long left = table.Databases.KeysIn(database); left > 0;)
         {
             TreeCursor cursor = table.Seek(lastSpared.IsNone ? KeyDatabase.Prefix(database) : lastSpared.Key, !lastSpared.IsNone);
             int count = (int)Math.Min(left, BatchKeys);

@@ -19,9 +19,6 @@ internal sealed class RecordTable
     private readonly OrderedTree<ByDeadline> _deadlines;
     private readonly bool _ofSessions;
 
-    // Of the databases after the first.
-    private readonly long[] _inDatabases = new long[KeyDatabase.Count];
-
     // Records in orders below it were looked at, but for the items of these.
     private readonly Queue<(KeyPlace Place, Slot Slot, byte[] Key, TreeScrub Items)> _scrubbedTrees = new();
     private ulong _scrubbed;
@@ -58,8 +55,7 @@ internal sealed class RecordTable
 
     public long Count { get; private set; }
 
-    /// <summary>How many keys are in a numbered database.</summary>
-    public long CountIn(int database) => database == 0 ? Count - _inDatabases.Sum() : _inDatabases[database];
+    public DatabaseCounts Databases { get; } = new();
 
     public long CountWithDeadline => _deadlines.Count;
 
@@ -127,12 +123,12 @@ internal sealed class RecordTable
         _keys.Insert(record);
         if (record.HasDeadline)
         {
-            _deadlines.Insert(record);
+            AddDeadline(record);
         }
 
         Fields.Add(record);
         Count++;
-        CountInDatabase(record, 1);
+        Databases.CountKey(record, 1);
         Include(place, record);
     }
 
@@ -143,21 +139,25 @@ internal sealed class RecordTable
         _keys.Remove(record);
         if (record.HasDeadline)
         {
-            _deadlines.Remove(record);
+            RemoveDeadline(record);
         }
 
         Fields.Remove(record);
         Count--;
-        CountInDatabase(record, -1);
+        Databases.CountKey(record, -1);
         Exclude(record);
     }
 
-    private void CountInDatabase(Record record, int more)
+    private void AddDeadline(Record record)
     {
-        if (!_ofSessions && KeyDatabase.Of(record.Key) is > 0 and int database)
-        {
-            _inDatabases[database] += more;
-        }
+        _deadlines.Insert(record);
+        Databases.CountDeadline(record, 1);
+    }
+
+    private void RemoveDeadline(Record record)
+    {
+        _deadlines.Remove(record);
+        Databases.CountDeadline(record, -1);
     }
 
     /// <summary>Puts a finished record in the place of one with the same key, whose memory is the caller's.</summary>
@@ -175,12 +175,12 @@ internal sealed class RecordTable
         {
             if (old.HasDeadline)
             {
-                _deadlines.Remove(old);
+                RemoveDeadline(old);
             }
 
             if (replacement.HasDeadline)
             {
-                _deadlines.Insert(replacement);
+                AddDeadline(replacement);
             }
         }
 
@@ -199,13 +199,13 @@ internal sealed class RecordTable
 
         if (record.HasDeadline)
         {
-            _deadlines.Remove(record);
+            RemoveDeadline(record);
         }
 
         record.DeadlineMs = deadlineMs;
         if (record.HasDeadline)
         {
-            _deadlines.Insert(record);
+            AddDeadline(record);
         }
     }
 
@@ -217,7 +217,7 @@ internal sealed class RecordTable
         {
             // Built later, the order would have the record again.
             _deadlines.Build();
-            _deadlines.Remove(record);
+            RemoveDeadline(record);
         }
     }
 
@@ -227,7 +227,7 @@ internal sealed class RecordTable
         Fields.Add(record);
         if (record.HasDeadline)
         {
-            _deadlines.Insert(record);
+            AddDeadline(record);
         }
     }
 

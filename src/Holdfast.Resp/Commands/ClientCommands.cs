@@ -1,11 +1,10 @@
 using System.Text;
-using Holdfast.Api;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Commands;
 
-/// <summary>CLIENT: what a connection says of itself and asks of others.</summary>
+/// <summary>CLIENT and MONITOR.</summary>
 internal static class ClientCommands
 {
     /// <summary>CLIENT ID.</summary>
@@ -64,68 +63,68 @@ internal static class ClientCommands
     /// <summary>CLIENT LIST [TYPE type] [ID id [id ...]].</summary>
     public static void List(RespSession session, in RespCommand command)
     {
-        if (!ClientFilter.TryParseList(session, command, out ClientFilter? filter))
+        string[] arguments = ArgumentsOf(command);
+        var filter = ClientFilter.ParseList(arguments);
+        if (filter.Error is { } error)
         {
+            session.Writer.Error(Encoding.UTF8.GetBytes(error));
             return;
         }
 
-        long now = session.Server.Clock.MonotonicMs;
-        StringBuilder text = new();
-        foreach (RespClient client in session.Server.Clients.All.Where(filter.Includes))
-        {
-            text.Append(client.Describe(now));
-        }
-
-        session.Writer.Text(text.ToString());
+        string own = filter.List(session.Server);
+        Combine(session, NodeRequestKind.ListClients, arguments, (writer, others) => writer.Text(own + Encoding.UTF8.GetString(others)));
     }
 
     /// <summary>CLIENT KILL addr:port, or with filters.</summary>
     public static void Kill(RespSession session, in RespCommand command)
     {
-        if (!ClientFilter.TryParseKill(session, command, out ClientFilter? filter))
+        string[] arguments = ArgumentsOf(command);
+        var filter = ClientFilter.ParseKill(arguments, session.Server.Access.Users);
+        if (filter.Error is { } error)
         {
+            session.Writer.Error(Encoding.UTF8.GetBytes(error));
             return;
         }
 
-        List<RespClient> killed = [.. session.Server.Clients.All.Where(filter.Includes)];
-        foreach (RespClient client in killed)
+        int own = filter.Kill(session.Server, session.Context);
+        Combine(session, NodeRequestKind.KillClients, arguments, (writer, others) =>
         {
-            if (client == session.Client)
+            if (arguments.Length > 1)
             {
-                session.Context.Disconnect(DisconnectReason.Killed);
+                writer.Integer(own + others.Length);
+            }
+            else if (own + others.Length > 0)
+            {
+                writer.Ok();
             }
             else
             {
-                session.Server.Clients.Remove(client);
-                session.Server.Incidents.Disconnect(DisconnectReason.Killed, client.RemoteAddress);
-                client.Kill();
+                writer.Error("ERR No such client"u8);
             }
-        }
-
-        if (command.Count > 3)
-        {
-            session.Writer.Integer(killed.Count);
-        }
-        else if (killed.Count > 0)
-        {
-            session.Writer.Ok();
-        }
-        else
-        {
-            session.Writer.Error("ERR No such client"u8);
-        }
+        });
     }
 
-    /// <summary>CLIENT NO-EVICT and NO-TOUCH ON|OFF: accepted without effect. No client is evicted here, and all reads count as uses.</summary>
-    public static void OnOrOff(RespSession session, in RespCommand command)
+    /// <summary>CLIENT NO-EVICT ON|OFF, which only sets the flag in CLIENT LIST.</summary>
+    public static void NoEvict(RespSession session, in RespCommand command) =>
+        session.Client.NoEvict = ReadSwitch(session, command[2]) ?? session.Client.NoEvict;
+
+    /// <summary>CLIENT NO-TOUCH ON|OFF, which only sets the flag in CLIENT LIST.</summary>
+    public static void NoTouch(RespSession session, in RespCommand command) =>
+        session.Client.NoTouch = ReadSwitch(session, command[2]) ?? session.Client.NoTouch;
+
+    /// <summary>MONITOR.</summary>
+    public static void Monitor(RespSession session, in RespCommand command)
     {
-        if (Ascii.EqualsIgnoreCase(command[2], "on"u8) || Ascii.EqualsIgnoreCase(command[2], "off"u8))
+        if (session.Replies.IsReplyIncomplete)
         {
-            session.Writer.Ok();
+            session.Writer.Error("ERR MONITOR isn't allowed for DENY BLOCKING client"u8);
         }
-        else
+        else if (session.Client.Monitor == MonitorScope.None)
         {
-            session.Writer.Error("ERR syntax error"u8);
+            // Earlier commands are only for the monitors that there already are.
+            session.Server.MonitorFeed.Flush();
+            session.Server.Monitors.Add(session.Client, session.IsCluster ? MonitorScope.Node : MonitorScope.Cluster);
+            Combine(session, NodeRequestKind.Monitoring, [], static (writer, _) => writer.Ok());
         }
     }
 
@@ -151,21 +150,49 @@ internal static class ClientCommands
         }
     }
 
-    /// <summary>CLIENT PAUSE timeout [WRITE|ALL]: a node can't keep its promise, since the others go on.</summary>
-    public static void Pause(RespSession session, in RespCommand command) =>
-        session.Writer.Error("ERR CLIENT PAUSE is not supported, because it would not pause the clients of other nodes"u8);
+    /// <summary>CLIENT PAUSE timeout [WRITE|ALL].</summary>
+    public static void Pause(RespSession session, in RespCommand command)
+    {
+        bool holdsAll = command.Count == 3 || Ascii.EqualsIgnoreCase(command[3], "all"u8);
+        if (command.Count > 4)
+        {
+            WriteWrongCount(session, command);
+        }
+        else if (!holdsAll && !Ascii.EqualsIgnoreCase(command[3], "write"u8))
+        {
+            session.Writer.Error("ERR CLIENT PAUSE mode must be WRITE or ALL"u8);
+        }
+        else if (!IntegerText.TryParse(command[2], out long ms))
+        {
+            session.Writer.Error("ERR timeout is not an integer or out of range"u8);
+        }
+        else if (ms < 0 || ms > long.MaxValue - (session.Server.Clock.UnixTimeMicroseconds / 1000))
+        {
+            session.Writer.Error(ms < 0 ? "ERR timeout is negative"u8 : "ERR timeout is out of range"u8);
+        }
+        else
+        {
+            session.Server.Pause.Begin(session.Context.NowMs, ms, holdsAll);
+            BroadcastReply.Start(session, NodeRequest.Encode(NodeRequestKind.Pause, ArgumentsOf(command)[0], holdsAll ? "all" : "write"));
+        }
+    }
 
-    /// <summary>CLIENT UNPAUSE: nobody is paused.</summary>
-    public static void Unpause(RespSession session, in RespCommand command) => session.Writer.Ok();
+    /// <summary>CLIENT UNPAUSE.</summary>
+    public static void Unpause(RespSession session, in RespCommand command)
+    {
+        session.Server.Pause.End();
+        BroadcastReply.Start(session, NodeRequest.Encode(NodeRequestKind.Unpause));
+    }
 
     /// <summary>CLIENT UNBLOCK client-id [TIMEOUT|ERROR].</summary>
     public static void Unblock(RespSession session, in RespCommand command)
     {
+        bool withError = command.Count == 4 && Ascii.EqualsIgnoreCase(command[3], "error"u8);
         if (command.Count > 4)
         {
-            session.Writer.Error([.. "ERR unknown subcommand or wrong number of arguments for '"u8, .. command[1], .. "'. Try CLIENT HELP."u8]);
+            WriteWrongCount(session, command);
         }
-        else if (command.Count == 4 && !Ascii.EqualsIgnoreCase(command[3], "timeout"u8) && !Ascii.EqualsIgnoreCase(command[3], "error"u8))
+        else if (command.Count == 4 && !withError && !Ascii.EqualsIgnoreCase(command[3], "timeout"u8))
         {
             session.Writer.Error("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR"u8);
         }
@@ -173,14 +200,14 @@ internal static class ClientCommands
         {
             session.Writer.Error(StringCommands.NotAnInteger);
         }
-        else if (session.Server.Clients.All.FirstOrDefault(client => client.Id == id) is { IsBlocked: true } blocked)
+        else if (session.Server.Clients.Find(id) is { } client)
         {
-            blocked.Unblock(withError: command.Count == 4 && Ascii.EqualsIgnoreCase(command[3], "error"u8));
-            session.Writer.Integer(1);
+            session.Writer.Integer(client.TryUnblock(withError) ? 1 : 0);
         }
         else
         {
-            session.Writer.Integer(0);
+            string[] arguments = [ArgumentsOf(command)[0], withError ? "error" : "timeout"];
+            Combine(session, NodeRequestKind.Unblock, arguments, static (writer, others) => writer.Integer(others.Length));
         }
     }
 
@@ -196,4 +223,37 @@ internal static class ClientCommands
 
         return name is not null;
     }
+
+    private static string[] ArgumentsOf(in RespCommand command) =>
+        Array.ConvertAll(command.Copy(2, command.Count), Encoding.UTF8.GetString);
+
+    // On the cluster port a command covers one node, because clients send it to each node themselves.
+    private static void Combine(RespSession session, NodeRequestKind kind, string[] arguments, Action<RespWriter, byte[]> write)
+    {
+        if (session.IsCluster)
+        {
+            write(session.Writer, []);
+        }
+        else
+        {
+            BroadcastReply.Start(session, NodeRequest.Encode(kind, arguments), write);
+        }
+    }
+
+    // Writes the reply, too.
+    private static bool? ReadSwitch(RespSession session, ReadOnlySpan<byte> word)
+    {
+        bool isOn = Ascii.EqualsIgnoreCase(word, "on"u8);
+        if (!isOn && !Ascii.EqualsIgnoreCase(word, "off"u8))
+        {
+            session.Writer.Error("ERR syntax error"u8);
+            return null;
+        }
+
+        session.Writer.Ok();
+        return isOn;
+    }
+
+    private static void WriteWrongCount(RespSession session, in RespCommand command) =>
+        session.Writer.Error([.. "ERR unknown subcommand or wrong number of arguments for '"u8, .. command[1], .. "'. Try CLIENT HELP."u8]);
 }

@@ -104,7 +104,12 @@ internal static class CommandCommands
     }
 
     /// <summary>COMMAND GETKEYS name [argument ...].</summary>
-    public static void GetKeys(RespSession session, in RespCommand command)
+    public static void GetKeys(RespSession session, in RespCommand command) => GetKeys(session, command, withFlags: false);
+
+    /// <summary>COMMAND GETKEYSANDFLAGS name [argument ...].</summary>
+    public static void GetKeysAndFlags(RespSession session, in RespCommand command) => GetKeys(session, command, withFlags: true);
+
+    private static void GetKeys(RespSession session, in RespCommand command, bool withFlags)
     {
         int count = command.Count - 2;
         if (CommandTable.Find(command.From(2)) is not { } spec)
@@ -126,7 +131,7 @@ internal static class CommandCommands
         }
 
         KeyArguments keys = spec.Keys.In(command, skipped: 2);
-        if (keys.Count == 0)
+        if (keys.Count == 0 && (spec.Traits & CommandTraits.NoMandatoryKeys) == CommandTraits.None)
         {
             session.Writer.Error("ERR Invalid arguments specified for command"u8);
             return;
@@ -135,8 +140,37 @@ internal static class CommandCommands
         session.Writer.Array(keys.Count);
         for (int i = 0; i < keys.Count; i++)
         {
+            if (!withFlags)
+            {
+                session.Writer.Bulk(command[2 + keys[i]]);
+                continue;
+            }
+
+            string[] flags = FlagsOf(spec, command.From(2), i).Split(' ');
+            session.Writer.Array(2);
             session.Writer.Bulk(command[2 + keys[i]]);
+            session.Writer.Set(flags.Length);
+            Array.ForEach(flags, session.Writer.Simple);
         }
+    }
+
+    private static string FlagsOf(CommandSpec spec, in RespCommand command, int key) => spec.Name switch
+    {
+        "set" => HasWord(command, from: 3, "get") ? "RW access update" : "OW update",
+        "bitfield" => HasWord(command, from: 2, "set") || HasWord(command, from: 2, "incrby") ? "RW access update" : "RO access",
+        _ when key > 0 && spec.Keys.Options is not null => "OW update",
+        _ => (key == 0 ? spec.Keys.Access : spec.Keys.OtherAccess ?? spec.Keys.Access)
+            .Replace(" variable_flags", "", StringComparison.Ordinal),
+    };
+
+    private static bool HasWord(in RespCommand command, int from, string word)
+    {
+        while (from < command.Count && !Ascii.EqualsIgnoreCase(command[from], word))
+        {
+            from++;
+        }
+
+        return from < command.Count;
     }
 
     /// <summary>HELP of a container: its commands and what they do.</summary>

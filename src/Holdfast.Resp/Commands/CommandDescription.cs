@@ -22,6 +22,8 @@ internal static class CommandDescription
         (CommandTraits.Fast, "fast"),
         (CommandTraits.NoAuth, "no_auth"),
         (CommandTraits.NoMandatoryKeys, "no_mandatory_keys"),
+        (CommandTraits.NoAsyncLoading, "no_async_loading"),
+        (CommandTraits.NoMulti, "no_multi"),
         (CommandTraits.AllowBusy, "allow_busy"),
     ];
 

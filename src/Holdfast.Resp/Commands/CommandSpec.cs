@@ -10,7 +10,7 @@ internal delegate void CommandHandler(RespSession session, in RespCommand comman
 
 /// <summary>What a command is, in the words and the order of COMMAND INFO.</summary>
 [Flags]
-internal enum CommandTraits : ushort
+internal enum CommandTraits
 {
     /// <summary>Nothing in particular.</summary>
     None = 0,
@@ -59,6 +59,12 @@ internal enum CommandTraits : ushort
 
     /// <summary>It may be about no key at all.</summary>
     NoMandatoryKeys = 1 << 14,
+
+    /// <summary>Redis refuses it while a replica loads data in the background.</summary>
+    NoAsyncLoading = 1 << 15,
+
+    /// <summary>It is refused in a transaction.</summary>
+    NoMulti = 1 << 16,
 }
 
 /// <summary>Where a command is carried out on a node with several engines.</summary>
@@ -189,7 +195,10 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
     /// <summary>What becomes of it between MULTI and EXEC. What works on keys is queued, unless its row says otherwise.</summary>
     public TransactionRule InTransaction
     {
-        get => _inTransaction ?? (Keys.First > 0 ? TransactionRule.Queued : NeedsOfAll == KeyAccess.Write ? TransactionRule.ChangesAll : OverPartitions ? TransactionRule.ReadsAll : TransactionRule.Refused);
+        get => _inTransaction ?? (Keys.First > 0 ? TransactionRule.Queued
+            : NeedsOfAll == KeyAccess.Write ? TransactionRule.ChangesAll
+            : OverPartitions ? TransactionRule.ReadsAll
+            : TransactionRule.Afterwards);
         init => _inTransaction = value;
     }
 

@@ -58,6 +58,8 @@ internal static class ConnectionCommands
         session.StopTracking();
         session.Client.Resp3 = false;
         session.Client.Name = "";
+        (session.Client.NoEvict, session.Client.NoTouch) = (false, false);
+        session.Server.Monitors.Remove(session.Client);
         session.Router.AllowsStaleReads = false;
         session.Transaction?.Forget();
         session.Client.Database = 0;

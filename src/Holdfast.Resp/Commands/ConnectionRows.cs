@@ -28,6 +28,7 @@ internal static class ConnectionRows
             [
                 new("caching", 3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, TrackingCommands.Caching)
                 {
+                    InTransaction = TransactionRule.Queued,
                     Arguments = "mode(YES|NO)",
                     Topics = CommandCategories.Connection,
                     Group = "connection",
@@ -72,7 +73,8 @@ internal static class ConnectionRows
                 },
                 new("kill", -3, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.Kill)
                 {
-                    Arguments = "filter(ip:port:string|new-format([ID client-id:integer]|[TYPE normal_master_slave_pubsub(NORMAL|MASTER|SLAVE|REPLICA|PUBSUB)]|[USER username]|[ADDR ip:port:string]|[LADDR ip:port:string]|[SKIPME yes/no])...)",
+                    RunsAt = RunsAt.FirstEngine,
+                    Arguments = "filter(ip:port:string|new-format([ID client-id:integer]|[TYPE normal_master_slave_pubsub(NORMAL|MASTER|SLAVE|REPLICA|PUBSUB)]|[USER username]|[ADDR ip:port:string]|[LADDR ip:port:string]|[SKIPME yes/no]|[MAXAGE maxage:integer])...)",
                     Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "2.4.0",
@@ -81,6 +83,7 @@ internal static class ConnectionRows
                 },
                 new("list", -2, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.List)
                 {
+                    RunsAt = RunsAt.FirstEngine,
                     Arguments = "[TYPE normal_master_replica_pubsub(NORMAL|MASTER|REPLICA|PUBSUB)] [ID id{client-id:integer...}]",
                     Topics = CommandCategories.Connection,
                     Group = "connection",
@@ -98,7 +101,8 @@ internal static class ConnectionRows
                     Summary = "Get the tracked keys that changed since a position returned by CLIENT POSITION (Holdfast only)",
                     Complexity = "O(N) where N is the number of changes since the position",
                 },
-                new("no-evict", 3, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.OnOrOff)
+                new("no-evict", 3, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale,
+                    ClientCommands.NoEvict)
                 {
                     Arguments = "enabled(ON|OFF)",
                     Topics = CommandCategories.Connection,
@@ -106,7 +110,7 @@ internal static class ConnectionRows
                     Since = "7.0.0",
                     Summary = "Set client eviction mode for the current connection",
                 },
-                new("no-touch", 3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.OnOrOff)
+                new("no-touch", 3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.NoTouch)
                 {
                     Arguments = "enabled(ON|OFF)",
                     Topics = CommandCategories.Connection,
@@ -117,12 +121,13 @@ internal static class ConnectionRows
                 },
                 new("pause", -3, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.Pause)
                 {
+                    RunsAt = RunsAt.FirstEngine,
                     Arguments = "timeout:integer [mode(WRITE|ALL)]",
                     Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "2.9.50",
                     Summary = "Stop processing commands from clients for some time",
-                    Limits = "is refused",
+                    Limits = "pauses only Redis connections, and keys still expire",
                 },
                 new("position", 2, CommandTraits.NoScript, TrackingCommands.Position)
                 {
@@ -177,6 +182,7 @@ internal static class ConnectionRows
                 },
                 new("unblock", -3, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.Unblock)
                 {
+                    RunsAt = RunsAt.FirstEngine,
                     Arguments = "client-id:integer [timeout_error(TIMEOUT|ERROR)]",
                     Topics = CommandCategories.Connection,
                     Group = "connection",
@@ -186,6 +192,7 @@ internal static class ConnectionRows
                 },
                 new("unpause", 2, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.Unpause)
                 {
+                    RunsAt = RunsAt.FirstEngine,
                     Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "6.2.0",

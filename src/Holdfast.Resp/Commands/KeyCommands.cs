@@ -50,12 +50,6 @@ internal static class KeyCommands
     /// <summary>OBJECT IDLETIME and FREQ key.</summary>
     public static CommandHandler AboutUses(UseMeasure asked) => (RespSession session, in RespCommand command) =>
     {
-        if (session.QueuingInto is not null)
-        {
-            session.Ask(ReplyShape.NotTracked, new Request { Operation = Operation.Measure, Key = command[2] });
-            return;
-        }
-
         var reply = new KeyUseReply(asked) { Number = session.NextNumber };
         session.Gather(reply, exclusive: false);
         reply.Start(session, command[2]);

@@ -66,6 +66,7 @@ internal static class KeyRows
                 },
                 new("freq", 3, CommandTraits.ReadOnly, KeyCommands.AboutUses(UseMeasure.Frequency))
                 {
+                    InTransaction = TransactionRule.Afterwards,
                     Arguments = "key",
                     Keys = KeyPositions.Second("RO"),
                     Topics = CommandCategories.Keyspace,
@@ -84,6 +85,7 @@ internal static class KeyRows
                 },
                 new("idletime", 3, CommandTraits.ReadOnly, KeyCommands.AboutUses(UseMeasure.IdleTime))
                 {
+                    InTransaction = TransactionRule.Afterwards,
                     Arguments = "key",
                     Keys = KeyPositions.Second("RO"),
                     Topics = CommandCategories.Keyspace,
@@ -181,7 +183,7 @@ internal static class KeyRows
             Limits = "works by renaming every key, so the two databases may hold at most 3,333 keys combined",
             Complexity = "O(N) where N is the number of keys in both databases.",
             OverPartitions = true,
-            InTransaction = TransactionRule.Refused,
+            InTransaction = TransactionRule.Last,
         },
         new("dbsize", 1, CommandTraits.ReadOnly | CommandTraits.Fast, KeyCommands.DbSize)
         {

@@ -65,7 +65,7 @@ internal static class LibraryRows
     {
         Arguments = arguments,
         Topics = CommandCategories.Scripting,
-        InTransaction = Transactions.TransactionRule.Refused,
+        InTransaction = Transactions.TransactionRule.Afterwards,
         Group = "scripting",
         Since = "7.0.0",
         Summary = summary,

@@ -122,7 +122,10 @@ internal static class ScriptCommands
         int firstArgument = CountAt + 1 + keys;
         byte[][] keyNames = Take(command, CountAt + 1, firstArgument, areKeys: true);
         byte[][] arguments = Take(command, firstArgument, command.Count, areKeys: false);
-        ScriptRun run = new(ScriptCaller.Of(session), script, keyNames, arguments, isReadOnly);
+        ScriptRun run = new(ScriptCaller.Of(session), script, keyNames, arguments, isReadOnly)
+        {
+            MonitorLines = session.Server.Monitors.IsOn ? new() : null,
+        };
         if (session.QueuingInto is { } transaction)
         {
             transaction.Take(run);

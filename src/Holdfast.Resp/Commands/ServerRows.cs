@@ -45,6 +45,14 @@ internal static class ServerRows
                     Summary = "Extract the key names from a complete command",
                     Complexity = "O(N) where N is the number of arguments to the command",
                 },
+                new("getkeysandflags", -4, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.GetKeysAndFlags)
+                {
+                    Topics = CommandCategories.Connection,
+                    Group = "server",
+                    Since = "7.0.0",
+                    Summary = "Extract the key names and their access flags from a complete command",
+                    Complexity = "O(N) where N is the number of arguments to the command",
+                },
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
                 {
                     Topics = CommandCategories.Connection,
@@ -144,6 +152,7 @@ internal static class ServerRows
             Complexity = "Depends on subcommand.",
             Subcommands =
             [
+                .. OperatorRows.Memory,
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
                 {
                     Group = "server",

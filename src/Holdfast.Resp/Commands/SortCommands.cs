@@ -1,6 +1,8 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Commands;
 
@@ -62,9 +64,9 @@ internal static class SortCommands
         {
             session.Writer.Error($"ERR {option} option of SORT denied due to insufficient ACL permissions.");
         }
-        else if (session.QueuingInto is not null)
+        else if (session.QueuingInto is { } transaction)
         {
-            session.Refuse("ERR SORT can't look up other keys with BY or GET inside a transaction");
+            transaction.Take(AsScript(session, command, mayStore));
         }
         else
         {
@@ -72,5 +74,20 @@ internal static class SortCommands
             session.Gather(reply, exclusive: true);
             reply.Start(session);
         }
+    }
+
+    // The keys to look up depend on the transaction's earlier commands, and only a script can find its keys while it runs.
+    private static ScriptRun AsScript(RespSession session, in RespCommand command, bool mayStore)
+    {
+        byte[][] words = command.Copy(0, command.Count);
+        KeyArguments named = session.Replies.Spec!.Keys.In(command);
+        byte[][] keys = new byte[named.Count][];
+        for (int i = 0; i < keys.Length; i++)
+        {
+            keys[i] = words[named[i]] = KeyDatabase.NameOf(command[named[i]]).ToArray();
+        }
+
+        StoredScript script = session.Server.Scripts.Load("return redis.pcall(unpack(ARGV))"u8, isKept: false, out _)!;
+        return new ScriptRun(ScriptCaller.Of(session), script, keys, words, isReadOnly: !mayStore);
     }
 }

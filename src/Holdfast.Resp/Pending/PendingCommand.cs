@@ -80,9 +80,6 @@ internal enum ReplyShape : byte
 
     /// <summary>1, since values are not shared; null when the key is absent.</summary>
     OneReference,
-
-    /// <summary>That a transaction can't tell how often and when a key is read; null when it is absent.</summary>
-    NotTracked,
 }
 
 /// <summary>What is particular to a pending command.</summary>

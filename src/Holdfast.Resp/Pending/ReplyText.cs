@@ -85,14 +85,11 @@ internal static class ReplyText
             case ReplyShape.Popped:
                 ResultText.WriteFlat(writer, reply.Payload);
                 break;
-            case ReplyShape.NotAnInteger or ReplyShape.InvalidExpiry or ReplyShape.OneReference or ReplyShape.NotTracked when !found:
+            case ReplyShape.NotAnInteger or ReplyShape.InvalidExpiry or ReplyShape.OneReference when !found:
                 writer.Null();
                 break;
             case ReplyShape.OneReference:
                 writer.Integer(1);
-                break;
-            case ReplyShape.NotTracked:
-                writer.Error("ERR key access time and frequency are not available in transactions"u8);
                 break;
             case ReplyShape.NotAnInteger:
                 writer.Error(StringCommands.NotAnInteger);

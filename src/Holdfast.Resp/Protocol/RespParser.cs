@@ -65,8 +65,10 @@ internal sealed class RespParser
         used = 0;
         if (_state == State.Whole)
         {
-            used = _position;
-            return ParseStatus.Command;
+            // The command had to wait, and the host may offer its input again in portions.
+            NeededBytes = _position;
+            used = _position <= input.Length ? _position : 0;
+            return used > 0 ? ParseStatus.Command : ParseStatus.NeedMoreData;
         }
 
         ParseStatus status = _state != State.Start ? ParseStatus.Command : input[0] == '*' ? ReadCount(input) : ReadInline(input);

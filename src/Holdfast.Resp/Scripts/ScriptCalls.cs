@@ -32,6 +32,9 @@ internal sealed class ScriptCalls : IRespOutput
     /// <inheritdoc/>
     public long UnsentBytes => _output.WrittenCount;
 
+    /// <summary>The database of the script's next command.</summary>
+    public int Database => _session?.Client.Database ?? 0;
+
     /// <summary>Begins a run of a script on copies.</summary>
     public void Begin(ScriptRun run, IKeyCopies copies)
     {

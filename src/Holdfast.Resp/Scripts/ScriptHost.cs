@@ -160,6 +160,7 @@ internal sealed class ScriptHost
         }
 
         _run!.Tracking?.OnScriptCall(_run, _command.Command);
+        _run.MonitorLines?.Add(_server.Clock.UnixTimeMicroseconds, _calls.Database, "lua", spec!, _command.Command);
         ReadOnlySpan<byte> reply = _calls.Call(_command.Encoded, _repliesInResp3, isResultUsed: !call.DiscardsResults, _budget!);
         if (_copies!.LacksKey)
         {

@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp.Scripts;
@@ -57,6 +58,9 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// </summary>
     public long Seed { get; } = Random.Shared.NextInt64();
 
+    /// <summary>The commands of its last run, if there was a monitor when it was called; otherwise null.</summary>
+    public MonitorLines? MonitorLines { get; init; }
+
     /// <summary>Its replies to TIME.</summary>
     public RepeatedTimes Times { get; } = new();
 
@@ -89,8 +93,12 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
         return untracked;
     }
 
-    /// <summary>Publishes the script's messages, once its changes have committed.</summary>
-    public void Publish(RequestSender requests) => requests.Append(_messages.WrittenSpan);
+    /// <summary>Publishes the script's messages and shows monitors its commands, once its changes have committed.</summary>
+    public void Publish(RequestSender requests)
+    {
+        requests.Append(_messages.WrittenSpan);
+        caller.Server().MonitorFeed.Add(MonitorLines);
+    }
 
     /// <inheritdoc/>
     public void Run(IKeyCopies copies)
@@ -138,6 +146,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     {
         Times.Begin(copies.Version);
         WasDenied = false;
+        MonitorLines?.Clear();
         _result.ResetWrittenCount();
         _messages.ResetWrittenCount();
         caller.Server().ScriptHost.Run(this, copies, budget, _result);

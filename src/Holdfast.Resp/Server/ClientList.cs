@@ -4,13 +4,13 @@ using Holdfast.Resp.PubSub;
 namespace Holdfast.Resp.Server;
 
 /// <summary>The open sessions of a node, on all its engines. Thread-safe.</summary>
-internal sealed class ClientList
+internal sealed class ClientList(long idBase)
 {
     private const long RelieveMs = 1_000;
 
     private readonly ConcurrentDictionary<long, RespClient> _clients = new();
-    private long _lastId;
-    private long _uncounted;
+    private long _lastId = idBase;
+    private long _uncounted = idBase;
     private long _relievedMs;
 
     /// <summary>How many there are.</summary>

@@ -16,6 +16,11 @@ internal sealed class CommandStatistics
     private long _rateSinceMs;
     private long _looksAtRateMs;
     private long _callsBefore;
+    private long _inputBefore;
+    private long _outputBefore;
+    private long _inputRate;
+    private long _outputRate;
+    private long _expiredBefore;
     private (long Own, long Others) _evictedBefore;
 
     /// <summary>The first part.</summary>
@@ -48,6 +53,19 @@ internal sealed class CommandStatistics
 
     /// <summary>How many commands a second were carried out lately.</summary>
     public long CallsPerSecond => Interlocked.Read(ref _parts[0]._rate);
+
+    /// <summary>The recent bytes of commands per second.</summary>
+    public long InputPerSecond => Interlocked.Read(ref _parts[0]._inputRate);
+
+    /// <summary>The recent bytes of replies per second.</summary>
+    public long OutputPerSecond => Interlocked.Read(ref _parts[0]._outputRate);
+
+    /// <summary>How many keys had expired when an operator last reset the statistics.</summary>
+    public long ExpiredBefore
+    {
+        get => _parts[0]._expiredBefore;
+        set => _parts[0]._expiredBefore = value;
+    }
 
     /// <summary>What is known of each command that was sent.</summary>
     public IEnumerable<CommandCounts> Commands =>
@@ -120,9 +138,9 @@ internal sealed class CommandStatistics
         _looksAtRateMs = since + RateMs;
         if (nowMs - since >= RateMs && Interlocked.CompareExchange(ref first._rateSinceMs, nowMs, since) == since)
         {
-            long calls = Calls;
-            long before = Interlocked.Exchange(ref first._callsBefore, calls);
-            Interlocked.Exchange(ref first._rate, Math.Max(0, calls - before) * 1000 / (nowMs - since));
+            UpdateRate(ref first._rate, ref first._callsBefore, Calls, nowMs - since);
+            UpdateRate(ref first._inputRate, ref first._inputBefore, InputBytes, nowMs - since);
+            UpdateRate(ref first._outputRate, ref first._outputBefore, OutputBytes, nowMs - since);
         }
     }
 
@@ -139,6 +157,9 @@ internal sealed class CommandStatistics
         _parts.ForEach(static part => Volatile.Write(ref part._counters, new Counters()));
         Interlocked.Exchange(ref _parts[0]._callsBefore, 0);
     }
+
+    private static void UpdateRate(ref long rate, ref long totalBefore, long total, long elapsedMs) =>
+        Interlocked.Exchange(ref rate, Math.Max(0, total - Interlocked.Exchange(ref totalBefore, total)) * 1000 / elapsedMs);
 
     private sealed class Counters
     {

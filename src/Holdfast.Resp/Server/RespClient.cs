@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Tracking;
 
@@ -14,7 +15,7 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
 {
     private readonly long _createdMs = createdMs;
 
-    /// <summary>Its number, unique in this run of the process.</summary>
+    /// <summary>Its number, unique in the cluster.</summary>
     public long Id { get; } = id;
 
     /// <summary>Its address and port.</summary>
@@ -56,6 +57,24 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
     /// <summary>Whether it waits for elements.</summary>
     public bool IsBlocked { get; set; }
 
+    /// <summary>Whether its next command waits for the end of CLIENT PAUSE.</summary>
+    public bool IsPaused { get; set; }
+
+    /// <summary>Whose commands it monitors.</summary>
+    public MonitorScope Monitor { get; set; }
+
+    /// <summary>Whether it has sent CLIENT NO-EVICT ON.</summary>
+    public bool NoEvict { get; set; }
+
+    /// <summary>Whether it has sent CLIENT NO-TOUCH ON.</summary>
+    public bool NoTouch { get; set; }
+
+    /// <summary>How many keys it watches.</summary>
+    public int WatchedKeys => Session?.Transaction?.WatchedKeys ?? 0;
+
+    /// <summary>The bytes of its unprocessed input and unread output.</summary>
+    public long BufferedBytes => InputBytes + Unread.UnsentBytes;
+
     /// <summary>How many channels, patterns and channels of shards it listens to.</summary>
     public (int Channels, int Patterns, int ShardChannels) Listening { get; private set; }
 
@@ -78,24 +97,55 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
     /// <summary>Has its own thread check whether it still reads nothing, and disconnect it if so. Thread-safe.</summary>
     public void DisconnectIfStuck() => output.Post(() => Session!.DisconnectIfStuck());
 
-    /// <summary>Asks its host to end its wait. Thread-safe.</summary>
-    public void Unblock(bool withError) => output.Post(() => Session!.Unblock(withError));
+    /// <summary>Runs something on the client's thread, even if the connection closes first. Thread-safe.</summary>
+    public void Post(Action work) => output.Post(work);
 
-    /// <summary>The line of CLIENT LIST, in Redis' fields as far as they mean something here.</summary>
+    /// <summary>Ends the client's wait for elements; false if it isn't waiting. Thread-safe.</summary>
+    public bool TryUnblock(bool withError)
+    {
+        if (!IsBlocked)
+        {
+            return false;
+        }
+
+        output.Post(() => Session!.Unblock(withError));
+        return true;
+    }
+
+    /// <summary>Lets a paused client continue. Thread-safe.</summary>
+    public void Resume() => output.Post(() =>
+    {
+        IsPaused = false;
+        if (!Session!.Context.IsDisposed)
+        {
+            output.Changed();
+        }
+    });
+
+    /// <summary>How long it has been connected.</summary>
+    public long AgeSeconds(long nowMs) => (nowMs - _createdMs) / 1000;
+
+    /// <summary>The line of CLIENT LIST. Fields about Redis's own buffers are zero.</summary>
     public string Describe(long nowMs) => string.Create(
         CultureInfo.InvariantCulture,
-        $"id={Id} addr={RemoteAddress} laddr={LocalAddress} fd=-1 name={Name} age={(nowMs - _createdMs) / 1000} idle={(nowMs - ActiveMs) / 1000} flags={Flags} db={Database} sub={Listening.Channels} psub={Listening.Patterns} ssub={Listening.ShardChannels} multi={QueuedCommands} qbuf={InputBytes} qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 omem=0 tot-mem=0 events=r cmd={LastCommand} user={UserName} redir={Session?.Tracking?.Redirect ?? -1} resp={(Resp3 ? 3 : 2)} lib-name={LibraryName} lib-ver={LibraryVersion}\n");
+        $"id={Id} addr={RemoteAddress} laddr={LocalAddress} fd=-1 name={Name} age={AgeSeconds(nowMs)} idle={(nowMs - ActiveMs) / 1000} "
+        + $"flags={Flags} db={Database} sub={Listening.Channels} psub={Listening.Patterns} ssub={Listening.ShardChannels} "
+        + $"multi={QueuedCommands} watch={WatchedKeys} qbuf={InputBytes} qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 "
+        + $"omem={Unread.UnsentBytes} tot-mem={BufferedBytes} events=r cmd={LastCommand} user={UserName} "
+        + $"redir={Session?.Tracking?.Redirect ?? -1} resp={(Resp3 ? 3 : 2)} lib-name={LibraryName} lib-ver={LibraryVersion}\n");
 
     private string Flags
     {
         get
         {
-            string flags = (IsListener ? "P" : "") + (QueuedCommands >= 0 ? "x" : "") + (IsBlocked ? "b" : "");
+            string flags = (Monitor != MonitorScope.None ? "O" : "") + (IsListener ? "P" : "") + (QueuedCommands >= 0 ? "x" : "")
+                + (IsBlocked || IsPaused ? "b" : "");
             if (Session?.Tracking is { } tracking)
             {
                 flags += "t" + (tracking.IsRedirectBroken ? "R" : "") + (tracking.Has(TrackingOptions.Broadcast) ? "B" : "");
             }
 
+            flags += (Session is { Router.AllowsStaleReads: true } ? "r" : "") + (NoEvict ? "e" : "") + (NoTouch ? "T" : "");
             return flags.Length == 0 ? "N" : flags;
         }
     }

@@ -5,6 +5,12 @@ namespace Holdfast.Resp;
 /// <summary>What INFO and CONFIG say of the process.</summary>
 public sealed record RespIdentity
 {
+    /// <summary>Keeps client IDs exact as doubles, which is how JavaScript and Lua hold them.</summary>
+    public const long MaxClientIdBase = 1L << 52;
+
+    /// <summary>Client IDs count up from here. A random number keeps them apart from those of other nodes and earlier runs.</summary>
+    public long ClientIdBase { get; init; }
+
     /// <summary>A random id of this run of the process, 40 hexadecimal digits.</summary>
     public required string RunId { get; init; }
 
@@ -13,6 +19,9 @@ public sealed record RespIdentity
 
     /// <summary>The memory of its keys; null for a proxy, which has none.</summary>
     public IMemoryControl? Memory { get; init; }
+
+    /// <summary>Whether a write is synced to disk before it is acknowledged.</summary>
+    public bool SyncsWrites { get; init; } = true;
 
     /// <summary>The most connections; zero is unknown.</summary>
     public int MaxClients { get; init; } = 30_000;

@@ -3,6 +3,7 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Changes;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Scripts.Functions;
@@ -73,7 +74,22 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     internal uint RunTag { get; } = Crc32C.Compute(Encoding.ASCII.GetBytes(identity.RunId));
 
     /// <summary>The open sessions.</summary>
-    internal ClientList Clients { get; private init; } = new();
+    internal ClientList Clients { get; private init; } = new(identity.ClientIdBase);
+
+    /// <summary>Serves the requests of other nodes' front ends.</summary>
+    public INodeService NodeService => field ??= new NodeService(this);
+
+    /// <summary>The state of CLIENT PAUSE.</summary>
+    internal ClientPause Pause { get; private init; } = new();
+
+    /// <summary>Who runs MONITOR, here and on other nodes.</summary>
+    internal MonitorList Monitors { get => field ??= new(Gate, Clock); private init; }
+
+    /// <summary>Collects this engine's commands for the monitors.</summary>
+    internal MonitorFeed MonitorFeed => field ??= new(Monitors, Clock);
+
+    /// <summary>The most memory that the node's keys have used.</summary>
+    internal MemoryPeak MemoryPeak { get; private init; } = new();
 
     /// <summary>What INFO counts.</summary>
     internal CommandStatistics Statistics { get; private init; } = new();
@@ -154,6 +170,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>The port that a client connected to.</summary>
     internal int PortOf(bool cluster) => cluster ? Nodes.Self?.Port ?? 0 : Identity.Port;
 
+    /// <summary>When the server started, in µs since the Unix epoch.</summary>
+    internal long StartedUnixMicros { get; private init; } = clock.UnixTimeMicroseconds;
+
     /// <summary>How long the server has run, in ms.</summary>
     internal long UptimeMs => Clock.MonotonicMs - _startedMs;
 
@@ -176,6 +195,10 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Worker = Worker,
             Sentinel = Sentinel,
             Clients = Clients,
+            Pause = Pause,
+            Monitors = Monitors,
+            MemoryPeak = MemoryPeak,
+            StartedUnixMicros = StartedUnixMicros,
             Scripts = Scripts,
             Changes = Changes,
             KeyEvents = KeyEvents,
@@ -199,5 +222,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
         Statistics.Reset();
         Errors.Reset();
         Clients.ResetReceived();
+        MemoryPeak.Reset();
+        Statistics.ExpiredBefore = ServerInfo.Expired(this);
     }
 }

@@ -28,6 +28,7 @@ internal static class ServerInfo
         ("Stats", AppendStats),
         ("Replication", AppendReplication),
         ("CPU", AppendProcessor),
+        ("Modules", static (_, _, _) => { }),
         ("Commandstats", AppendCommands),
         ("Errorstats", AppendErrors),
         ("Latencystats", AppendLatencies),
@@ -66,6 +67,13 @@ internal static class ServerInfo
         return (server.Identity.Memory?.EvictedKeys ?? 0, view.Nodes.Where(node => node.Id != view.Self).Sum(node => node.EvictedKeys));
     }
 
+    /// <summary>How many keys have expired in the cluster, as far as the replicas remember.</summary>
+    public static long Expired(RespServer server) => server.Cluster.Current.Partitions.Sum(static partition => partition.ExpiredKeys);
+
+    /// <summary>The Unix time up to which all acknowledged writes are on disk: now, or the start if writes aren't synced.</summary>
+    public static long LastSave(RespServer server) =>
+        (server.Identity.SyncsWrites ? server.Clock.UnixTimeMicroseconds : server.StartedUnixMicros) / 1_000_000;
+
     private static void Line(StringBuilder text, string name, object value) =>
         text.Append(name).Append(':').Append(Convert.ToString(value, CultureInfo.InvariantCulture)).Append("\r\n");
 
@@ -89,42 +97,43 @@ internal static class ServerInfo
         Line(text, "server_time_usec", server.Clock.UnixTimeMicroseconds);
         Line(text, "uptime_in_seconds", server.UptimeMs / 1000);
         Line(text, "uptime_in_days", server.UptimeMs / 86_400_000);
+        Line(text, "executable", Environment.ProcessPath ?? "");
         Line(text, "config_file", "");
     }
 
     private static void AppendClients(StringBuilder text, RespServer server, bool cluster)
     {
+        RespClient[] clients = [.. server.Clients.All];
         Line(text, "connected_clients", server.ConnectedClients);
         Line(text, "cluster_connections", 0);
         Line(text, "maxclients", server.Identity.MaxClients);
-        Line(text, "blocked_clients", server.Clients.All.Count(client => client.IsBlocked));
+        Line(text, "client_recent_max_input_buffer", clients.Max(static client => (int?)client.InputBytes) ?? 0);
+        Line(text, "client_recent_max_output_buffer", clients.Max(static client => (long?)client.Unread.UnsentBytes) ?? 0);
+        Line(text, "blocked_clients", clients.Count(static client => client.IsBlocked || client.IsPaused));
+        Line(text, "pubsub_clients", clients.Count(static client => client.IsListener));
+        Line(text, "watching_clients", clients.Count(static client => client.WatchedKeys > 0));
+        Line(text, "paused_actions", server.Pause.Actions);
         Line(text, "tracking_clients", server.Tracker.Clients);
         Line(text, "clients_in_timeout_table", 0);
     }
 
     private static void AppendMemory(StringBuilder text, RespServer server, bool cluster)
     {
-        long used = server.Identity.Memory?.UsedMemoryBytes ?? 0;
-        MemorySettings settings = server.Identity.MemorySettings;
-        Line(text, "used_memory", used);
-        Line(text, "used_memory_human", Human(used));
-        Line(text, "used_memory_rss", Environment.WorkingSet);
-        Line(text, "used_memory_rss_human", Human(Environment.WorkingSet));
-        Line(text, "total_system_memory", GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-        Line(text, "total_system_memory_human", Human(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes));
-        Line(text, "maxmemory", settings.MaxBytes);
-        Line(text, "maxmemory_human", Human(settings.MaxBytes));
-        Line(text, "maxmemory_policy", settings.Policy.Name());
-        Line(text, "number_of_cached_scripts", server.Scripts.Count);
+        foreach ((string name, object value) in new MemoryReport(server).Fields)
+        {
+            Line(text, name, value);
+        }
     }
 
     private static void AppendPersistence(StringBuilder text, RespServer server, bool cluster)
     {
         Line(text, "loading", server.Gate.PartitionCount == 0 || server.Cluster.Current.IsLoading ? 1 : 0);
+        Line(text, "async_loading", 0);
 
         // Every write is on disk before it is answered, and a node ends when its disk fails it.
         Line(text, "rdb_changes_since_last_save", 0);
         Line(text, "rdb_bgsave_in_progress", 0);
+        Line(text, "rdb_last_save_time", LastSave(server));
         Line(text, "rdb_last_bgsave_status", "ok");
         Line(text, "rdb_last_bgsave_time_sec", -1);
         Line(text, "rdb_current_bgsave_time_sec", -1);
@@ -144,7 +153,13 @@ internal static class ServerInfo
         Line(text, "instantaneous_ops_per_sec", server.Statistics.CallsPerSecond);
         Line(text, "total_net_input_bytes", server.Statistics.InputBytes);
         Line(text, "total_net_output_bytes", server.Statistics.OutputBytes);
+        Line(text, "instantaneous_input_kbps", Kilobytes(server.Statistics.InputPerSecond));
+        Line(text, "instantaneous_output_kbps", Kilobytes(server.Statistics.OutputPerSecond));
         Line(text, "rejected_connections", server.RefusedConnections());
+        Line(text, "sync_full", 0);
+        Line(text, "sync_partial_ok", 0);
+        Line(text, "sync_partial_err", 0);
+        Line(text, "expired_keys", Math.Max(0, Expired(server) - server.Statistics.ExpiredBefore));
         Line(text, "evicted_keys", CountEvicted(server, cluster));
         Line(text, "evicted_clients", server.Incidents.Disconnects(DisconnectReason.UnreadReplies));
         Line(text, "keyspace_hits", server.Statistics.Hits);
@@ -155,11 +170,14 @@ internal static class ServerInfo
         Line(text, "holdfast_pubsub_dropped_messages", server.Messages.Dropped);
         AppendIncidents(text, server.Incidents);
         Line(text, "latest_fork_usec", 0);
+        Line(text, "total_forks", 0);
         Line(text, "tracking_total_keys", server.Tracker.Keys.Count);
         Line(text, "tracking_total_items", server.Tracker.Keys.Items);
         Line(text, "tracking_total_prefixes", server.Tracker.Prefixes.Count);
         Line(text, "total_error_replies", server.Statistics.Errors);
     }
+
+    private static string Kilobytes(long bytes) => (bytes / 1024.0).ToString("F2", CultureInfo.InvariantCulture);
 
     private static void AppendIncidents(StringBuilder text, Incidents incidents)
     {
@@ -191,6 +209,7 @@ internal static class ServerInfo
         Line(text, "master_failover_state", "no-failover");
         Line(text, "master_replid", server.Identity.RunId);
         Line(text, "master_repl_offset", 0);
+        Line(text, "second_repl_offset", -1);
         Line(text, "repl_backlog_active", 0);
     }
 
@@ -199,6 +218,8 @@ internal static class ServerInfo
         Environment.ProcessCpuUsage usage = Environment.CpuUsage;
         Line(text, "used_cpu_sys", usage.PrivilegedTime.TotalSeconds.ToString("F6", CultureInfo.InvariantCulture));
         Line(text, "used_cpu_user", usage.UserTime.TotalSeconds.ToString("F6", CultureInfo.InvariantCulture));
+        Line(text, "used_cpu_sys_children", "0.000000");
+        Line(text, "used_cpu_user_children", "0.000000");
     }
 
     private static void AppendCommands(StringBuilder text, RespServer server, bool cluster)
@@ -237,25 +258,16 @@ internal static class ServerInfo
 
     private static void AppendKeyspace(StringBuilder text, RespServer server, bool cluster)
     {
-        IReadOnlyList<PartitionView> partitions = server.Cluster.Current.Partitions;
-        long keys = partitions.Sum(partition => partition.Keys);
-        if (keys > 0)
+        // An older node reports only totals.
+        IEnumerable<DatabaseTally> sizes = server.Cluster.Current.Partitions.SelectMany(static partition =>
+            partition is { Databases.Count: 0, Keys: > 0 } ? [new(0, partition.Keys, partition.KeysWithDeadline, 0)] : partition.Databases);
+        long nowMs = server.Clock.UnixTimeMicroseconds / 1000;
+        foreach (IGrouping<int, DatabaseTally> database in sizes.GroupBy(static size => size.Database).OrderBy(static group => group.Key))
         {
-            Line(text, "db0", $"keys={keys},expires={partitions.Sum(partition => partition.KeysWithDeadline)},avg_ttl=0");
+            long expiring = database.Sum(static size => size.Expiring);
+            double ttlSum = database.Sum(size => size.Expiring * Math.Max(0, (double)size.MeanDeadlineMs - nowMs));
+            long meanTtl = (long)(ttlSum / Math.Max(expiring, 1));
+            Line(text, $"db{database.Key}", $"keys={database.Sum(static size => size.Keys)},expires={expiring},avg_ttl={meanTtl}");
         }
-    }
-
-    private static string Human(long bytes)
-    {
-        string[] units = ["B", "K", "M", "G", "T"];
-        double value = bytes;
-        int unit = 0;
-        while (value >= 1024 && unit < units.Length - 1)
-        {
-            value /= 1024;
-            unit++;
-        }
-
-        return value.ToString(unit == 0 ? "F0" : "F2", CultureInfo.InvariantCulture) + units[unit];
     }
 }

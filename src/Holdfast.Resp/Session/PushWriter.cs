@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Tracking;
@@ -25,7 +26,8 @@ internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPu
 
     private long UnsentBytes => _output.UnsentBytes + (_delayed?.WrittenCount ?? 0);
 
-    private bool IsBetweenReplies => !replies.IsReplyIncomplete && (IsResp3 || replies.Count == 0);
+    private bool IsBetweenReplies =>
+        !replies.IsReplyIncomplete && (replies.Count == 0 || (IsResp3 && context.Client.Monitor == MonitorScope.None));
 
     /// <summary>Writes a pub/sub message.</summary>
     public void WriteMessage(in PublishedMessage message)
@@ -34,6 +36,15 @@ internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPu
         long written = _output.WrittenBytes;
         PushText.Write(NextWriter(), message);
         context.Server.Statistics.Give(_output.WrittenBytes - written);
+        CheckBacklog(UnsentBytes, notifyOutput: true);
+    }
+
+    /// <summary>Writes lines of MONITOR. They look like replies in RESP3 too, so they wait for all pending ones.</summary>
+    public void WriteMonitorLines(ReadOnlySpan<byte> lines)
+    {
+        context.ReadClock();
+        NextWriter().Encoded(lines);
+        context.Server.Statistics.Give(lines.Length);
         CheckBacklog(UnsentBytes, notifyOutput: true);
     }
 

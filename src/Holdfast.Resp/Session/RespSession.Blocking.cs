@@ -7,8 +7,12 @@ namespace Holdfast.Resp;
 // Commands that wait for elements.
 public sealed partial class RespSession
 {
-    /// <summary>Whether the client waits for elements. What it sends meanwhile is for later, and when it leaves that is to be noticed.</summary>
-    public bool IsBlocked => Replies.Blocked is not null;
+    // A paused client that has sent more is no longer read from, so that a bulk load waits instead of exceeding the input limit.
+    private const int MaxPausedInputBytes = 1 << 20;
+
+    /// <summary>Whether the client waits for elements or a pause's end. The host keeps reading, to notice if it disconnects.</summary>
+    public bool IsBlocked => Replies.Blocked is not null
+        || (Client is { IsPaused: true, InputBytes: < MaxPausedInputBytes } && Replies.Count == 0);
 
     /// <summary>Whether the command at hand is a script's.</summary>
     internal bool IsOfScript => Server.Gate is CopiesGate;

@@ -17,6 +17,8 @@ public sealed partial class RespSession
         _unread.Clear();
         _requests.Clear();
         Server.Clients.Remove(Client);
+        Server.Monitors.Remove(Client);
+        Server.Pause.Remove(Client);
         Access.ReleaseConnection();
         using (_requests.Gate)
         {
@@ -59,6 +61,7 @@ public sealed partial class RespSession
 
     private void Abort(DisconnectReason reason)
     {
+        Server.Monitors.Remove(Client);
         StopTracking();
         UnsubscribeAll();
         _requests.Flush();

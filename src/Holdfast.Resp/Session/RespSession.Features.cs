@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
@@ -18,7 +19,7 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     private PushWriter? _pushes;
 
     /// <summary>Whether the client can get messages or invalidations without sending a command.</summary>
-    public bool GetsPushes => IsSubscribed || Tracking is not null;
+    public bool GetsPushes => IsSubscribed || Tracking is not null || Client.Monitor != MonitorScope.None;
 
     /// <summary>Runs the connection's transactions.</summary>
     internal TransactionExecutor Transactions => _transactions ??= new(Context, Access, Router, Replies, _requests, this);
@@ -96,6 +97,19 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     {
         _pushes?.ClearBacklog();
         _subscriptions?.Clear();
+    }
+
+    /// <summary>Writes lines to a monitor, or disconnects it if it has lost the permission.</summary>
+    internal void WriteMonitorLines(ReadOnlySpan<byte> lines)
+    {
+        if (!Access.MayMonitor())
+        {
+            Abort(DisconnectReason.AccessRevoked);
+        }
+        else if (Context.IsOpen)
+        {
+            Pushes.WriteMonitorLines(lines);
+        }
     }
 
     /// <inheritdoc/>

@@ -109,7 +109,8 @@ public sealed partial class RespSession : IClientSink, IDisposable
         get
         {
             long maxUnsentBytes = MaxUnsentBytes;
-            return Context.IsOpen && NextEngine is null && Replies.AcceptsCommand(maxUnsentBytes) && _output.UnsentBytes < maxUnsentBytes;
+            return Context.IsOpen && NextEngine is null && !Client.IsPaused
+                && Replies.AcceptsCommand(maxUnsentBytes) && _output.UnsentBytes < maxUnsentBytes;
         }
     }
 
@@ -218,6 +219,7 @@ public sealed partial class RespSession : IClientSink, IDisposable
         }
 
         Server.Statistics.Give(_output.WrittenBytes - writtenBefore);
+        Server.MonitorFeed.Flush();
         _pushes?.WriteDelayed();
         _scripts?.Submit();
         _requests.Flush();
@@ -257,7 +259,8 @@ public sealed partial class RespSession : IClientSink, IDisposable
     {
         CommandSpec? spec = CommandTable.Find(given);
         RespCommand command = QualifyKeys(spec, given);
-        if (spec is { RunsAt: not RunsAt.AnyEngine } && MovesFirst(spec, command))
+        if ((spec is { RunsAt: not RunsAt.AnyEngine } && MovesFirst(spec, command))
+            || (Server.Pause.IsOn && Server.Pause.Holds(this, spec, command)))
         {
             return false;
         }
@@ -288,6 +291,7 @@ public sealed partial class RespSession : IClientSink, IDisposable
         {
             Client.LastCommand = spec.FullName;
             Server.Statistics.Begin(spec);
+            Server.MonitorFeed.Record(this, spec, given);
             Execute(spec, command, given);
         }
 

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Sentinel;
@@ -91,6 +92,10 @@ internal sealed class SessionAccess
     /// <summary>Whether the client still has all the permissions that <paramref name="user"/> had.</summary>
     public bool StillHasRightsOf(User user) => IsCurrent || (TryRefresh() && Login.User.HasRightsOf(user));
 
+    /// <summary>Whether the client may still see the commands of all others.</summary>
+    public bool MayMonitor() => (IsCurrent || TryRefresh())
+        && (Login.IsUnchecked || (!Login.IsNobody && _allowedCommands[CommandTable.FindByFullName("monitor"u8)!.Number] && MayReadAll));
+
     /// <summary>Releases the session's place in its user's connection limit.</summary>
     public void ReleaseConnection() => _connectionMeter.Disconnect();
 
@@ -113,6 +118,11 @@ internal sealed class SessionAccess
         if (_context.IsCall && !IsFraming && !IsAllowedInCall(spec, inTransaction))
         {
             return Deny(NeedsConnection(spec.FullName));
+        }
+
+        if (_context.Client.Monitor != MonitorScope.None && (spec.IsData || ClientPause.MayWrite(spec)))
+        {
+            return Deny("ERR Replica can't interact with the keyspace");
         }
 
         return Login.IsUnchecked || (spec.Traits & CommandTraits.NoAuth) != CommandTraits.None || CheckPermissions(spec, command);

@@ -44,6 +44,12 @@ internal sealed class Transaction
     /// <summary>Whether keys are watched.</summary>
     public bool IsWatching => _checks > 0;
 
+    /// <summary>How many keys are watched.</summary>
+    public int WatchedKeys => _checks;
+
+    /// <summary>Whether EXEC may write or publish, in the batch or after it.</summary>
+    public bool MayWrite => IsWrite || Queue is { WritesAfterwards: true };
+
     /// <summary>Whether a WATCH failed, so that nobody knows if what is to be written still holds.</summary>
     public bool HasFailedWatch => _unreadWatches > 0 || _watchIsElsewhere;
 
@@ -269,7 +275,7 @@ internal sealed class Transaction
         if (TryReserve(1, command.Bytes))
         {
             Queue!.AddOfAll(command);
-            ReadsAll |= !Queue.IsFlushedLast && command.Spec.InTransaction != TransactionRule.Afterwards;
+            ReadsAll |= !Queue.IsFlushedLast && command.Spec.InTransaction is TransactionRule.ReadsAll or TransactionRule.ChangesAll;
             IsOverPartitions = true;
         }
     }

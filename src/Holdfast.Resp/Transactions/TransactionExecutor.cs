@@ -57,11 +57,16 @@ internal sealed class TransactionExecutor(
     /// <summary>Queues a command and replies QUEUED, or replies with an error and makes EXEC fail.</summary>
     public void Queue(CommandSpec spec, in RespCommand command)
     {
-        if (spec.InTransaction == TransactionRule.Refused)
+        if ((spec.Traits & CommandTraits.NoMulti) != CommandTraits.None)
         {
-            Reject($"ERR '{spec.FullName}' is not allowed in a transaction");
+            Reject("ERR Command not allowed inside a transaction");
         }
-        else if (spec.Keys.First > 0 && Current.Queue!.IsFlushedLast)
+        else if (Current.Queue!.EndsKeyCommands
+            && spec is { IsData: true, InTransaction: not (TransactionRule.Afterwards or TransactionRule.Last) })
+        {
+            Reject($"ERR '{spec.FullName}' can't follow SWAPDB: in a transaction, SWAPDB must come after all commands on keys");
+        }
+        else if (spec.Keys.First > 0 && Current.Queue.IsFlushedLast)
         {
             Reject($"ERR '{spec.FullName}' can't follow FLUSHALL: on the cluster port, FLUSHALL must be the last command of a transaction");
         }
@@ -169,7 +174,7 @@ internal sealed class TransactionExecutor(
             queue.Write(replies.Writer, _incompleteResults);
             if (queue.TakeOfAll() is { } next)
             {
-                if (next.Spec.InTransaction == TransactionRule.ChangesAll)
+                if (next.Spec.InTransaction is TransactionRule.ChangesAll or TransactionRule.Last)
                 {
                     ReleaseSnapshot();
                 }
@@ -217,7 +222,13 @@ internal sealed class TransactionExecutor(
     private string? Add(CommandSpec spec, in RespCommand command)
     {
         Current.BeginCommand();
-        if (spec.InTransaction is TransactionRule.ReadsAll or TransactionRule.Afterwards
+        if (spec.Handler == ScriptCommands.Load)
+        {
+            // A later EVALSHA looks its script up when it is queued.
+            context.Server.Scripts.Load(command[2], isKept: true, out _);
+        }
+
+        if (spec.InTransaction is TransactionRule.ReadsAll or TransactionRule.Afterwards or TransactionRule.Last
             || (spec.InTransaction == TransactionRule.ChangesAll && router.IsCluster))
         {
             Current.TakeOfAll(new KeptCommand(spec, command));

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts;
@@ -42,6 +43,15 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Whether one of them deletes all keys of the node, once the others are done. Commands on all keys that follow it show what is there then.</summary>
     public bool IsFlushedLast { get; private set; }
 
+    /// <summary>Whether a command is queued that no command on keys may follow.</summary>
+    public bool EndsKeyCommands { get; private set; }
+
+    /// <summary>Whether a command that runs after the batch may write or publish.</summary>
+    public bool WritesAfterwards => _ofAll.Any(static command => ClientPause.MayWrite(command.Spec));
+
+    /// <summary>The commands that were queued while there was a monitor; null if there are none.</summary>
+    public MonitorLines? MonitorLines { get; set; }
+
     /// <summary>All keys as they are where the reply has come to; null when no command reads them.</summary>
     public Moment? Moment { get; set; }
 
@@ -70,6 +80,7 @@ internal sealed class TransactionQueue(int checks)
     {
         _ofAll.Enqueue(command);
         IsFlushedLast |= command.Spec.InTransaction == TransactionRule.ChangesAll;
+        EndsKeyCommands |= command.Spec.InTransaction == TransactionRule.Last;
         _commands.Add(new QueuedCommand(ReplyForm.OfAll, default, default, 0));
         _keptBytes += command.Bytes;
     }

@@ -15,12 +15,12 @@ internal enum TransactionRule : byte
     /// <summary>It is queued, as a change of all keys; where a node speaks for some partitions alone, it is carried out once the others are.</summary>
     ChangesAll,
 
-    /// <summary>It is queued, and carried out by itself once the others were done, when its turn in the reply comes. It has nothing to do with keys.</summary>
+    /// <summary>It is queued, and runs by itself after the commit, when its turn in the reply comes. It changes no key.</summary>
     Afterwards,
+
+    /// <summary>As <see cref="Afterwards"/>, but it changes keys, so no command on keys may follow it.</summary>
+    Last,
 
     /// <summary>It is carried out at once.</summary>
     AtOnce,
-
-    /// <summary>It is refused, and the transaction with it.</summary>
-    Refused,
 }

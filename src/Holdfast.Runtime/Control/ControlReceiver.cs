@@ -108,6 +108,7 @@ internal sealed class ControlReceiver(
         announcer.SendIfBehind(peer, report);
         peer.Report = report;
         peer.TakesMessages = report.TakesMessages;
+        peer.TakesBroadcasts = report.TakesBroadcasts;
         directory.Apply(peer, report);
         levels.Apply(peer.Id.Value, report.Level, report.OtherLevels);
         loads.Hear(peer.Id, report, clock.Raft.Micros);

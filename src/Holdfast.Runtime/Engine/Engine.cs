@@ -113,6 +113,9 @@ public sealed partial class Engine : IEngine, IMemoryControl
     public IProgramLoader? ScriptLoader { get => _requests.Router.Scripts.Loader; set => _requests.Router.Scripts.Loader = value; }
 
     /// <inheritdoc/>
+    public INodeService? NodeService { get => _requests.Messages.Service; set => _requests.Messages.Service = value; }
+
+    /// <inheritdoc/>
     public RequestCounts Requests => _requests.Counts;
 
     /// <inheritdoc/>

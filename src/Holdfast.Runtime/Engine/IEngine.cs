@@ -28,6 +28,9 @@ public interface IEngine : IDisposable
     /// <summary>Decodes the scripts that other nodes forward. Set before the engine runs; without it they are handed back.</summary>
     IProgramLoader? ScriptLoader { get; set; }
 
+    /// <summary>Serves the broadcasts of other nodes. Set on the first engine, before it runs.</summary>
+    INodeService? NodeService { get; set; }
+
     /// <summary>Tells of what the engine can't see. Set before the engine runs.</summary>
     IEventSource? EventSource { get; set; }
 

@@ -79,6 +79,9 @@ internal sealed class Peer
     /// <summary>Whether it said that it takes what is said in channels, and answers it.</summary>
     public bool TakesMessages { get; set; }
 
+    /// <summary>Whether it has announced that it understands <see cref="Api.Operation.Broadcast"/>.</summary>
+    public bool TakesBroadcasts { get; set; }
+
     /// <summary>What is said in channels: beside snapshots, where it delays no write.</summary>
     public FrameBuilder Messages { get; }
 

@@ -33,6 +33,7 @@ internal sealed class ProxyTable(ITransport transport, RaftClock clock)
 
         proxy?.LastHeardMicros = clock.Micros;
         proxy?.TakesMessages = hello.TakesMessages;
+        proxy?.TakesBroadcasts = hello.TakesBroadcasts;
         return proxy;
     }
 

@@ -98,6 +98,8 @@ internal sealed class FrontEnds : IAsyncDisposable
             MaxClients = clients.Most,
             LegacyEventNames = options.LegacyEventNames,
             MasterNames = options.SentinelMasterNames,
+            SyncsWrites = options is not ServerOptions { Fsync: false },
+            ClientIdBase = Random.Shared.NextInt64(RespIdentity.MaxClientIdBase),
         };
         var resp = new RespServer(gate, engine.View, clock, identity)
         {
@@ -122,6 +124,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             running.Engine.ScriptLoader = served.Resp.ScriptLoader;
         }
 
+        engine.NodeService = resp.NodeService;
         var restOptions = new RestOptions
         {
             AllowedHosts = [.. options.AllowedHosts, address.Host],

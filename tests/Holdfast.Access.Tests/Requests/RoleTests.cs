@@ -17,6 +17,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         bitfield_ro: reader writer admin
         bitop: writer admin
         bitpos: reader writer admin
+        broadcast: admin
         changes: reader writer admin
         check: reader writer admin
         clear: writer admin

@@ -30,8 +30,9 @@ public sealed class CheckCommandTests : IDisposable
     {
         Start("--maxmemory", "200mb", "--maxmemory-policy", "allkeys-lru", "--databases", "20", "--notify-keyspace-events", "KEA");
         Give(
-            "XADD events:1 * a 1", "XADD events:2 * a 1", "LOLWUT", "LOLWUT", "SET user:17:name Ada EX 10000", "RPUSH queue a b c",
-            "SWAPDB 3 4", "LASTSAVE", "ROLE", "ACL SETUSER shop on",
+            "XADD events:1 * a 1", "XADD events:2 * a 1", "SET user:17:name Ada EX 10000", "RPUSH queue a b c",
+            "SCRIPT DEBUG NO", "SCRIPT DEBUG NO",
+            "SWAPDB 3 4", "REPLICAOF NO ONE", "SLAVEOF NO ONE", "ACL SETUSER shop on",
             "SELECT 17", "SET far 1", "SELECT 5", "HSET near f v", "FUNCTION LOAD \"#!lua name=shop\\nredis.register_function('buy', function() return 1 end)\"");
 
         using Socket shop = _redis!.Connect();
@@ -41,7 +42,7 @@ public sealed class CheckCommandTests : IDisposable
 
         foreach (string line in (string[])
             [
-                "missing 1 command LOLWUT (2×)",
+                "missing 1 command SCRIPT DEBUG (2×)",
                 "missing database 17 it has 1 key, but Holdfast's highest database number is 15",
                 "differs SWAPDB works by renaming every key",
                 "differs maxmemory-policy allkeys-lru no key was evicted so far. "

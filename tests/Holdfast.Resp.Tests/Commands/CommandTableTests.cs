@@ -21,8 +21,8 @@ public sealed class CommandTableTests
         Assert.NotEmpty(spec.Group);
         Assert.Equal(spec.Keys.First > 0, !string.IsNullOrEmpty(spec.Keys.Access));
 
-        // What works on data is known by what it does; what asks all partitions names no key.
-        Assert.Equal(spec.IsData, spec.Keys.First > 0 || spec.OverPartitions);
+        // What works on data is known by what it does; what asks all partitions names no key. Redis counts LOLWUT as a read.
+        Assert.Equal(spec.IsData, spec.Keys.First > 0 || spec.OverPartitions || fullName == "lolwut");
     }
 
     [Fact]

@@ -77,7 +77,6 @@ public sealed class ConnectionCommandTests : IDisposable
     {
         Assert.Equal("+OK\r\n:0\r\n+OK\r\n:-1\r\n", _client.Send("CLIENT UNPAUSE\r\nCLIENT UNBLOCK 1\r\nCLIENT TRACKING off\r\nCLIENT GETREDIR\r\n"));
         Assert.Equal("*6\r\n$5\r\nflags\r\n*1\r\n$3\r\noff\r\n$8\r\nredirect\r\n:-1\r\n$8\r\nprefixes\r\n*0\r\n", _client.Call("CLIENT", "TRACKINGINFO"));
-        Assert.StartsWith("-ERR CLIENT PAUSE is not supported", _client.Call("CLIENT", "PAUSE", "100"));
     }
 
     [Fact]

@@ -55,12 +55,13 @@ public sealed class IntrospectionTests : IDisposable
     [Theory]
     [InlineData("FREQ")]
     [InlineData("IDLETIME")]
-    public void Uses_of_keys_are_not_told_in_a_transaction(string subcommand)
+    public void Uses_of_keys_are_the_same_in_a_transaction(string subcommand)
     {
         _client.Call("SET", "k", "v");
+        string outside = _client.Call("OBJECT", subcommand, "k");
         _client.Call("MULTI");
         _client.Call("OBJECT", subcommand, "k");
-        Assert.StartsWith("*1\r\n-ERR key access time and frequency are not available", _client.Call("EXEC"));
+        Assert.Equal("*1\r\n" + outside, _client.Call("EXEC"));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;
@@ -24,6 +25,43 @@ public sealed class ServerCommandTests : IDisposable
         {
             Assert.Contains($"{line}\r\n", info);
         }
+    }
+
+    [Fact]
+    public void Info_adds_up_the_databases_of_all_partitions()
+    {
+        FakeCluster cluster = new();
+        FakeNode node = new(cluster: cluster);
+        ulong now = (ulong)node.Clock.UnixTimeMicroseconds / 1000;
+        PartitionView old = cluster.Current.Partitions[0];
+        PartitionView one = old with { Databases = [new(7, 5, 1, now + 1000)], ExpiredKeys = 2 };
+        PartitionView other = old with { Databases = [new(0, 1, 0, 0), new(7, 3, 3, now + 5000)], ExpiredKeys = 3 };
+        cluster.Current = cluster.Current with { Partitions = [one, other, old] };
+        using FakeConnection client = node.Connect();
+        Assert.EndsWith("\r\ndb0:keys=11,expires=0,avg_ttl=0\r\ndb7:keys=8,expires=4,avg_ttl=4000\r\n\r\n", client.Call("INFO"));
+        Assert.Contains("\nexpired_keys:5\r", client.Call("INFO"));
+        Assert.Contains("\nexpired_keys:0\r", client.Send("CONFIG RESETSTAT\r\nINFO\r\n"));
+    }
+
+    [Fact]
+    public void Saving_has_always_just_finished()
+    {
+        Assert.Equal("+Background saving started\r\n:1700000000\r\n", _client.Send("BGSAVE\r\nLASTSAVE\r\n"));
+        Assert.Contains("\nrdb_last_save_time:1700000000\r", _client.Call("INFO"));
+    }
+
+    [Fact]
+    public void The_memory_reports_remember_the_peak_and_warn_of_the_limit()
+    {
+        UsedMemory memory = new() { UsedMemoryBytes = 2048 };
+        FakeNode node = new(memory: memory);
+        using FakeConnection client = node.Connect();
+        node.Tick(10);
+        Assert.Contains("writes are refused", client.Call("MEMORY", "DOCTOR"));
+        memory.UsedMemoryBytes = 1024;
+        Assert.Contains("No memory problems", client.Call("MEMORY", "DOCTOR"));
+        Assert.Contains("used_memory_peak_human:2.00K\r\nused_memory_peak_perc:50.00%", client.Call("INFO"));
+        Assert.Contains("peak.allocated\r\n:2048\r\n$15\r\ntotal.allocated\r\n:1024\r\n", client.Call("MEMORY", "STATS"));
     }
 
     [Fact]
@@ -155,5 +193,14 @@ public sealed class ServerCommandTests : IDisposable
         Assert.Contains("+SETNAME\r\n+    Set the current connection name.\r\n", _client.Call("CLIENT", "HELP"));
         Assert.Contains("+GET\r\n", _client.Call("CONFIG", "HELP"));
         Assert.Contains("+COUNT\r\n", _client.Call("COMMAND", "HELP"));
+    }
+
+    private sealed class UsedMemory : IMemoryControl
+    {
+        public MemorySettings MemorySettings { get; set; } = new(MaxBytes: 2100, EvictionPolicy.NoEviction, Samples: 5);
+
+        public long UsedMemoryBytes { get; set; }
+
+        public long EvictedKeys => 0;
     }
 }

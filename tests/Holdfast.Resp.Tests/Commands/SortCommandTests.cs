@@ -73,11 +73,8 @@ public sealed class SortCommandTests
         Assert.Equal("+OK\r\n*2\r\n$1\r\nb\r\n$1\r\na\r\n+OK\r\n", _client.Send("SET w_a 5\r\nSORT l BY w_*\r\nSET w_a 1\r\n"));
 
     [Fact]
-    public void A_transaction_can_not_look_up_other_keys()
-    {
-        const string Refusal = "-ERR SORT can't look up other keys with BY or GET inside a transaction\r\n";
-        Assert.Equal($"+OK\r\n{Refusal}-EXECABORT Transaction discarded because of previous errors.\r\n", _client.Send("MULTI\r\nSORT l BY w_*\r\nEXEC\r\n"));
-    }
+    public void In_a_transaction_it_sees_the_earlier_commands_and_not_the_later_ones() => Assert.EndsWith(
+        "*3\r\n+OK\r\n*2\r\n$1\r\nb\r\n$1\r\na\r\n+OK\r\n", _client.Send("MULTI\r\nSET w_a 5\r\nSORT l BY w_*\r\nSET w_a 1\r\nEXEC\r\n"));
 
     [Fact]
     public void Many_values_are_looked_up_in_parts_and_are_still_of_one_moment()

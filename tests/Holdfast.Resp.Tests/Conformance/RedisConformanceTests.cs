@@ -200,6 +200,11 @@ public sealed class RedisConformanceTests
         }
     }
 
+    [RedisTheory]
+    [InlineData("")]
+    [InlineData("HELLO 3\r\n")]
+    public void Commands_of_operators_are_those_of_redis(string preamble) => Compare(preamble, [.. OperatorCorpus.Lines]);
+
     [RedisFact]
     public void Commands_are_described_as_in_redis()
     {

@@ -85,6 +85,11 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     /// <summary>Who listens to what.</summary>
     internal FakeChannels Channels { get; } = new();
 
+    /// <summary>The other nodes, which get broadcasts.</summary>
+    public List<INodeService> Others { get; } = [];
+
+    public int Broadcasts { get; private set; }
+
     /// <summary>How many keys a page of a listing holds.</summary>
     public int PageKeys { get; set; } = 3;
 
@@ -140,6 +145,18 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
         _store ??= new MemoryStore(_partitions, NowMs, MaxValueBytes, Level);
         Reply.TryRead(_store.Carry(new Request { Operation = Operation.Measure, Key = Encoding.Latin1.GetBytes(key) }), out Reply reply, out _);
         return (reply.Payload.IsEmpty ? KeyType.String : (KeyType)reply.Payload[0], (reply.Flags & ReplyFlags.Found) == ReplyFlags.None ? 0 : reply.Number);
+    }
+
+    private byte[] Broadcast(in Request request)
+    {
+        Broadcasts++;
+        ArrayBufferWriter<byte> replies = new();
+        foreach (INodeService other in Others)
+        {
+            other.Handle(request.Value, replies);
+        }
+
+        return Encode(new Reply { Id = request.Id, Outcome = Outcome.Done, Payload = replies.WrittenSpan });
     }
 
     private void Arrange(List<byte[]> replies)
@@ -227,6 +244,10 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
                 {
                     _polls.Add((request.Id, request.Partition, request.Revision, request.Flags, request.Value.ToArray()));
                     AnswerPolls();
+                }
+                else if (request.Operation == Operation.Broadcast)
+                {
+                    Replies.Add(gate.Broadcast(request));
                 }
                 else if (request.Operation == Operation.Await)
                 {

@@ -52,10 +52,11 @@ public sealed class FakeCluster : IClusterViewSource
 public sealed class FakeNode
 {
     public FakeNode(
-        int partitions = 4, IClusterViewSource? cluster = null, IRouteMap? routes = null, AccessControl? access = null, IMemoryControl? memory = null)
+        int partitions = 4, IClusterViewSource? cluster = null, IRouteMap? routes = null, AccessControl? access = null,
+        IMemoryControl? memory = null, long clientIdBase = 0)
     {
         Gate = new FakeGate(partitions) { NowMs = () => Clock.UnixTimeMicroseconds / 1_000 };
-        var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000, Memory = memory };
+        var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000, Memory = memory, ClientIdBase = clientIdBase };
         Server = new RespServer(Gate, cluster ?? new FakeCluster(), Clock, identity)
         {
             Access = access ?? AccessControl.Open,
@@ -73,6 +74,22 @@ public sealed class FakeNode
     public FakeClock Clock { get; } = new();
 
     public RespServer Server { get; }
+
+    /// <summary>Two nodes that get each other's broadcasts. The second one's client IDs start at 101.</summary>
+    public static (FakeNode, FakeNode) Pair(AccessControl? access = null)
+    {
+        (FakeNode one, FakeNode other) = (new(access: access), new(access: access, clientIdBase: 100));
+        one.Gate.Others.Add(other.Server.NodeService);
+        other.Gate.Others.Add(one.Server.NodeService);
+        return (one, other);
+    }
+
+    /// <summary>Lets time pass.</summary>
+    public void Tick(long ms)
+    {
+        Clock.MonotonicMs += ms;
+        Server.NodeService.Tick();
+    }
 
     public FakeConnection Connect(RespOptions? options = null, string remote = "127.0.0.1:5000") =>
         new(this, options ?? new RespOptions(), new Caller(remote, IsLocal: true, "resp"));

@@ -43,6 +43,10 @@ public class ControlFormatTests
         ClusterSettings.partition_by_first_level=3 Bool
         ClusterSettings.partitions=1 UInt32
         ClusterSettings.replicas=2 UInt32
+        DatabaseReport.database=1 UInt32
+        DatabaseReport.expiring=3 Int64
+        DatabaseReport.keys=2 Int64
+        DatabaseReport.mean_deadline_ms=4 UInt64
         DirectoryMark.began=4 UInt64
         DirectoryMark.incarnation=9 Fixed64
         DirectoryMark.is_heard=6 Bool
@@ -74,6 +78,8 @@ public class ControlFormatTests
         Formation.settings=3 Message ClusterSettings
         GroupReport.bytes=5 Int64
         GroupReport.commit=3 UInt64
+        GroupReport.databases=50 Message DatabaseReport repeated
+        GroupReport.expired_keys=51 Int64
         GroupReport.group=1 UInt32
         GroupReport.is_settled=9 Bool
         GroupReport.keys=4 Int64
@@ -192,6 +198,7 @@ public class ControlFormatTests
         NodeReport.setting_version=40 UInt64
         NodeReport.states=24 Message StateReport repeated
         NodeReport.sync_us=29 Int64
+        NodeReport.takes_broadcasts=50 Bool
         NodeReport.takes_messages=28 Bool
         NodeReport.unix_ms=9 Int64
         NodeReport.version=1 String
@@ -217,6 +224,7 @@ public class ControlFormatTests
         ProxyHello.address=1 String
         ProxyHello.asks=2 Bool
         ProxyHello.events=3 UInt64
+        ProxyHello.takes_broadcasts=50 Bool
         ProxyHello.takes_messages=4 Bool
         ReplicaReport.copied_bytes=5 UInt64
         ReplicaReport.is_active=3 Bool

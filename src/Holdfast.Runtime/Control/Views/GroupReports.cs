@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
@@ -27,6 +28,8 @@ internal static class GroupReports
             Commit = replica.Raft.Commit.Value,
             Keys = (replica as PartitionReplica)?.Machine.State.Count ?? 0,
             KeysWithDeadline = (replica as PartitionReplica)?.Machine.State.CountWithDeadline ?? 0,
+            Databases = { ((replica as PartitionReplica)?.Machine.State.Databases ?? []).Select(ToReport) },
+            ExpiredKeys = (replica as PartitionReplica)?.Machine.State.ExpiredKeys ?? 0,
             Bytes = replica.StateBytes,
             SettledAt = isSettled ? replica.Raft.ConfigurationIndex.Value : 0,
             IsSettled = isSettled,
@@ -49,4 +52,11 @@ internal static class GroupReports
 
         return report;
     }
+
+    /// <summary>The databases in a report.</summary>
+    public static DatabaseTally[] DatabasesOf(GroupReport? report) => report is null ? []
+        : [.. report.Databases.Select(static one => new DatabaseTally((int)one.Database, one.Keys, one.Expiring, one.MeanDeadlineMs))];
+
+    private static DatabaseReport ToReport(DatabaseTally size) =>
+        new() { Database = (uint)size.Database, Keys = size.Keys, Expiring = size.Expiring, MeanDeadlineMs = size.MeanDeadlineMs };
 }

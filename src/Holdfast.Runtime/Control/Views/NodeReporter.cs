@@ -124,6 +124,7 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             DiskTotalBytes = disk.TotalBytes,
             Backup = NodeReports.Tell(parts.Host.Backup),
             TakesMessages = true,
+            TakesBroadcasts = true,
             SyncUs = Math.Max(usualSyncMicros, syncInProgressMicros),
             IsDiskBehind = _node.IsDiskBehind,
             LibraryVersion = parts.Requests.Records.Libraries.Version,

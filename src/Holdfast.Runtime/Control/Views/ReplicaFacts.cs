@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
@@ -45,6 +46,10 @@ internal readonly struct ReplicaFacts(PartitionReplica replica)
     public long Keys { get; } = replica.Machine.State.Count;
 
     public long KeysWithDeadline { get; } = replica.Machine.State.CountWithDeadline;
+
+    public IReadOnlyList<DatabaseTally> Databases { get; } = replica.Machine.State.Databases;
+
+    public long ExpiredKeys { get; } = replica.Machine.State.ExpiredKeys;
 
     public long Bytes { get; } = replica.StateBytes;
 

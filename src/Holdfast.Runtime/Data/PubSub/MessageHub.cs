@@ -39,6 +39,9 @@ internal sealed class MessageHub(
     private ulong _name;
     private ulong _last;
 
+    /// <summary>Serves the broadcasts of other nodes, which travel like messages (docs/adr/0064).</summary>
+    public INodeService? Service { get; set; }
+
     /// <summary>Whether messages wait for <see cref="Deliver"/>.</summary>
     public bool HasUndelivered => !_deliveries.IsEmpty;
 
@@ -76,7 +79,8 @@ internal sealed class MessageHub(
         while (Request.TryRead(body, out Request request, out int consumed) == OperationStatus.Done)
         {
             var asker = new Asker(null, from, request.Id);
-            if (request.Operation == Operation.Listeners || (request.Operation == Operation.Publish && _order.IsNew(request.Session, clock.Micros)))
+            if (request.Operation == Operation.Listeners
+                || (request.Operation is Operation.Publish or Operation.Broadcast && _order.IsNew(request.Session, clock.Micros)))
             {
                 Carry(asker, request, request.Session, passesOn);
             }
@@ -124,6 +128,7 @@ internal sealed class MessageHub(
         }
 
         _order.Tick(clock.Micros);
+        Service?.Tick();
         if (!ReferenceEquals(users, _users))
         {
             _users = users;
@@ -135,7 +140,8 @@ internal sealed class MessageHub(
     }
 
     private static string? Refuse(EngineSession session, in Request request) =>
-        request.Operation == Operation.Listeners ? ListenerQuestion.TryRead(request.Value, out _, out _) ? null
+        request.Operation == Operation.Broadcast && !session.TakesMessages ? "only the Redis front end may broadcast"
+        : request.Operation == Operation.Listeners ? ListenerQuestion.TryRead(request.Value, out _, out _) ? null
             : "the pub/sub request is malformed"
         : request.Argument is < 0 or > (long)ChannelKind.Shard || (request.Operation == Operation.Publish && request.Argument == (long)ChannelKind.Pattern)
             ? "unknown channel type"
@@ -153,7 +159,7 @@ internal sealed class MessageHub(
 
     private void Carry(in Asker asker, in Request request, in SessionNumber number, bool toOthers)
     {
-        var question = new OpenQuestion(asker, isOfNames: request.Operation == Operation.Listeners);
+        var question = new OpenQuestion(asker, request.Operation);
         try
         {
             toOthers &= ServeLocally(question, request, isOwn: asker.Session is not null);
@@ -186,7 +192,14 @@ internal sealed class MessageHub(
     // Returns whether the request is for the other nodes, too.
     private bool ServeLocally(OpenQuestion question, in Request request, bool isOwn)
     {
-        if (question.Names is null)
+        if (question.Replies is { } replies)
+        {
+            if (!isOwn)
+            {
+                Service?.Handle(request.Value, replies);
+            }
+        }
+        else if (question.Names is null)
         {
             int receivers = _deliveries.Add((ChannelKind)request.Argument, request.Key, request.Value, _listeners);
             counts.Messages.Publish(isOwn, receivers);
@@ -214,7 +227,8 @@ internal sealed class MessageHub(
         {
             foreach (Peer peer in some)
             {
-                bool? hasRoom = peer == except || !peer.TakesMessages ? null : peer.HasRoomForMessage(request.EncodedBytes);
+                bool understands = request.Operation == Operation.Broadcast ? peer.TakesBroadcasts : peer.TakesMessages;
+                bool? hasRoom = peer == except || !understands ? null : peer.HasRoomForMessage(request.EncodedBytes);
                 if (hasRoom == true)
                 {
                     request.Write(peer.Messages.BeginItem(request.EncodedBytes));

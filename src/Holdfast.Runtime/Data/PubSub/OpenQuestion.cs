@@ -26,8 +26,8 @@ internal readonly record struct Asker(EngineSession? Session, Peer? Peer, ulong 
     }
 }
 
-/// <summary>A message, or a question about who listens, whose answer is put together from those of several nodes.</summary>
-internal sealed class OpenQuestion(Asker asker, bool isOfNames)
+/// <summary>A message, a broadcast or a query about subscribers, whose reply combines those of several nodes.</summary>
+internal sealed class OpenQuestion(Asker asker, Operation operation)
 {
     private const int MostBytes = 16 << 20;
 
@@ -38,7 +38,10 @@ internal sealed class OpenQuestion(Asker asker, bool isOfNames)
     public int Outstanding { get; set; }
 
     /// <summary>How often each name is listened to, where that is the question.</summary>
-    public Dictionary<byte[], long>? Names { get; } = isOfNames ? new(BytesComparer.Instance) : null;
+    public Dictionary<byte[], long>? Names { get; } = operation == Operation.Listeners ? new(BytesComparer.Instance) : null;
+
+    /// <summary>The replies so far, if the request is a broadcast.</summary>
+    public ArrayBufferWriter<byte>? Replies { get; } = operation == Operation.Broadcast ? new() : null;
 
     /// <summary>Adds the number of those who got a message.</summary>
     public void Add(long receivers) => _number += receivers;
@@ -51,6 +54,7 @@ internal sealed class OpenQuestion(Asker asker, bool isOfNames)
     {
         _hasTooMany |= reply.Fault != FaultCode.None;
         _number += reply.Number;
+        Replies?.Write(reply.Payload);
         var names = new ResultReader(reply.Payload);
         while (Names is not null && reply.Fault == FaultCode.None && names.TryRead(out ResultNode name) && names.TryRead(out ResultNode count))
         {
@@ -62,6 +66,13 @@ internal sealed class OpenQuestion(Asker asker, bool isOfNames)
     public void Finish(NodeId self)
     {
         var reply = new Reply { ServedBy = self, Outcome = Outcome.Done, Number = _number };
+        if (Replies is not null)
+        {
+            bool fits = !_hasTooMany && (asker.Peer is null || Replies.WrittenCount <= MostBytes);
+            (reply.Fault, reply.Outcome) = fits ? (FaultCode.None, Outcome.Done) : (FaultCode.InvalidArgument, Outcome.NotApplied);
+            reply.Payload = fits ? Replies.WrittenSpan : "another node failed, or its reply exceeds 16 MiB"u8;
+        }
+
         if (Names is null)
         {
             asker.Answer(reply);

@@ -43,7 +43,8 @@ internal sealed class EngineDispatcher(
 
     private int EngineOf(in Request request)
     {
-        if (request.Operation is >= Operation.Publish and <= Operation.Listeners || system.QueueFor(request.Operation) is not null)
+        if (request.Operation is (>= Operation.Publish and <= Operation.Listeners) or Operation.Broadcast
+            || system.QueueFor(request.Operation) is not null)
         {
             return 0;
         }

@@ -216,7 +216,7 @@ internal sealed partial class Router : IRequestRouter
     /// <summary>Routes a request that belongs to this engine.</summary>
     public void RouteOne(EngineSession session, ReadOnlySpan<byte> encoded, in Request request, long deadlineMicros)
     {
-        if (request.Operation is >= Operation.Publish and <= Operation.Listeners)
+        if (request.Operation is (>= Operation.Publish and <= Operation.Listeners) or Operation.Broadcast)
         {
             // Also before the cluster is known: who listens then hears what is said later.
             _messages.Ask(session, request);

@@ -91,7 +91,7 @@ internal sealed class ClusterLink(EngineOptions options, Incarnation incarnation
     public void SendHello(PeerHandle node, ulong? eventsVersion = null)
     {
         bool needsWelcome = peers.Find(node) is not { TakesRequests: true };
-        var hello = new ProxyHello { Address = options.Address, TakesMessages = true, Asks = needsWelcome };
+        var hello = new ProxyHello { Address = options.Address, TakesMessages = true, TakesBroadcasts = true, Asks = needsWelcome };
         if (eventsVersion is { } version)
         {
             hello.Events = version;

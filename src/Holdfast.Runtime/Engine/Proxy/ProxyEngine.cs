@@ -115,6 +115,9 @@ public sealed class ProxyEngine : IEngine
     public IProgramLoader? ScriptLoader { get => _requests.Router.Scripts.Loader; set => _requests.Router.Scripts.Loader = value; }
 
     /// <inheritdoc/>
+    public INodeService? NodeService { get => _requests.Messages.Service; set => _requests.Messages.Service = value; }
+
+    /// <inheritdoc/>
     public RequestCounts Requests => _requests.Counts;
 
     /// <inheritdoc/>
@@ -348,6 +351,7 @@ public sealed class ProxyEngine : IEngine
     {
         peer.Report = report;
         peer.TakesMessages = report.TakesMessages;
+        peer.TakesBroadcasts = report.TakesBroadcasts;
         _cluster.ChooseMessageRelay();
         _loads.Hear(peer.Id, report, _clock.Micros);
         _wallClock.Heard(peer.Id, report.UnixMs, report.ClusterMs);

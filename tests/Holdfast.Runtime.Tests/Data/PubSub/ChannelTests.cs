@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Runtime.Tests.Fakes;
@@ -112,6 +113,29 @@ public sealed class ChannelTests : IDisposable
     }
 
     [Fact]
+    public void A_broadcast_gathers_the_replies_of_all_other_nodes_and_proxies_that_are_up()
+    {
+        IEngine[] engines = [_cluster[0].Engine, _cluster[1].Engine, _cluster[2].Engine, Started("proxy:1", 0).Engine];
+        for (int i = 0; i < engines.Length; i++)
+        {
+            engines[i].NodeService = new NamedService((byte)('a' + i));
+        }
+
+        Assert.Equal("bcd", Broadcast(engines[0]));
+        Assert.Equal("abc", Broadcast(engines[3]));
+        _cluster.Crash(2);
+        Assert.Equal("ad", Broadcast(engines[1]));
+    }
+
+    [Fact]
+    public void A_native_client_can_not_broadcast()
+    {
+        _cluster[0].Engine.Open(_sink).Submit(Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.Broadcast }));
+        _cluster.Until(() => _sink.Find(1) is not null);
+        Assert.Equal(FaultCode.InvalidArgument, _sink.Find(1)!.Fault);
+    }
+
+    [Fact]
     public void A_node_of_an_older_version_is_told_nothing_and_nobody_waits_for_it()
     {
         int told = 0;
@@ -129,7 +153,16 @@ public sealed class ChannelTests : IDisposable
 
         _cluster.Until(() => _cluster[0].Engine.PartitionCount > 0);
         Assert.Equal(0, Publish(_cluster[0].Engine, "news", "hello", mostSteps: 1));
+        Assert.Equal("", Broadcast(_cluster[0].Engine));
         Assert.Equal(0, told);
+    }
+
+    private string Broadcast(IEngine engine)
+    {
+        var sink = new FrontEndSink();
+        engine.Open(sink).Submit(Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.Broadcast }));
+        _cluster.Until(() => sink.Replies.Find(1) is not null);
+        return string.Concat(sink.Replies.Find(1)!.Payload.Order());
     }
 
     private long Publish(IEngine engine, string channel, string text, int mostSteps = 10)
@@ -149,7 +182,7 @@ public sealed class ChannelTests : IDisposable
 
     private string Listeners(ListenerQuestion question, params string[] names)
     {
-        var value = new System.Buffers.ArrayBufferWriter<byte>();
+        var value = new ArrayBufferWriter<byte>();
         question.Write(value);
         foreach (string name in names)
         {
@@ -170,13 +203,35 @@ public sealed class ChannelTests : IDisposable
         return proxy;
     }
 
+    private sealed class NamedService(byte name) : INodeService
+    {
+        public void Handle(ReadOnlySpan<byte> request, IBufferWriter<byte> reply) => reply.Write([name]);
+
+        public void Tick()
+        {
+        }
+    }
+
+    private sealed class FrontEndSink : IReplySink, IMessageSink
+    {
+        public RecordingSink Replies { get; } = new();
+
+        public void OnReplies(ReadOnlySpan<byte> replies) => Replies.OnReplies(replies);
+
+        public void OnMessage(in PublishedMessage message) => Assert.Fail("it has no subscription");
+
+        public void OnUsersChanged()
+        {
+        }
+    }
+
     private sealed class PayloadSink : IReplySink
     {
         public List<string>? Names { get; private set; }
 
         public void OnReplies(ReadOnlySpan<byte> replies)
         {
-            Assert.Equal(System.Buffers.OperationStatus.Done, Reply.TryRead(replies, out Reply reply, out _));
+            Assert.Equal(OperationStatus.Done, Reply.TryRead(replies, out Reply reply, out _));
             Names = [];
             var reader = new ResultReader(reply.Payload);
             while (reader.TryRead(out ResultNode name) && reader.TryRead(out ResultNode count))

@@ -1,0 +1,47 @@
+using Holdfast.Api;
+using Holdfast.Primitives;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>Counts the keys and deadlines of each numbered database as they change, so that no query has to scan.</summary>
+internal sealed class DatabaseCounts
+{
+    private readonly (long Keys, long Expiring, Int128 DeadlineSum)[] _counts = new (long, long, Int128)[KeyDatabase.Count];
+    private DatabaseTally[]? _sizes;
+
+    /// <summary>The databases that have keys. Immutable, so other threads may read it.</summary>
+    public IReadOnlyList<DatabaseTally> Sizes => _sizes ??= Describe();
+
+    /// <summary>How many keys a database has.</summary>
+    public long KeysIn(int database) => _counts[database].Keys;
+
+    /// <summary>Counts a key in (1) or out (-1).</summary>
+    public void CountKey(Record record, int change)
+    {
+        _counts[KeyDatabase.Of(record.Key)].Keys += change;
+        _sizes = null;
+    }
+
+    /// <summary>Counts a key's deadline in (1) or out (-1).</summary>
+    public void CountDeadline(Record record, int change)
+    {
+        ref (long Keys, long Expiring, Int128 DeadlineSum) counts = ref _counts[KeyDatabase.Of(record.Key)];
+        counts.Expiring += change;
+        counts.DeadlineSum += change > 0 ? record.DeadlineMs : -(Int128)record.DeadlineMs;
+        _sizes = null;
+    }
+
+    private DatabaseTally[] Describe()
+    {
+        List<DatabaseTally> sizes = [];
+        for (int database = 0; database < _counts.Length; database++)
+        {
+            if (_counts[database] is (> 0 and long keys, long expiring, Int128 deadlineSum))
+            {
+                sizes.Add(new DatabaseTally(database, keys, expiring, expiring == 0 ? 0 : (ulong)(deadlineSum / expiring)));
+            }
+        }
+
+        return [.. sizes];
+    }
+}

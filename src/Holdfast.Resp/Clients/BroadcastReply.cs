@@ -1,0 +1,32 @@
+using Holdfast.Api;
+using Holdfast.Resp.Pending;
+using Holdfast.Resp.Protocol;
+
+namespace Holdfast.Resp.Clients;
+
+/// <summary>The reply to a command that also applies to all other nodes and proxies.</summary>
+internal sealed class BroadcastReply(Action<RespWriter, byte[]> write) : GatheredReply
+{
+    private byte[] _replies = [];
+
+    /// <summary>Makes the current command wait for the other nodes. <paramref name="write"/> gets their replies, concatenated.</summary>
+    public static void Start(RespSession session, byte[] request, Action<RespWriter, byte[]> write)
+    {
+        var reply = new BroadcastReply(write) { Number = session.NextNumber, Outstanding = 1 };
+        session.Gather(reply, exclusive: true);
+        session.Send(new Request { Operation = Operation.Broadcast, Value = request, Id = RequestId.Of(reply.Number, 0) });
+    }
+
+    /// <summary>Replies OK once the other nodes have handled a request.</summary>
+    public static void Start(RespSession session, byte[] request) => Start(session, request, static (writer, _) => writer.Ok());
+
+    /// <inheritdoc/>
+    protected override bool Take(RespSession session, int part, in Reply reply)
+    {
+        _replies = reply.Payload.ToArray();
+        return false;
+    }
+
+    /// <inheritdoc/>
+    protected override void WriteResult(RespWriter writer) => write(writer, _replies);
+}

@@ -1,0 +1,88 @@
+using System.Text;
+using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Server;
+
+namespace Holdfast.Resp.Commands;
+
+/// <summary>
+/// The commands that consoles, health checks and backup scripts use. A write is on the disks of a majority before it is acknowledged,
+/// so the commands that save have nothing left to do.
+/// </summary>
+internal static class OperatorCommands
+{
+    /// <summary>SAVE.</summary>
+    public static void Save(RespSession session, in RespCommand command) => ConfirmSaved(session, "OK");
+
+    /// <summary>BGSAVE [SCHEDULE]. Clients compare the reply with Redis's text.</summary>
+    public static void BackgroundSave(RespSession session, in RespCommand command)
+    {
+        if (command.Count > 2 || (command.Count == 2 && !Ascii.EqualsIgnoreCase(command[1], "schedule"u8)))
+        {
+            session.Writer.Error("ERR syntax error"u8);
+            return;
+        }
+
+        ConfirmSaved(session, $"Background saving {Progress(session)}");
+    }
+
+    /// <summary>BGREWRITEAOF.</summary>
+    public static void RewriteLog(RespSession session, in RespCommand command) =>
+        session.Writer.Simple($"Background append only file rewriting {Progress(session)}");
+
+    /// <summary>LASTSAVE.</summary>
+    public static void LastSave(RespSession session, in RespCommand command) => session.Writer.Integer(ServerInfo.LastSave(session.Server));
+
+    /// <summary>ROLE: every node accepts writes, and none has replicas in Redis's sense.</summary>
+    public static void Role(RespSession session, in RespCommand command)
+    {
+        RespWriter writer = session.Writer;
+        writer.Array(3);
+        writer.Bulk("master"u8);
+        writer.Integer(0);
+        writer.Array(0);
+    }
+
+    /// <summary>MODULE LIST.</summary>
+    public static void ListModules(RespSession session, in RespCommand command) => session.Writer.Array(0);
+
+    /// <summary>LOLWUT [VERSION version].</summary>
+    public static void Lolwut(RespSession session, in RespCommand command)
+    {
+        if (command.Count > 2 && Ascii.EqualsIgnoreCase(command[1], "version"u8) && !IntegerText.TryParse(command[2], out _))
+        {
+            session.Writer.Error(StringCommands.NotAnInteger);
+            return;
+        }
+
+        session.Writer.Text($"Holdfast {session.Server.Cluster.Current.Version}, compatible with Redis ver. {ServerInfo.RedisVersion}\n");
+    }
+
+    /// <summary>MEMORY STATS.</summary>
+    public static void MemoryStatistics(RespSession session, in RespCommand command) =>
+        new MemoryReport(session.Server).WriteStatistics(session.Writer);
+
+    /// <summary>MEMORY PURGE.</summary>
+    public static void PurgeMemory(RespSession session, in RespCommand command) => session.Writer.Ok();
+
+    /// <summary>MEMORY DOCTOR.</summary>
+    public static void MemoryDoctor(RespSession session, in RespCommand command) =>
+        session.Writer.Text(new MemoryReport(session.Server).Diagnose());
+
+    /// <summary>MEMORY MALLOC-STATS.</summary>
+    public static void AllocatorStatistics(RespSession session, in RespCommand command) =>
+        session.Writer.Text(new MemoryReport(session.Server).DescribeAllocators());
+
+    private static void ConfirmSaved(RespSession session, string status)
+    {
+        if (session.Server.Identity.SyncsWrites)
+        {
+            session.Writer.Simple(status);
+        }
+        else
+        {
+            session.Writer.Error("ERR this node runs with --fsync off, so it can't confirm that writes are on disk"u8);
+        }
+    }
+
+    private static string Progress(RespSession session) => session.Replies.IsReplyIncomplete ? "scheduled" : "started";
+}

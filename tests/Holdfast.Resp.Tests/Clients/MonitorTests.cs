@@ -1,0 +1,107 @@
+using System.Text.RegularExpressions;
+using Holdfast.Resp.Tests.Fakes;
+
+namespace Holdfast.Resp.Tests.Clients;
+
+public sealed partial class MonitorTests : IDisposable
+{
+    private readonly FakeUsers _users = new();
+    private readonly FakeNode _here;
+    private readonly FakeNode _there;
+    private readonly FakeConnection _monitor;
+    private readonly FakeConnection _client;
+
+    public MonitorTests()
+    {
+        (_here, _there) = FakeNode.Pair(_users.Access);
+        (_monitor, _client) = (_here.Connect(), _there.Connect(remote: "c:1"));
+        Assert.Equal("+OK\r\n", _monitor.Send("MONITOR\r\n"));
+    }
+
+    public void Dispose()
+    {
+        _monitor.Dispose();
+        _client.Dispose();
+    }
+
+    [Fact]
+    public void Commands_of_all_nodes_appear_in_the_format_of_redis()
+    {
+        using FakeConnection local = _here.Connect();
+        local.Call("ping");
+        _client.Call("SET", "a \"b\"", "\\\r\n\t\a\b\0\u007f\u00ff");
+        Assert.Equal(
+            "+1700000000.123456 [0 127.0.0.1:5000] \"ping\"\r\n"
+            + """+1700000000.123456 [0 c:1] "SET" "a \"b\"" "\\\r\n\t\a\b\x00\x7f\xff" """.TrimEnd() + "\r\n",
+            _monitor.Take());
+    }
+
+    [Theory]
+    [InlineData("AUTH user secret", "[0 c:1] AUTH (redacted) (redacted)")]
+    [InlineData("HELLO 2 AUTH auth secret SETNAME n", "[0 c:1] HELLO 2 AUTH (redacted) (redacted) SETNAME n")]
+    [InlineData("ACL SETUSER bob >secret;CONFIG GET x;NONSENSE;GET", "")]
+    [InlineData("SELECT 2;GET a", "[2 c:1] SELECT 2;[2 c:1] GET a")]
+    [InlineData("MULTI;GET a;DISCARD", "[0 c:1] MULTI;[0 c:1] DISCARD")]
+    [InlineData("MULTI;GET a;PING;EXEC", "[0 c:1] MULTI;[0 c:1] GET a;[0 c:1] PING;[0 c:1] EXEC")]
+    [InlineData("EVAL redis.call(ARGV[1],2) 0 incr", "[0 c:1] EVAL redis.call(ARGV[1],2) 0 incr;[0 lua] incr 2")]
+    public void It_shows_what_redis_shows(string commands, string shown)
+    {
+        _client.Send(commands.Replace(";", "\r\n", StringComparison.Ordinal) + "\r\n");
+        Assert.Equal(shown, Decoration().Replace(_monitor.Take(), "").TrimEnd().Replace("\r\n", ";", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_long_command_is_truncated()
+    {
+        _client.Call("SET", "a", new string('x', 3 << 20), "NX");
+        string line = _monitor.Take();
+        Assert.EndsWith("x... (truncated)\"\r\n", line);
+        Assert.InRange(line.Length, 1 << 20, (1 << 20) + 100);
+    }
+
+    [Fact]
+    public void A_node_sends_lines_only_while_another_announces_a_monitor()
+    {
+        _there.Tick(5_000);
+        _client.Call("PING");
+        Assert.Equal(0, _there.Gate.Broadcasts);
+        _here.Tick(1_000);
+        _client.Call("PING");
+        Assert.Equal(1, _there.Gate.Broadcasts);
+        Assert.EndsWith("+RESET\r\n", _monitor.Call("RESET"));
+        _here.Tick(1_000);
+        _there.Tick(5_000);
+        _client.Call("PING");
+        Assert.Equal((1, ""), (_there.Gate.Broadcasts, _monitor.Take()));
+    }
+
+    [Fact]
+    public void A_monitor_that_does_not_read_is_disconnected()
+    {
+        _monitor.UnsentBytes = new RespOptions().MaxWaitingMessageBytes + 1;
+        Assert.Equal("+PONG\r\n", _client.Call("PING"));
+        Assert.True(_monitor.IsCutOff);
+    }
+
+    [Fact]
+    public void A_monitor_can_not_use_keys() =>
+        Assert.Equal("-ERR Replica can't interact with the keyspace\r\n", _monitor.Call("GET", "a"));
+
+    [Theory]
+    [InlineData("on +@all -monitor ~*")]
+    [InlineData("on +@all ~some:*")]
+    public void It_needs_the_command_and_all_keys_for_as_long_as_it_runs(string rules)
+    {
+        _users.Set(FakeUsers.Named("bob", "on +monitor %R~*"));
+        using FakeConnection early = _here.Connect(), late = _here.Connect();
+        string logIn = $"AUTH bob {FakeUsers.SecretOf("bob")}\r\nMONITOR\r\n";
+        Assert.Equal("+OK\r\n+OK\r\n", early.Send(logIn));
+        _users.Set(FakeUsers.Named("bob", rules));
+        Assert.StartsWith("+OK\r\n-NOPERM", late.Send(logIn));
+        _client.Call("GET", "secret");
+        Assert.Equal((true, "", ""), (early.IsCutOff, early.Take(), late.Take()));
+    }
+
+    [GeneratedRegex("\\+[0-9.]+ |\"")]
+    private static partial Regex Decoration();
+}
