@@ -81,7 +81,7 @@ internal sealed class ClientPause
 
     // Unlike in Redis, a client can always log in and end a pause. Otherwise only restarting every node would end a long one.
     private static bool IsExempt(RespSession session, CommandSpec spec) =>
-        session.Context.IsCall || session.Client.Monitor != MonitorScope.None
+        session.Context.IsCall || session.Options.Sentinel || session.Client.Monitor != MonitorScope.None
         || (spec.Traits & CommandTraits.NoAuth) != CommandTraits.None || spec.FullName == "client|unpause";
 
     private static bool MayWrite(RespSession session, CommandSpec spec, in RespCommand command)

@@ -36,6 +36,19 @@ internal static class OperatorCommands
     public static void Role(RespSession session, in RespCommand command)
     {
         RespWriter writer = session.Writer;
+        if (session.Options.Sentinel)
+        {
+            writer.Array(2);
+            writer.Bulk("sentinel"u8);
+            writer.Array(session.Server.Identity.MasterNames.Count);
+            foreach (string name in session.Server.Identity.MasterNames)
+            {
+                writer.Bulk(name);
+            }
+
+            return;
+        }
+
         writer.Array(3);
         writer.Bulk("master"u8);
         writer.Integer(0);
@@ -54,7 +67,8 @@ internal static class OperatorCommands
             return;
         }
 
-        session.Writer.Text($"Holdfast {session.Server.Cluster.Current.Version}, compatible with Redis ver. {ServerInfo.RedisVersion}\n");
+        RespServer server = session.Server;
+        session.Writer.Text($"Holdfast {server.Cluster.Current.Version}, compatible with Redis ver. {ServerInfo.VersionOf(server)}\n");
     }
 
     /// <summary>MEMORY STATS.</summary>
