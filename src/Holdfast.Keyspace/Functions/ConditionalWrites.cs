@@ -144,7 +144,8 @@ internal static class ConditionalWrites
         }
 
         bool isMet = (existing == 0 || options.Allows(exists: true)) && (existing == count || options.Allows(exists: false));
-        call.Notify(KeyEvent.Set, lifetime.Kind == LifetimeKind.At ? KeyEvent.Expire : default);
+        bool expires = lifetime.Kind == LifetimeKind.At;
+        call.Notify(expires ? KeyEvent.Expire : KeyEvent.Set, expires ? KeyEvent.Set : default);
         while (isMet && keys.KeysLeft > 0)
         {
             ExpiryOption.Store(call, keys.NextKey(), values.Next(), lifetime);
