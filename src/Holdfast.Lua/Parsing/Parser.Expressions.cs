@@ -109,6 +109,7 @@ internal sealed partial class Parser
                     throw _lexer.ErrorNear("cannot use '...' outside a vararg function");
                 }
 
+                _scope.Body.UsesVarargs = true;
                 _lexer.Next();
                 return new Varargs(line);
             case (TokenKind)'{':
@@ -282,8 +283,19 @@ internal sealed partial class Parser
             }
         }
 
+        Variable? arg = body.IsVararg ? new Variable(ArgTable.Name) : null;
+        if (arg is not null)
+        {
+            Declare(arg);
+        }
+
         Expect(')');
         body.Statements = Statements();
+        if (arg is { IsUsed: true })
+        {
+            body.Statements.Insert(0, ArgTable.Declaration(arg, body));
+        }
+
         body.LastLine = _lexer.Line;
         ExpectClosing(TokenKind.End, TokenKind.Function, line);
         _scope = _scope.Outer!;

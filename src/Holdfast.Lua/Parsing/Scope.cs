@@ -31,6 +31,7 @@ internal sealed class Scope(Scope? outer, FunctionBody body)
         {
             if (Active[i].Name.Equals(name))
             {
+                Active[i].IsUsed = true;
                 return Active[i];
             }
         }

@@ -5,6 +5,7 @@ internal sealed class Variable(LuaString name)
 {
     internal readonly LuaString Name = name;
     internal bool IsCaptured;
+    internal bool IsUsed;
     internal int Register = -1;
 }
 
@@ -17,6 +18,7 @@ internal sealed class FunctionBody
     internal readonly List<UpvalueSource> Upvalues = [];
     internal List<Statement> Statements = [];
     internal bool IsVararg;
+    internal bool UsesVarargs;
     internal int Line;
     internal int LastLine;
 }

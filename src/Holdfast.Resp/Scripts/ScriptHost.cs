@@ -94,6 +94,7 @@ internal sealed class ScriptHost
     {
         (_lua, _calls) = (new LuaState(), new ScriptCalls(_options, _server));
         _lua.SetGlobalTable("redis", Offer);
+        _lua.SetGlobalTable("os", os => os.Set("clock", call => call.Push(_server.Clock.ThreadCpuMicros / 1e6)));
         _register = new FunctionRegister(_lua);
     }
 

@@ -16,6 +16,7 @@ public sealed class CorpusTests
     [InlineData("data")]
     [InlineData("more")]
     [InlineData("random")]
+    [InlineData("compatibility")]
     public void Scripts_answer_as_they_do_in_Redis(string file)
     {
         var harness = LuaScript.Compile(File.ReadAllBytes(PathOf("harness.lua")), "user_script");

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Holdfast.Lua;
 
-/// <summary>Writes values in the older format of MessagePack, as cmsgpack does.</summary>
+/// <summary>Writes values as MessagePack, with the same bytes as cmsgpack.</summary>
 internal readonly struct MessagePackWriter(LuaState state)
 {
     private const int MaxDepth = 16;
@@ -18,7 +18,15 @@ internal readonly struct MessagePackWriter(LuaState state)
         {
             case LuaType.String:
                 var bytes = value.Bytes;
-                AddHeader(bytes.Length, 0xa0, 31, 0xda);
+                if (bytes.Length is > 31 and <= byte.MaxValue)
+                {
+                    AddInteger(0xd9, bytes.Length, 1);
+                }
+                else
+                {
+                    AddHeader(bytes.Length, 0xa0, 31, 0xda);
+                }
+
                 _buffer.Add(bytes);
                 break;
             case LuaType.Boolean:
