@@ -31,6 +31,11 @@ public static class CollectionText
                     Assert.True(StreamItem.TryRead(item, out StreamItem part));
                     elements.Add(TextOf(part));
                     break;
+                case EditStep.Deadline:
+                    string field = $"{Encoding.UTF8.GetString(item.Name)}:";
+                    int at = elements.FindLastIndex(element => element.StartsWith(field, StringComparison.Ordinal));
+                    elements[at] += $"@{item.DeadlineMs}";
+                    break;
                 case EditStep.Resume:
                     Assert.Equal(elements.Count, item.Index);
                     break;

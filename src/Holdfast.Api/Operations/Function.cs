@@ -266,6 +266,14 @@ public enum Function : ushort
         Event = KeyEvent.HDel)]
     HGetDel = 171,
 
+    /// <summary>
+    /// A key, and <see cref="FieldDeadlineShift"/>. Moves some of the postponed deadlines of a hash back; returns how many. Other types are
+    /// left unchanged.
+    /// </summary>
+    [Write("shift", FieldExpiry, keys: 1, arguments: 1, Command = "restore", Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
+        NeedsTime = true)]
+    ShiftFieldDeadlines = 153,
+
     // Parts of an MSET or MSETNX that is too large for one operation per key
     /// <summary>The keys, then a value for each.</summary>
     [Write("mset", LargeRequests, keys: 1, arguments: 1, Variadic = true, Place = OperationPlace.Batch, Access = KeyAccess.Write,

@@ -145,6 +145,9 @@ public static class EditLog
         }
     }
 
+    /// <summary>The latest deadline that Redis accepts for a field, in ms since the Unix epoch.</summary>
+    public const long MaxFieldDeadlineMs = (1L << 46) - 1;
+
     /// <summary>Whether a log has steps that need <see cref="FeatureLevels.FieldExpiry"/>.</summary>
     public static bool HasFieldExpiry(ReadOnlySpan<byte> log)
     {
@@ -202,6 +205,20 @@ public static class EditLog
                 (item with { ActiveMs = (long)item.TimeMs }).AddTo(output, step.Step);
             }
         }
+    }
+
+    /// <summary>A copy of a log whose field deadlines are converted by a function.</summary>
+    public static byte[] WithFieldDeadlines(ReadOnlySpan<byte> log, Func<long, long> convert)
+    {
+        var output = new ArrayBufferWriter<byte>(log.Length);
+        var reader = new EditReader(log);
+        Begin(reader.Type, output);
+        while (reader.TryRead(out EditItem item))
+        {
+            Add(item.Step == EditStep.Deadline ? item with { Index = convert(item.Index) } : item, output);
+        }
+
+        return output.WrittenSpan.ToArray();
     }
 
     /// <summary>Adds a step.</summary>

@@ -100,7 +100,7 @@ internal sealed class ExportCommand : ClientCommand
         FileFormat.Csv => new CsvRecordWriter(),
         FileFormat.Consul => new ConsulRecordWriter(),
         FileFormat.Redis => new RespRecordWriter(clock),
-        _ => new JsonRecordWriter(),
+        _ => new JsonRecordWriter(clock),
     };
 
     private static async Task<int> ExportAsync(Invocation call, Exporter exporter, string path, FileFormat form, ListOptions options, CancellationToken cancellationToken)

@@ -49,7 +49,9 @@ internal static class EditText
         EditStep.Put when type == KeyType.SortedSet => string.Create(
             CultureInfo.InvariantCulture, $"{edit.Step.Word()} {PlainText.Of(edit.Name.Span)} {BinaryPrimitives.ReadDoubleLittleEndian(edit.Value.Span)}"),
         EditStep.Put when type == KeyType.Hash => $"{edit.Step.Word()} {PlainText.Of(edit.Name.Span)} {PlainText.Of(edit.Value.Span)}",
-        EditStep.Put or EditStep.Take => $"{edit.Step.Word()} {PlainText.Of(edit.Name.Span)}",
+        EditStep.Deadline => string.Create(
+            CultureInfo.InvariantCulture, $"deadline {PlainText.Of(edit.Name.Span)} {edit.Deadline:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}"),
+        EditStep.Put or EditStep.Take or EditStep.Persist or EditStep.Expire => $"{edit.Step.Word()} {PlainText.Of(edit.Name.Span)}",
         _ => edit.Step.Word(),
     };
 

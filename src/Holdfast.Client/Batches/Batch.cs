@@ -103,6 +103,23 @@ public sealed class Batch
         return batch;
     }
 
+    /// <summary>Moves some of the postponed field deadlines of hashes back.</summary>
+    internal static Batch OfFieldShifts(byte[][] keys, FieldDeadlineShift shift)
+    {
+        var batch = new Batch();
+        byte[] argument = shift.ToBytes();
+        foreach (byte[] key in keys)
+        {
+            byte[] call = new byte[CallBody.HeaderBytes + CallBodyWriter.SizeOf(key) + CallBodyWriter.SizeOf(argument)];
+            var writer = new CallBodyWriter(call, Function.ShiftFieldDeadlines, keys: 1, arguments: 2);
+            writer.Add(key);
+            writer.Add(argument);
+            batch.Add(new Request { Operation = Operation.Call, Key = key, Value = call });
+        }
+
+        return batch;
+    }
+
     /// <summary>Gives a key a collection, or goes on with one that was given in part: what a listing with <see cref="ListOptions.WithElements"/> has as its value.</summary>
     /// <param name="key">The key.</param>
     /// <param name="log">An <see cref="EditLog"/> that begins with <see cref="EditStep.Clear"/> or <see cref="EditStep.Resume"/>.</param>

@@ -41,7 +41,11 @@ public sealed record BatchOperationResult
         Value = item.Flags.HasFlag(BatchItemFlags.HasPayload) ? item.Payload.ToArray() : null;
         TimeToLive = TimeLeft.Of(item.TimeToLiveMs);
         DeadlineMs = (long)item.DeadlineMs;
+        Changed = item.Flags.HasFlag(BatchItemFlags.Changed);
     }
+
+    /// <summary>Whether the operation changed its key.</summary>
+    internal bool Changed { get; }
 
     /// <summary>The key's revision from then on, or as it was read; of a deletion its own; <see cref="Revision.None"/> when the key is absent.</summary>
     public Revision Revision { get; }

@@ -56,13 +56,14 @@ internal sealed class PartitionTail(Caller caller, HoldfastClientOptions options
     /// <summary>The next page; null when no node could tell it for now.</summary>
     private async Task<Answer?> AskAsync(Revision after, CancellationToken cancellationToken)
     {
+        byte[] request = wanted.Whole ? AskForEdits : wanted.Edits ? AskForEditsInBrief : AskForTransactions;
         var call = new Call
         {
             Operation = Operation.Changes,
             Flags = RequestFlags.Stale,
             Partition = partition,
             Key = wanted.Prefix,
-            Value = wanted.Whole ? AskForEdits : wanted.Edits ? AskForEditsInBrief : AskForTransactions,
+            Value = wanted.FieldExpiry ? ChangeItem.AndFieldExpiry(request) : request,
             Revision = after,
 
             // Half of what an attempt waits, so that a quiet partition is not taken for a dead node.

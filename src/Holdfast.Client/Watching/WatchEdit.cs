@@ -19,6 +19,10 @@ public sealed class WatchEdit
     /// <summary>How many elements were removed.</summary>
     public long Count { get; }
 
+    /// <summary>When the field expires, for the step <see cref="EditStep.Deadline"/>; otherwise null.</summary>
+    public DateTimeOffset? Deadline =>
+        Step == EditStep.Deadline ? DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(Index, EditLog.MaxFieldDeadlineMs)) : null;
+
     /// <summary>The field or member.</summary>
     public ReadOnlyMemory<byte> Name { get; }
 

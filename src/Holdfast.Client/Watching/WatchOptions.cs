@@ -9,6 +9,12 @@ public sealed record WatchOptions
     /// <summary>Whether what is done to lists, sets, sorted sets, hashes and streams is told, too: events of the kind <see cref="WatchEventKind.Edit"/>.</summary>
     public bool Edits { get; init; }
 
+    /// <summary>
+    /// Whether <see cref="Edits"/> include the steps <c>Deadline</c>, <c>Persist</c> and <c>Expire</c> of hash fields. Otherwise an expired
+    /// field is reported as a removed one, and deadlines are not reported.
+    /// </summary>
+    public bool FieldExpiry { get; init; }
+
     /// <summary>Whether edits are told with all that was done, for who keeps a copy: as <see cref="WatchEvent.Log"/> in the place of <see cref="WatchEvent.Edits"/>.</summary>
     internal bool Whole { get; init; }
 

@@ -124,6 +124,32 @@ internal sealed class HashEdit : MapEdit
         SetDeadline(step.Name, step.DeadlineMs, step.Cause);
     }
 
+    /// <summary>See <see cref="Function.ShiftFieldDeadlines"/>.</summary>
+    public int ShiftDeadlines(FieldDeadlineShift shift)
+    {
+        const int MaxFields = 2_000;
+        const int BytesPerField = 256;
+        int moved = 0;
+
+        // Each step in the change history repeats the field's value.
+        for (long left = (long)Math.Min(shift.MaxFields, MaxFields) * BytesPerField; left > 0 && HasDeadlines; moved++)
+        {
+            long index = Deadlines.CountDue(Math.Max(shift.ByMs, _timeMs));
+            if (index >= _deadlines.Count / 2 || FieldDeadlines.DeadlineIn(_deadlines[index]) - shift.ByMs >= shift.LimitMs)
+            {
+                break;
+            }
+
+            byte[] item = _deadlines[index].ToArray();
+            ReadOnlySpan<byte> field = item.AsSpan(FieldDeadlines.DeadlineSize);
+            base.TryGet(field, out ReadOnlySpan<byte> value);
+            left -= Math.Max(BytesPerField, item.Length + value.Length);
+            SetDeadline(field, FieldDeadlines.DeadlineIn(item) - shift.ByMs);
+        }
+
+        return moved;
+    }
+
     /// <summary>Removes expired fields, the earliest first, until either budget is used up.</summary>
     public void RemoveExpired(ref long fields, ref long bytes)
     {

@@ -1,13 +1,11 @@
 using System.Text;
+using Holdfast.Api;
 
 namespace Holdfast.Keyspace;
 
 /// <summary>Parses the arguments of the commands on field deadlines, with the errors of Redis 8 in their order.</summary>
 internal ref struct FieldArguments
 {
-    /// <summary>The latest deadline that Redis accepts for a field.</summary>
-    private const long MaxDeadlineMs = (1L << 46) - 1;
-
     /// <summary>The call, positioned at the first field.</summary>
     public CallContext Fields;
 
@@ -134,7 +132,9 @@ internal ref struct FieldArguments
 
         Int128 deadlineMs = ((Int128)time * unitMs) + (isRelative ? call.NowMs : 0);
         DeadlineMs = (ulong)deadlineMs;
-        return deadlineMs > MaxDeadlineMs ? Refuse(call, $"invalid expire time in '{command}' command") : ApplyStatus.Applied;
+        return deadlineMs > EditLog.MaxFieldDeadlineMs
+            ? Refuse(call, $"invalid expire time in '{command}' command")
+            : ApplyStatus.Applied;
     }
 
     // Options may follow the fields.

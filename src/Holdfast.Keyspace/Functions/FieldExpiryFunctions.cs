@@ -29,6 +29,7 @@ internal static class FieldExpiryFunctions
         Write(Function.HGetEx, HGetEx),
         Write(Function.HSetEx, HSetEx),
         Write(Function.HGetDel, HGetDel),
+        Write(Function.ShiftFieldDeadlines, Shift),
     ];
 
     private static FunctionImplementation Write(Function function, FunctionBody body) =>
@@ -70,6 +71,19 @@ internal static class FieldExpiryFunctions
         hash.SetDeadline(field, deadlineMs, cause);
         hash.Notify(KeyEvent.HExpire);
         return Changed;
+    }
+
+    private static ApplyStatus Shift(ref CallContext call)
+    {
+        CallKey key = call.NextKey();
+        ReadOnlySpan<byte> shift = call.Next();
+        if (shift.Length != FieldDeadlineShift.Size)
+        {
+            return call.RefuseSyntax();
+        }
+
+        call.Result.Integer(call.TryOpenHash(key, out HashEdit hash) ? hash.ShiftDeadlines(FieldDeadlineShift.Read(shift)) : 0);
+        return ApplyStatus.Applied;
     }
 
     private static int Persist(HashEdit hash, ReadOnlySpan<byte> field)

@@ -21,9 +21,6 @@ public enum RdbStatus : byte
 
     /// <summary>It is longer than allowed.</summary>
     TooLarge,
-
-    /// <summary>It is a hash whose fields have deadlines. It was read without them.</summary>
-    HasFieldDeadlines,
 }
 
 /// <summary>
@@ -35,6 +32,9 @@ public static class DumpPayload
     /// <summary>The version that is written: that of Redis 7.0.</summary>
     public const int Version = 10;
 
+    /// <summary>The version of a hash with field deadlines: that of Redis 7.4.</summary>
+    private const int VersionOfFieldDeadlines = 12;
+
     private const int FooterBytes = sizeof(ushort) + sizeof(ulong);
 
     /// <summary>Makes one.</summary>
@@ -43,13 +43,13 @@ public static class DumpPayload
     {
         var output = new ArrayBufferWriter<byte>(content.Length + 32);
         RdbValueWriter.Write(content, output);
-        return End(output);
+        return End(output, output.WrittenSpan[0] == (byte)RdbType.HashOfFieldsThatExpire ? VersionOfFieldDeadlines : Version);
     }
 
     /// <summary>Ends one.</summary>
-    internal static ReadOnlySpan<byte> End(ArrayBufferWriter<byte> output)
+    internal static ReadOnlySpan<byte> End(ArrayBufferWriter<byte> output, int version = Version)
     {
-        BinaryPrimitives.WriteUInt16LittleEndian(output.GetSpan(sizeof(ushort)), Version);
+        BinaryPrimitives.WriteUInt16LittleEndian(output.GetSpan(sizeof(ushort)), (ushort)version);
         output.Advance(sizeof(ushort));
         ulong sum = Crc64.Of(output.WrittenSpan);
         BinaryPrimitives.WriteUInt64LittleEndian(output.GetSpan(sizeof(ulong)), sum);

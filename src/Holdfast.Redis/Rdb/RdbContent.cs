@@ -18,14 +18,20 @@ internal sealed class RdbContent(KeyType type, int maxBytes)
     private HashSet<Place>? _names;
     private long _count;
 
+    // Deadlines follow all fields, so that the keyspace can load the fields in bulk.
+    private ArrayBufferWriter<byte>? _deadlines;
+
     /// <summary>Whether it became longer than allowed.</summary>
     public bool IsTooLarge { get; private set; }
 
     /// <summary>How many elements there are, with those of earlier parts.</summary>
     public long Count => _count;
 
+    /// <summary>The number of bytes.</summary>
+    public int Length => _log.WrittenCount + (_deadlines?.WrittenCount ?? 0);
+
     /// <summary>The bytes.</summary>
-    public ReadOnlySpan<byte> Written => _log.WrittenSpan;
+    public byte[] ToArray() => _deadlines is null ? _log.WrittenSpan.ToArray() : [.. _log.WrittenSpan, .. _deadlines.WrittenSpan];
 
     /// <summary>Begins; what the key had before goes, but for elements that an earlier part gave it.</summary>
     public RdbContent Begin(long from = 0)
@@ -44,6 +50,15 @@ internal sealed class RdbContent(KeyType type, int maxBytes)
     /// <summary>Adds a field with its value, or a member with its score in digits; false when there is one already, or the score is none.</summary>
     public bool AddPair(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) =>
         type != KeyType.SortedSet ? Put(name, value) : TryReadScore(value, out double score) && AddMember(name, score);
+
+    /// <summary>Gives a field that was added a deadline. Valkey allows later ones than Redis does; they become Redis's latest.</summary>
+    public bool AddDeadline(ReadOnlySpan<byte> field, long deadlineMs)
+    {
+        ulong limited = (ulong)Math.Min(deadlineMs, EditLog.MaxFieldDeadlineMs);
+        EditLog.Add(EditItem.OfDeadline(field, limited, DeadlineCause.Put), _deadlines ??= new());
+        IsTooLarge |= Length > maxBytes;
+        return !IsTooLarge;
+    }
 
     /// <summary>Adds a member with its score; false when there is one already, or the score is no number.</summary>
     public bool AddMember(ReadOnlySpan<byte> member, double score)
@@ -91,7 +106,7 @@ internal sealed class RdbContent(KeyType type, int maxBytes)
 
     private bool Write(in EditItem item)
     {
-        IsTooLarge |= _log.WrittenCount + (long)item.Name.Length + item.Value.Length > maxBytes;
+        IsTooLarge |= Length + (long)item.Name.Length + item.Value.Length > maxBytes;
         if (!IsTooLarge)
         {
             EditLog.Add(item, _log);

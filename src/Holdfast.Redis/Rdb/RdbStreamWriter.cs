@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -22,21 +21,52 @@ internal sealed class RdbStreamWriter
     private ulong _nodeCount;
     private int _openBytes;
 
+    // A stream that is written in parts has the same number of entries in each node, because the number of nodes comes first.
+    private int? _entriesPerNode;
+
     /// <summary>Writes the value that follows the type.</summary>
     /// <param name="content">The stream as <see cref="Function.Describe"/> tells it.</param>
     /// <param name="output">Where it goes.</param>
     public static void Write(ReadOnlySpan<byte> content, IBufferWriter<byte> output)
     {
         var stream = new RdbStreamWriter();
-        for (var reader = new EditReader(content); reader.TryRead(out EditItem step);)
+        stream.Add(content);
+        stream.CloseNode();
+        WriteNumbers(output, stream._nodeCount);
+        stream.End(output);
+    }
+
+    /// <summary>Starts a stream whose parts follow with <see cref="WritePart"/>, from the first one on.</summary>
+    public static RdbStreamWriter Begin(ReadOnlySpan<byte> firstPart, long entries, IBufferWriter<byte> output)
+    {
+        long items = 0;
+        for (var reader = new EditReader(firstPart); reader.TryRead(out _);)
+        {
+            items++;
+        }
+
+        int perNode = (int)Math.Clamp(BytesOfNode * items / firstPart.Length, 1, EntriesOfNode);
+        WriteNumbers(output, (ulong)((entries + perNode - 1) / perNode));
+        return new RdbStreamWriter { _entriesPerNode = perNode };
+    }
+
+    /// <summary>Writes the entries of a part. Groups and their pending entries are kept until <see cref="End"/>.</summary>
+    public void WritePart(ReadOnlySpan<byte> part, IBufferWriter<byte> output)
+    {
+        Add(part);
+        output.Write(_nodes.WrittenSpan);
+        _nodes.ResetWrittenCount();
+    }
+
+    private void Add(ReadOnlySpan<byte> log)
+    {
+        for (var reader = new EditReader(log); reader.TryRead(out EditItem step);)
         {
             if (StreamItem.TryRead(step, out StreamItem item))
             {
-                stream.Add(item);
+                Add(item);
             }
         }
-
-        stream.Write(output);
     }
 
     private void Add(in StreamItem item)
@@ -44,7 +74,8 @@ internal sealed class RdbStreamWriter
         switch (item.Part)
         {
             case StreamPart.Entry:
-                if (_open.Count == EntriesOfNode || _openBytes + item.Fields.Length > BytesOfNode)
+                if (_open.Count == (_entriesPerNode ?? EntriesOfNode)
+                    || (_entriesPerNode is null && _openBytes + item.Fields.Length > BytesOfNode))
                 {
                     CloseNode();
                 }
@@ -79,10 +110,10 @@ internal sealed class RdbStreamWriter
         }
     }
 
-    private void Write(IBufferWriter<byte> output)
+    /// <summary>Writes the remaining entries, the counters and the groups.</summary>
+    public void End(IBufferWriter<byte> output)
     {
         CloseNode();
-        WriteNumbers(output, _nodeCount);
         output.Write(_nodes.WrittenSpan);
         (StreamId last, StreamId deleted, long added) = _counters;
         WriteNumbers(output, _length, last.Ms, last.Sequence, _first.Ms, _first.Sequence, deleted.Ms, deleted.Sequence, (ulong)added, (ulong)_groups.Count);
@@ -99,12 +130,6 @@ internal sealed class RdbStreamWriter
         {
             RdbValueWriter.WriteLength(number, output);
         }
-    }
-
-    private static void WriteTime(ulong timeMs, IBufferWriter<byte> output)
-    {
-        BinaryPrimitives.WriteUInt64LittleEndian(output.GetSpan(sizeof(ulong)), timeMs);
-        output.Advance(sizeof(ulong));
     }
 
     private sealed class Group(StreamId delivered, long read)
@@ -130,7 +155,7 @@ internal sealed class RdbStreamWriter
             foreach ((StreamId id, ulong timeMs, long deliveries) in _pending)
             {
                 RdbStreamNode.WriteId(id, output);
-                WriteTime(timeMs, output);
+                RdbValueWriter.WriteUInt64(timeMs, output);
                 WriteNumbers(output, unchecked((ulong)deliveries));
             }
 
@@ -138,7 +163,7 @@ internal sealed class RdbStreamWriter
             foreach ((byte[] name, (ulong seenMs, List<StreamId> owned)) in _consumers)
             {
                 RdbValueWriter.WriteString(name, output);
-                WriteTime(seenMs, output);
+                RdbValueWriter.WriteUInt64(seenMs, output);
                 WriteNumbers(output, (ulong)owned.Count);
                 owned.ForEach(id => RdbStreamNode.WriteId(id, output));
             }

@@ -40,9 +40,8 @@ internal static class RdbValueReader
         {
             var hash = new RdbCollectionReader(new RdbFileItem(RdbItemKind.Key), type);
             bool isWhole = hash.TryReadAll(ref reader, collection);
-            content = collection.Written.ToArray();
-            RdbStatus status = StatusOf(reader, isWhole && collection.Count > 0, collection.IsTooLarge);
-            return status == RdbStatus.Done && hash.HasFieldDeadlines ? RdbStatus.HasFieldDeadlines : status;
+            content = collection.ToArray();
+            return StatusOf(reader, isWhole && collection.Count > 0, collection.IsTooLarge);
         }
 
         bool isSound = type switch
@@ -52,7 +51,7 @@ internal static class RdbValueReader
             _ when keyType == KeyType.Stream => ReadStream(ref reader, type, collection),
             _ => ReadPacked(reader.String(), type, keyType, collection),
         };
-        content = collection.Written.ToArray();
+        content = collection.ToArray();
         return StatusOf(reader, isSound && collection.Count > 0, collection.IsTooLarge);
     }
 

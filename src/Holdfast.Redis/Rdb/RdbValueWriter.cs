@@ -17,16 +17,8 @@ internal static class RdbValueWriter
     public static void Write(ReadOnlySpan<byte> content, IBufferWriter<byte> output)
     {
         var type = (KeyType)content[0];
-        output.Write([(byte)(type switch
-        {
-            KeyType.String => RdbType.String,
-            KeyType.List => RdbType.List,
-            KeyType.Set => RdbType.Set,
-            KeyType.SortedSet => RdbType.SortedSet,
-            KeyType.Hash => RdbType.Hash,
-            KeyType.Stream => RdbType.Stream2,
-            _ => throw Invariant.Unreachable("a key holds one of these"),
-        })]);
+        RdbType written = TypeOf(type, type == KeyType.Hash && EditLog.HasFieldExpiry(content));
+        output.Write([(byte)written]);
         if (type == KeyType.String)
         {
             WriteString(content[1..], output);
@@ -39,20 +31,82 @@ internal static class RdbValueWriter
             return;
         }
 
-        ulong count = 0;
+        long count = 0;
         for (var reader = new EditReader(content); reader.TryRead(out EditItem item);)
         {
-            count += IsElement(item) ? 1UL : 0;
+            count += IsElement(item) ? 1 : 0;
         }
 
-        WriteLength(count, output);
-        for (var reader = new EditReader(content); reader.TryRead(out EditItem item);)
+        WriteHead(written, count, output);
+        WriteElements(written, content, output);
+    }
+
+    /// <summary>The form in which a value is written.</summary>
+    public static RdbType TypeOf(KeyType type, bool hasFieldDeadlines) => type switch
+    {
+        KeyType.String => RdbType.String,
+        KeyType.List => RdbType.List,
+        KeyType.Set => RdbType.Set,
+        KeyType.SortedSet => RdbType.SortedSet,
+        KeyType.Hash => hasFieldDeadlines ? RdbType.HashOfFieldsThatExpire : RdbType.Hash,
+        KeyType.Stream => RdbType.Stream2,
+        _ => throw Invariant.Unreachable("a key holds one of these"),
+    };
+
+    /// <summary>Writes what precedes the elements of a list, set, sorted set or hash.</summary>
+    public static void WriteHead(RdbType type, long count, IBufferWriter<byte> output)
+    {
+        if (type == RdbType.HashOfFieldsThatExpire)
         {
-            if (IsElement(item))
+            // Deadlines are stored as their distance from this time, plus one. The earliest deadline isn't known before the last part.
+            WriteUInt64(1, output);
+        }
+
+        WriteLength((ulong)count, output);
+    }
+
+    /// <summary>Writes the elements of a list, set, sorted set or hash, or of a part of one.</summary>
+    public static void WriteElements(RdbType type, ReadOnlySpan<byte> log, IBufferWriter<byte> output)
+    {
+        // The deadlines follow the fields, in the same order.
+        var deadlines = new EditReader(log);
+        EditItem deadline = type == RdbType.HashOfFieldsThatExpire ? NextDeadline(ref deadlines) : default;
+        for (var reader = new EditReader(log); reader.TryRead(out EditItem item);)
+        {
+            if (!IsElement(item))
             {
-                WriteElement(type, item, output);
+                continue;
+            }
+
+            if (type == RdbType.HashOfFieldsThatExpire)
+            {
+                bool expires = deadline.Step == EditStep.Deadline && deadline.Name.SequenceEqual(item.Name);
+                WriteLength(expires ? deadline.DeadlineMs : 0, output);
+                deadline = expires ? NextDeadline(ref deadlines) : deadline;
+            }
+
+            WriteElement(reader.Type, item, output);
+        }
+    }
+
+    /// <summary>Writes a time or a checksum.</summary>
+    public static void WriteUInt64(ulong number, IBufferWriter<byte> output)
+    {
+        BinaryPrimitives.WriteUInt64LittleEndian(output.GetSpan(sizeof(ulong)), number);
+        output.Advance(sizeof(ulong));
+    }
+
+    private static EditItem NextDeadline(scoped ref EditReader reader)
+    {
+        while (reader.TryRead(out EditItem item))
+        {
+            if (item.Step == EditStep.Deadline)
+            {
+                return item;
             }
         }
+
+        return default;
     }
 
     private static bool IsElement(in EditItem item) => item.Step is EditStep.Insert or EditStep.Put;

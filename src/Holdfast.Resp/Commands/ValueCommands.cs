@@ -47,7 +47,6 @@ internal static class ValueCommands
             {
                 RdbStatus.Unsound => "ERR DUMP payload version or checksum are wrong"u8,
                 RdbStatus.TooLarge => "ERR the value exceeds the limit of 24 MiB for one write"u8,
-                RdbStatus.HasFieldDeadlines => "ERR this hash has fields with expiry times, which Holdfast doesn't support"u8,
                 _ => "ERR Bad data format"u8,
             });
             return;

@@ -2,6 +2,8 @@ using System.Globalization;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Clients;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Pending;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Tracking;
 
@@ -14,6 +16,13 @@ namespace Holdfast.Resp.Server;
 internal sealed class RespClient(long id, string remoteAddress, string localAddress, IRespOutput output, UnreadReplies unread, long createdMs)
 {
     private readonly long _createdMs = createdMs;
+    private SyncState? _sync;
+
+    /// <summary>The state of REPLCONF and SYNC.</summary>
+    public SyncState Sync => _sync ??= new();
+
+    /// <summary>The RDB file that the client is reading, if any.</summary>
+    public RdbTransfer? Transfer => _sync?.Transfer;
 
     /// <summary>Its number, unique in the cluster.</summary>
     public long Id { get; } = id;

@@ -24,6 +24,7 @@ public sealed partial class RespSession
         {
             _transactions?.ReleaseSnapshot();
             Replies.Blocked?.Leave(this);
+            Client.Transfer?.Stop(this);
             StopTracking();
             UnsubscribeAll();
 

@@ -183,6 +183,7 @@ public sealed partial class RespSession : IClientSink, IDisposable
     {
         _unread.Clear();
         _pushes?.OnDrained();
+        Client.Transfer?.Resume(this, _requests);
     }
 
     /// <inheritdoc cref="SessionAccess.MayRead"/>

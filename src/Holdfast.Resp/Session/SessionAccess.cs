@@ -18,6 +18,7 @@ internal sealed class SessionAccess
     {
         "auth", "hello", "reset", "quit", "client|reply", "client|tracking", "multi", "exec", "discard", "watch", "unwatch",
         "subscribe", "psubscribe", "ssubscribe", "unsubscribe", "punsubscribe", "sunsubscribe", "monitor",
+        "replconf", "sync",
     }.ToFrozenSet();
 
     private readonly SessionContext _context;

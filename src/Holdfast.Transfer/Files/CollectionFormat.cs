@@ -36,7 +36,10 @@ internal static class CollectionFormat
     /// <param name="log">An <see cref="EditLog"/> that builds it.</param>
     /// <param name="from">The first element of the part.</param>
     /// <param name="timeToLive">How long it lives; null for ever, and of all parts but the last.</param>
-    public static void Write(IBufferWriter<byte> output, Utf8JsonWriter writer, ReadOnlySpan<byte> key, ReadOnlySpan<byte> log, long from, TimeSpan? timeToLive)
+    /// <param name="nowMs">The time from which the TTLs of hash fields count.</param>
+    public static void Write(
+        IBufferWriter<byte> output, Utf8JsonWriter writer, ReadOnlySpan<byte> key, ReadOnlySpan<byte> log, long from, TimeSpan? timeToLive,
+        long nowMs)
     {
         writer.Reset(output);
         writer.WriteStartObject();
@@ -53,7 +56,9 @@ internal static class CollectionFormat
         }
         else
         {
-            WriteElements(writer, log, IsText(log));
+            bool isText = IsText(log);
+            WriteElements(writer, log, isText);
+            FieldTtlFormat.Write(writer, log, isText, nowMs);
         }
 
         if (from > 0)

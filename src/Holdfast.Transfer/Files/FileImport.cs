@@ -12,7 +12,7 @@ internal sealed class FileImport(
 {
     public UnknownFields Unknown { get; } = new();
 
-    public Importer Records { get; } = new(client, retryFor, source.SkipReport);
+    public Importer Records { get; } = new(client, retryFor, source.SkipReport, source.Clock);
 
     /// <summary>What runs the commands; null until they begin.</summary>
     public CommandSender? Commands { get; private set; }

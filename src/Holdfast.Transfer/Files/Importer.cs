@@ -11,7 +11,7 @@ namespace Holdfast.Transfer.Files;
 /// Puts records, many at a time. Stops at the first that fails, once those on their way are answered. A dump can't be edited or resumed
 /// at a line, so a key of it that is too large is left out and reported.
 /// </summary>
-internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, SkipReport skipReport)
+internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, SkipReport skipReport, TimeProvider clock)
 {
     /// <summary>Enough to fill the batches of every partition; more only waits longer.</summary>
     private const int MaxInFlight = 512;
@@ -117,14 +117,36 @@ internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, SkipRe
         }
         else
         {
-            var batch = Batch.Build(record.Key, record.Value, record.TimeToLive);
-            await client.BatchAsync(
-                record.DeadlineMs > 0 ? batch.ExpireAt(record.Key, record.DeadlineMs) : batch, new WriteOptions { Timeout = retryFor },
-                cancellationToken);
+            await WriteCollectionAsync(record, cancellationToken);
         }
 
         // An import that is resumed within a collection counts it, too.
         Interlocked.Add(ref _acknowledged, record.IsLaterPart && Acknowledged > 0 ? 0 : 1);
+    }
+
+    private async Task WriteCollectionAsync(KeyRecord record, CancellationToken cancellationToken)
+    {
+        Task BuildAsync(byte[] log)
+        {
+            var batch = Batch.Build(record.Key, log, record.TimeToLive);
+            batch = record.DeadlineMs > 0 ? batch.ExpireAt(record.Key, record.DeadlineMs) : batch;
+            return client.BatchAsync(batch, new WriteOptions { Timeout = retryFor }, cancellationToken);
+        }
+
+        long nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        try
+        {
+            await BuildAsync(record.HasFieldTtls
+                ? EditLog.WithFieldDeadlines(record.Value, ttlMs => Math.Min(nowMs + ttlMs, EditLog.MaxFieldDeadlineMs))
+                : record.Value);
+        }
+        catch (HoldfastException refusal)
+            when (refusal.Code is FaultCode.Unsupported or FaultCode.InvalidArgument && EditLog.HasFieldExpiry(record.Value))
+        {
+            // A new node refuses the feature level, and an old one the unknown steps. Any other cause makes this write fail too.
+            await BuildAsync(FieldDeadlines.Remove(record.Value));
+            skipReport.AddCommand(new ReplayCommand([CommandWords.Word("HPEXPIREAT"), record.Key], 0), FieldDeadlines.Unsupported);
+        }
     }
 
     private async Task LeaveOutAsync(KeyRecord record, CancellationToken cancellationToken)

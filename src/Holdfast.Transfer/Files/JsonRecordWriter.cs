@@ -7,7 +7,7 @@ using Holdfast.Transfer.Formatting;
 namespace Holdfast.Transfer.Files;
 
 /// <summary>Writes JSON Lines, which can represent every key.</summary>
-internal sealed class JsonRecordWriter : IRecordWriter
+internal sealed class JsonRecordWriter(TimeProvider clock) : IRecordWriter
 {
     private readonly Utf8JsonWriter _writer = new(Stream.Null, JsonOutput.Readable);
 
@@ -24,7 +24,9 @@ internal sealed class JsonRecordWriter : IRecordWriter
         else
         {
             // It must not expire before its last part has come.
-            CollectionFormat.Write(output, _writer, item.Key, item.Value, item.From, item.Next == 0 ? item.TimeToLive : null);
+            CollectionFormat.Write(
+                output, _writer, item.Key, item.Value, item.From, item.Next == 0 ? item.TimeToLive : null,
+                clock.GetUtcNow().ToUnixTimeMilliseconds());
         }
     }
 

@@ -15,6 +15,9 @@ internal readonly record struct KeyRecord(byte[] Key, byte[] Value, TimeSpan? Ti
     /// <summary>When the key expires, in ms since the Unix epoch, if that is known in the place of its time to live; else zero.</summary>
     public long DeadlineMs { get; init; }
 
+    /// <summary>Whether the deadlines of hash fields in the value count from the time of the import.</summary>
+    public bool HasFieldTtls { get; init; }
+
     /// <summary>Whether it goes on with a long collection that an earlier record began.</summary>
     public bool IsLaterPart => Type != KeyType.String && new EditReader(Value).TryRead(out EditItem first) && first.Step == EditStep.Resume;
 }

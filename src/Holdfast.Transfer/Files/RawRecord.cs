@@ -21,6 +21,9 @@ internal sealed class RawRecord(long line)
     /// <summary>At which element a later part of a collection begins, as it stands there.</summary>
     public byte[]? From { get; set; }
 
+    /// <summary>The JSON of <see cref="FieldTtlFormat"/>.</summary>
+    public byte[]? FieldTtls { get; set; }
+
     public bool Has(RecordField field) => _fields[(int)field] is not null;
 
     public void Set(RecordField field, byte[] text) => _fields[(int)field] = text;
@@ -37,7 +40,13 @@ internal sealed class RawRecord(long line)
 
         if (!Has(RecordField.Value) && Collection is { } collection && CollectionFormat.TypeOf(collection.Name) is { } type)
         {
-            return new KeyRecord(key, CollectionFormat.Read(type, collection.Json, FirstElement(), IsBase64(RecordField.Encoding, "encoding"), line), TimeToLive(), line) { Type = type };
+            bool isBase64 = IsBase64(RecordField.Encoding, "encoding");
+            byte[] log = CollectionFormat.Read(type, collection.Json, FirstElement(), isBase64, line);
+            return new KeyRecord(key, FieldTtls is null ? log : FieldTtlFormat.AddTo(log, FieldTtls, isBase64, line), TimeToLive(), line)
+            {
+                Type = type,
+                HasFieldTtls = FieldTtls is not null,
+            };
         }
 
         return new KeyRecord(key, Decoded(RecordField.Value, "value", RecordField.Encoding, "encoding"), TimeToLive(), line);

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Transfer.Replay;
@@ -64,7 +65,10 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
             isFirstPart = item.IsLast;
             if (!isSkipped)
             {
-                yield return new KeyRecord(KeyDatabase.KeyOf(item.Database, item.Key), item.Value, null, Line: 0)
+                byte[] value = Later is not null && item.Type == KeyType.Hash && EditLog.HasFieldExpiry(item.Value)
+                    ? EditLog.WithFieldDeadlines(item.Value, PostponedDeadlines.OfFields.Move)
+                    : item.Value;
+                yield return new KeyRecord(KeyDatabase.KeyOf(item.Database, item.Key), value, null, Line: 0)
                 {
                     Type = item.Type,
                     DeadlineMs = item.IsLast ? deadlineMs : 0,

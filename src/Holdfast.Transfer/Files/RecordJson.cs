@@ -65,6 +65,10 @@ internal static class RecordJson
                 using JsonDocument elements = JsonDocument.ParseValue(ref reader);
                 record.Collection = (name, JsonMarshal.GetRawUtf8Value(elements.RootElement).ToArray());
             }
+            else if (record.FieldTtls is null && name == FieldTtlFormat.Name && reader.TokenType != JsonTokenType.Null)
+            {
+                record.FieldTtls = Compact(ref reader, line);
+            }
             else if (record.From is null && name == "from" && reader.TokenType == JsonTokenType.Number)
             {
                 record.From = ValueOf(ref reader, name, line);
@@ -124,6 +128,11 @@ internal static class RecordJson
         if (record.From is not null)
         {
             unknown.Add("from");
+        }
+
+        if (record.FieldTtls is not null)
+        {
+            unknown.Add(FieldTtlFormat.Name);
         }
     }
 

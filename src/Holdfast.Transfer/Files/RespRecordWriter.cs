@@ -49,6 +49,7 @@ internal sealed class RespRecordWriter(TimeProvider clock) : IRecordWriter
             else
             {
                 AddElements(key, item.Value);
+                AddFieldDeadlines(key, item.Value);
             }
         }
 
@@ -110,6 +111,17 @@ internal sealed class RespRecordWriter(TimeProvider clock) : IRecordWriter
         if (words.Count > 2)
         {
             _writer.Add([.. words]);
+        }
+    }
+
+    private void AddFieldDeadlines(ReadOnlyMemory<byte> key, ReadOnlySpan<byte> log)
+    {
+        for (var reader = new EditReader(log); reader.Type == KeyType.Hash && reader.TryRead(out EditItem item);)
+        {
+            if (item.Step == EditStep.Deadline)
+            {
+                _writer.Add("HPEXPIREAT", key, (long)item.DeadlineMs, "FIELDS", 1, item.Name.ToArray());
+            }
         }
     }
 

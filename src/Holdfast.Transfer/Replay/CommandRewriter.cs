@@ -1,5 +1,3 @@
-using Holdfast.Api;
-using Holdfast.Redis;
 using static Holdfast.Transfer.Replay.CommandWords;
 
 namespace Holdfast.Transfer.Replay;
@@ -11,22 +9,26 @@ namespace Holdfast.Transfer.Replay;
 /// <param name="clock">The time.</param>
 internal sealed class CommandRewriter(PostponedDeadlines later, SkipReport skipReport, bool isPropagated, TimeProvider clock)
 {
-    private const string NoFieldDeadlines = "hash field expiration is not supported; the fields are kept and never expire";
-
     /// <summary>Whether a deadline was postponed.</summary>
     public bool HasMovedDeadlines { get; private set; }
 
+    /// <summary>Whether the cluster's hash fields can expire; null until a command needs that.</summary>
+    public bool? HasFieldExpiry { get; set; }
+
     public IEnumerable<ReplayCommand> Rewrite(ReplayCommand command)
     {
-        byte[][] words = command.Words;
-        if (NewerCommands.SetsFieldDeadline(command.Name, words))
+        byte[][]? words = !FieldDeadlines.AreIn(command) ? command.Words
+            : HasFieldExpiry == false ? FieldDeadlines.Remove(command, skipReport)
+            : FieldDeadlines.Postpone(command, clock.GetUtcNow().ToUnixTimeMilliseconds());
+        if (words is null)
         {
-            skipReport.AddCommand(command, NoFieldDeadlines);
+            return [];
         }
 
+        HasMovedDeadlines |= words != command.Words;
         switch (command.Name)
         {
-            case "HEXPIRE" or "HPEXPIRE" or "HEXPIREAT" or "HPEXPIREAT" or "HPERSIST" or "PFCOUNT" or "PFDEBUG":
+            case "PFCOUNT" or "PFDEBUG":
                 return [];
             case "FUNCTION" when words.Length > 2:
                 // It runs outside a transaction, so it may run twice.
@@ -37,9 +39,6 @@ internal sealed class CommandRewriter(PostponedDeadlines later, SkipReport skipR
                     0)];
             case "FUNCTION" or "SCRIPT" or "FLUSHALL" or "PUBLISH" or "SPUBLISH":
                 return [command with { Database = 0 }];
-            case "RESTORE" or "RESTORE-ASKING" when words.Length > 3:
-                words = [.. words[..3], WithoutFieldDeadlines(command), .. words[4..]];
-                break;
         }
 
         // In a file that only looks like an append-only file, a condition may not hold. The cluster evaluates or refuses it.
@@ -60,19 +59,5 @@ internal sealed class CommandRewriter(PostponedDeadlines later, SkipReport skipR
         byte[][] moved = later.In(words == origin.Words ? origin.Name : Upper(words[0]), words, clock.GetUtcNow().ToUnixTimeMilliseconds());
         HasMovedDeadlines |= moved != words;
         return moved == origin.Words ? origin : new ReplayCommand(moved, origin.Database);
-    }
-
-    private byte[] WithoutFieldDeadlines(ReplayCommand restore)
-    {
-        const byte FirstTypeWithFieldDeadlines = 22;
-        byte[] payload = restore.Words[3];
-        if (payload is not [>= FirstTypeWithFieldDeadlines, ..]
-            || DumpPayload.Read(payload, Limits.MaxBatchBytes, out byte[] content) != RdbStatus.HasFieldDeadlines)
-        {
-            return payload;
-        }
-
-        skipReport.AddCommand(restore, NoFieldDeadlines);
-        return DumpPayload.Write(content).ToArray();
     }
 }

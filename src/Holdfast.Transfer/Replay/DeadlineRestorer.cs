@@ -14,6 +14,7 @@ internal sealed class DeadlineRestorer(IHoldfastClient client, PostponedDeadline
     private const int BatchKeys = 200;
     private const int ParallelBatches = 8;
     private const int MaxAttempts = 60;
+    private const int BatchFields = 2_000;
 
     private readonly WriteOptions _options = new() { Timeout = TimeSpan.FromMinutes(1), ExactlyOnce = true };
 
@@ -23,7 +24,17 @@ internal sealed class DeadlineRestorer(IHoldfastClient client, PostponedDeadline
     {
         long done = 0;
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = ParallelBatches, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(ReadAsync(cancellationToken), parallel, async (page, stop) =>
+
+        // Half of the shift is a wide margin for clocks that differ.
+        long minTimeToLiveMs = since is null ? later.ByMs / 2 : 0;
+        bool hasFieldDeadlines = false;
+        bool Expires(ListItem item)
+        {
+            hasFieldDeadlines |= HasFieldDeadlines(item);
+            return item.TimeToLive?.TotalMilliseconds >= minTimeToLiveMs;
+        }
+
+        await Parallel.ForEachAsync(ReadAsync(Expires, cancellationToken), parallel, async (page, stop) =>
         {
             if (!await TrySetAsync(page.Keys, page.Last, stop))
             {
@@ -38,18 +49,41 @@ internal sealed class DeadlineRestorer(IHoldfastClient client, PostponedDeadline
 
             progress(Interlocked.Add(ref done, page.Keys.Length));
         });
+
+        // Fields come last: changing them gives a hash a new revision, after which its own deadline would be left alone.
+        if (hasFieldDeadlines)
+        {
+            await Parallel.ForEachAsync(ReadAsync(HasFieldDeadlines, cancellationToken), parallel, async (page, stop) =>
+            {
+                await SetFieldsAsync(page.Keys, stop);
+                progress(Interlocked.Add(ref done, page.Keys.Length));
+            });
+        }
     }
 
-    private async IAsyncEnumerable<(byte[][] Keys, Revision? Last)> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>See <see cref="CollectionsAsked.WithElements"/>.</summary>
+    private static bool HasFieldDeadlines(ListItem item) => item.Value.Length > 0;
+
+    private async Task SetFieldsAsync(byte[][] keys, CancellationToken cancellationToken)
     {
-        // Half of the shift is a wide margin for clocks that differ.
-        long minTimeToLiveMs = since is null ? later.ByMs / 2 : 0;
+        (long byMs, long limitMs) = PostponedDeadlines.OfFields;
+        while (keys.Length > 0)
+        {
+            var shift = new FieldDeadlineShift((ulong)byMs, (ulong)limitMs, (ulong)(BatchFields / keys.Length));
+            BatchResult result = await client.BatchAsync(Batch.OfFieldShifts(keys, shift), _options, cancellationToken);
+            keys = [.. keys.Where((_, i) => result.Results[i].Changed)];
+        }
+    }
+
+    private async IAsyncEnumerable<(byte[][] Keys, Revision? Last)> ReadAsync(
+        Func<ListItem, bool> isWanted, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
         int partitions = since?.Positions.Length ?? await CountPartitionsAsync(cancellationToken);
         for (int number = 0; number < partitions; number++)
         {
-            var options = new ListOptions { KeysOnly = true, AllTypes = true };
+            var options = new ListOptions { KeysOnly = true, WithElements = true };
             await foreach (byte[][] keys in client.ListPartitionAsync(new PartitionId((uint)number), options, cancellationToken)
-                .Where(item => item.TimeToLive?.TotalMilliseconds >= minTimeToLiveMs)
+                .Where(isWanted)
                 .Select(item => item.Key).Chunk(BatchKeys).WithCancellation(cancellationToken))
             {
                 yield return (keys, since?.Positions[number]);

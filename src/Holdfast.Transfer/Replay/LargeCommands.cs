@@ -25,12 +25,22 @@ internal static class LargeCommands
             "RPUSH" or "LPUSH" or "RPUSHX" or "LPUSHX" or "SADD" or "SREM" or "HDEL" or "ZREM" or "XDEL" or "PFADD" => Parts(words, 2, 1),
             "XACK" => Parts(words, 3, 1),
             "HSET" or "HMSET" => Parts(words, 2, 2),
+            "HPEXPIREAT" or "HPERSIST" => FieldParts(words, 1),
+            "HSETEX" => FieldParts(words, 2),
             "ZADD" => Parts(
                 words, 2 + words.Skip(2).TakeWhile(word => Upper(word) is "NX" or "XX" or "GT" or "LT" or "CH" or "INCR").Count(), 2),
             _ => null,
         };
         return parts?.Select(part => new ReplayCommand(part, command.Database)) ?? [command];
     }
+
+    // The condition of HSETEX was met for all fields, so it is met for each part.
+    private static IEnumerable<byte[][]>? FieldParts(byte[][] words, int wordsPerField) =>
+        FieldDeadlines.FieldsOf(words, wordsPerField) is not { } fields ? null : Parts(words[fields], 0, wordsPerField).Select(part =>
+            (byte[][])
+            [
+                .. words[..(fields.Start.Value - 2)], .. words[fields.End..], Word("FIELDS"), Word(part.Length / wordsPerField), .. part,
+            ]);
 
     private static IEnumerable<byte[][]> Parts(byte[][] words, int headWords, int wordsPerElement)
     {

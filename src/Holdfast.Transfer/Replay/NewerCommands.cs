@@ -23,9 +23,7 @@ internal static class NewerCommands
                 int end = 2 + (2 * (int)keys);
                 byte[][] expiry = [.. ExpiryOptions(words, end)];
                 return [.. words[2..end].Chunk(2).Select(pair => (byte[][])[Word("SET"), .. pair, .. expiry])];
-            case "HSETEX" when FieldsOf(words, wordsPerField: 2) is { } pairs:
-                return [[Word("HSET"), words[1], .. words[pairs]]];
-            case "HGETDEL" when FieldsOf(words, wordsPerField: 1) is { } fields:
+            case "HGETDEL" when FieldDeadlines.FieldsOf(words, wordsPerField: 1) is { } fields:
                 return [[Word("HDEL"), words[1], .. words[fields]]];
             case "RESTORE-ASKING":
                 return [[Word("RESTORE"), .. words[1..]]];
@@ -33,19 +31,6 @@ internal static class NewerCommands
                 return ReplicatedStreams.Split(name, words);
         }
     }
-
-    /// <summary>Whether a command gives hash fields a deadline.</summary>
-    public static bool SetsFieldDeadline(string name, byte[][] words) =>
-        name is "HEXPIRE" or "HPEXPIRE" or "HEXPIREAT" or "HPEXPIREAT"
-        || (name == "HSETEX" && FieldsOf(words, wordsPerField: 2) is { } pairs
-            && words[2..pairs.Start].Concat(words[pairs.End..]).Any(IsExpiryOption));
-
-    // FIELDS count field... Redis 8 takes options before and after it.
-    private static Range? FieldsOf(byte[][] words, int wordsPerField) =>
-        IndexOf(words, "FIELDS", 2) is > 0 and var at && at + 1 < words.Length
-        && Number(words[at + 1]) is > 0 and var count && count <= (words.Length - at - 2) / wordsPerField
-            ? new Range(at + 2, at + 2 + ((int)count * wordsPerField))
-            : null;
 
     private static bool IsExpiryOption(byte[] word) => Is(word, "EX") || Is(word, "PX") || Is(word, "EXAT") || Is(word, "PXAT");
 

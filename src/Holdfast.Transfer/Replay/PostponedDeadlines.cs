@@ -16,6 +16,12 @@ internal sealed record PostponedDeadlines(long ByMs, long LimitMs = 1L << 62)
     /// </summary>
     public static PostponedDeadlines OfImport { get; } = new(613_000_000_000_000, 1L << 43);
 
+    /// <summary>
+    /// Moves the deadlines of hash fields into the years 3554 to 3833, because they can't be later than 4199. The range tells a postponed
+    /// deadline from one that a client has set since, which the revision of a hash can't.
+    /// </summary>
+    public static PostponedDeadlines OfFields { get; } = new(50_000_000_000_000, 1L << 43);
+
     public long Move(long deadlineMs) => deadlineMs > 0 && deadlineMs < LimitMs ? deadlineMs + ByMs : deadlineMs;
 
     /// <summary>The inverse of <see cref="Move"/>.</summary>

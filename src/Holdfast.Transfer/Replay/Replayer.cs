@@ -39,6 +39,11 @@ internal sealed class Replayer(IReplayTarget target, PostponedDeadlines later, S
         _queue.Clear();
         foreach (ReplayCommand command in commands)
         {
+            if (_rewriter.HasFieldExpiry is null && FieldDeadlines.AreIn(command))
+            {
+                _rewriter.HasFieldExpiry = await HasFieldExpiryAsync(cancellationToken);
+            }
+
             bool isEmulated = Emulation.IsNeeded(command);
             if (isEmulated)
             {
@@ -69,6 +74,14 @@ internal sealed class Replayer(IReplayTarget target, PostponedDeadlines later, S
 
     private static IEnumerable<ReplayCommand> Deletions(IEnumerable<SourceKey> keys) =>
         keys.Where(key => key.Problem is null).Select(key => new ReplayCommand([Word("DEL"), key.Bytes], key.Database));
+
+    /// <summary>Tries a write that changes nothing, because only writes are checked against the feature level.</summary>
+    private async Task<bool> HasFieldExpiryAsync(CancellationToken cancellationToken)
+    {
+        byte[] absent = Word($"holdfast:probe:{Guid.NewGuid():N}");
+        byte[][] probe = [Word("HPERSIST"), absent, Word("FIELDS"), Word(1), absent];
+        return !FieldDeadlines.AreRefusedBy((await target.CallAsync(0, [probe], cancellationToken))[0]);
+    }
 
     private async Task<IEnumerable<ReplayCommand>> ExpandAsync(ReplayCommand command, CancellationToken cancellationToken)
     {

@@ -138,6 +138,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         set-user: admin
         setbit: writer admin
         setrange: writer admin
+        shift: writer admin
         sinter: reader writer admin
         sintercard: reader writer admin
         sinterstore: writer admin

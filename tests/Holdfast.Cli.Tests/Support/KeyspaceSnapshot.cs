@@ -48,7 +48,7 @@ internal static class KeyspaceSnapshot
         {
             await link.CallAsync(["SELECT", database], default);
             byte[][] keys = [.. (await link.CallAsync(["KEYS", "*"], default)).Items.Select(key => key.Bytes!)
-                .Where(key => !key.AsSpan().StartsWith("holdfast:migration"u8))];
+                .Where(key => !key.AsSpan().StartsWith("holdfast:migration"u8) && !key.AsSpan().StartsWith("holdfast:mirror"u8))];
             RedisReply[] types = await CallAsync(link, keys.Select(key => (RedisWord[])["TYPE", key]));
             RedisReply[] deadlines = await CallAsync(link, keys.Select(key => (RedisWord[])["PEXPIRETIME", key]));
             RedisReply[] values = await CallAsync(link, keys.Zip(types, (key, type) => ReadCommand(key, type.Text!)));
@@ -58,10 +58,26 @@ internal static class KeyspaceSnapshot
                 string name = $"{database} {Encoding.Latin1.GetString(keys[i])}";
                 lines.Add($"{name} is a {types[i].Text} until {(deadline is > 0 and < 1L << 62 ? deadline - laterMs : deadline)}");
                 lines.UnionWith(Describe(types[i].Text!, values[i]).Select(part => $"{name}: {Shorten(part)}"));
+                if (types[i].Text == "hash" && values[i].Items.Count > 0)
+                {
+                    IEnumerable<string> fields = await ReadFieldDeadlinesAsync(link, keys[i], values[i], laterMs > 0);
+                    lines.UnionWith(fields.Select(part => $"{name}: {part}"));
+                }
             }
         }
 
         return lines;
+    }
+
+    // Redis 7 replies with an error, which has no items.
+    private static async Task<IEnumerable<string>> ReadFieldDeadlinesAsync(RedisLink link, byte[] key, RedisReply hash, bool arePostponed)
+    {
+        const long LaterMs = 50_000_000_000_000;
+        RedisReply[] fields = [.. hash.Items.Chunk(2).Select(pair => pair[0])];
+        RedisReply deadlines = await link.CallAsync(
+            ["HPEXPIRETIME", key, "FIELDS", fields.Length, .. fields.Select(field => (RedisWord)field.Bytes!)], default);
+        return fields.Zip(deadlines.Items).Where(field => field.Second.Number != -1)
+            .Select(field => $"{Shorten(Text(field.First))} until {field.Second.Number - (arePostponed ? LaterMs : 0)}");
     }
 
     private static async Task<RedisReply[]> CallAsync(RedisLink link, IEnumerable<RedisWord[]> commands)

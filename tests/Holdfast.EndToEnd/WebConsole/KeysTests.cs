@@ -63,6 +63,18 @@ public sealed class KeysTests(SteadyCluster steady, Browser browser)
     }
 
     [FactNeeding(Browser.Program)]
+    public async Task A_hash_shows_when_its_fields_expire()
+    {
+        await Cluster.Clients[1].CommandAsync("""["HSET","expiring/cart","apples","3","pears","4"]""");
+        await Cluster.Clients[1].CommandAsync("""["HEXPIRE","expiring/cart","9000","FIELDS","1","pears"]""");
+
+        IPage page = await browser.OpenAsync(Cluster, 0, "keys?key=expiring/cart");
+        ILocator rows = page.GetByRole(AriaRole.Table, new() { Name = "Elements" }).Locator("tbody tr");
+        await Expect(rows.Filter(new() { HasText = "apples" })).ToHaveTextAsync("apples3never");
+        await Expect(rows.Filter(new() { HasText = "pears" })).ToContainTextAsync("pears4in 2");
+    }
+
+    [FactNeeding(Browser.Program)]
     public async Task A_stream_is_read_edited_and_watched_with_its_groups()
     {
         foreach (string command in new[]

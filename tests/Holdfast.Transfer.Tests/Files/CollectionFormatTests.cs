@@ -15,6 +15,8 @@ public class CollectionFormatTests
     [InlineData("""{"key":"k","list":["a","b",""]}""")]
     [InlineData("""{"key":"k","set":["a"],"ttl":5000}""")]
     [InlineData("""{"key":"k","hash":{"f":"line\nend","":"é"}}""")]
+    [InlineData("""{"key":"k","hash":{"f":"v","g":"w"},"field_ttl":{"g":5000},"ttl":9000}""")]
+    [InlineData("""{"key":"k","hash":{"/w==":"AA=="},"encoding":"base64","field_ttl":{"/w==":5000}}""")]
     [InlineData("""{"key":"k","zset":{"a":-1.5,"b":"inf","c":0.1}}""")]
     [InlineData("""{"key":"k","hash":{"/w==":"AA=="},"encoding":"base64"}""")]
     [InlineData("""{"key":"/w==","key_encoding":"base64","list":["c"],"from":70000}""")]
@@ -31,6 +33,9 @@ public class CollectionFormatTests
     [Theory]
     [InlineData("""{"key":"k","list":{"a":1}}""", "\"list\" must be a JSON array")]
     [InlineData("""{"key":"k","hash":["a"]}""", "\"hash\" must be a JSON object")]
+    [InlineData("""{"key":"k","hash":{"f":"v"},"field_ttl":{"g":5}}""", "names the field g")]
+    [InlineData("""{"key":"k","hash":{"f":"v"},"field_ttl":{"f":0}}""", "must be a positive number")]
+    [InlineData("""{"key":"k","set":["f"],"field_ttl":{"f":5}}""", "in a record that has a \"hash\"")]
     [InlineData("""{"key":"k","set":[null]}""", "an element is not a string or a number")]
     [InlineData("""{"key":"k","set":["\ud83d"]}""", "UTF-8")]
     [InlineData("""{"key":"k","set":["?"],"encoding":"base64"}""", "an element is not base64")]
@@ -83,7 +88,7 @@ public class CollectionFormatTests
     {
         var output = new ArrayBufferWriter<byte>();
         using var writer = new Utf8JsonWriter(output, JsonOutput.Readable);
-        CollectionFormat.Write(output, writer, record.Key, record.Value, from, record.TimeToLive);
+        CollectionFormat.Write(output, writer, record.Key, record.Value, from, record.TimeToLive, nowMs: 0);
         return Encoding.UTF8.GetString(output.WrittenSpan);
     }
 }

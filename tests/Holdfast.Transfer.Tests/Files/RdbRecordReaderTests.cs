@@ -32,8 +32,8 @@ public sealed class RdbRecordReaderTests
         """;
 
     private const string Fields = """
-        fields/large = hash f:v g:w h:x
-        fields/small = hash f:v g:w
+        fields/large = hash f:v@T g:w h:x
+        fields/small = hash f:v@T g:w
         """;
 
     [Theory]
@@ -45,10 +45,7 @@ public sealed class RdbRecordReaderTests
         var unknown = new UnknownFields();
         string[] expected = [.. (hasFields ? $"{Keys}\n{Fields}" : Keys).Split('\n')];
         Assert.Equal(expected.Order(StringComparer.Ordinal), (await ReadAsync(Read(file), unknown)).Order(StringComparer.Ordinal));
-        foreach (string left in (string[])["\"function libraries\" (1×)", .. hasFields ? ["\"expiry times of hash fields\" (2×)"] : (string[])[]])
-        {
-            Assert.Contains(left, unknown.ToString(), StringComparison.Ordinal);
-        }
+        Assert.Contains("\"function libraries\" (1×)", unknown.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

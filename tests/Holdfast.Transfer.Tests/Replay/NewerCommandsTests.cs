@@ -12,8 +12,6 @@ public sealed class NewerCommandsTests
     [InlineData("DELEX k IFEQ v", "DEL k")]
     [InlineData("MSETEX 2 a ex b 2 XX PXAT 5", "SET a ex PXAT 5;SET b 2 PXAT 5")]
     [InlineData("MSETEX 1 a 1", "SET a 1")]
-    [InlineData("HSETEX k FNX PXAT 5 FIELDS 2 f v g w", "HSET k f v g w")]
-    [InlineData("HSETEX k FIELDS 1 f v PXAT 5", "HSET k f v")]
     [InlineData("HGETDEL k FIELDS 2 f g", "HDEL k f g")]
     [InlineData("XADD k NOMKSTREAM MINID = 1-1 LIMIT 10 2-0 limit 3", "XADD k MINID = 1-1 NOMKSTREAM 2-0 limit 3")]
     [InlineData("XADD k MAXLEN ~ 5 LIMIT 10 * a 1", "XADD k MAXLEN ~ 5 LIMIT 10 * a 1")]

@@ -2,6 +2,7 @@
 import { bytesIn, listIn, nameIn, pairsIn, run, type Command, type Named } from './commands.js';
 import { ask } from './http.js';
 import { keyParameters, type Key } from './key.js';
+import { Problem } from './problem.js';
 import type { Schemas } from './types.js';
 
 export type KeyType = NonNullable<Schemas['Pair']['type']>;
@@ -22,6 +23,8 @@ export interface Collection {
   readonly count: number;
   /** Elements, members with their scores, or fields with their values. */
   readonly rows: readonly (readonly Bytes[])[];
+  /** For a hash with expiring fields: when the field in each row expires, by this browser's clock; null: never. */
+  readonly expiries: readonly (number | null)[] | null;
 }
 
 /** The commands that count and show so many elements. */
@@ -44,7 +47,33 @@ export async function readCollection(of: Named, type: CollectionType, most: numb
   const [count, shown] = await run(of, READING[type](of.name, String(most - 1)), { signal });
   const found = type === 'set' || type === 'hash' ? listIn(shown)[1] : shown;
   const rows = type === 'zset' || type === 'hash' ? pairsIn(found) : listIn(found).map((element) => [element]);
-  return { type, count: Number(count), rows: rows.map((cells) => cells.map(bytesIn)) };
+  const cells = rows.map((row) => row.map(bytesIn));
+  const expiries = type === 'hash' ? await readExpiries(of, cells.map(([field]) => field!), signal) : null;
+  return { type, count: Number(count), rows: cells, expiries };
+}
+
+/** When fields expire; null if none does. Commands over HTTP can only name fields that are text, so the others get NaN. */
+async function readExpiries(of: Named, fields: readonly Bytes[], signal: AbortSignal): Promise<readonly (number | null)[] | null> {
+  const names = fields.map(textOf);
+  if (names.length === 0) return null;
+  try {
+    const [ttls] = await run(of, [['HPTTL', of.name, 'FIELDS', String(names.length), ...names.map((name) => name ?? '')]], { signal });
+    // -1 is a field without a TTL, and -2 one that was removed after it was read.
+    const expiries = listIn(ttls).map((ttl, at) => (names[at] === null ? NaN : Number(ttl) < 0 ? null : Date.now() + Number(ttl)));
+    return expiries.some(Boolean) ? expiries : null;
+  } catch (failure) {
+    // The fields are still shown to a user who may not run HPTTL, and during an upgrade.
+    if (failure instanceof Problem && failure.status < 500) return null;
+    throw failure;
+  }
+}
+
+function textOf(bytes: Bytes): string | null {
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch {
+    return null;
+  }
 }
 
 /** Deletes a key, whatever it holds. */

@@ -17,9 +17,6 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long n
     private long _count;
     private long _earliestMs;
 
-    /// <summary>Whether a hash field with a deadline was read. The deadline itself is dropped.</summary>
-    public bool HasFieldDeadlines { get; private set; }
-
     /// <summary>The key.</summary>
     public byte[] Key => item.Key;
 
@@ -50,7 +47,7 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long n
         isSound = true;
         RdbContent part = new RdbContent(_keyType, int.MaxValue).Begin(_count);
         int bytesBefore = reader.LeftBytes;
-        while (_left > 0 && part.Written.Length < PartBytes)
+        while (_left > 0 && part.Length < PartBytes)
         {
             RdbReader next = reader;
             isSound = _stream?.TryReadPiece(ref next, part) ?? TryReadOne(ref next, part);
@@ -83,12 +80,9 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long n
         return saysNothing ? new RdbFileItem(RdbItemKind.None) { IsLast = isLast } : item with
         {
             Type = _keyType,
-            Value = part.Written.ToArray(),
+            Value = part.ToArray(),
             IsLast = isLast,
-            Left = !isLast
-                ? ""
-                : HasFieldDeadlines ? "expiry times of hash fields"
-                : _stream is { HasLongProducer: true } ? "idempotent IDs longer than 1024 bytes" : "",
+            Left = isLast && _stream is { HasLongProducer: true } ? "idempotent IDs longer than 1024 bytes" : "",
         };
     }
 
@@ -145,12 +139,9 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long n
         }
     }
 
-    private bool AddField(RdbContent part, ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, long deadlineMs)
-    {
-        bool hasExpired = deadlineMs > 0 && deadlineMs <= nowMs;
-        HasFieldDeadlines |= deadlineMs > 0 && !hasExpired;
-        return hasExpired || part.AddPair(field, value);
-    }
+    private bool AddField(RdbContent part, ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, long deadlineMs) =>
+        deadlineMs <= 0 ? part.AddPair(field, value)
+        : deadlineMs <= nowMs || (part.AddPair(field, value) && part.AddDeadline(field, deadlineMs));
 
     // Field, value and deadline.
     private bool TryReadFields(ReadOnlySpan<byte> packed, RdbContent part)

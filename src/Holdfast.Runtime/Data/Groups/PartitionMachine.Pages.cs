@@ -219,6 +219,10 @@ internal sealed partial class PartitionMachine
                 {
                     Describe(pair, ref item);
                 }
+                else if (keysOnly && _collections.Value.WithElements && pair.Entry.FirstFieldDeadlineMs != 0)
+                {
+                    item.Value = "\u0001"u8;
+                }
             }
 
             item.Preview(ShownBytes).Write(machine._page);

@@ -26,11 +26,11 @@ internal static class CommandNames
 
     /// <summary>
     /// They are about the connection that they are sent on, or about what there is none of here: functions,
-    /// deadlines of hash fields, arrays and vector sets.
+    /// arrays and vector sets.
     /// </summary>
     private static readonly FrozenSet<string> WithoutUse = Set("""
         AUTH HELLO CLIENT RESET QUIT EXIT PING ECHO WATCH UNWATCH READONLY READWRITE ASKING MONITOR SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE
-        FUNCTION SCRIPT HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HPERSIST
+        FUNCTION SCRIPT
         ARSET ARMSET ARDEL ARDELRANGE ARINSERT ARRING ARSEEK VADD VREM VSETATTR
         """);
 

@@ -21,7 +21,8 @@ internal sealed class ClusterChangeReader : IAsyncDisposable
     public ClusterChangeReader(IHoldfastClient client, string token, TimeProvider clock)
     {
         _clock = clock;
-        _events = client.WatchAsync(new WatchOptions { From = token, Edits = true, Whole = true }, _over.Token).GetAsyncEnumerator(_over.Token);
+        var options = new WatchOptions { From = token, Edits = true, Whole = true, FieldExpiry = true };
+        _events = client.WatchAsync(options, _over.Token).GetAsyncEnumerator(_over.Token);
     }
 
     /// <summary>The next changes; none when there were none for a while.</summary>

@@ -140,7 +140,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
             {
                 // Without an element there is no key.
                 bool isThere = !countOf.TryGetValue(delta, out long? count) || count > 0;
-                if (isThere && delta.ToCommands(count ?? 0, _target.IsBeforeRedis7) is { } found && commands.Count + found.Count <= MostCommands)
+                if (isThere && delta.ToCommands(count ?? 0, _target.Features) is { } found && commands.Count + found.Count <= MostCommands)
                 {
                     commands.AddRange(found);
                 }
@@ -169,7 +169,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     /// <summary>Writes keys as they are now, whatever the copy has of them.</summary>
     private async Task WriteWholeAsync(IReadOnlyList<(uint Partition, byte[] Key)> keys, CancellationToken cancellationToken)
     {
-        var writer = new KeyWriter(_target.Ahead, _target.IsBeforeRedis7, [], commands => WriteAsync(commands, cancellationToken));
+        var writer = new KeyWriter(_target.Ahead, _target.Features, [], commands => WriteAsync(commands, cancellationToken));
         await foreach (KeySnapshot key in _reader.ReadAsync(keys, cancellationToken))
         {
             await writer.AddAsync(key);
@@ -182,7 +182,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     /// <summary>Copies the next keys of a partition.</summary>
     private async Task CopyAsync(uint partition, CancellationToken cancellationToken)
     {
-        var writer = new KeyWriter(_target.Ahead, _target.IsBeforeRedis7, CopyPosition.PositionsOf(Place.Token), commands => WriteAsync(commands, cancellationToken));
+        var writer = new KeyWriter(_target.Ahead, _target.Features, CopyPosition.PositionsOf(Place.Token), commands => WriteAsync(commands, cancellationToken));
         (IReadOnlyList<KeySnapshot> keys, bool isLast) = await _reader.ReadPageAsync(partition, Place.After, cancellationToken);
         foreach (KeySnapshot key in keys)
         {

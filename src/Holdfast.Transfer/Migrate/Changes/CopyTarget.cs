@@ -3,6 +3,7 @@ using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
 using Holdfast.Transfer.Redis;
+using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
@@ -30,8 +31,8 @@ internal sealed class CopyTarget : IAsyncDisposable
     /// <summary>The keys that it has newer than that.</summary>
     public KeysAhead Ahead { get; private set; }
 
-    /// <summary>Whether the server is older than Redis 7, which added options to the commands of streams.</summary>
-    public bool IsBeforeRedis7 { get; private set; }
+    /// <summary>What the server supports.</summary>
+    public TargetFeatures Features { get; private set; }
 
     /// <summary>Reads how far a copy is.</summary>
     /// <param name="link">The server; the copy's from now on.</param>
@@ -46,6 +47,7 @@ internal sealed class CopyTarget : IAsyncDisposable
             target.AddWatch();
             link.Add("HGETALL", target._aheadKey);
             link.Add("PEXPIRETIME", recordKey);
+            link.Add("HPEXPIRETIME", target._aheadKey, "FIELDS", 1, recordKey);
             await link.SendAsync(cancellationToken);
             (await link.ReadAsync(cancellationToken)).OrThrow();
             target._record = await target.ReadWatchedAsync(cancellationToken);
@@ -55,7 +57,9 @@ internal sealed class CopyTarget : IAsyncDisposable
                 target.Ahead.Load(fields[i].Bytes!, fields[i + 1].Text!);
             }
 
-            target.IsBeforeRedis7 = (await link.ReadAsync(cancellationToken)).IsError;
+            target.Features = new TargetFeatures(
+                IsBeforeRedis7: (await link.ReadAsync(cancellationToken)).IsError,
+                HasFieldExpiry: !FieldDeadlines.AreRefusedBy(await link.ReadAsync(cancellationToken)));
             return target;
         }
         catch

@@ -11,8 +11,8 @@ namespace Holdfast.Transfer.Migrate.Changes;
 /// The commands that do to a key of one server what was done to it at another: plain ones, which all versions of Redis know. Not thread-safe.
 /// </summary>
 /// <param name="key">The key.</param>
-/// <param name="isBeforeRedis7">Whether the server that gets them is that old, which only matters to streams.</param>
-internal sealed class KeyCommands(byte[] key, bool isBeforeRedis7 = false)
+/// <param name="target">What the server that gets them supports.</param>
+internal sealed class KeyCommands(byte[] key, TargetFeatures target = default)
 {
     /// <summary>What would take more is cheaper to read and write as a whole.</summary>
     private const int MostCommands = 1_000;
@@ -87,7 +87,7 @@ internal sealed class KeyCommands(byte[] key, bool isBeforeRedis7 = false)
                 _ => reader.Type switch
                 {
                     KeyType.List => TryEditList(item),
-                    KeyType.Stream => (_stream ??= new StreamCommands(_name, isBeforeRedis7, words => _commands.Add(new KeyCommand(key, _database, words)))).TryAdd(item),
+                    KeyType.Stream => (_stream ??= new StreamCommands(_name, target.IsBeforeRedis7, words => _commands.Add(new KeyCommand(key, _database, words)))).TryAdd(item),
                     KeyType.SortedSet when item.Step == EditStep.Remove => Add("ZREMRANGEBYRANK", _name, item.Index, item.Index + item.Count - 1),
                     _ => TryEditMembers(reader.Type, item),
                 },
@@ -112,8 +112,18 @@ internal sealed class KeyCommands(byte[] key, bool isBeforeRedis7 = false)
         byte[] name = item.Name.ToArray();
         switch (item.Step, type)
         {
-            case (EditStep.Put, KeyType.Hash):
+            case (EditStep.Put or EditStep.Persist, KeyType.Hash):
                 Extend("HSET", name, item.Value.ToArray());
+                return true;
+            case (EditStep.Deadline, _) when target.HasFieldExpiry:
+                // If the copy lags, the field may already have expired there under its previous deadline.
+                if (item.Cause == DeadlineCause.Changed)
+                {
+                    Extend("HSET", name, item.Value.ToArray());
+                }
+
+                return Add("HPEXPIREAT", _name, (long)item.DeadlineMs, "FIELDS", 1, name);
+            case (EditStep.Deadline, _):
                 return true;
             case (EditStep.Put, KeyType.SortedSet):
                 Extend("ZADD", ScoreOf(item.Value), name);
@@ -121,7 +131,7 @@ internal sealed class KeyCommands(byte[] key, bool isBeforeRedis7 = false)
             case (EditStep.Put, _):
                 Extend("SADD", name);
                 return true;
-            case (EditStep.Take, _):
+            case (EditStep.Take or EditStep.Expire, _):
                 Extend(type switch { KeyType.Hash => "HDEL", KeyType.SortedSet => "ZREM", _ => "SREM" }, name);
                 return true;
             default:

@@ -37,10 +37,10 @@ internal sealed class KeyDelta(byte[] key, uint partition)
 
     /// <summary>The commands that do the same; null when the changes don't say all that was done.</summary>
     /// <param name="count">How many elements the key has, if it <see cref="Needs"/> some.</param>
-    /// <param name="isBeforeRedis7">Whether the copy is that old.</param>
-    public List<KeyCommand>? ToCommands(long count, bool isBeforeRedis7)
+    /// <param name="target">What the copy supports.</param>
+    public List<KeyCommand>? ToCommands(long count, TargetFeatures target)
     {
-        var commands = new KeyCommands(key, isBeforeRedis7) { Count = count };
+        var commands = new KeyCommands(key, target) { Count = count };
         if (_whole is { Kind: WatchEventKind.Put })
         {
             commands.Put(_whole.Value);

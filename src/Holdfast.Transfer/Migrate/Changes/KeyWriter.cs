@@ -5,10 +5,10 @@ namespace Holdfast.Transfer.Migrate.Changes;
 
 /// <summary>Writes whole keys to a copy, as many in a transaction as it can well take.</summary>
 /// <param name="ahead">The keys that are newer than the rest of the copy.</param>
-/// <param name="isBeforeRedis7">Whether the copy is that old.</param>
+/// <param name="target">What the copy supports.</param>
 /// <param name="positions">The revisions that the copy has got to in each partition; empty where all keys are to be taken for newer.</param>
 /// <param name="write">Carries out commands as one change.</param>
-internal sealed class KeyWriter(KeysAhead ahead, bool isBeforeRedis7, ulong[] positions, Func<IReadOnlyList<KeyCommand>, Task> write)
+internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] positions, Func<IReadOnlyList<KeyCommand>, Task> write)
 {
     private const int MostCommands = 4_000;
     private const long MostBytes = 4 << 20;
@@ -20,7 +20,7 @@ internal sealed class KeyWriter(KeysAhead ahead, bool isBeforeRedis7, ulong[] po
     public async Task AddAsync(KeySnapshot read)
     {
         (uint partition, byte[] key, ListItem? item, ulong deadlineMs) = read;
-        var commands = new KeyCommands(key, isBeforeRedis7);
+        var commands = new KeyCommands(key, target);
         if (item is null)
         {
             commands.Delete();

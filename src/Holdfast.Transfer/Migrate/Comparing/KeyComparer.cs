@@ -55,9 +55,9 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
             {
                 Differs(key, DifferenceKind.Type, $"a {key.Type} on the old server");
             }
-            else if ((key.There < 0) != (key.Here < 0) || Math.Abs(key.There - key.Here) > DeadlineTolerance.TotalMilliseconds)
+            else if (DescribeDeadlines(key.There, key.Here) is { } how)
             {
-                Differs(key, DifferenceKind.Deadline, $"{Moment(key.There)} on the old server, {Moment(key.Here)} in the cluster");
+                Differs(key, DifferenceKind.Deadline, how);
             }
             else
             {
@@ -74,6 +74,12 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
 
         return found;
     }
+
+    /// <summary>How two deadlines differ, of which a negative one means never; null if they count as equal.</summary>
+    public static string? DescribeDeadlines(long there, long here) =>
+        (there < 0) != (here < 0) || Math.Abs(there - here) > DeadlineTolerance.TotalMilliseconds
+            ? $"{Moment(there)} on the old server, {Moment(here)} in the cluster"
+            : null;
 
     private static string Moment(long deadline) =>
         deadline < 0 ? "never expires"
@@ -262,6 +268,7 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
 
         await pair.Here.SendAsync(cancellationToken);
         var more = new List<(KeyMetadata Key, string Cursor)>();
+        var hashes = new List<(KeyMetadata Key, IReadOnlyList<RedisReply> Elements)>();
         foreach ((KeyMetadata key, string cursor, IReadOnlyList<RedisReply> elements, string next) in asked)
         {
             RedisReply? answer = elements.Count > 0 ? await pair.Here.ReadAsync(cancellationToken) : null;
@@ -273,12 +280,15 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
             {
                 differs(key, DifferenceKind.Value, how, ElementPages.NumberOf(elements));
             }
-            else if (next != ElementPages.Ends)
+            else
             {
-                more.Add((key, next));
+                hashes.AddRange(key.Type == "hash" && elements.Count > 0 ? [(key, elements)] : []);
+                more.AddRange(next != ElementPages.Ends ? [(key, next)] : []);
             }
         }
 
-        return more;
+        HashSet<KeyMetadata> different =
+            await new FieldDeadlineComparer(pair, _later.ByMs > 0, differs).CompareAsync(hashes, cancellationToken);
+        return more.FindAll(page => !different.Contains(page.Key));
     }
 }

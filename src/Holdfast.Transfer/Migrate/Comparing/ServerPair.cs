@@ -1,5 +1,6 @@
 using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Comparing;
 
@@ -9,6 +10,7 @@ namespace Holdfast.Transfer.Migrate.Comparing;
 internal sealed class ServerPair(RedisLink there, RedisLink here) : IAsyncDisposable
 {
     private int _database = -1;
+    private bool? _hasFieldExpiry;
 
     public RedisLink There => there;
 
@@ -25,6 +27,10 @@ internal sealed class ServerPair(RedisLink there, RedisLink here) : IAsyncDispos
             _database = database;
         }
     }
+
+    /// <summary>Whether hash fields can expire on the old server.</summary>
+    public async Task<bool> HasFieldExpiryAsync(CancellationToken cancellationToken) => _hasFieldExpiry ??=
+        !FieldDeadlines.AreRefusedBy(await there.CallAsync(["HPEXPIRETIME", Migration.Key, "FIELDS", 1, "field"], cancellationToken));
 
     public async ValueTask DisposeAsync()
     {

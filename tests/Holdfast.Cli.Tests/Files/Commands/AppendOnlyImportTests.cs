@@ -111,6 +111,7 @@ public sealed class AppendOnlyImportTests(ServedNode node) : IClassFixture<Serve
             text => Assert.Contains(text, _cli.Error, StringComparison.Ordinal));
         Assert.Equal(("3", "9223372036854775807"), (await node.AskAsync("DBSIZE"), await node.AskAsync("PEXPIRETIME never")));
         Assert.Equal(("b 2", "1 3"), (await node.AskAsync("HGETALL small"), (await node.AskAsync("HMGET wide a c b")).TrimEnd()));
+        Assert.Equal(await old.AskAsync("HPEXPIRETIME", "wide", "FIELDS", "1", "c"), await node.AskAsync("HPEXPIRETIME wide FIELDS 1 c"));
         Assert.True(await _cli.RunAsync(["export", source.PathOf("all.resp"), .. node.Flags]) == 0, _cli.Error);
     }
 
@@ -142,7 +143,8 @@ public sealed class AppendOnlyImportTests(ServedNode node) : IClassFixture<Serve
             (await to.CallAsync(["FUNCTION", "RESTORE", (await from.CallAsync(["FUNCTION", "DUMP"], default)).Bytes!], default)).Text);
         await KeyspaceSnapshot.AssertSameAsync(source.Endpoint, node.Endpoint);
         await old.GiveAsync("HEXPIRE hash 9000 FIELDS 1 f");
-        Assert.StartsWith("ERR this hash has fields with expiry times", await CopyAsync("hash"), StringComparison.Ordinal);
+        Assert.Equal("OK", await CopyAsync("hash"));
+        await KeyspaceSnapshot.AssertSameAsync(source.Endpoint, node.Endpoint);
     }
 
     private static string Protocol(params string[] commands) => string.Concat(commands.Select(command => command.Split(' '))

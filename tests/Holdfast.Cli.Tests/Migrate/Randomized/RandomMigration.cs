@@ -52,7 +52,7 @@ internal sealed class RandomMigration(SourceKind kind, ulong seed)
         await using var node = new HostedNode();
         await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
         await Workload.AssertCoversAsync(primary.Endpoint);
-        var workload = new Workload(_random, expiresFields: true);
+        var workload = new Workload(_random);
         await AwaitReplicaAsync(primary, replica);
         await workload.RunAsync(primary.Endpoint, CommandsPerRound);
 
@@ -98,7 +98,7 @@ internal sealed class RandomMigration(SourceKind kind, ulong seed)
                 switching.Error);
             Assert.Equal(0, await follower.Status);
             await KeyspaceSnapshot.AssertSameAsync(primary.Endpoint, node.Endpoint);
-            AssertOnlyFieldDeadlinesAreLeftOut(earlier + follower.Output);
+            AssertNothingIsSkipped(earlier + follower.Output);
         }
         finally
         {
@@ -120,7 +120,7 @@ internal sealed class RandomMigration(SourceKind kind, ulong seed)
     {
         using var source = new SourceServer(
             kind, ["--appendonly", "yes", "--aof-use-rdb-preamble", YesOrNo(), "--aof-timestamp-enabled", YesOrNo(), .. Encodings()]);
-        var workload = new Workload(_random, expiresFields: false);
+        var workload = new Workload(_random);
         for (int round = 0; round < 5; round++)
         {
             await using ServerKeys keys = await source.OpenAsync();
@@ -155,11 +155,8 @@ internal sealed class RandomMigration(SourceKind kind, ulong seed)
         }
 
         await KeyspaceSnapshot.AssertSameAsync(source.Endpoint, node.Endpoint, context: () => import.Error);
-        AssertOnlyFieldDeadlinesAreLeftOut(import.Error);
+        AssertNothingIsSkipped(import.Error);
     }
 
-    private static void AssertOnlyFieldDeadlinesAreLeftOut(string output) => Assert.DoesNotContain(
-        output.Split('\n'),
-        line => line.Contains("skipped", StringComparison.Ordinal)
-            && !line.Contains("hash field expiration is not supported", StringComparison.Ordinal));
+    private static void AssertNothingIsSkipped(string output) => Assert.DoesNotContain("skipped", output, StringComparison.Ordinal);
 }

@@ -10,8 +10,7 @@ namespace Holdfast.Cli.Tests.Migrate.Randomized;
 
 /// <summary>Sends random write commands to a server. Those that it lacks, or that don't fit a key, just fail there.</summary>
 /// <param name="random">The source of all choices.</param>
-/// <param name="expiresFields">Whether hash fields get deadlines that pass during the test.</param>
-internal sealed partial class Workload(SeededRandom random, bool expiresFields)
+internal sealed partial class Workload(SeededRandom random)
 {
     /// <summary>Write commands that the templates leave out: about clusters, for debugging, or of types that Holdfast lacks.</summary>
     private static readonly string[] Untested =
@@ -30,10 +29,10 @@ internal sealed partial class Workload(SeededRandom random, bool expiresFields)
         BITFIELD $s OVERFLOW <WRAP|SAT|FAIL> INCRBY <u4|i8> $u $n SET u8 $u $u; BITOP <AND|OR|XOR|DIFF|DIFF1|ANDOR|ONE> $s $s $s <|$s>
         BITOP NOT $s $s; PFADD $p $v $m $n; PFMERGE $p $p $p; PFCOUNT $p
         HSET $h $m $v $m $n; HMSET $h $m $v; HSETNX $h $m $v; HDEL $h $m; HINCRBY $h $m $n; HINCRBYFLOAT $h $m $f; HGETDEL $h FIELDS 2 $m $m
-        HSETEX $h <|FNX|FXX> <KEEPTTL|PX $fms> FIELDS 2 $m $v $m $v; HSETEX $h FIELDS 1 $m $v EX 9000
-        HGETEX $h <PERSIST|PX $fms> FIELDS 1 $m
-        HPEXPIRE $h $fms FIELDS 2 $m $m; HEXPIRE $h 9000 NX FIELDS 1 $m; HEXPIREAT $h 1 FIELDS 1 $m; HPEXPIREAT $h 4102444800000 FIELDS 1 $m
-        HPERSIST $h FIELDS 1 $m
+        HSETEX $h <|FNX|FXX> <KEEPTTL|PX $ms> FIELDS 2 $m $v $m $v; HSETEX $h FIELDS 1 $m $v EX 9000
+        HGETEX $h <PERSIST|PX $ms> FIELDS 1 $m
+        HPEXPIRE $h $ms FIELDS 2 $m $m; HEXPIRE $h 9000 NX FIELDS 1 $m; HEXPIREAT $h 1 FIELDS 1 $m; HPEXPIREAT $h 4102444800000 FIELDS 1 $m
+        HPERSIST $h FIELDS 1 $m; HEXPIRE $h <5000|7000> <XX|GT|LT> FIELDS 2 $m $m
         RPUSH $l $m $v $n; LPUSH $l $m $m; RPUSH $l $n $n $n; LPUSHX $l $m; RPUSHX $l $m; LPOP $l <|2>; RPOP $l <|2>; LSET $l $i $v
         LINSERT $l <BEFORE|AFTER> $m $v; LTRIM $l $i $i; LREM $l $i $m; LMOVE $l $l <LEFT|RIGHT> <LEFT|RIGHT>; RPOPLPUSH $l $l
         LMPOP 2 $l $l LEFT COUNT 2; BLPOP $l $l 0.001; BRPOP $l 0.001; BLMOVE $l $l LEFT RIGHT 0.001; BRPOPLPUSH $l $l 0.001
@@ -173,7 +172,6 @@ internal sealed partial class Workload(SeededRandom random, bool expiresFields)
         "$f" => Pick("0.1", "-2.5", "3", "1e-7", "12.75", "33.3333333333333"),
         "$d" => $"{Database()}",
         "$ms" => Pick($"{random.Next(1, 200)}", "9000000"),
-        "$fms" => expiresFields ? Word("$ms") : "9000000",
         "$script" =>
             "redis.call('set', KEYS[1], redis.call('time')[2]) redis.call('select', 2) redis.call('rpush', KEYS[2], math.random(9))",
         "$library" when random.Next(2) is var number =>

@@ -66,6 +66,9 @@ function ofCollection(type: KeyType, some: Alike): readonly Word[] {
     case 'set': return [`set index ${num(step.index ?? 0)} to `, value, others];
     case 'remove': return [`removed ${plural(some.reduce((sum, one) => sum + (one.count ?? 0), 0), 'element')}`];
     case 'take': return ['removed ', name, others];
+    case 'deadline': return ['set the expiry of ', name, others];
+    case 'persist': return ['removed the expiry of ', name, others];
+    case 'expire': return [name, others, ' expired'];
     default: return type === 'set' ? ['added ', name, others] : ['set ', name, ' to ', type === 'hash' ? value : String(step.score), others];
   }
 }

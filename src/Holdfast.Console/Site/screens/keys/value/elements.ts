@@ -31,18 +31,23 @@ export interface ElementActions {
   deleted(key: Key): void;
 }
 
-export function elementsPanel(session: Session, here: OpenKey, { type, count, rows }: Collection, { loadMore, deleted }: ElementActions): Child {
+export function elementsPanel(session: Session, here: OpenKey, collection: Collection, { loadMore, deleted }: ElementActions): Child {
   const { key } = here;
+  const { type, count, rows, expiries } = collection;
   const row = (cells: readonly Uint8Array[], at: number): HTMLElement =>
-    h('tr', type === 'list' && h('td.r.num', num(at)), cells.map((cell, column) => h(type === 'zset' && column === 1 ? 'td.r.num' : 'td.mono', spelled(cell))));
+    h('tr', type === 'list' && h('td.r.num', num(at)), cells.map((cell, column) => h(type === 'zset' && column === 1 ? 'td.r.num' : 'td.mono', spelled(cell))),
+      expiries !== null && h('td.num', fieldExpiry(expiries[at] ?? null)));
   return [
     h('dl.facts', fact('Type', TYPE_NAMES[type]), fact('Elements', num(count)), expiry(here)),
     outdated(here),
     mayChange(session, 'delete', key) && h('div.row', h('span.row.push', button('Delete…', { kind: 'quiet', mark: 'trash', onclick: () => removeCollection(key, plural(count, 'element'), deleted) }))),
-    table(COLUMNS[type], rows.map(row), { 'aria-label': 'Elements' }),
+    table(expiries === null ? COLUMNS[type] : [...COLUMNS[type], 'Expires'], rows.map(row), { 'aria-label': 'Elements' }),
     rows.length < count && h('p.row', `${plural(rows.length, 'element')} of ${num(count)}. `, button('Load more', { kind: 'small', onclick: loadMore })),
   ];
 }
+
+const fieldExpiry = (expires: number | null): string =>
+  (expires === null ? 'never' : Number.isNaN(expires) ? 'unknown' : expires > Date.now() ? `in ${remaining(expires)}` : 'expired');
 
 export const expiry = ({ expires }: OpenKey): HTMLElement => fact('Expires', expires === null ? 'never' : `in ${remaining(expires)}`);
 

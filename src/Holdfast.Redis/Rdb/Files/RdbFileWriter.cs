@@ -1,0 +1,103 @@
+using System.Buffers;
+using Holdfast.Api;
+using Holdfast.Primitives;
+
+namespace Holdfast.Redis;
+
+/// <summary>
+/// Writes an RDB file piece by piece, from the items of a listing. The file has the version of Redis 7.0. A hash with field deadlines has
+/// the type of Redis 7.4, which Redis accepts in a file of any version, so only files with such hashes need a newer server.
+/// </summary>
+public sealed class RdbFileWriter
+{
+    private readonly ArrayBufferWriter<byte> _pending = new();
+    private ulong _checksum;
+    private int _database = -1;
+    private RdbType _type;
+    private RdbStreamWriter? _stream;
+
+    /// <summary>Starts a file with libraries of functions.</summary>
+    public RdbFileWriter(IEnumerable<ReadOnlyMemory<byte>> libraries)
+    {
+        _pending.Write("REDIS0010"u8);
+        foreach (ReadOnlyMemory<byte> library in libraries)
+        {
+            _pending.Write([(byte)RdbCode.Library]);
+            RdbValueWriter.WriteString(library.Span, _pending);
+        }
+    }
+
+    /// <summary>Adds a key with its value, or with the first part of its value.</summary>
+    /// <param name="item">The key, listed with its elements.</param>
+    /// <param name="deadlineMs">When the key expires, in ms since the Unix epoch; zero for never.</param>
+    /// <param name="hasLaterFieldDeadlines">Whether a later part of a hash may have field deadlines.</param>
+    public void Add(in PageItem item, ulong deadlineMs, bool hasLaterFieldDeadlines)
+    {
+        if (KeyDatabase.Of(item.Key) != _database)
+        {
+            _database = KeyDatabase.Of(item.Key);
+            _pending.Write([(byte)RdbCode.Database]);
+            RdbValueWriter.WriteLength((ulong)_database, _pending);
+        }
+
+        if (deadlineMs > 0)
+        {
+            _pending.Write([(byte)RdbCode.DeadlineMs]);
+            RdbValueWriter.WriteUInt64(Math.Min(deadlineMs, long.MaxValue), _pending);
+        }
+
+        _type = RdbValueWriter.TypeOf(
+            item.Type, item.Type == KeyType.Hash && (hasLaterFieldDeadlines || EditLog.HasFieldExpiry(item.Value)));
+        _pending.Write([(byte)_type]);
+        RdbValueWriter.WriteString(KeyDatabase.NameOf(item.Key), _pending);
+        if (item.Type == KeyType.String)
+        {
+            RdbValueWriter.WriteString(item.Value, _pending);
+            return;
+        }
+
+        if (item.Type == KeyType.Stream)
+        {
+            _stream = RdbStreamWriter.Begin(item.Value, item.Elements, _pending);
+        }
+        else
+        {
+            RdbValueWriter.WriteHead(_type, item.Elements, _pending);
+        }
+
+        AddPart(item);
+    }
+
+    /// <summary>Adds the next part of the last key's value.</summary>
+    public void AddPart(in PageItem item)
+    {
+        if (_stream is null)
+        {
+            RdbValueWriter.WriteElements(_type, item.Value, _pending);
+            return;
+        }
+
+        _stream.WritePart(item.Value, _pending);
+        if (item.Next == 0)
+        {
+            _stream.End(_pending);
+            _stream = null;
+        }
+    }
+
+    /// <summary>Writes what was added since the last call.</summary>
+    public void Flush(IBufferWriter<byte> output)
+    {
+        _checksum = Crc64.Of(_pending.WrittenSpan, _checksum);
+        output.Write(_pending.WrittenSpan);
+        _pending.ResetWrittenCount();
+    }
+
+    /// <summary>Writes the rest of the file.</summary>
+    public void End(IBufferWriter<byte> output)
+    {
+        _pending.Write([(byte)RdbCode.End]);
+        Flush(output);
+        RdbValueWriter.WriteUInt64(_checksum, output);
+    }
+}

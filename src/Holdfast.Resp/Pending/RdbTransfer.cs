@@ -1,0 +1,215 @@
+using System.Buffers;
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Redis;
+using Holdfast.Resp.Protocol;
+
+namespace Holdfast.Resp.Pending;
+
+/// <summary>
+/// SYNC: writes a snapshot of all partitions to the connection as an RDB file, and closes the connection. It reads one page at a time, and
+/// only after the client has taken the previous one. After a failure the file lacks its end mark, so the client reports an error.
+/// </summary>
+/// <param name="withKeys">False for a file that has only the libraries of functions.</param>
+internal sealed class RdbTransfer(bool withKeys) : GatheredReply
+{
+    private const int CutRequest = 0;
+    private const int PageRequest = 1;
+    private const int DeadlinesRequest = 2;
+
+    private const int PageKeys = 1_000;
+    private const int MaxUnsentBytes = 256 * 1024;
+
+    /// <summary>The partitions take turns, because one that isn't read for minutes drops its snapshot.</summary>
+    private readonly Queue<Place> _waiting = new();
+    private Place _place;
+    private TransactionId _cut;
+    private RdbFileWriter? _file;
+    private byte[] _mark = [];
+    private bool _isPaused;
+    private bool _isOver;
+
+    /// <summary>For the long hash at the current place, whether any of its fields has a deadline; null if that wasn't requested.</summary>
+    private bool? _hasFieldDeadlines;
+
+    /// <summary>Requests the snapshot.</summary>
+    public void Start(RespSession session)
+    {
+        Outstanding = 1;
+        session.Send(new Request { Operation = Operation.Cut, Id = RequestId.Of(Number, CutRequest) }, mayBeStale: false);
+    }
+
+    /// <summary>Requests the next page, if the transfer was waiting for the client to read its output.</summary>
+    public void Resume(RespSession session, RequestSender requests)
+    {
+        if (_isPaused)
+        {
+            _isPaused = false;
+            RequestPage(session);
+            requests.Flush();
+        }
+    }
+
+    /// <summary>Lets the partitions drop the snapshot.</summary>
+    public void Stop(RespSession session)
+    {
+        for (uint partition = 0; !_cut.IsNone && partition < session.Server.Gate.PartitionCount; partition++)
+        {
+            session.Send(
+                new Request { Operation = Operation.EndCut, Partition = new PartitionId(partition), Cut = _cut, Id = RequestId.Unheard },
+                mayBeStale: false);
+        }
+
+        (_cut, _isPaused, _isOver) = (default, false, true);
+    }
+
+    /// <inheritdoc/>
+    protected override bool IsResult(FaultCode fault) => true;
+
+    /// <inheritdoc/>
+    protected override bool Take(RespSession session, int part, in Reply reply)
+    {
+        if (reply.Fault != FaultCode.None)
+        {
+            Fail(FaultText.Of(reply.Fault, reply.Outcome, reply.Payload, isWrite: false));
+            Finish(session);
+        }
+        else if (part == CutRequest)
+        {
+            Begin(session, TransactionId.Read(reply.Payload));
+        }
+        else if (part == DeadlinesRequest)
+        {
+            ReadOnlySpan<byte> page = reply.Payload;
+            _hasFieldDeadlines = PageItem.TryRead(ref page, out PageItem hash) && !hash.Value.IsEmpty;
+            RequestPage(session);
+        }
+        else
+        {
+            TakePage(session, reply);
+        }
+
+        Outstanding = _isOver ? 0 : 1;
+        return false;
+    }
+
+    /// <inheritdoc/>
+    protected override void WriteResult(RespWriter writer)
+    {
+        // The file was written as it was read.
+    }
+
+    private void Begin(RespSession session, TransactionId cut)
+    {
+        _cut = cut;
+        _file = new RdbFileWriter(session.Server.Functions.Current.Source.All.Select(library => library.Text));
+
+        // A value that contained the mark could end the transfer early, so it must not be guessable.
+        _mark = Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(40, lowercase: true));
+        session.Context.Output.Writer.Write([.. "$EOF:"u8, .. _mark, .. "\r\n"u8]);
+        foreach (int partition in withKeys ? session.Covered(Operation.List) : [])
+        {
+            _waiting.Enqueue(new Place(new PartitionId((uint)partition), []));
+        }
+
+        NextPartition(session);
+    }
+
+    private void TakePage(RespSession session, in Reply reply)
+    {
+        // A page without keys holds only the key to continue from.
+        ReadOnlySpan<byte> page = reply.Number > 0 ? reply.Payload : default;
+        ulong nowMs = (ulong)session.Server.Clock.UnixTimeMicroseconds / 1000;
+        PageItem last = default;
+        for (bool isPart = _place.From > 0; PageItem.TryRead(ref page, out PageItem item); isPart = false)
+        {
+            if (isPart)
+            {
+                _file!.AddPart(item);
+            }
+            else if (item is { Type: KeyType.Hash, Next: > 0 } && _hasFieldDeadlines is null)
+            {
+                // A hash's type in the file depends on all of its parts.
+                _place = new Place(_place.Partition, item.Key.ToArray());
+                RequestList(session, DeadlinesRequest, RequestFlags.KeysOnly, maxKeys: 1);
+                return;
+            }
+            else
+            {
+                _file!.Add(item, item.TimeToLiveMs == 0 ? 0 : nowMs + item.TimeToLiveMs, _hasFieldDeadlines == true);
+                _hasFieldDeadlines = null;
+            }
+
+            last = item;
+        }
+
+        if (last.Next > 0)
+        {
+            _place = new Place(_place.Partition, last.Key.ToArray(), IsAfter: false, last.Next, last.Revision);
+            WriteAndContinue(session);
+            return;
+        }
+
+        if ((reply.Flags & ReplyFlags.More) != ReplyFlags.None)
+        {
+            _waiting.Enqueue(new Place(_place.Partition, (reply.Number > 0 ? last.Key : reply.Payload).ToArray(), reply.Number > 0));
+        }
+
+        NextPartition(session);
+    }
+
+    private void NextPartition(RespSession session)
+    {
+        if (_waiting.TryDequeue(out _place))
+        {
+            WriteAndContinue(session);
+            return;
+        }
+
+        _file!.End(session.Context.Output.Writer);
+        session.Context.Output.Writer.Write(_mark);
+        Finish(session);
+    }
+
+    private void WriteAndContinue(RespSession session)
+    {
+        _file!.Flush(session.Context.Output.Writer);
+        _isPaused = session.Context.Output.UnsentBytes >= MaxUnsentBytes;
+        if (!_isPaused)
+        {
+            RequestPage(session);
+        }
+    }
+
+    private void Finish(RespSession session)
+    {
+        Stop(session);
+        if (_file is not null)
+        {
+            session.Context.CloseAfterReplies();
+        }
+    }
+
+    private void RequestPage(RespSession session) =>
+        RequestList(session, PageRequest, _place.IsAfter ? RequestFlags.AfterStart : RequestFlags.None, PageKeys);
+
+    private void RequestList(RespSession session, int part, RequestFlags flags, int maxKeys) => session.Send(
+        new Request
+        {
+            Operation = Operation.List,
+            Flags = flags,
+            Partition = _place.Partition,
+            Key = _place.Key,
+            Argument = maxKeys,
+            Cut = _cut,
+            Collections = new CollectionsAsked(WithElements: true, _place.From, _place.Revision),
+            Id = RequestId.Of(Number, part),
+        },
+        mayBeStale: false);
+
+    /// <summary>Where a partition's listing continues: at or after a key, or at an element of its collection.</summary>
+    private readonly record struct Place(
+        PartitionId Partition, byte[] Key, bool IsAfter = false, long From = 0, Revision Revision = default);
+}

@@ -1,0 +1,43 @@
+using System.Text;
+using Holdfast.Transfer.Replay;
+
+namespace Holdfast.Transfer.Tests.Replay;
+
+public sealed class FieldDeadlinesTests
+{
+    [Theory]
+    [InlineData("HEXPIRE k 2 GT FIELDS 1 f", "HPEXPIREAT k 50000000003000 GT FIELDS 1 f")]
+    [InlineData("HPEXPIREAT k 9000000000000000000 FIELDS 1 f", "HPEXPIREAT k 70368744177663 FIELDS 1 f")]
+    [InlineData("HSETEX k FIELDS 1 EX 7 PX 5", "HSETEX k FIELDS 1 EX 7 PXAT 50000000001005")]
+    [InlineData("HSETEX k KEEPTTL FIELDS 1 EX 7", "HSETEX k KEEPTTL FIELDS 1 EX 7")]
+    [InlineData("HGETEX k EXAT 5 FIELDS 1 f", "HGETEX k PXAT 50000000005000 FIELDS 1 f")]
+    public void Deadlines_are_postponed(string command, string postponed) =>
+        Assert.Equal(postponed, TextOf(FieldDeadlines.Postpone(Parse(command), nowMs: 1_000)));
+
+    [Theory]
+    [InlineData("HSETEX k FNX PXAT 5 FIELDS 2 f v g w", "HSET k f v g w", 1)]
+    [InlineData("HSETEX k FIELDS 1 f v PXAT 5", "HSET k f v", 1)]
+    [InlineData("HPEXPIREAT k 5 FIELDS 1 f", "", 1)]
+    [InlineData("HPERSIST k FIELDS 1 f", "", 0)]
+    public void Deadlines_are_removed_and_reported_for_a_cluster_without_field_expiry(string command, string plain, int reports)
+    {
+        List<string> lines = [];
+        Assert.Equal(plain, TextOf(FieldDeadlines.Remove(Parse(command), new SkipReport(lines.Add)) ?? []));
+        Assert.Equal(reports, lines.Count);
+    }
+
+    [Fact]
+    public void A_large_HSETEX_is_split_with_its_options()
+    {
+        string pairs = string.Join(' ', Enumerable.Range(0, 40_000).Select(i => $"f{i} v"));
+        ReplayCommand[] parts = [.. LargeCommands.Split(Parse($"HSETEX k FNX FIELDS 40000 {pairs} PXAT 5"))];
+
+        Assert.True(parts.Length > 1);
+        Assert.All(parts, part => Assert.Equal($"HSETEX k FNX PXAT 5 FIELDS {(part.Words.Length - 7) / 2}", TextOf(part.Words[..7])));
+        Assert.Equal(pairs, string.Join(' ', parts.Select(part => TextOf(part.Words[7..]))));
+    }
+
+    private static ReplayCommand Parse(string command) => new([.. command.Split(' ').Select(Encoding.UTF8.GetBytes)], 0);
+
+    private static string TextOf(byte[][] words) => string.Join(' ', words.Select(Encoding.UTF8.GetString));
+}
