@@ -2,7 +2,6 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;
 
@@ -34,7 +33,6 @@ internal static class SyncCommands
             Complexity = "O(N) where N is the size of all keys",
             NeedsOfAll = KeyAccess.Read,
             ComesAfterReplies = true,
-            InTransaction = TransactionRule.Refused,
         },
         new("psync", -3, SyncTraits, static (RespSession session, in RespCommand _) => session.Writer.Error(NoReplicas))
         {
@@ -43,7 +41,6 @@ internal static class SyncCommands
             Since = "2.8.0",
             Summary = "Start replication",
             Limits = "always fails",
-            InTransaction = TransactionRule.Refused,
         },
     ];
 
