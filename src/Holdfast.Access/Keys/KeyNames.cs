@@ -18,6 +18,12 @@ public static class KeyNames
     /// <summary>Whether a user may see the name of a channel. That of a key's notifications contains the key.</summary>
     public static bool MaySeeChannel(User user, ReadOnlySpan<byte> channel)
     {
+        // These names mix the key with a field or an event.
+        if (channel.StartsWith("__subkeyspace"u8))
+        {
+            return MaySeePrefix(user, []);
+        }
+
         int end = channel.StartsWith("__keyspace@"u8) ? channel.IndexOf("__:"u8) : -1;
         return end < 0 || user.Keys.Allows(channel[(end + "__:".Length)..], KeyAccess.Read);
     }

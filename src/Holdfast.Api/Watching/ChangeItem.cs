@@ -31,6 +31,7 @@ public enum ChangeKind : byte
     /// <summary>
     /// No change, but a list of <see cref="ChangeCause"/> as its value. It shares its revision with the change that follows, or has its
     /// own if the commands left the key as it was. Sent only on request (<see cref="ChangeItem.AndCauses"/>).
+    /// The value can also be a <see cref="ChangeItem.FinalEdit"/>.
     /// </summary>
     Events = 7,
 }
@@ -94,6 +95,13 @@ public ref struct ChangeItem
 
     /// <summary>What caused it; zero if that was not recorded or not requested.</summary>
     public ChangeCause Cause;
+
+    /// <summary>What precedes a <see cref="FinalEdit"/> in the value: a cause of zero, which no list of causes has.</summary>
+    public static ReadOnlySpan<byte> FinalEditPrefix => [0, 0];
+
+    /// <summary>The <see cref="EditLog"/> that emptied a hash, if this is the entry that has it before the hash's deletion.</summary>
+    public readonly ReadOnlySpan<byte> FinalEdit =>
+        Kind == ChangeKind.Events && Value.StartsWith(FinalEditPrefix) ? Value[FinalEditPrefix.Length..] : default;
 
     /// <summary>Extends the value of a request, as its last option, to request causes. Older nodes ignore that.</summary>
     public static byte[] AndCauses(ReadOnlySpan<byte> request) => [

@@ -158,6 +158,7 @@ public sealed partial class KeyspaceState
             if (!record.IsNone)
             {
                 ApplyResult unused = default;
+                _history.AddFinalEdit(edit, TimeMs);
                 RemoveTarget(target, show: false, ref unused);
             }
 

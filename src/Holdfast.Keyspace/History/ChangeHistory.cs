@@ -149,6 +149,15 @@ internal sealed unsafe partial class ChangeHistory
         (change.Fields.Kind, change.Fields.DeadlineMs) = (ChangeKind.Events, 0);
     }
 
+    /// <summary>Adds the edit that has emptied a collection, if subkey notifications need it. The deletion must follow.</summary>
+    public void AddFinalEdit(CollectionEdit edit, ulong timeMs)
+    {
+        if (Causes.IsOn && KeepsValues && edit is { Type: KeyType.Hash, Replaces: false })
+        {
+            AddEvents(Last.Next, edit.Key, [.. ChangeItem.FinalEditPrefix, .. edit.Log], timeMs);
+        }
+    }
+
     private Change AddBytes(
         Slot slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, Revision revision, ulong stamp, TransactionId transaction)
     {

@@ -21,7 +21,7 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
     private const string Subject = "keyspace notifications or client-side caching";
 
     private static readonly byte[] Asked =
-        ChangeItem.AndCauses(StringFilter.NoValues.AddTo(ChangeItem.AndEvictions(ChangeItem.AskForEdits)));
+        ChangeItem.AndCauses(ChangeItem.AndFieldExpiry(StringFilter.NoValues.AddTo(ChangeItem.AndEvictions(ChangeItem.AskForEdits))));
 
     private readonly ArrayBufferWriter<byte> _requests = new();
     private IChangeReader[] _readers = [];

@@ -52,7 +52,7 @@ internal static class InferredEvents
         (KeyType.List, EditStep.Remove) => item.Index == 0 ? KeyEvent.LPop : KeyEvent.RPop,
         (KeyType.List, EditStep.Set) => KeyEvent.LSet,
         (KeyType.Hash, EditStep.Put) => KeyEvent.HSet,
-        (KeyType.Hash, EditStep.Take) => KeyEvent.HDel,
+        (KeyType.Hash, EditStep.Take or EditStep.Expire) => KeyEvent.HDel,
         (KeyType.Set, EditStep.Put) => KeyEvent.SAdd,
         (KeyType.Set, EditStep.Take) => KeyEvent.SRem,
         (KeyType.SortedSet, EditStep.Put) => KeyEvent.ZAdd,

@@ -58,6 +58,21 @@ internal enum KeyEventClasses
     /// <summary><c>c</c>: a key's value was replaced by one of another type.</summary>
     TypeChanged = 1 << 15,
 
+    /// <summary><c>S</c>: with a hash's fields, in the channel of the key.</summary>
+    SubkeySpace = 1 << 16,
+
+    /// <summary><c>T</c>: with a hash's fields, in the channel of the event.</summary>
+    SubkeyEvent = 1 << 17,
+
+    /// <summary><c>I</c>: in the channel of each field.</summary>
+    SubkeyItem = 1 << 18,
+
+    /// <summary><c>V</c>: with a hash's fields, in the channel of the event and key.</summary>
+    SubkeySpaceEvent = 1 << 19,
+
+    /// <summary>The channels that name fields.</summary>
+    Subkeys = SubkeySpace | SubkeyEvent | SubkeyItem | SubkeySpaceEvent,
+
     /// <summary><c>A</c>.</summary>
     All = Generic | String | List | Set | Hash | SortedSet | Expired | Evicted | Stream | Module,
 }
@@ -71,6 +86,8 @@ internal static class KeyEventLetters
         ('x', KeyEventClasses.Expired), ('e', KeyEventClasses.Evicted), ('t', KeyEventClasses.Stream), ('d', KeyEventClasses.Module), ('n', KeyEventClasses.New),
         ('o', KeyEventClasses.Overwritten), ('c', KeyEventClasses.TypeChanged),
         ('K', KeyEventClasses.Keyspace), ('E', KeyEventClasses.Keyevent), ('m', KeyEventClasses.Miss),
+        ('S', KeyEventClasses.SubkeySpace), ('T', KeyEventClasses.SubkeyEvent), ('I', KeyEventClasses.SubkeyItem),
+        ('V', KeyEventClasses.SubkeySpaceEvent),
     ];
 
     /// <summary>The class that selects an event.</summary>

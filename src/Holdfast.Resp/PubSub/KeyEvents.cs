@@ -12,9 +12,9 @@ namespace Holdfast.Resp.PubSub;
 /// </summary>
 internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : IChangeReader
 {
-    private static readonly byte[] Ours = "__key"u8.ToArray();
-
     private readonly HashSet<Subscriptions> _listeners = [];
+    private readonly HashSet<Subscriptions> _fieldListeners = [];
+    private readonly FieldEvents _fieldEvents = new();
     private readonly ArrayBufferWriter<byte> _channel = new();
     private SharedClasses _shared = new(SharedSettings.None, null);
 
@@ -24,14 +24,19 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
     /// <summary>Whether events are named after the effect of a change, as in earlier versions, and not as in Redis.</summary>
     public bool UsesLegacyNames { get; set; }
 
+    private static ReadOnlySpan<byte> KeyPrefix => "__key"u8;
+
+    private static ReadOnlySpan<byte> FieldPrefix => "__subkey"u8;
+
     /// <summary>Whether a name that somebody listens to is that of such channels alone.</summary>
-    public static bool IsOurs(ReadOnlySpan<byte> name) => name.StartsWith(Ours);
+    public static bool IsOurs(ReadOnlySpan<byte> name) => name.StartsWith(KeyPrefix) || name.StartsWith(FieldPrefix);
 
     /// <summary>Adds or removes a subscriber after its channels have changed.</summary>
     public void Update(Subscriptions subscriber)
     {
-        ClientChannels channels = subscriber.Channels;
-        if (!channels[ChannelKind.Channel].Any(name => IsOurs(name)) && !channels[ChannelKind.Pattern].Any(pattern => IsOurs(pattern) || Ours.AsSpan().StartsWith(GlobPattern.LiteralPrefix(pattern))))
+        bool wantsFields = MayMatch(subscriber.Channels, FieldPrefix);
+        _ = wantsFields ? _fieldListeners.Add(subscriber) : _fieldListeners.Remove(subscriber);
+        if (!wantsFields && !MayMatch(subscriber.Channels, KeyPrefix))
         {
             if (_listeners.Remove(subscriber) && _listeners.Count == 0)
             {
@@ -50,7 +55,11 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
         ReadOnlySpan<byte> key = KeyDatabase.NameOf(change.Key);
         string database = KeyDatabase.Of(change.Key).ToString(CultureInfo.InvariantCulture);
         KeyEventClasses wanted = Classes == KeyEventClasses.None ? KeyEventClasses.All : Classes;
-        foreach (KeyEvent keyEvent in UsesLegacyNames ? InferredEvents.Of(change) : RecordedEvents.Of(change))
+        List<KeyEvent> events = UsesLegacyNames ? InferredEvents.Of(change) : RecordedEvents.Of(change);
+        bool wantsFields = _fieldListeners.Count > 0 && (wanted & KeyEventClasses.Hash) != KeyEventClasses.None
+            && (Classes == KeyEventClasses.None || (Classes & KeyEventClasses.Subkeys) != KeyEventClasses.None);
+        List<FieldEvent>? fieldEvents = wantsFields ? _fieldEvents.Take(change, events) : null;
+        foreach (KeyEvent keyEvent in events)
         {
             if ((wanted & KeyEventLetters.ClassOf(keyEvent)) != KeyEventClasses.None)
             {
@@ -58,7 +67,54 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
                 Tell(KeyEventClasses.Keyspace, $"__keyspace@{database}__:", key, name, key);
                 Tell(KeyEventClasses.Keyevent, $"__keyevent@{database}__:", name, key, key);
             }
+
+            // As in Redis, the fields follow their event. Those of events in earlier entries come first.
+            int count = (fieldEvents?.FindIndex(fieldEvent => fieldEvent.Event == keyEvent) ?? -1) + 1;
+            PublishFields(fieldEvents, count, database, key);
         }
+
+        PublishFields(fieldEvents, fieldEvents?.Count ?? 0, database, key);
+    }
+
+    private static bool MayMatch(ClientChannels channels, ReadOnlySpan<byte> prefix)
+    {
+        byte[] start = prefix.ToArray();
+        return channels[ChannelKind.Channel].Any(name => name.AsSpan().StartsWith(start))
+            || channels[ChannelKind.Pattern].Any(
+                pattern => pattern.AsSpan().StartsWith(start) || start.AsSpan().StartsWith(GlobPattern.LiteralPrefix(pattern)));
+    }
+
+    private static byte[] WithLength(ReadOnlySpan<byte> name) =>
+        [.. Encoding.ASCII.GetBytes(name.Length.ToString(CultureInfo.InvariantCulture)), (byte)':', .. name];
+
+    /// <summary>Publishes and removes the first events of a list.</summary>
+    private void PublishFields(List<FieldEvent>? fieldEvents, int count, string database, ReadOnlySpan<byte> key)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            (KeyEvent keyEvent, List<byte[]> fields) = fieldEvents![i];
+            byte[] name = Encoding.ASCII.GetBytes(keyEvent.Name());
+            var joined = new ArrayBufferWriter<byte>();
+            foreach (byte[] field in fields)
+            {
+                joined.Write(","u8);
+                joined.Write(WithLength(field));
+            }
+
+            ReadOnlySpan<byte> list = joined.WrittenSpan[1..];
+            Tell(KeyEventClasses.SubkeySpace, $"__subkeyspace@{database}__:", key, [.. name, (byte)'|', .. list], key);
+            Tell(KeyEventClasses.SubkeyEvent, $"__subkeyevent@{database}__:", name, [.. WithLength(key), (byte)'|', .. list], key);
+
+            // A line feed separates key and field in this channel, so Redis skips keys that contain one.
+            foreach (byte[] field in key.Contains((byte)'\n') ? [] : fields)
+            {
+                Tell(KeyEventClasses.SubkeyItem, $"__subkeyspaceitem@{database}__:", [.. key, (byte)'\n', .. field], name, key);
+            }
+
+            Tell(KeyEventClasses.SubkeySpaceEvent, $"__subkeyspaceevent@{database}__:", [.. name, (byte)'|', .. key], list, key);
+        }
+
+        fieldEvents?.RemoveRange(0, count);
     }
 
     private void Tell(KeyEventClasses kind, string prefix, ReadOnlySpan<byte> of, ReadOnlySpan<byte> text, ReadOnlySpan<byte> key)

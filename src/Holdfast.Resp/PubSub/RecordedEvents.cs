@@ -10,7 +10,8 @@ internal static class RecordedEvents
         List<KeyEvent> events = [];
         if (change.Kind == ChangeKind.Events)
         {
-            for (ReadOnlySpan<byte> causes = change.Value; causes.Length >= ChangeCause.Size; causes = causes[ChangeCause.Size..])
+            ReadOnlySpan<byte> causes = change.FinalEdit.IsEmpty ? change.Value : default;
+            for (; causes.Length >= ChangeCause.Size; causes = causes[ChangeCause.Size..])
             {
                 Expand(ChangeCause.Read(causes), events);
             }

@@ -67,7 +67,7 @@ internal static class ConfigValues
         {
             return KeyEventLetters.Read(text) is { } classes
                 ? (null, () => server.KeyEvents.Classes = classes)
-                : ("Invalid event class character. Use 'Ag$lshzxeKEtmdnoc'.", null);
+                : ("Invalid event class character. Use 'Ag$lshzxeKEtmdnocSTIV'.", null);
         }
 
         if (name == "keyspace-event-names")

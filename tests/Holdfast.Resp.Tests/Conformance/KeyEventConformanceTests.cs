@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Conformance;
@@ -141,11 +140,5 @@ public sealed partial class KeyEventConformanceTests
     {
         public static Step Parse(string line) =>
             new(line.Split(" =>")[0], line.Split(" =>")[1].Split(' ', StringSplitOptions.RemoveEmptyEntries));
-    }
-
-    private sealed class NewestCluster : IClusterViewSource
-    {
-        public ClusterView Current { get; } =
-            new FakeCluster().Current with { FeatureLevel = new FeatureLevelView(FeatureLevels.Newest, FeatureLevels.Newest, []) };
     }
 }

@@ -1,0 +1,53 @@
+using Holdfast.Resp.Tests.Fakes;
+
+namespace Holdfast.Resp.Tests.Session;
+
+/// <summary>Subkey notifications, which name the fields of a hash.</summary>
+public sealed class FieldEventTests : IDisposable
+{
+    private readonly FakeNode _node = new(1, new NewestCluster());
+    private readonly FakeConnection _listener;
+    private readonly FakeConnection _writer;
+
+    public FieldEventTests()
+    {
+        (_listener, _writer) = (_node.Connect(), _node.Connect());
+        _writer.Send("HSET k a 1 bb 2\r\n");
+    }
+
+    public void Dispose()
+    {
+        _listener.Dispose();
+        _writer.Dispose();
+    }
+
+    [Theory]
+    [InlineData("HSET k a 1 a 1 c 3", "hset|1:a,1:a,1:c")]
+    [InlineData("HINCRBY k a 1;HINCRBYFLOAT k a 1", "hincrby|1:a hincrbyfloat|1:a")]
+    [InlineData("HEXPIRE k 100 FIELDS 2 a z;HINCRBY k a 1;HPERSIST k FIELDS 2 a bb", "hexpire|1:a hincrby|1:a hpersist|1:a")]
+    [InlineData("HSETEX k EX 100 FIELDS 1 d 1;HGETDEL k FIELDS 2 d z", "hset|1:d hexpire|1:d hdel|1:d")]
+    [InlineData("HDEL k a bb z;HSET k c 1", "hdel|1:a,2:bb hset|1:c")]
+    [InlineData("MULTI;HDEL k a;HDEL k bb;EXEC", "hdel|1:a hdel|2:bb")]
+    [InlineData("EVAL \"redis.call('hset', KEYS[1], 'c', 1) redis.call('expire', KEYS[1], 9)\" 1 k", "hset|1:c")]
+    [InlineData("EXPIRE k 100;RENAME k other;COPY other k;DEL k;SADD k a", "")]
+    public void An_event_names_the_affected_fields(string commands, string messages)
+    {
+        _listener.Send("SUBSCRIBE __subkeyspace@0__:k\r\n");
+        _writer.Send(commands.Replace(";", "\r\n", StringComparison.Ordinal) + "\r\n");
+        Assert.Equal(messages, string.Join(' ', _listener.Send("").Split("\r\n").Where((_, line) => line % 7 == 6)));
+    }
+
+    [Theory]
+    [InlineData("hS", "__subkeyspace@0__:k hdel|1:a,2:bb")]
+    [InlineData("hT", "__subkeyevent@0__:hdel 1:k|1:a,2:bb")]
+    [InlineData("hI", "__subkeyspaceitem@0__:k\na hdel __subkeyspaceitem@0__:k\nbb hdel")]
+    [InlineData("hV", "__subkeyspaceevent@0__:hdel|k 1:a,2:bb")]
+    [InlineData("AKS", "__keyspace@0__:k hdel __subkeyspace@0__:k hdel|1:a,2:bb __keyspace@0__:k del")]
+    [InlineData("gSTIV", "")]
+    public void Each_class_has_its_own_channels(string classes, string messages)
+    {
+        _listener.Send($"CONFIG SET notify-keyspace-events {classes}\r\nPSUBSCRIBE *\r\n");
+        _writer.Send("HDEL k a bb\r\n");
+        Assert.Equal(messages, string.Join(' ', _listener.Send("").Split("\r\n").Where((_, line) => line % 9 is 6 or 8)));
+    }
+}
