@@ -25,6 +25,8 @@ internal sealed class NodeService(RespServer server) : INodeService
     public void Tick()
     {
         server.Pause.Expire(server.Clock);
+        server.HotKeys.Expire(server.Clock);
+        server.Clients.CloseIdle(server.Clock);
         server.Monitors.Tick();
         server.MemoryPeak.Observe(server.Identity.Memory?.UsedMemoryBytes ?? 0);
     }

@@ -16,7 +16,7 @@ internal static class CommandTable
         All =
         [
             .. ConnectionRows.All, .. StringRows.All, .. BitRows.All, .. HashRows.All, .. ListRows.All, .. SetRows.All, .. SortedSetRows.All, .. SortedSetRangeRows.All, .. BlockingRows.All, .. KeyRows.All, .. ExpiryRows.All, .. BatchRows.All, .. TransactionRows.All, .. ServerRows.All, .. AclRows.All,
-            .. FieldExpiryRows.All,
+            .. FieldExpiryRows.All, .. HotKeyRows.All,
             .. SyncCommands.Rows,
             .. ClusterRows.All, .. LatencyRows.All, .. PubSubRows.All, .. ScriptRows.All, .. LibraryRows.All, .. SentinelRows.All,
             .. OperatorRows.All,

@@ -55,6 +55,12 @@ internal static class OperatorCommands
         writer.Array(0);
     }
 
+    /// <summary>DEBUG ERROR message. The other subcommands are about Redis's internals.</summary>
+    public static void Debug(RespSession session, in RespCommand command) =>
+        session.Writer.Error(command.Count == 3 && Ascii.EqualsIgnoreCase(command[1], "error"u8)
+            ? command[2]
+            : "ERR unknown subcommand or wrong number of arguments. Holdfast supports only DEBUG ERROR <message>."u8);
+
     /// <summary>MODULE LIST.</summary>
     public static void ListModules(RespSession session, in RespCommand command) => session.Writer.Array(0);
 

@@ -28,6 +28,14 @@ internal static class OperatorRows
             Summary = "Confirm that all acknowledged writes are on disk",
             Limits = NoFile,
         },
+        new("debug", -2, Admin | AnyTime, OperatorCommands.Debug)
+        {
+            Arguments = "ERROR message",
+            Group = "server",
+            Since = "1.0.0",
+            Summary = "Reply with an error, to test how a client handles it",
+            Limits = "only DEBUG ERROR",
+        },
         new("lastsave", 1, AnyTime | CommandTraits.Fast, OperatorCommands.LastSave)
         {
             Topics = CommandCategories.Admin | CommandCategories.Dangerous,

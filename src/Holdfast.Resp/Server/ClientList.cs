@@ -7,11 +7,16 @@ namespace Holdfast.Resp.Server;
 internal sealed class ClientList(long idBase)
 {
     private const long RelieveMs = 1_000;
+    private const long IdleCheckMs = 1_000;
 
     private readonly ConcurrentDictionary<long, RespClient> _clients = new();
     private long _lastId = idBase;
     private long _uncounted = idBase;
     private long _relievedMs;
+    private long _nextIdleCheckMs;
+
+    /// <summary>Redis's <c>timeout</c>: the seconds after which an idle client is disconnected. Zero means never.</summary>
+    public long IdleTimeoutSeconds { get; set; }
 
     /// <summary>How many there are.</summary>
     public int Count => _clients.Count;
@@ -57,6 +62,23 @@ internal sealed class ClientList(long idBase)
         {
             Volatile.Write(ref _relievedMs, nowMs);
             CutOffStuck(2 * options.MaxUnsentBytesOfAll, nowMs);
+        }
+    }
+
+    /// <summary>Disconnects the clients that have been idle for too long. Only one thread may call this.</summary>
+    public void CloseIdle(IRespClock clock)
+    {
+        long seconds = IdleTimeoutSeconds;
+        if (seconds == 0 || clock.MonotonicMs < _nextIdleCheckMs)
+        {
+            return;
+        }
+
+        long nowMs = clock.MonotonicMs;
+        _nextIdleCheckMs = nowMs + IdleCheckMs;
+        foreach ((_, RespClient client) in _clients)
+        {
+            client.CloseIfIdleSince(nowMs - (seconds * 1000));
         }
     }
 

@@ -39,7 +39,6 @@ internal static class ConfigValues
         ("requirepass", (_, _) => ""),
         ("save", (_, _) => ""),
         ("slaveof", (_, _) => ""),
-        ("timeout", (_, _) => "0"),
     ];
 
     /// <summary>Those that can be changed.</summary>
@@ -48,6 +47,8 @@ internal static class ConfigValues
         new("latency-monitor-threshold", static server => server.Latency.ThresholdMs, static (server, ms) => server.Latency.ThresholdMs = ms),
         new("slowlog-log-slower-than", static server => server.SlowLog.SlowerThanMicros, static (server, micros) => server.SlowLog.SlowerThanMicros = server.Slow.ThresholdMicros = micros, Least: -1),
         new("slowlog-max-len", static server => server.SlowLog.MaxLength, static (server, length) => server.SlowLog.MaxLength = length),
+        new("timeout", static server => server.Clients.IdleTimeoutSeconds, static (server, s) => server.Clients.IdleTimeoutSeconds = s,
+            Most: int.MaxValue),
         new("tracking-table-max-keys", static server => server.Tracker.MaxKeys, static (server, keys) => server.Tracker.MaxKeys = keys),
         .. FormLimits.All.SelectMany(static (limit, place) => from name in new[] { limit.Name, limit.OlderName }
             where name is not null

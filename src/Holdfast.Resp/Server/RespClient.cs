@@ -90,7 +90,7 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
     /// <summary>Whether it listens to channels: then it is not of the normal type.</summary>
     public bool IsListener => Listening != default;
 
-    /// <summary>When it last sent something, in monotonic ms.</summary>
+    /// <summary>When it last sent something or got a reply, in monotonic ms.</summary>
     public long ActiveMs { get; set; } = createdMs;
 
     /// <summary>How many bytes of input have come that are not used up; of a command that is being carried out, its own too.</summary>
@@ -102,6 +102,15 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
 
     /// <summary>Asks its host to close it. Thread-safe.</summary>
     public void Kill() => output.RequestClose();
+
+    /// <summary>Closes it if it was last active before a time, and isn't waiting for anything. Thread-safe.</summary>
+    public void CloseIfIdleSince(long sinceMs)
+    {
+        if (ActiveMs < sinceMs && !IsListener && !IsBlocked && !IsPaused && Monitor == MonitorScope.None)
+        {
+            PostCloseIfIdle(sinceMs);
+        }
+    }
 
     /// <summary>Has its own thread check whether it still reads nothing, and disconnect it if so. Thread-safe.</summary>
     public void DisconnectIfStuck() => output.Post(() => Session!.DisconnectIfStuck());
@@ -142,6 +151,15 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
         + $"multi={QueuedCommands} watch={WatchedKeys} qbuf={InputBytes} qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 "
         + $"omem={Unread.UnsentBytes} tot-mem={BufferedBytes} events=r cmd={LastCommand} user={UserName} "
         + $"redir={Session?.Tracking?.Redirect ?? -1} resp={(Resp3 ? 3 : 2)} lib-name={LibraryName} lib-ver={LibraryVersion}\n");
+
+    // Only the session's own thread can tell whether a command has arrived meanwhile, or is still pending.
+    private void PostCloseIfIdle(long sinceMs) => output.Post(() =>
+    {
+        if (ActiveMs < sinceMs && output.UnsentBytes == 0 && Session is { Context: { IsOpen: true, IsCall: false }, Replies.Count: 0 })
+        {
+            output.RequestClose();
+        }
+    });
 
     private string Flags
     {

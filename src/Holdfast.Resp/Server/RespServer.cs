@@ -88,6 +88,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>Collects this engine's commands for the monitors.</summary>
     internal MonitorFeed MonitorFeed => field ??= new(Monitors, Clock);
 
+    /// <summary>The measurement of HOTKEYS.</summary>
+    internal HotKeys HotKeys { get; private init; } = new();
+
     /// <summary>The most memory that the node's keys have used.</summary>
     internal MemoryPeak MemoryPeak { get; private init; } = new();
 
@@ -196,6 +199,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Sentinel = Sentinel,
             Clients = Clients,
             Pause = Pause,
+            HotKeys = HotKeys,
             Monitors = Monitors,
             MemoryPeak = MemoryPeak,
             StartedUnixMicros = StartedUnixMicros,

@@ -1,15 +1,32 @@
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
+using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp;
 
-/// <summary>Records a session's completed commands for INFO, SLOWLOG and LATENCY.</summary>
+/// <summary>Records a session's completed commands for INFO, SLOWLOG, LATENCY and HOTKEYS.</summary>
 internal sealed class CommandMetrics(SessionContext context, RequestSender requests)
 {
     private int _hits;
     private int _misses;
+
+    /// <summary>The commands that HOTKEYS measures; null if there are none.</summary>
+    public HotKeySamples? Samples { get; private set; }
+
+    /// <summary>Notes a command that is about to run or be queued.</summary>
+    public void Begin(CommandSpec spec, in RespCommand command)
+    {
+        if (context.Server.HotKeys.IsOn)
+        {
+            (Samples ??= new HotKeySamples(context.Server.HotKeys)).Begin(spec, command);
+        }
+        else if (Samples is { IsEmpty: true })
+        {
+            Samples = null;
+        }
+    }
 
     /// <summary>Counts a keyspace hit or miss, if the reply belongs to a read.</summary>
     public void CountRead(in PendingCommand command, in Reply reply)
@@ -37,13 +54,15 @@ internal sealed class CommandMetrics(SessionContext context, RequestSender reque
 
     /// <summary>Records how long a command took.</summary>
     /// <param name="command">The command.</param>
+    /// <param name="number">Its number.</param>
     /// <param name="lastRequest">The id of its last request, whose timings go into the slow log.</param>
-    public void CountTime(in PendingCommand command, ulong lastRequest)
+    public void CountTime(in PendingCommand command, ulong number, ulong lastRequest)
     {
         RespServer server = context.Server;
         CommandSpec spec = command.Spec!;
         long micros = context.NowMicros - command.TakenMicros;
         server.Statistics.End(spec, micros);
+        Samples?.Complete(number, spec.MayBlock ? 0 : micros);
         if (server.SlowLog.Keeps(micros))
         {
             server.SlowLog.Add(UnixSeconds, micros, spec, command.Start, context.Client, requests.Gate.FindSlow(lastRequest));

@@ -202,6 +202,7 @@ public sealed partial class RespSession
 
         ref PendingCommand command = ref Replies[number];
         _metrics.CountRead(command, reply);
+        _metrics.Samples?.CountReply(number, reply.Payload.Length);
         int errors = Replies.Errors;
         if (command.Gathered is { } gathered)
         {
@@ -230,7 +231,7 @@ public sealed partial class RespSession
 
         Replies.MarkComplete(ref command, number);
         CountFailure(command.Spec!, errorsBefore);
-        _metrics.CountTime(command, lastRequest);
+        _metrics.CountTime(command, number, lastRequest);
         while (Replies.TryWriteNext())
         {
             Tracking?.SendDue();

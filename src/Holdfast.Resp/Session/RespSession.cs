@@ -164,6 +164,7 @@ public sealed partial class RespSession : IClientSink, IDisposable
         }
 
         Context.ReadClock();
+        Client.ActiveMs = Context.NowMs;
         long written = _output.WrittenBytes;
         while (!replies.IsEmpty)
         {
@@ -348,6 +349,7 @@ public sealed partial class RespSession : IClientSink, IDisposable
         Replies.Spec = spec;
         int errors = Replies.Errors;
         ulong next = Replies.Next;
+        _metrics.Begin(spec, given);
         if (!InTransaction)
         {
             ExecuteDirectly(spec, command);
@@ -364,6 +366,11 @@ public sealed partial class RespSession : IClientSink, IDisposable
         if (Replies.Next > next)
         {
             Replies[next].Start.Note(given, spec.FirstArgument);
+        }
+
+        if (_metrics.Samples is { } samples && !InTransaction)
+        {
+            samples.End(Replies.Next > next && !Replies.IsComplete(next) ? next : null);
         }
 
         CountFailure(spec, errors);

@@ -104,7 +104,7 @@ public sealed class ServerCommandTests : IDisposable
     [InlineData("+OK", "proto-max-bulk-len", "16mb")]
     [InlineData("+OK", "notify-keyspace-events", "")]
     [InlineData("-ERR CONFIG SET failed (possibly related to argument 'notify-keyspace-events') - Invalid event class character. Use 'Ag$lshzxeKEtmdnocSTIV'.", "notify-keyspace-events", "Q")]
-    [InlineData("-ERR CONFIG SET failed (possibly related to argument 'timeout') - can't set immutable config: it is fixed at '0' while the node runs", "save", "", "timeout", "10")]
+    [InlineData("-ERR CONFIG SET failed (possibly related to argument 'databases') - can't set immutable config: it is fixed at '16' while the node runs", "save", "", "databases", "10")]
     [InlineData("-ERR CONFIG SET failed (possibly related to argument 'SAVE') - duplicate parameter", "save", "", "SAVE", "")]
     [InlineData("-ERR Unknown option or number of arguments for CONFIG SET - 'nothing'", "save", "", "nothing", "1")]
     [InlineData("-ERR syntax error", "save", "", "timeout")]
