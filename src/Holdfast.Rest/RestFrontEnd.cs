@@ -170,7 +170,7 @@ internal sealed class RestFrontEnd : IDisposable
     {
         try
         {
-            if (_admission.CheckPassword(http.Request) is { } check)
+            if (_admission.CheckPassword(http.Request) is { IsCompleted: false } check)
             {
                 // The call continues on the thread pool.
                 loop = null;

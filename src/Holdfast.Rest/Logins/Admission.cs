@@ -10,18 +10,18 @@ namespace Holdfast.Rest.Logins;
 /// <summary>Finds out for whom a call asks, and whether that user may make it. Thread-safe.</summary>
 internal sealed class Admission(IRequestGate gate, AccessControl access, BrowserSessions sessions)
 {
-    /// <summary>Starts the slow check that a login with a short password needs first; null if there is nothing to wait for.</summary>
-    public static Task? CheckPassword(AccessControl access, string? name, byte[] secret)
+    /// <summary>Starts the slow check that a login with a short password needs first. Usually there is none.</summary>
+    public static Task CheckPassword(AccessControl access, string? name, byte[] secret)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        return access.TryBeginPasswordCheck(name, secret, done.SetResult) ? done.Task : null;
+        return access.TryBeginPasswordCheck(name, secret, done.SetResult) ? done.Task : Task.CompletedTask;
     }
 
     /// <summary>The same for the credentials of a call.</summary>
-    public Task? CheckPassword(HttpRequest request) =>
+    public Task CheckPassword(HttpRequest request) =>
         access.Users.HasShortPasswords && Credentials.Of(request).ReadSecret() is var (name, secret)
             ? CheckPassword(access, name, secret)
-            : null;
+            : Task.CompletedTask;
 
     /// <summary>Why a call is refused; null when it is not, and then <paramref name="login"/> says for whom it asks.</summary>
     public Problem? Check(HttpContext http, Right needs, out Login login)

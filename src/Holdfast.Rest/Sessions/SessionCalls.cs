@@ -61,7 +61,7 @@ internal sealed class SessionCalls(AccessControl access, BrowserSessions session
     private async ValueTask<Problem?> BeginBySecretAsync(RestCall call, string secret)
     {
         byte[] bytes = System.Text.Encoding.UTF8.GetBytes(secret);
-        await (Logins.Admission.CheckPassword(access, name: null, bytes) ?? Task.CompletedTask);
+        await Logins.Admission.CheckPassword(access, name: null, bytes);
         return access.LogIn(null, bytes, call.Login.Caller) is { } login
             && sessions.Begin(call.Response, login.User.Name, login.EndsMs, login.Caller) is { } session
             ? await AnswerAsync(call, session, sessions.MakeToken(session))

@@ -102,6 +102,6 @@ public sealed partial class MonitorTests : IDisposable
         Assert.Equal((true, "", ""), (early.IsCutOff, early.Take(), late.Take()));
     }
 
-    [GeneratedRegex("\\+[0-9.]+ |\"")]
+    [GeneratedRegex("\\+[0-9.]+ |\"", RegexOptions.None, 1000)]
     private static partial Regex Decoration();
 }

@@ -93,7 +93,7 @@ public sealed partial class KeyEventConformanceTests
         {
             // Holdfast refuses SORT's patterns in transactions, and MOVE, BLPOP and its relatives in scripts.
             string refused = sending is Sending.InScript or Sending.AllInScript ? "^(BLPOP|MOVE) " : " BY w";
-            if (sending != Sending.Alone && section.Any(step => Regex.IsMatch(step.Command, refused)))
+            if (sending != Sending.Alone && section.Any(step => Regex.IsMatch(step.Command, refused, RegexOptions.NonBacktracking)))
             {
                 continue;
             }
@@ -133,7 +133,7 @@ public sealed partial class KeyEventConformanceTests
     private static string ByKey(IEnumerable<string> events) =>
         string.Join(' ', events.OrderBy(keyEvent => keyEvent.Split(':')[0], StringComparer.Ordinal));
 
-    [GeneratedRegex(@"__keyspace@(\d+)__:(\w+)\r\n\$\d+\r\n(\S+)\r\n")]
+    [GeneratedRegex(@"__keyspace@(\d+)__:(\w+)\r\n\$\d+\r\n(\S+)\r\n", RegexOptions.NonBacktracking)]
     private static partial Regex Message();
 
     private sealed record Step(string Command, string[] Events)
