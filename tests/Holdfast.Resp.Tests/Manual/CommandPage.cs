@@ -13,11 +13,31 @@ internal static class CommandPage
 
         Holdfast implements the commands of Redis 7.4. A supported command without a note behaves as in Redis, within the general
         [limits](limits.md). See also how [partitioning affects commands](../guides/data-types.md), and the
-        [results of Redis's own tests](../guides/redis.md#compatibility-with-redis).
+        [results of test suites](../guides/redis.md#compatibility-with-redis). The last section explains
+        the [failing tests of client libraries](#failing-client-tests).
 
         A command that is not on this page returns `-ERR unknown command`. That includes the commands for JSON, search, time series,
         arrays and vector sets.
 
+
+        """;
+
+    private const string FailingClientTests = """
+
+        ## Failing client tests
+
+        These [tests of redis-py and ioredis](../guides/redis.md#client-test-suites) pass on Redis 8.8 and fail on Holdfast. A number in
+        parentheses counts the variants of a test.
+
+        | Difference | redis-py | ioredis |
+        | --- | --- | --- |
+        | Only the user `default` can have `nopass` | `test_acl_log` (3), `test_client_kill_filter_by_user` | `SETUSER and DELUSER` (3) |
+        | The same, and there are no ACL selectors | `test_acl_getuser_setuser` (3) | |
+        | The slow log has names in lower case, adds timings, and omits commands that the node handles locally | `test_slowlog_get` (3) | |
+        | `READONLY` works on the main port, but a standalone Redis refuses it | `test_readonly_invalid_cluster_state` (3) | |
+        | There is no `REPLICAOF` | `test_replicaof` | |
+        | There is no `MIGRATE` | `test_get_moveable_keys` | |
+        | `WAIT` counts a follower, and the test expects a server without replicas | | `wait` (3) |
 
         """;
 
@@ -58,7 +78,7 @@ internal static class CommandPage
             }
         }
 
-        return page.ToString();
+        return page.Append(FailingClientTests.ReplaceLineEndings("\n")).ToString();
     }
 
     private static string Row(string name, CommandNote[] notes)
