@@ -29,9 +29,12 @@ public sealed class CheckCommandTests : IDisposable
     public async Task What_programs_use_and_Holdfast_lacks_is_named_and_what_will_differ()
     {
         Start("--maxmemory", "200mb", "--maxmemory-policy", "allkeys-lru", "--databases", "20", "--notify-keyspace-events", "KEA");
+
+        // Redis accepts SCRIPT DEBUG only as the first command of a pipeline.
+        Give("SCRIPT DEBUG NO");
+        Give("SCRIPT DEBUG NO");
         Give(
             "XADD events:1 * a 1", "XADD events:2 * a 1", "SET user:17:name Ada EX 10000", "RPUSH queue a b c",
-            "SCRIPT DEBUG NO", "SCRIPT DEBUG NO",
             "SWAPDB 3 4", "REPLICAOF NO ONE", "SLAVEOF NO ONE", "ACL SETUSER shop on",
             "SELECT 17", "SET far 1", "SELECT 5", "HSET near f v", "FUNCTION LOAD \"#!lua name=shop\\nredis.register_function('buy', function() return 1 end)\"");
 

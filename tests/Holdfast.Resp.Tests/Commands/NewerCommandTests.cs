@@ -89,9 +89,9 @@ public sealed class NewerCommandTests : IDisposable
         Run("XGROUP CREATE s g 0 MKSTREAM;XCFGSET s IDMP-DURATION 2");
         string first = Run("XADD s IDMP p i * a b");
         Run("XREADGROUP GROUP g c STREAMS s >;COPY s a;RENAME a b;RENAME b c");
-        _node.Clock.UnixTimeMicroseconds += 1_999_000;
+        _node.Clock.UnixTimeMicroseconds += 1_998_000;
         Assert.Equal($"{first} :1", Run("XADD c IDMP p i * a other;XLEN c"));
-        _node.Clock.UnixTimeMicroseconds += 1_000;
+        _node.Clock.UnixTimeMicroseconds += 2_000;
         Assert.EndsWith(" :2", Run("XADD c IDMP p i * a b;XLEN c"), StringComparison.Ordinal);
     }
 

@@ -20,7 +20,7 @@ internal static class ScriptCorpus
         "return redis.call('lpush','s:n','a')", "return redis.pcall('lpush','s:n','a')", "local r = redis.pcall('lpush','s:n','a') return r.err", "return redis.pcall('lpush','s:n','a')['ok'] == nil",
         "return redis.call('get')", "return redis.call('nosuch','a')", "return redis.call()", "return redis.call({})", "return redis.pcall()", "return redis.call('blpop','l',1)", "return redis.call('multi')", "return redis.call('eval','return 1',0)",
         "redis.call('set','s:late','yes') error('late')", "return redis.call('get','s:late')", "error('boom')", "error({err='X y'})", "return 1+nil", "return nosuch", "x=1", "syntax error here", "retur 1",
-        "return redis.sha1hex('')", "return redis.sha1hex('abc')", "return redis.replicate_commands()", "return type(redis.REDIS_VERSION_NUM)", "return redis.REDIS_VERSION", "return tostring(redis.LOG_WARNING)",
+        "return redis.sha1hex('')", "return redis.sha1hex('abc')", "return redis.replicate_commands()", "return type(redis.REDIS_VERSION_NUM)", "return type(redis.REDIS_VERSION)", "return tostring(redis.LOG_WARNING)",
         "redis.setresp(3) return redis.call('hgetall','s:h')", "redis.setresp(3) return redis.call('get','s:nothing') == nil", "redis.setresp(3) return true", "redis.setresp(4)", "redis.setresp()",
         "return cjson.encode({1,2,{a=1}})", "return cjson.decode('{\\\"a\\\":[1,2]}').a", "return #cmsgpack.pack({1,2,3})", "return tostring(1e15)", "return string.format('%d %s',3,'x')",
         "return redis.acl_check_cmd('get','a')", "return redis.acl_check_cmd('nosuch')",

@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: d807f5b317c00473f0e0ad6806227db20c8bc4271751ea1f1aa813c881e45d04
+// Checksum: fc693c2a1f63be109a58086bc1c567d9a9ade7094c878127deebb204bbb6e81f
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;

@@ -58,8 +58,8 @@ public sealed class CommandImportTests(ServedNode node) : IClassFixture<ServedNo
         var cli = new CliRun { HasNodes = true };
         Assert.True(await cli.RunAsync(["import", Written(Encoding.GetEncoding(encoding).GetBytes(text)), .. node.Flags]) == 0, cli.Error);
 
-        Assert.StartsWith("8 commands executed, 0 retried", cli.Output, StringComparison.Ordinal);
-        Assert.Equal("holdfast: ignored unknown fields or commands: \"PING\" (1×), \"HPERSIST\" (1×)\n", cli.Error);
+        Assert.StartsWith("9 commands executed, 0 retried", cli.Output, StringComparison.Ordinal);
+        Assert.Equal("holdfast: ignored unknown fields or commands: \"PING\" (1×)\n", cli.Error);
         Assert.Equal("hello \"you\"\n", await node.AskAsync("GET greeting"));
         Assert.Equal("2", await node.AskAsync("GET a"));
         Assert.Equal("w x y", await node.AskAsync("LRANGE list 0 -1"));
