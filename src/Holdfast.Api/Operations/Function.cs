@@ -271,7 +271,7 @@ public enum Function : ushort
     /// left unchanged.
     /// </summary>
     [Write("shift", FieldExpiry, keys: 1, arguments: 1, Command = "restore", Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
-        NeedsTime = true)]
+        NeedsTime = true, Event = KeyEvent.None)]
     ShiftFieldDeadlines = 153,
 
     // Parts of an MSET or MSETNX that is too large for one operation per key

@@ -14,6 +14,18 @@ internal sealed class NamedKeys(SessionContext context)
     private byte[] _bytes = [];
     private ArgumentRange[] _arguments = [];
 
+    /// <summary>Prefixes a command's keys with their database. The result is valid until the next call.</summary>
+    public RespCommand Qualify(CommandSpec? spec, in RespCommand given, int database)
+    {
+        if (spec is not { Keys.First: > 0 } || !spec.TakesCount(given.Count))
+        {
+            return given;
+        }
+
+        int other = spec.HasTargetDatabase ? BatchCommands.DatabaseOfCopy(given) ?? database : database;
+        return database + other == 0 && AreStoredAsGiven(spec, given) ? given : Of(spec, given, database, other);
+    }
+
     /// <summary>Whether no key of a command in database 0 is empty or too long.</summary>
     public static bool AreStoredAsGiven(CommandSpec spec, in RespCommand given)
     {

@@ -260,7 +260,7 @@ public sealed partial class RespSession : IClientSink, IDisposable
     private bool TryDispatch(in RespCommand given)
     {
         CommandSpec? spec = CommandTable.Find(given);
-        RespCommand command = QualifyKeys(spec, given);
+        RespCommand command = (_qualifiedKeys ??= new(Context)).Qualify(spec, given, Database);
         if ((spec is { RunsAt: not RunsAt.AnyEngine } && MovesFirst(spec, command))
             || (Server.Pause.IsOn && Server.Pause.Holds(this, spec, command)))
         {
@@ -307,21 +307,6 @@ public sealed partial class RespSession : IClientSink, IDisposable
         Replies.EndCommand();
         _transactions?.ResumeReply();
         return true;
-    }
-
-    /// <summary>Prefixes a command's keys with their database, so that handlers needn't know about databases.</summary>
-    private RespCommand QualifyKeys(CommandSpec? spec, in RespCommand given)
-    {
-        if (spec is not { Keys.First: > 0 } || !spec.TakesCount(given.Count))
-        {
-            return given;
-        }
-
-        int database = Database;
-        int other = spec.HasTargetDatabase ? BatchCommands.DatabaseOfCopy(given) ?? database : database;
-        return database + other == 0 && NamedKeys.AreStoredAsGiven(spec, given)
-            ? given
-            : (_qualifiedKeys ??= new(Context)).Of(spec, given, database, other);
     }
 
     /// <summary>Checks that the client may run a command now, or writes the error reply and returns false.</summary>

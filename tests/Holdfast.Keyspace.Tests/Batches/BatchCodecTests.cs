@@ -61,7 +61,7 @@ public class BatchCodecTests
     [Theory]
     [InlineData("00", "0000", "", CommandError.OutOfRange)]
     [InlineData("02", "0100", Get, CommandError.OutOfRange)]
-    [InlineData("00", "1127", "", CommandError.OutOfRange)]
+    [InlineData("00", "0000 91D00300", "", CommandError.OutOfRange)]
     [InlineData("00", "0200", Get, CommandError.Truncated)]
     [InlineData("00", "0100", Get + Get, CommandError.TrailingBytes)]
     [InlineData("01", "0200", Get + Check, CommandError.OutOfRange)]
