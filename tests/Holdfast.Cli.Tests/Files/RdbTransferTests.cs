@@ -53,6 +53,7 @@ public sealed class RdbTransferTests
         using var directory = new TemporaryDirectory();
         var start = new ProcessStartInfo(client, ["-p", $"{node.Endpoint.Port}", "--rdb", directory.PathOf("dump.rdb")])
         {
+            UseShellExecute = false,
             RedirectStandardError = true,
         };
         using (Process process = Process.Start(start)!)

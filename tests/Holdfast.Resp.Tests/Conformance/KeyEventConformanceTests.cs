@@ -105,7 +105,7 @@ public sealed partial class KeyEventConformanceTests
                 (string replies, string messages) = send(input);
                 string expected = ByKey(steps.SelectMany(step => step.Events));
                 string actual = ByKey(Message().Matches(messages).Select(match =>
-                    $"{match.Groups[2]}{(match.Groups[1].Value == "0" ? "" : "@" + match.Groups[1].Value)}:{match.Groups[3]}"));
+                    $"{match.Groups["key"]}{(match.Groups["db"].Value == "0" ? "" : "@" + match.Groups["db"])}:{match.Groups["event"]}"));
                 if (expected != actual)
                 {
                     differences.Add($"> {input}replies:  {replies.ReplaceLineEndings(" ")}\nexpected: {expected}\nactual:   {actual}");
@@ -133,7 +133,7 @@ public sealed partial class KeyEventConformanceTests
     private static string ByKey(IEnumerable<string> events) =>
         string.Join(' ', events.OrderBy(keyEvent => keyEvent.Split(':')[0], StringComparer.Ordinal));
 
-    [GeneratedRegex(@"__keyspace@(\d+)__:(\w+)\r\n\$\d+\r\n(\S+)\r\n", RegexOptions.NonBacktracking)]
+    [GeneratedRegex(@"__keyspace@(?<db>\d+)__:(?<key>\w+)\r\n\$\d+\r\n(?<event>\S+)\r\n", RegexOptions.ExplicitCapture, 1000)]
     private static partial Regex Message();
 
     private sealed record Step(string Command, string[] Events)

@@ -41,6 +41,6 @@ public class PipelineSeedTests(ITestOutputHelper output)
     {
         SeedResult? found = BugHunt.Find(bug, Options, new EngineFactory(), firstSeed, MaxHunted, rule);
         Assert.True(found is not null, $"{bug} was not found in {MaxHunted} seeds");
-        output.WriteLine(found.Violation!.Explanation);
+        output.WriteLine($"seed {found.Seed}: {found.Violation!.Explanation}");
     }
 }
