@@ -27,6 +27,9 @@ public sealed record User(string Name)
     /// <summary>Whether connections are this user without logging in, and with any password. Only the default user can be so.</summary>
     public bool NeedsNoSecret { get; init; }
 
+    /// <summary>Whether a login is impossible without a secret.</summary>
+    public bool IsProtected => !IsOn || !NeedsNoSecret;
+
     /// <summary>Whether a certificate with its name is enough to log in.</summary>
     public bool TakesCertificate { get; init; }
 

@@ -76,7 +76,7 @@ public static class UserChanges
             return Bad($"a user name must have 1 to {MaxNameLength} characters and no spaces");
         }
 
-        if (before is not null && change.Kind == UserChangeKind.Add)
+        if (before is not null && (change.Kind == UserChangeKind.Add || (change.OnlyIfUnprotected && before.IsProtected)))
         {
             return new Fault(FaultCode.AlreadyExists, Outcome.NotApplied, $"user '{change.Name}' already exists");
         }

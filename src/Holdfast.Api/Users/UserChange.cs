@@ -63,6 +63,10 @@ public sealed record UserChange
     /// <summary>Whether to make the change even if it leaves no administrator.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Force { get; init; }
+
+    /// <summary>Whether to refuse the change if the user exists and is disabled or needs a secret.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OnlyIfUnprotected { get; init; }
 }
 
 /// <summary>A secret of a user, as the cluster keeps it.</summary>

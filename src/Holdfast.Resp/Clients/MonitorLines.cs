@@ -37,7 +37,7 @@ internal sealed class MonitorLines
         for (int i = 0; i < command.Count && room > 0; i++)
         {
             ReadOnlySpan<byte> argument = secrets > 0 ? "(redacted)"u8 : command[i];
-            secrets = secrets > 0 ? secrets - 1 : SecretsAfter(spec, argument);
+            secrets = Math.Max(secrets - 1, SecretsAfter(spec, command[i]));
             _bytes.Write(" \""u8);
             WriteEscaped(argument[..Math.Min(argument.Length, room)]);
             bool isCut = argument.Length > room;

@@ -153,6 +153,10 @@ internal static class ServerCommands
         {
             session.Writer.Error("ERR value is out of range, must be positive"u8);
         }
+        else if (!session.Server.Identity.SyncsWrites)
+        {
+            session.Writer.Error("ERR this node runs with --fsync off, so it can't confirm that writes are on disk"u8);
+        }
         else if (IsTimeout(session, command[3]))
         {
             session.Writer.Array(2);

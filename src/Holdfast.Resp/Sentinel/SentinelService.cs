@@ -67,7 +67,8 @@ public sealed class SentinelService
     /// <summary>Includes a name that a client has used in later announcements. Thread-safe.</summary>
     internal void RememberName(string name)
     {
-        if (name.Length <= MaxNameLength)
+        // Clients split an announcement at spaces, so a name that has one could forge the addresses.
+        if (name.Length <= MaxNameLength && !name.Any(static letter => char.IsWhiteSpace(letter) || char.IsControl(letter)))
         {
             ImmutableInterlocked.Update(ref _requestedNames, names => names.Count < MaxRequestedNames ? names.Add(name) : names);
         }

@@ -87,7 +87,7 @@ internal sealed class ControlReceiver(
                 ReceiveReport(sender, report);
                 break;
             case FrameKind.SystemCommand when ControlFrames.TryDecode(SystemCommand.Parser, body) is { } command:
-                parts.Proposer.Receive(command, isProxy);
+                parts.Proposer.Receive(command, isProxy, isFromOlderProxy: isProxy && !sender.TakesBroadcasts);
                 events.Receive(command.Events);
                 break;
             case FrameKind.Messages:

@@ -44,9 +44,11 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
         {
             string definition = string.Join('\n', user.Rules);
             PasswordHash? applied = PasswordHash.Read(before.GetValueOrDefault(user.Name, ""));
-            if (stored().Find(user.Name) is not { NeedsNoSecret: false } || applied?.IsOf(definition) != true)
+            bool isUnchanged = applied?.IsOf(definition) == true;
+            if (!isUnchanged || !IsProtected(user))
             {
-                await StoreAsync(gate, user, cancellation);
+                // A new node may have an outdated configuration, which must not bring back a revoked password.
+                await StoreAsync(gate, user, onlyIfUnprotected: applied is null || isUnchanged, cancellation);
                 applied = PasswordHash.Make(definition, NewSalt());
             }
 
@@ -70,16 +72,31 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
 
     private static byte[] NewSalt() => RandomNumberGenerator.GetBytes(PasswordHash.SaltBytes);
 
-    private async Task StoreAsync(IRequestGate gate, ConfiguredUser user, CancellationToken cancellation)
+    private bool IsProtected(ConfiguredUser user) => stored().Find(user.Name) is { IsProtected: true };
+
+    private async Task StoreAsync(IRequestGate gate, ConfiguredUser user, bool onlyIfUnprotected, CancellationToken cancellation)
     {
         List<string> rules = PasswordRules.Hash(stored().Find(user.Name) ?? new User(user.Name), user.Rules, NewSalt);
-        var change = new UserChange { Kind = UserChangeKind.Set, Name = user.Name, Rules = rules, Force = true };
+        var change = new UserChange
+        {
+            Kind = UserChangeKind.Set,
+            Name = user.Name,
+            Rules = rules,
+            Force = true,
+            OnlyIfUnprotected = onlyIfUnprotected,
+        };
         for (int failures = 1; ; failures++)
         {
             long nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
             if (await UserQuestion.AskAsync(gate, change, nowMs).WaitAsync(cancellation) is not { } fault)
             {
                 log($"stored user '{user.Name}' in the cluster, as the configuration defines it");
+                return;
+            }
+
+            if (fault.Code == FaultCode.AlreadyExists && onlyIfUnprotected && IsProtected(user))
+            {
+                log($"the cluster already has user '{user.Name}', so this node's configuration of that user is not applied");
                 return;
             }
 

@@ -17,6 +17,17 @@ public sealed class UserChangesTests
     public void A_change_that_does_not_fit_the_users_is_refused(UserChangeKind kind, string name, FaultCode fault) =>
         Assert.Equal(fault, UserChanges.Apply(_users, new UserChange { Kind = kind, Name = name }).Fault?.Code);
 
+    [Theory]
+    [InlineData(true, true, null)]
+    [InlineData(true, false, FaultCode.AlreadyExists)]
+    [InlineData(false, true, FaultCode.AlreadyExists)]
+    public void A_first_definition_does_not_replace_a_protected_user(bool isOn, bool needsNoSecret, FaultCode? fault)
+    {
+        UserDirectory users = new(1, [new User(User.DefaultName) { IsOn = isOn, NeedsNoSecret = needsNoSecret }], default);
+        UserChange change = new() { Kind = UserChangeKind.Set, Name = User.DefaultName, Rules = ["on", "#" + Hash], Force = true };
+        Assert.Equal(fault, UserChanges.Apply(users, change with { OnlyIfUnprotected = true }).Fault?.Code);
+    }
+
     [Fact]
     public void A_secret_of_another_user_is_refused_since_a_login_could_not_tell_whose_it_is() =>
         Assert.Equal(FaultCode.AlreadyExists, Apply(new UserChange { Kind = UserChangeKind.Set, Name = "bob", Rules = ["#" + Hash] }).Fault?.Code);

@@ -38,7 +38,9 @@ public sealed partial class MonitorTests : IDisposable
 
     [Theory]
     [InlineData("AUTH user secret", "[0 c:1] AUTH (redacted) (redacted)")]
-    [InlineData("HELLO 2 AUTH auth secret SETNAME n", "[0 c:1] HELLO 2 AUTH (redacted) (redacted) SETNAME n")]
+    [InlineData("HELLO 2 AUTH user secret SETNAME n", "[0 c:1] HELLO 2 AUTH (redacted) (redacted) SETNAME n")]
+    [InlineData("HELLO 2 AUTH auth secret", "[0 c:1] HELLO 2 AUTH (redacted) (redacted)")]
+    [InlineData("HELLO 2 SETNAME auth AUTH user secret", "[0 c:1] HELLO 2 SETNAME auth (redacted) (redacted) (redacted)")]
     [InlineData("ACL SETUSER bob >secret;CONFIG GET x;NONSENSE;GET", "")]
     [InlineData("SELECT 2;GET a", "[2 c:1] SELECT 2;[2 c:1] GET a")]
     [InlineData("MULTI;GET a;DISCARD", "[0 c:1] MULTI;[0 c:1] DISCARD")]

@@ -64,6 +64,7 @@ public sealed class SentinelTests
         using FakeConnection application = _node.Connect();
         using FakeConnection byPattern = _node.Connect(SentinelPort);
         subscriber.Call("SENTINEL", "get-master-addr-by-name", "shop");
+        subscriber.Call("SENTINEL", "get-master-addr-by-name", "mymaster a 1 forged 6379");
         subscriber.Call("SUBSCRIBE", "+switch-master");
         application.Call("PSUBSCRIBE", "*");
         byPattern.Call("PSUBSCRIBE", "*");

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Holdfast.Access;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
@@ -60,8 +61,14 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
     /// Handles a command from a node or a proxy. A node sends it to the leader, so it travels no further. A proxy doesn't know the
     /// leader, and can't change the map.
     /// </summary>
-    public void Receive(SystemCommand command, bool isFromProxy)
+    public void Receive(SystemCommand command, bool isFromProxy, bool isFromOlderProxy)
     {
+        // Such a proxy can't read short passwords, so its copy of the user lacks them.
+        if (isFromOlderProxy && command.User?.User is { } changed && HasShortPassword(changed.Name))
+        {
+            return;
+        }
+
         bool isAllowed = command.User is not null
             || command.Libraries is not null
             || command.Settings is not null
@@ -71,4 +78,7 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
             Propose(command);
         }
     }
+
+    private bool HasShortPassword(string name) => groups.System?.State.Users?.Users.Any(user =>
+        user.Name == name && user.Secrets.Any(static secret => PasswordHash.Read(secret.Hash) is not null)) == true;
 }
