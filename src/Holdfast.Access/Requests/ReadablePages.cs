@@ -58,7 +58,7 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
             {
                 // A page of an earlier moment may hold nothing but the key to go on from.
                 request.Key = reply.Number > 0 ? last : reply.Payload;
-                request.Collections = request.Collections is { } collections ? new CollectionsAsked(collections.WithElements) : null;
+                request.Collections = request.Collections is { } collections ? collections with { From = 0, Of = default } : null;
                 request.Flags = reply.Number > 0 ? request.Flags | RequestFlags.AfterStart : request.Flags & ~RequestFlags.AfterStart;
                 Ask(keys, request);
                 return false;

@@ -90,7 +90,7 @@ internal static class RequestExtension
         if (request.Collections is { } collections)
         {
             Span<byte> field = Field(ref output, CollectionsType, CollectionsBytes);
-            field[0] = collections.WithElements ? (byte)1 : (byte)0;
+            field[0] = (byte)(!collections.WithElements ? 0 : collections.IsFromOlderClient ? 1 : 2);
             BinaryPrimitives.WriteInt64LittleEndian(field[1..], collections.From);
             BinaryPrimitives.WriteUInt64LittleEndian(field[9..], collections.Of.Value);
         }
@@ -220,7 +220,10 @@ internal static class RequestExtension
         }
 
         long from = BinaryPrimitives.ReadInt64LittleEndian(field[1..]);
-        request.Collections = new CollectionsAsked(field[0] != 0, from, new Revision(BinaryPrimitives.ReadUInt64LittleEndian(field[9..])));
+        request.Collections = new CollectionsAsked(field[0] != 0, from, new Revision(BinaryPrimitives.ReadUInt64LittleEndian(field[9..])))
+        {
+            IsFromOlderClient = field[0] == 1,
+        };
         return from >= 0;
     }
 }

@@ -12,4 +12,8 @@ namespace Holdfast.Api;
 /// </param>
 /// <param name="From">After a page that ended within a collection, which the request has as its key: the element to go on at. Else zero.</param>
 /// <param name="Of">Then also the key's revision, so that all parts are of one state: the request is refused with <see cref="FaultCode.SnapshotGone"/> when it has another.</param>
-public readonly record struct CollectionsAsked(bool WithElements, long From = 0, Revision Of = default);
+public readonly record struct CollectionsAsked(bool WithElements, long From = 0, Revision Of = default)
+{
+    /// <summary>Whether the client can't read the stream items of feature level 15, and gets streams without them.</summary>
+    public bool IsFromOlderClient { get; init; }
+}

@@ -26,9 +26,12 @@ public enum BackupKind
 public sealed record BackupManifest
 {
     /// <summary>The newest format that this version reads.</summary>
-    public const int NewestFormat = 3;
+    public const int NewestFormat = 4;
 
-    /// <summary>The format of the manifest and of its files: 2 where these have changes of collections (<see cref="Api.ChangeKind.Edit"/>), 3 of streams, so that older versions refuse it.</summary>
+    /// <summary>The first format whose data needs feature level 15.</summary>
+    public const int NewerRedisFormat = 4;
+
+    /// <summary>The oldest format that can hold the files' changes, so that older versions refuse what they can't restore.</summary>
     public int Format { get; init; } = 1;
 
     /// <summary>What it is of.</summary>

@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using Holdfast.Api;
 using Holdfast.Backup.Stores;
+using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Format;
 
@@ -71,10 +72,22 @@ internal sealed class DataWriter(IBackupStore store, string cluster, string id) 
         int format = 1;
         while (ChangeItem.TryRead(ref changes, out ChangeItem change))
         {
-            format = Math.Max(format, change.Kind != ChangeKind.Edit ? 1 : new EditReader(change.Value).Type == KeyType.Stream ? 3 : 2);
+            format = Math.Max(format, FormatOf(change));
         }
 
         return format;
+    }
+
+    private static int FormatOf(in ChangeItem change)
+    {
+        bool isEdit = change.Kind == ChangeKind.Edit;
+        if (change.Key.Length > Limits.MaxShortKeyBytes || change.Key.SequenceEqual(KeyDatabase.EmptyKey)
+            || (isEdit && (EditLog.HasFieldExpiry(change.Value) || EditLog.HasNewerStreamItems(change.Value))))
+        {
+            return BackupManifest.NewerRedisFormat;
+        }
+
+        return !isEdit ? 1 : new EditReader(change.Value).Type == KeyType.Stream ? 3 : 2;
     }
 
     private async Task EndFileAsync(CancellationToken cancellation)

@@ -42,6 +42,13 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
                 + $"as it was before an earlier deletion, use the restore point {newest}");
         }
 
+        if (cluster.View.FeatureLevel is { Active: < FeatureLevels.NewerRedis }
+            && plan.Parts.Any(static part => part.Manifest.Format >= BackupManifest.NewerRedisFormat))
+        {
+            throw new BackupRefusedException(new Fault(
+                FaultCode.Unsupported, Outcome.NotApplied, "the backup needs feature level 15; upgrade all nodes first"));
+        }
+
         long inTheWay = await SumAsync(partition => CountAsync(partition, place, stopAtFirst: !options.Replaces, cancellation));
         if (inTheWay > 0 && !options.Replaces)
         {

@@ -7,17 +7,18 @@ namespace Holdfast.Keyspace;
 internal static class EditReplay
 {
     /// <summary>Whether a log can be done with a collection of so many elements.</summary>
-    public static bool IsSound(ReadOnlySpan<byte> log, long count, bool hasFieldExpiry)
+    public static bool IsSound(ReadOnlySpan<byte> log, long count, bool isAtLevel15)
     {
         var reader = new EditReader(log);
         bool isSound = true;
         while (isSound && reader.TryRead(out EditItem item))
         {
             bool isList = reader.Type == KeyType.List;
-            bool mayExpire = hasFieldExpiry && reader.Type == KeyType.Hash;
+            bool mayExpire = isAtLevel15 && reader.Type == KeyType.Hash;
             isSound = item.Step switch
             {
-                EditStep.Add or EditStep.Put or EditStep.Take or EditStep.Trim when reader.Type == KeyType.Stream => StreamItem.TryRead(item, out _),
+                EditStep.Add or EditStep.Put or EditStep.Take or EditStep.Trim when reader.Type == KeyType.Stream =>
+                    StreamItem.TryRead(item, out StreamItem part) && (isAtLevel15 || !part.NeedsNewerRedis),
                 EditStep.Insert => isList && item.Index >= 0 && item.Index <= count++,
                 EditStep.Set => isList && item.Index >= 0 && item.Index < count,
                 EditStep.Remove => isList && item is { Index: >= 0, Count: >= 0 } && item.Index + item.Count <= count,

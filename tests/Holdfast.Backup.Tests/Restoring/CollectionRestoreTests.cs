@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
 using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Taking;
@@ -144,6 +145,22 @@ public sealed class CollectionRestoreTests : IDisposable
         Assert.True(_cluster.Call(function, 1, "key", "1-0", "a", "b"));
         await TakeAsync();
         Assert.Equal(format, _store.Files.Where(static file => file.Key.Contains("/pairs/", StringComparison.Ordinal)).Select(static file => ManifestText.Read(file.Key, file.Value).Format).Single());
+    }
+
+    [Fact]
+    public async Task A_cluster_below_level_15_refuses_field_deadlines_before_it_deletes_anything()
+    {
+        Assert.True(_cluster.Call(Function.HSet, 1, "key", "a", "b"));
+        Assert.True(_cluster.Call(Function.HExpire, 1, "key", "1000", "FIELDS", "1", "a"));
+        await TakeAsync();
+        using var older = new StoredCluster(2)
+        {
+            ChangeView = static view => view with { FeatureLevel = new FeatureLevelView(14, FeatureLevels.Newest, []) },
+        };
+        older.Put("kept", "value");
+
+        await Assert.ThrowsAsync<BackupRefusedException>(() => RestoreAsync(older, new RestoreOptions { Replaces = true }));
+        Assert.Equal(["kept=value"], older.All());
     }
 
     [Fact]

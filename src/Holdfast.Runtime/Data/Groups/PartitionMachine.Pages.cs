@@ -235,6 +235,13 @@ internal sealed partial class PartitionMachine
             machine._results.ResetWrittenCount();
             item.Next = pair.Entry.Describe(from, Limits.PageBytes, machine._results);
             item.Value = machine._results.WrittenSpan;
+            if (_collections!.Value.IsFromOlderClient && EditLog.HasNewerStreamItems(item.Value))
+            {
+                var older = new ArrayBufferWriter<byte>();
+                EditLog.WithoutNewerStreamItems(item.Value, older);
+                item.Value = older.WrittenSpan;
+            }
+
             HasMore = item.Next > 0;
         }
     }

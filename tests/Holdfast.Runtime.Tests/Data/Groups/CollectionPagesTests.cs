@@ -87,6 +87,21 @@ public sealed class CollectionPagesTests : IDisposable
             Ask(new Request { Operation = Operation.List, Key = "b"u8, Collections = new CollectionsAsked(WithElements: true, part.Next, part.Revision) }).Fault);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_older_client_gets_consumers_in_the_form_that_it_can_read(bool isOlder)
+    {
+        Call(Function.XAdd, "1-0", "a", "b");
+        Call(Function.XGroupCreate, "group", "0");
+        Call(Function.XGroupCreateConsumer, "group", "worker");
+        var collections = new CollectionsAsked(WithElements: true) { IsFromOlderClient = isOlder };
+        ReadOnlySpan<byte> log = Last(Ask(new Request { Operation = Operation.List, Collections = collections }).Payload).Value;
+
+        Assert.Equal(!isOlder, EditLog.HasNewerStreamItems(log));
+        Assert.True(log.IndexOf("worker"u8) >= 0);
+    }
+
     private static PageItem Last(ReadOnlySpan<byte> page)
     {
         PageItem last = default;
@@ -112,16 +127,21 @@ public sealed class CollectionPagesTests : IDisposable
 
     private void Put(string key) => Ask(new Request { Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(key), Value = "v"u8 });
 
-    private void Push(string key, int count)
+    private void Push(string key, int count) => Call(Function.RPush, key, Enumerable.Repeat(new byte[20], count).ToArray());
+
+    private void Call(Function function, params string[] arguments) =>
+        Call(function, "key", Array.ConvertAll(arguments, static argument => Encoding.UTF8.GetBytes(argument)));
+
+    private void Call(Function function, string key, byte[][] arguments)
     {
         byte[] name = Encoding.UTF8.GetBytes(key);
-        byte[] element = new byte[20];
-        byte[] body = new byte[CallBody.HeaderBytes + CallBodyWriter.SizeOf(name) + (count * CallBodyWriter.SizeOf(element))];
-        var writer = new CallBodyWriter(body, Function.RPush, keys: 1, 1 + count);
+        int size = CallBody.HeaderBytes + CallBodyWriter.SizeOf(name) + arguments.Sum(static argument => CallBodyWriter.SizeOf(argument));
+        byte[] body = new byte[size];
+        var writer = new CallBodyWriter(body, function, keys: 1, 1 + arguments.Length);
         writer.Add(name);
-        for (int i = 0; i < count; i++)
+        foreach (byte[] argument in arguments)
         {
-            writer.Add(element);
+            writer.Add(argument);
         }
 
         Assert.Equal(FaultCode.None, Ask(new Request { Operation = Operation.Call, Key = name, Value = body }).Fault);

@@ -43,7 +43,8 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
     public long MemoryBytes => State.MemoryBytes - _earlierBytes;
 
     /// <summary>Whether it behaves like a new one at this time. A keyspace's time never goes back, and its limits are fixed.</summary>
-    public bool IsAsNew(ulong nowMs) => State.TimeMs <= nowMs && _maxValueBytes == services.Table.MaxValueBytes;
+    public bool IsAsNew(ulong nowMs) =>
+        State.TimeMs <= nowMs && _maxValueBytes == services.Table.MaxValueBytes && State.FeatureLevel == services.FeatureLevel();
 
     /// <summary>Removes all keys. Its history and revision continue. False if it should be disposed instead.</summary>
     public bool TryEmpty()
