@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Runtime.CompilerServices;
+using Holdfast.Api;
 using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Stores;
 using Holdfast.Backup.Tests.Fakes;
@@ -34,7 +35,16 @@ public sealed class OldBackupTests : IDisposable
             @"^l=list x y\ns=stream consumer:g:c:\d+ counters:3-0:3 entry:2-0:c:d entry:3-0:e:f group:g:2-0:2 pending:g:c:2-0:1:\d+$", string.Join('\n', all));
     }
 
-    private async Task<IReadOnlyList<string>> RestoreAsync(string fixture)
+    [Fact]
+    public async Task A_backup_of_format_4_has_field_deadlines_and_long_keys()
+    {
+        // The deadline of field a is in the year 2200, so this condition holds only if it was restored.
+        IReadOnlyList<string> all = await RestoreAsync(
+            "backup-963c664.tar.gz", static cluster => cluster.Call(Function.HPExpireAt, 1, "h", "1", "XX", "FIELDS", "2", "a", "b"));
+        Assert.Equal(["h=hash b:2", $"{new string('k', 5000)}=long"], all);
+    }
+
+    private async Task<IReadOnlyList<string>> RestoreAsync(string fixture, Action<StoredCluster>? afterwards = null)
     {
         await using (FileStream file = File.OpenRead(Path.Combine(FixturesFolder(), fixture)))
         {
@@ -44,6 +54,7 @@ public sealed class OldBackupTests : IDisposable
 
         using var cluster = new StoredCluster(3);
         await new Restorer(cluster, BackupStores.Open(_folder), TimeProvider.System, new Progress<BackupProgress>()).RunAsync(new RestoreOptions(), default);
+        afterwards?.Invoke(cluster);
         return cluster.All();
     }
 

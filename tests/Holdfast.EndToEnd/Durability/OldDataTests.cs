@@ -35,6 +35,7 @@ public sealed class OldDataTests(ITestOutputHelper output)
     [InlineData("data-77220a1.tar.gz", 12, "moves between partitions that their home prepared, and a rotated session key")]
     [InlineData("data-a33119b.tar.gz", 13, "a long string that was changed in place before and after a snapshot, and a leader mode")]
     [InlineData("data-72464f7.tar.gz", 14, "the effects of scripts, merged transactions and a packed pipeline in its log")]
+    [InlineData("data-963c664.tar.gz", 15, "field deadlines, idempotent producers, the empty key and a long one, in snapshots and log")]
     public async Task A_directory_of_an_earlier_version_is_read_written_and_read_again(string fixture, int level, string has)
     {
         output.WriteLine($"a directory with {has}");
@@ -163,11 +164,32 @@ public sealed class OldDataTests(ITestOutputHelper output)
             Assert.Equal("""{"result":["one","two!","three","four"]}""", packed);
         }
 
+        if (level >= 15)
+        {
+            await CheckNewerRedisAsync(node);
+        }
+
         if (level >= 1)
         {
             // Each was changed before the snapshots and after them.
             Assert.Equal("\u0001\u0001", await node.GetAsync("bits"));
             Assert.Equal("\0\0abcd", await node.GetAsync("range"));
+        }
+    }
+
+    private static async Task CheckNewerRedisAsync(NodeClient node)
+    {
+        Assert.Equal("""{"result":["12","12",null]}""", await node.CommandAsync($"""["MGET","","newer/{new string('k', 5000)}","x"]"""));
+
+        // The first keys are in the snapshots, the second in the log.
+        foreach (char n in "12")
+        {
+            string deadlines = await node.CommandAsync($"""["HPEXPIRETIME","newer/renamed{n}","FIELDS","2","f37","f0"]""");
+            Assert.Equal("""{"result":[7258118400000,-1]}""", deadlines);
+            string fields = await node.CommandAsync($"""["HKEYS","newer/renamed{n}"]""");
+            Assert.StartsWith("""{"result":["f0","f37","f74","f10",""", fields, StringComparison.Ordinal);
+            string stream = await node.CommandAsync($"""["XINFO","STREAM","newer/stream{n}"]""");
+            Assert.Matches("iids-added\"[,:]1,", stream);
         }
     }
 
