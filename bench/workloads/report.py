@@ -23,8 +23,9 @@ def introduction(holdfast: Holdfast, version: str, peer: Peer, method: Method) -
     paragraphs = [
         f"**Hardware.** {hardware(holdfast.folder)}. Servers and clients share the machine, and connect over loopback.",
         f"**Servers.** {version}, nodes: {len(holdfast.ports)}, with {flags}. The peer is one {peer.version()} with `appendfsync always`.",
-        f"**Method.** After a warm-up of {method.warm_up_seconds:g} s, a workload runs for {method.seconds:g} s on each server in "
-        f"alternating order (pairs of runs: {method.pairs}). Clients are spread over the nodes, and wait for their replies before they "
+        f"**Method.** After a warm-up of {method.warm_up_seconds:g} s, each workload runs {method.pairs} times on Holdfast and "
+        f"{method.pairs} times on the peer, in alternating order. A run takes {method.seconds:g} s. "
+        "Clients are spread over the nodes, and wait for their replies before they "
         "send more. Work that has started when the time is up is finished and counted. Rates and ratios are medians. Entries (committed "
         "in all partitions), syncs (of all logs) and CPU time (of all server processes) are per unit of work: a request, pipeline, job "
         "or message. Load is the machine's load average.",

@@ -110,7 +110,7 @@ internal sealed class UserKeeper(
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException)
         {
-            Say($"can't read the request from 'user reset': {failure.Message}");
+            Say($"users were not reset: can't read the file that 'holdfast user reset' wrote: {failure.Message}");
         }
     }
 
