@@ -36,7 +36,8 @@ internal sealed class DatabaseCounts
         List<DatabaseTally> sizes = [];
         for (int database = 0; database < _counts.Length; database++)
         {
-            if (_counts[database] is (> 0 and long keys, long expiring, Int128 deadlineSum))
+            (long keys, long expiring, Int128 deadlineSum) = _counts[database];
+            if (keys > 0)
             {
                 sizes.Add(new DatabaseTally(database, keys, expiring, expiring == 0 ? 0 : (ulong)(deadlineSum / expiring)));
             }
