@@ -136,13 +136,22 @@ internal sealed class ServerKeys : IAsyncDisposable
             },
             CancellationToken.None);
         IEnumerable<string> items = type is "hash" ? value.Items.Chunk(2).Select(pair => $"{pair[0].Text}={pair[1].Text}") : value.Items.Select(Text);
-        items = type is "stream" ? OfStream(value) : items;
+        items = type switch
+        {
+            "stream" => OfStream(value),
+            "zset" => items.Select(static (item, index) => index % 2 == 0 ? item : Shortest(item)),
+            _ => items,
+        };
         string text = value.Items.Count == 0 ? Text(value) : string.Join(' ', type is "set" or "hash" ? items.Order(StringComparer.Ordinal) : items);
 
         // Deadlines pass from server to server in whole milliseconds.
         long end = (await _link.CallAsync(["PEXPIRETIME", key], CancellationToken.None)).Number;
         return string.Create(CultureInfo.InvariantCulture, $"{type} {text}{(end > 0 ? $" until {end / 1000}" : "")}");
     }
+
+    // Redis 7.0 writes a score with 17 digits, and later versions write the same number with as few as possible.
+    private static string Shortest(string score) =>
+        double.TryParse(score, CultureInfo.InvariantCulture, out double number) ? number.ToString(CultureInfo.InvariantCulture) : score;
 
     // Without what servers may have apart: times, counts of entries, and how entries are stored.
     private static IEnumerable<string> OfStream(RedisReply info)

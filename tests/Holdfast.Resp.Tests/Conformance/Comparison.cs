@@ -37,7 +37,7 @@ internal static partial class Comparison
     }
 
     // Redis 7.0 writes a score with 17 digits. Later versions, and Holdfast, write the same number with as few as possible.
-    private static string ShortenScores(string reply) => LongScore().Replace(reply, static match =>
+    public static string ShortenScores(string reply) => LongScore().Replace(reply, static match =>
     {
         double score = double.Parse(match.Groups["score"].Value, CultureInfo.InvariantCulture);
         string text = Encoding.ASCII.GetString(ScoreText.Format(score, stackalloc byte[ScoreText.MaxLength]));

@@ -49,7 +49,8 @@ public sealed class FieldExpiryConformanceTests
         "HSET h a 1 b 2 c 3", "HEXPIRE h 1000 FIELDS 2 a none", "HPEXPIRE h 2000000 NX FIELDS 2 a b", "HTTL h FIELDS 4 a b c none",
         "HPTTL h FIELDS 2 c none", "HPTTL absent FIELDS 1 a", "OBJECT ENCODING h", "HEXPIRE h 99999999999999 FIELDS 1 a",
         "HPEXPIRE h 9223372036854775807 FIELDS 1 a", "HGETEX h EX 3000 FIELDS 1 c", "HINCRBYFLOAT h c 0.5", "HSET h a 4", "RENAME h g",
-        "COPY g h", "HTTL h FIELDS 3 a b c", "HGETALL h", "MULTI\r\nHSETEX h EX 500 FIELDS 1 d 4\r\nHTTL h FIELDS 1 d\r\nEXEC",
+        "COPY g h", "HTTL h FIELDS 3 a b c", "HLEN h", "HMGET h a b c",
+        "MULTI\r\nHSETEX h EX 500 FIELDS 1 d 4\r\nHTTL h FIELDS 1 d\r\nEXEC",
         "EVAL \"redis.call('HEXPIRE', KEYS[1], 700, 'FIELDS', 1, 'a') return redis.call('HINCRBY', KEYS[1], 'd', 1)\" 1 h",
         "HTTL h FIELDS 2 a d", "HEXPIRE h 0 FIELDS 4 a b c d", "EXISTS h",
     ]);

@@ -9,7 +9,7 @@ public sealed class NewerConformanceTests
     [NewerRedisTheory]
     [MemberData(nameof(Setups))]
     public void Conditional_writes_and_bit_operations_match_redis_8(string preamble, int partitions) =>
-        Comparison.WithRedis8(preamble, NewerCorpus.Strings(seed: partitions), partitions);
+        Comparison.WithRedis8(preamble, NewerCorpus.Strings(seed: partitions).Where(static line => !GetsTwoReplies(line)), partitions);
 
     [NewerRedisTheory]
     [MemberData(nameof(Setups))]
@@ -36,4 +36,8 @@ public sealed class NewerConformanceTests
     public void The_new_commands_are_described_as_in_redis_8(string preamble) => Comparison.WithRedis8(
         preamble,
         "delex digest msetex increx xackdel xdelex xnack xcfgset xidmprecord zrank".Split(' ').Select(name => $"COMMAND INFO {name}"));
+
+    // A bug of Redis 8.8: SET with GET and a malformed digest gets both the old value and the error. Holdfast sends only the error.
+    private static bool GetsTwoReplies(string line) =>
+        line.Contains("IFDEQ abc", StringComparison.Ordinal) && line.Contains(" GET", StringComparison.OrdinalIgnoreCase);
 }

@@ -5,7 +5,8 @@ internal static class NewerCorpus
 {
     // Blanks the idle times, and sorts by ID: the node's clock stands still, so its deliveries all have the same time.
     private const string Claim = "EVAL \"local r=redis.pcall('xreadgroup','GROUP',ARGV[1],ARGV[2],'CLAIM',ARGV[3],'STREAMS',KEYS[1],'>') "
-        + "if r and r[1] then table.sort(r[1][2],function(a,b) return a[1]<b[1] end) for _,e in ipairs(r[1][2]) do e[3]=0 end end "
+        + "if r and r[1] then table.sort(r[1][2],function(a,b) return a[1]<b[1] or a[1]==b[1] and a[4]<b[4] end) "
+        + "for _,e in ipairs(r[1][2]) do e[3]=0 end end "
         + "return r\" 1";
 
     // How far Redis trims with ACKED depends on where its nodes end.
