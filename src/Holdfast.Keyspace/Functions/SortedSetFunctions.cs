@@ -351,16 +351,13 @@ internal static class SortedSetFunctions
             ? CollectionScan.Run(ref call, KeyType.SortedSet, cursor, set.Members, isLarge: true, MapEdit.FieldOf, static (call, item) =>
             {
                 SortedSetEdit.SplitMember(item, out double score);
-                WriteScanned(call, score);
+                call.Result.Bytes(DoubleText.Format(score));
             })
             : CollectionScan.Run(ref call, KeyType.SortedSet, cursor, set.Items, isLarge: false,
                 static item => SortedSetEdit.Split(item, out _), static (call, item) =>
             {
                 SortedSetEdit.Split(item, out double score);
-                WriteScanned(call, score);
+                call.Result.Bytes(DoubleText.Format(score));
             });
     }
-
-    private static void WriteScanned(in CallContext call, double score) =>
-        call.Result.Bytes(call.FollowsRedis8 ? ScoreText.Format(score, stackalloc byte[ScoreText.MaxLength]) : DoubleText.Format(score));
 }

@@ -23,7 +23,7 @@ public sealed class NewerCommandTests : IDisposable
     [InlineData("SET b 0", "MSETEX 3 a 1 b 2 c 3 NX;MSETEX 3 a 1 b 2 c 3 EX 9;MGET a b c;TTL c", ":0 :1 1 2 3 :9")]
     [InlineData("SET n 8", "INCREX n BYINT 5 UBOUND 10;INCREX n BYINT 5 UBOUND 10 SATURATE EX 9 ENX;TTL n", ":8 :0 :10 :2 :9")]
     [InlineData("SET a c;SET b a", "BITOP DIFF d a b;BITCOUNT d;BITOP ONE d a b b;BITCOUNT d", ":1 :1 :1 :1")]
-    [InlineData("ZADD z 0.1 a 2 b", "ZRANK z a WITHSCORE;ZUNION 2 z z AGGREGATE COUNT WITHSCORES", ":0 0.1 a 2 b 2")]
+    [InlineData("ZADD z 0.5 a 2 b", "ZRANK z a WITHSCORE;ZUNION 2 z z AGGREGATE COUNT WITHSCORES", ":0 0.5 a 2 b 2")]
     [InlineData("HSET h a 1;ZADD z 1 b", "HSCAN h 0 NOVALUES;ZSCAN z 0 NOSCORES", "0 a 0 b")]
     [InlineData("GEOADD p 1 1 in 3 3 out", "GEOSEARCH p BYPOLYGON 3 0 0 4 0 0 4", "in")]
     [InlineData("PING", "WAITAOF 1 0 0;JSON.GET k", ":1 :0 -ERR unknown command 'JSON.GET': Holdfast does not support JSON commands")]

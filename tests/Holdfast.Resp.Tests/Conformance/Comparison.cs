@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
-using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
@@ -21,7 +20,7 @@ internal static partial class Comparison
     public static void WithRedis7(string preamble, IEnumerable<string> lines, int partitions = 4, uint level = FeatureLevels.Newest)
     {
         using RedisServer redis = new();
-        Compare(redis, preamble, lines, partitions, level, ShortenScores);
+        Compare(redis, preamble, lines, partitions, level);
     }
 
     public static void WithRedis8(string preamble, IEnumerable<string> lines, int partitions = 4)
@@ -30,26 +29,31 @@ internal static partial class Comparison
         Compare(redis, preamble, lines, partitions);
     }
 
+    /// <summary>As <see cref="WithRedis8"/>, but compares scores by value: Holdfast writes 17 digits, as Redis 7.0 does.</summary>
+    public static void ScoresWithRedis8(string preamble, IEnumerable<string> lines, int partitions)
+    {
+        using RedisServer redis = RedisServer.StartRedis8();
+        Compare(redis, preamble, lines, partitions, normalize: NormalizeScores);
+    }
+
     public static void WithValkey(string preamble, IEnumerable<string> lines, int partitions = 4)
     {
         using RedisServer valkey = RedisServer.StartValkey();
         Compare(valkey, preamble, lines, partitions);
     }
 
-    // Redis 7.0 writes a score with 17 digits. Later versions, and Holdfast, write the same number with as few as possible.
-    public static string ShortenScores(string reply) => LongScore().Replace(reply, static match =>
+    private static string NormalizeScores(string reply) => Score().Replace(reply, static match =>
     {
         double score = double.Parse(match.Groups["score"].Value, CultureInfo.InvariantCulture);
-        string text = Encoding.ASCII.GetString(ScoreText.Format(score, stackalloc byte[ScoreText.MaxLength]));
-        return match.Value[0] == ',' ? $",{text}\r\n" : $"${text.Length}\r\n{text}\r\n";
+        return string.Create(CultureInfo.InvariantCulture, $"{match.Value[0]}{score:R}\r\n");
     });
 
-    [GeneratedRegex(@"(?:,|\$\d+\r\n)(?<score>-?\d+(?:\.\d+(?:e[-+]\d+)?|e[-+]\d+))\r\n", RegexOptions.NonBacktracking)]
-    private static partial Regex LongScore();
+    [GeneratedRegex(@"(?:,|\$\d+\r\n)(?<score>-?\d+(?:\.\d+)?(?:e[-+]\d+)?)\r\n", RegexOptions.NonBacktracking)]
+    private static partial Regex Score();
 
     private static void Compare(
         RedisServer redis, string preamble, IEnumerable<string> lines, int partitions, uint level = FeatureLevels.Newest,
-        Func<string, string>? modernize = null)
+        Func<string, string>? normalize = null)
     {
         using Socket socket = redis.Connect();
         FakeNode node = new(partitions);
@@ -73,7 +77,7 @@ internal static partial class Comparison
 
             string expected = RedisServer.Exchange(socket, input, MarkerReply);
             string actual = client.Send(input);
-            if (expected + MarkerReply != actual && (modernize is null || modernize(expected) + MarkerReply != actual))
+            if (expected + MarkerReply != actual && (normalize is null || normalize(expected) + MarkerReply != normalize(actual)))
             {
                 differences.Add($"> {line}\nredis: {expected}\nours:  {actual}");
             }

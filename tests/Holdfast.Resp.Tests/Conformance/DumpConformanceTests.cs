@@ -65,8 +65,7 @@ public sealed class DumpConformanceTests
             Assert.Equal(Ask(socket, "TYPE", "k"), client.Send(FakeConnection.Encode("TYPE", "k")));
             string[] show = Showing(create[0]);
             string expected = Sorted(show[0], Ask(socket, show));
-            string modern = show[0] == "ZRANGE" ? Comparison.ShortenScores(expected) : expected;
-            Assert.Equal(modern, Sorted(show[0], client.Send(FakeConnection.Encode(show))));
+            Assert.Equal(expected, Sorted(show[0], client.Send(FakeConnection.Encode(show))));
             string own = BulkOf(client.Send(FakeConnection.Encode("DUMP", "k")));
             Assert.Equal("+OK\r\n", Ask(socket, "RESTORE", "k", "0", own, "REPLACE"));
             Assert.Equal(expected, Sorted(show[0], Ask(socket, show)));

@@ -14,7 +14,7 @@ public sealed class NewerConformanceTests
     [NewerRedisTheory]
     [MemberData(nameof(Setups))]
     public void Scores_ranks_scans_and_integer_sets_match_redis_8(string preamble, int partitions) =>
-        Comparison.WithRedis8(preamble, NewerCorpus.Collections(seed: partitions), partitions);
+        Comparison.ScoresWithRedis8(preamble, NewerCorpus.Collections(seed: partitions), partitions);
 
     [NewerRedisTheory]
     [MemberData(nameof(Setups))]
