@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Holdfast.Api;
 
-/// <summary>What a key held before a change. The numbers are in logs and snapshots.</summary>
+/// <summary>Whether a changed key existed before, and with the same type. The numbers are in logs and snapshots.</summary>
 public enum PriorValue : byte
 {
     /// <summary>A value of the type that it has now.</summary>
@@ -44,7 +44,7 @@ public readonly record struct ChangeCause(ushort Bits)
     /// <summary>The second event; <see cref="KeyEvent.Unknown"/> if there is none.</summary>
     public KeyEvent Second => (KeyEvent)((Bits >> EventBits) & EventMask);
 
-    /// <summary>What the key held before.</summary>
+    /// <summary>The key's state before the change.</summary>
     public PriorValue Prior => (PriorValue)(Bits >> PriorShift);
 
     /// <summary>Reads the first cause of a list.</summary>

@@ -93,10 +93,10 @@ public ref struct ChangeItem
     /// <summary>What it was changed with, in this partition and in others; none when it stood alone.</summary>
     public TransactionId Transaction;
 
-    /// <summary>What caused it; zero if that was not recorded or not requested.</summary>
+    /// <summary>The cause of the change; zero if that was not recorded or not requested.</summary>
     public ChangeCause Cause;
 
-    /// <summary>What precedes a <see cref="FinalEdit"/> in the value: a cause of zero, which no list of causes has.</summary>
+    /// <summary>The prefix of a <see cref="FinalEdit"/> in the value: a cause of zero, which no list of causes has.</summary>
     public static ReadOnlySpan<byte> FinalEditPrefix => [0, 0];
 
     /// <summary>The <see cref="EditLog"/> that emptied a hash, if this is the entry that has it before the hash's deletion.</summary>

@@ -8,7 +8,7 @@ internal static class FieldExpiryFunctions
     private const int Seconds = 1000;
     private const int Milliseconds = 1;
 
-    // What Redis replies for each field.
+    // Redis's reply codes for each field.
     private const int NoField = -2;
     private const int NoDeadline = -1;
     private const int NotMet = 0;

@@ -23,7 +23,7 @@ public readonly ref struct ChangeView
     /// <summary>After a put: when the key expires, in ms of group time; else 0, as for never.</summary>
     public ulong DeadlineMs => _change.Fields.DeadlineMs;
 
-    /// <summary>What caused it; zero if that was not recorded.</summary>
+    /// <summary>The cause of the change; zero if that was not recorded.</summary>
     public ChangeCause Cause => _change.Fields.Cause;
 
     /// <summary>The key; empty for a flush.</summary>

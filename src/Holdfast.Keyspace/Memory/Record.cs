@@ -100,7 +100,7 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
     /// <summary>The bytes that the record takes at its present length.</summary>
     public int Size => HeadSize + PayloadBytes;
 
-    /// <summary>What readers see at a group time.</summary>
+    /// <summary>The record as readers see it at a group time.</summary>
     public ValueView ViewAt(ulong timeMs) => Type == KeyType.String
         ? new(Revision, DeadlineMs, Value)
         : new(Revision, DeadlineMs, default) { Type = Type, Collection = this, TimeMs = timeMs };
