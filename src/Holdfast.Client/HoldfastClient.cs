@@ -282,7 +282,7 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
         if (operation is Operation.Clear or Operation.Batch && conditional)
         {
             throw new ArgumentException(
-                "a condition can't be used when clearing keys, or for a whole batch; in a batch, set a condition on each operation instead",
+                "a condition can't be set on a clear operation or on a whole batch; in a batch, set a condition on each operation instead",
                 nameof(options));
         }
 

@@ -61,7 +61,7 @@ internal sealed class SiteFiles
         ".html" => "text/html; charset=utf-8",
         ".css" => "text/css; charset=utf-8",
         ".js" => "text/javascript; charset=utf-8",
-        string other => throw new InvalidOperationException($"{name}: {other} files have no content type here"),
+        string other => throw new InvalidOperationException($"{name}: no content type is defined for {other} files"),
     };
 }
 

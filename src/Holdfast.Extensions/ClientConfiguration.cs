@@ -37,7 +37,8 @@ internal static class ClientConfiguration
         }
 
         return options.Endpoints.Count > 0 ? options : throw new InvalidOperationException(
-            $"{(section as IConfigurationSection)?.Path ?? "the configuration"} has no Endpoints for the Holdfast client, such as localhost:8000");
+            $"{(section as IConfigurationSection)?.Path ?? "the configuration"} has no Endpoints for the Holdfast client; "
+                + "add an address such as localhost:8000");
     }
 
     /// <summary>A text with commas, or an array.</summary>

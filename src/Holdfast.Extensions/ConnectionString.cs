@@ -27,7 +27,8 @@ internal static class ConnectionString
             };
         }
 
-        return options.Endpoints.Count > 0 ? options : throw new InvalidOperationException($"{place} has no address for the Holdfast client, such as localhost:8000");
+        return options.Endpoints.Count > 0 ? options : throw new InvalidOperationException(
+            $"{place} has no address for the Holdfast client; add one such as localhost:8000");
     }
 
     private static Endpoint EndpointOf(string text, string place)

@@ -113,7 +113,7 @@ internal sealed class BackupListCommand : BackupCommand
 internal sealed class BackupScheduleCommand : BackupCommand
 {
     private static readonly Option<string?> Every = Time("--every",
-        "How often to back up changes. If the whole cluster is lost, about one interval of writes is lost. Initially 10s.");
+        "How often to back up changes. If the whole cluster is lost, you lose roughly the writes of the last interval. Initially 10s.");
     private static readonly Option<string?> CopyEvery = Time("--copy-every", "Maximum time between full backups. Initially 1d.");
     private static readonly Option<string?> Keep = Time("--keep", "How long to keep backups. Initially 14d.");
     private static readonly Option<bool> Pause = new("--pause") { Description = "Pause backups until --resume" };

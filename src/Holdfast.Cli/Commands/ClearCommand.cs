@@ -12,7 +12,7 @@ internal sealed class ClearCommand : ClientCommand
 {
     private static readonly Option<bool> All = new("--all", "--yes")
     {
-        Description = "If no prefix is given, delete all keys without asking for confirmation",
+        Description = "Delete all keys without asking for confirmation (applies only if no prefix is given)",
     };
 
     public ClearCommand(CliHost host)

@@ -126,7 +126,7 @@ internal sealed class ImportCommand : ClientCommand
             progress.Clear();
             if (import.HasPostponedDeadlines)
             {
-                Warn("expiration of the imported keys is suspended until you import the rest of the append-only file");
+                Warn("the imported keys will not expire until you import the rest of the append-only file");
             }
         }
 

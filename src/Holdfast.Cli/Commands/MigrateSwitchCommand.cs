@@ -23,7 +23,7 @@ internal sealed class MigrateSwitchCommand : ClientCommand
 
     private static readonly Option<bool> Lost = new("--lost")
     {
-        Description = "Switch with only the data copied so far. Use this flag if the old server is permanently lost.",
+        Description = "Finish the migration with only the data copied so far. Use this flag if the old server is permanently lost.",
     };
 
     public MigrateSwitchCommand(CliHost host)
@@ -95,7 +95,8 @@ internal sealed class MigrateSwitchCommand : ClientCommand
         if (record.SkipReport is { } names)
         {
             call.Host.Error.WriteLine(
-                $"holdfast: 'migrate follow' did not apply: {PlainText.Of(Encoding.UTF8.GetBytes(names))}; see that command's output");
+                $"holdfast: 'migrate follow' did not apply these commands: {PlainText.Of(Encoding.UTF8.GetBytes(names))}; "
+                + "see that command's output");
         }
     }
 

@@ -125,7 +125,8 @@ internal static class NodeCommands
 
     /// <summary>What a number of copies is good for, so that whoever lowers it knows what is given up.</summary>
     public static string DescribeCopies(int copies) => copies == 1
-        ? "each partition will have 1 replica: keys are unavailable while their node is down, and are lost permanently if its disk fails"
+        ? "each partition will have 1 replica: keys are unavailable while their node is down, "
+            + "and are lost permanently if that node's disk fails"
         : $"each partition will have {copies} replicas: {(copies == 3 ? "one of them" : $"{copies / 2} of them")} can be down or lost, "
             + "and the partition stays available";
 }

@@ -18,7 +18,7 @@ internal sealed class RecoverCommand : Command
 
     private static readonly Option<string[]> Reports = new("--report")
     {
-        Description = "Report file that --save wrote for a surviving node on another machine. Repeat for each such node.",
+        Description = "Report about a surviving node on another machine, created there with --save. Repeat for each such node.",
         HelpName = "file",
         Arity = ArgumentArity.OneOrMore,
     };
@@ -33,7 +33,8 @@ internal sealed class RecoverCommand : Command
     private static readonly Option<string?> Save = new("--save")
     {
         Description =
-            "Do not recover; write a report about the data directory to this file. Pass the file to --report on the other machines.",
+            "Instead of recovering, write a report about the data directory to this file. "
+            + "Then pass the file to --report on the other machines.",
         HelpName = "file",
     };
 

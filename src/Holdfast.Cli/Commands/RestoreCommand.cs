@@ -154,7 +154,7 @@ internal sealed class RestoreCommand : BackupCommand
             result is { Exact: false, Point: not null }
                 ? "this restore point is incomplete: it lacks the last writes made before the keys were deleted" : null,
             result is { Exact: false, Point: null }
-                ? "part of the backup is missing, so only the changes before the missing part are included" : null,
+                ? "part of the backup is missing, so the restore includes only the changes made before that gap" : null,
             result.UndoProblem is { } problem ? $"the previous state could not be saved as a restore point: {problem}" : null,
         ];
         foreach (string warning in warnings.OfType<string>())

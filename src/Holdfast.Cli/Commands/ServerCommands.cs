@@ -20,7 +20,7 @@ internal sealed class ServerCommand : Command
         Option<string[]> redisFlags = RedisFlags.CreateOption();
         var redisFile = new Argument<string?>("redis.conf")
         {
-            Description = "A configuration file of Redis. The flags of redis-server, such as --requirepass and --dir, work too.",
+            Description = "A Redis configuration file. You can also pass redis-server flags, such as --requirepass and --dir.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         Options.Add(redisFlags);

@@ -11,7 +11,7 @@ internal sealed class UserAddCommand : UserCommand
 {
     private static readonly Option<bool> NoSecret = new("--no-secret")
     {
-        Description = "Do not create a secret. The user can then log in only with a certificate or, in the console, with a password.",
+        Description = "Do not create a secret. The user can then log in only with a certificate or a console password.",
     };
 
     public UserAddCommand(CliHost host)

@@ -27,14 +27,14 @@ internal static class UserCommands
     };
 
     private static readonly Option<int?> MaxRequests = Limit("--max-requests",
-        "Maximum requests per second on each node. 0 means no limit, which is the initial value.");
+        "Maximum requests per second on each node. 0 means no limit. New users have no limit.");
 
     private static readonly Option<long?> MaxBytes = Switches.Parsed(
-        "--max-bytes", "Maximum bytes per second on each node, such as 10MiB. 0 means no limit, which is the initial value.", "n",
+        "--max-bytes", "Maximum bytes per second on each node, such as 10MiB. 0 means no limit. New users have no limit.", "n",
         (string text, out long value) => Parsers.Bytes(text, out value) || text == "0", "a number of bytes such as 10MiB, or 0");
 
     private static readonly Option<int?> MaxConnections = Limit("--max-connections",
-        "Maximum connections to each node. 0 means no limit, which is the initial value.");
+        "Maximum connections to each node. 0 means no limit. New users have no limit.");
 
     /// <summary><c>user</c> with all its commands.</summary>
     public static Command Of(CliHost host) => new("user", "Manage users, their permissions and their secrets")

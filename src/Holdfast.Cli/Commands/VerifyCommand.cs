@@ -52,7 +52,7 @@ internal sealed class VerifyCommand : Command
     private readonly Option<string?> _hook = new("--hook")
     {
         Description =
-            "With --endpoint: the command that injects the faults. It gets two arguments: the fault's name, and 'begin' or 'end'.",
+            "Command that injects the faults when you use --endpoint. It gets two arguments: the fault's name, and 'begin' or 'end'.",
         HelpName = "command",
     };
 
@@ -121,7 +121,7 @@ internal sealed class VerifyCommand : Command
         if (hasHook)
         {
             return names is { Length: > 0 } ? names
-                : throw new UsageException("--hook needs --faults with the fault names that the hook command accepts");
+                : throw new UsageException("--hook needs --faults to list the faults that the hook command can inject");
         }
 
         return names?.FirstOrDefault(name => !known.Contains(name)) is not { } unknown ? [.. names is { Length: > 0 } ? names : known]

@@ -9,13 +9,15 @@ internal static class RedisSettings
 {
     private static readonly Setting<bool> EventNames = new(
         "keyspace-event-names",
-        new(Subject.Network, "names", "Event names in keyspace notifications: redis, or legacy for those of earlier versions", "redis"),
+        new(
+            Subject.Network, "names",
+            "Event names in keyspace notifications: redis, or legacy (the names that earlier Holdfast versions used)", "redis"),
         false, static (string text, out bool value) => Parsers.Word(text, out value, ("redis", false), ("legacy", true)),
         "redis or legacy");
 
     private static readonly Setting<int?> SentinelPort = new(
         "sentinel-port",
-        new(Subject.Network, "port", "Additional port for Sentinel clients, such as 26379. It shows node addresses without a login."),
+        new(Subject.Network, "port", "Additional port for Sentinel clients, such as 26379. It reveals node addresses without any login."),
         null, Parsers.Optional<int>(Parsers.Port), "a port from 1 to 65535");
 
     private static readonly Setting<IReadOnlyList<string>> MasterNames = new(
@@ -25,7 +27,7 @@ internal static class RedisSettings
 
     private static readonly Setting<string?> KeyspaceEvents = new(
         SharedSettings.KeyspaceEvents,
-        new(Subject.Network, "classes", "Keyspace notifications to send, as in Redis, until CONFIG SET stores a value in the cluster"),
+        new(Subject.Network, "classes", "Keyspace notifications to send, as in Redis. A value set with CONFIG SET overrides this one."),
         null, static (string text, out string? value) => (value = text).All(char.IsAscii), "a list of event classes, such as KEA");
 
     private static readonly Setting<string?> UnixSocket = new(

@@ -22,7 +22,7 @@ internal static class ServerSettings
         new(
             Subject.Cluster, "id",
             "Node ID, unique in the cluster, or a pod name such as holdfast-0",
-            "the ID in the data directory; for a new node, 0, or an ID that the cluster assigns if --join is given"),
+            "the ID in the data directory; a new node gets ID 0 or, with --join, an ID assigned by the cluster"),
         null, Parsers.Optional<NodeNumber>(NodeNumber.TryParse), "a non-negative integer or a pod name such as holdfast-0");
 
     private static readonly Setting<int> Port = new(
@@ -111,7 +111,7 @@ internal static class ServerSettings
         "audit-log",
         new(
             Subject.Monitoring, "file",
-            "Log logins, denied requests, and changes to users or the cluster in this file, as JSON Lines; - means standard output"),
+            "JSON Lines file that records logins, denied requests, and changes to users or the cluster; - means standard output"),
         null, Parsers.Text!, "a file");
 
     /// <summary>Where backups go, and come from.</summary>
@@ -204,7 +204,7 @@ internal static class ServerSettings
         "watch-history",
         new(
             Subject.Memory, "size[,time]",
-            "Size and age limit of each partition's change history, from which watches resume",
+            "Maximum size and age of the change history that each partition keeps so that watches can resume",
             "64MiB,10m, or less if memory or disk is small"),
         null, Parsers.WatchHistory!, "a size of at least 64KiB with an optional duration, such as 64MiB or 64MiB,10m");
 

@@ -42,7 +42,7 @@ internal static class FieldTtlFormat
         var steps = new EditReader(log);
         if (steps.Type != KeyType.Hash || !reader.Read() || reader.TokenType != JsonTokenType.StartObject)
         {
-            throw new BadLineException(line, $"\"{Name}\" must be a JSON object in a record that has a \"hash\"");
+            throw new BadLineException(line, $"\"{Name}\" must be a JSON object, and is allowed only in a record that has a \"hash\"");
         }
 
         var fields = new HashSet<byte[]>(BytesComparer.Instance);

@@ -154,7 +154,7 @@ internal sealed class JsonRecordReader(JsonSource source, UnknownFields unknown,
         catch (BadLineException bad) when (form is null && _dialect is not null)
         {
             throw new BadLineException(bad.Line,
-                $"{bad.Message}; the file looks like output of {_dialect.Program}: if it is not, add --format json");
+                $"{bad.Message}; the file was read as the output of {_dialect.Program}; if it is plain JSON, add --format json");
         }
     }
 }

@@ -141,7 +141,7 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
         if (start < end || await input.ReadAsync(buffer.AsMemory(0, 1), cancellationToken) > 0)
         {
             (goesOn ?? throw new RdbFormatException(reader.Offset,
-                "the input looks like an append-only file with an RDB preamble, which must be read twice: "
+                "the input looks like an append-only file with an RDB preamble. Such a file must be read twice: "
                 + "pass the path of the file instead of using standard input"))(reader.Offset, line);
         }
     }

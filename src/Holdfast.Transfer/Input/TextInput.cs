@@ -26,7 +26,7 @@ internal static class TextInput
         ("PAR1"u8.ToArray(), "a Parquet file", "export it as CSV or JSON"),
         ("<?xml"u8.ToArray(), "XML", "save it as CSV or JSON"),
         ("<!"u8.ToArray(), "a web page", "check whether the download returned an error or a login page, and save the data as CSV or JSON"),
-        ("```"u8.ToArray(), "wrapped in Markdown code fences (```)", "remove the two fence lines"),
+        ("```"u8.ToArray(), "wrapped in Markdown code fences (```)", "remove the opening and closing ``` lines"),
     ];
 
     /// <summary>The text of a stream, which is read as the text is.</summary>

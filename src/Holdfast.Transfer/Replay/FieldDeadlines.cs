@@ -10,7 +10,7 @@ internal static class FieldDeadlines
 {
     /// <summary>Why deadlines are skipped.</summary>
     public const string Unsupported =
-        "hash field expiration needs feature level 15, which the cluster doesn't have; the fields are kept and never expire";
+        "hash field expiration needs feature level 15, which the cluster has not enabled; the fields are copied without their expiry";
 
     private const byte FirstRdbType = 22;
 

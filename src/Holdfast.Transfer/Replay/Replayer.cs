@@ -95,7 +95,7 @@ internal sealed class Replayer(IReplayTarget target, PostponedDeadlines later, S
         {
             skipReport.AddCommand(
                 command, $"Holdfast has only {KeyDatabase.Count} databases, "
-                + "and this SWAPDB names a database beyond that limit; the keys of that database were not copied");
+                + "and this SWAPDB uses a higher database number; the keys of that database were not copied");
         }
 
         try

@@ -49,7 +49,7 @@ internal sealed class SkipReport(Action<string> notify)
             if (_named.Count <= MaxNamedKeys && _named.Add(key))
             {
                 notify(_named.Count > MaxNamedKeys
-                    ? "skipped more keys, which are not listed"
+                    ? "more keys were skipped, but they are not listed"
                     : $"skipped the key {Shown(key.Bytes)} of database {key.Database}: {why}");
             }
         }

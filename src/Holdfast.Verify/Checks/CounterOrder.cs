@@ -42,7 +42,8 @@ internal static class CounterOrder
             operations.Where(o => o.Operation == Operation.Increment && o.Outcome == OperationOutcome.Unknown).ToArray();
         return highest - told <= unknown.Length
             ? null
-            : $"only {told} increments were acknowledged, and too few increments have an unknown outcome to explain the difference:\n  "
+            : $"only {told} increments were acknowledged, "
+                + "and the increments with an unknown outcome can't account for the rest:\n  "
                 + $"{string.Join("\n  ", unknown.AsEnumerable())}";
     }
 }

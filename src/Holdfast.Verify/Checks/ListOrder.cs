@@ -58,7 +58,7 @@ internal static class ListOrder
             if (append.Source.Outcome == OperationOutcome.Done && append.Length != ends[place])
             {
                 return $"'{append.Tag}' ends at byte {ends[place]} of '{key}', "
-                    + $"but this append returned the length {append.Length}\n  {append.Source}";
+                    + $"but the append that wrote it returned the length {append.Length}\n  {append.Source}";
             }
         }
 

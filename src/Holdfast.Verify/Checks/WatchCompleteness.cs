@@ -24,7 +24,7 @@ internal static class WatchCompleteness
     {
         if (watch.Gaps > 0 && !mayHaveGaps)
         {
-            return $"partition {watch.Partition}: the watch had {watch.Gaps} gaps although the full history is kept";
+            return $"partition {watch.Partition}: the watch reported {watch.Gaps} gaps, although no change history was discarded";
         }
 
         ulong last = 0;
@@ -82,7 +82,7 @@ internal static class WatchCompleteness
                 : !isThere || last!.HasDeadline;
             if (!isAsTold)
             {
-                return $"the last watched change of '{read.Key}' is {last}, but a read returned {read}";
+                return $"the last change that the watch reported for '{read.Key}' is {last}, but a read returned {read}";
             }
         }
 

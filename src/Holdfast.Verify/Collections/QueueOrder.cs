@@ -84,7 +84,7 @@ internal static class QueueOrder
         int unknown = operations.Count(o => o is { Outcome: OperationOutcome.Unknown, Call.Function: Function.LPop });
         string[] lost = [.. added.Where(push => push.Value.Outcome == OperationOutcome.Done && !left.Contains(push.Key) && !taken.ContainsKey(push.Key)).Select(push => push.Key)];
         return lost.Length <= unknown ? null
-            : $"{lost.Length} elements are missing from '{queue}', but only {unknown} pops have an unknown outcome: "
+            : $"{lost.Length} elements are missing from '{queue}', but pops with an unknown outcome can account for only {unknown}: "
                 + $"{string.Join(' ', lost)}\n  {read}";
     }
 

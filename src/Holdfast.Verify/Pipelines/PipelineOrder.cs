@@ -81,7 +81,8 @@ public static class PipelineOrder
     {
         IEnumerable<string> replies =
             possible.Select(state => $"'{Apply(commands[^1], state.Value).Reply}'").Distinct().Take(ShownCommands);
-        return $"if executed in the order sent, the last of these commands for '{key}' would return {string.Join(" or ", replies)}:\n  "
+        return $"if these commands for '{key}' had run in the order sent, "
+            + $"the last one would have returned {string.Join(" or ", replies)}:\n  "
             + string.Join("\n  ", commands.TakeLast(ShownCommands));
     }
 

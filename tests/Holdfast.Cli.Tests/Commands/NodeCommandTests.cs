@@ -100,7 +100,7 @@ public sealed class NodeCommandTests
     {
         _cli.Client.Operations.Enqueue(Running);
         Assert.Equal(0, await _cli.RunAsync("node", "remove", "1", "--replicas", "1"));
-        Assert.EndsWith("each partition will have 1 replica: keys are unavailable while their node is down, and are lost permanently if its disk fails\n", _cli.Output, StringComparison.Ordinal);
+        Assert.EndsWith("each partition will have 1 replica: keys are unavailable while their node is down, and are lost permanently if that node's disk fails\n", _cli.Output, StringComparison.Ordinal);
 
         Assert.Equal(0, await _cli.RunAsync("node", "remove", "1", "--replicas", "3", "--dry-run"));
         Assert.Contains(

@@ -92,7 +92,7 @@ public sealed class ForeignFileTests
         const string Flagged = """[{"key":"a","flags":1,"value":"plain text"}]""";
         var cli = new CliRun { Input = Flagged };
         Assert.Equal(1, await cli.RunAsync("import", "-"));
-        Assert.Contains("line 1: the \"value\" is not base64; the file looks like output of Consul: if it is not, add --format json; nothing", cli.Error, StringComparison.Ordinal);
+        Assert.Contains("line 1: the \"value\" is not base64; the file was read as the output of Consul; if it is plain JSON, add --format json; nothing", cli.Error, StringComparison.Ordinal);
 
         cli = new CliRun { Input = Flagged };
         Assert.Equal(0, await cli.RunAsync("import", "-", "--format", "json"));

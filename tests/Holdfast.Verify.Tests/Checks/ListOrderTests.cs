@@ -52,7 +52,7 @@ public class ListOrderTests
 
     [Fact]
     public void A_length_that_is_not_the_place_is_found() =>
-        Assert.Contains("but this append returned", Check(Append(1, 2, "a;", 1, 9), Get(3, 4, "a;", 1)));
+        Assert.Contains("but the append that wrote it returned", Check(Append(1, 2, "a;", 1, 9), Get(3, 4, "a;", 1)));
 
     [Fact]
     public void A_tag_of_nobody_is_found() => Assert.Contains("no client appended", Check(Get(3, 4, "x;", 1)));

@@ -39,7 +39,7 @@ public sealed class PipelineOrderTests
             new("GET", ["b"]) { Outcome = OperationOutcome.Done, Reply = "" },
         ];
         Assert.Equal(
-            "if executed in the order sent, the last of these commands for 'b' would return '1':\n  MSET a 1 b 1 -> 'OK'\n  GET b -> ''",
+            "if these commands for 'b' had run in the order sent, the last one would have returned '1':\n  MSET a 1 b 1 -> 'OK'\n  GET b -> ''",
             PipelineOrder.FindBroken(history));
     }
 

@@ -24,7 +24,7 @@ public sealed class TagListTests
     [InlineData("a;b;a;", "write a; is in k twice")]
     [InlineData("a;b;c;c;", "write c; is in k twice")]
     [InlineData("a;b;d;", "write d; is in k, although the server reported it as not applied")]
-    [InlineData("a;c;b;", "write b; ends at byte 6 of k, but according to its reply it should end at byte 4")]
+    [InlineData("a;c;b;", "write b; ends at byte 6 of k, but according to the server's reply it should end at byte 4")]
     public void A_write_that_is_lost_doubled_refused_or_elsewhere_is_found(string final, string broken) => Assert.Equal([broken], _list.Check(final));
 
     [Fact]
@@ -32,9 +32,9 @@ public sealed class TagListTests
     {
         Assert.Equal(4, _list.Known);
         Assert.Null(_list.Read("a;b;", _list.Known));
-        Assert.Equal("a read of k returned 2 bytes, although the value already had 4 bytes",
+        Assert.Equal("a read of k returned 2 bytes, although the value was already 4 bytes long",
             _list.Read("a;", _list.Known));
-        Assert.Equal("an append to k returned a length of 4 bytes, although the value already had 4 bytes",
+        Assert.Equal("an append to k returned a length of 4 bytes, although the value was already 4 bytes long",
             _list.Acknowledged("e;", 4, _list.Known));
     }
 

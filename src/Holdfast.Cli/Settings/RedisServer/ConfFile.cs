@@ -47,7 +47,7 @@ internal static partial class ConfFile
         (string folder, string pattern) = (Path.GetDirectoryName(path) is { Length: > 0 } named ? named : ".", Path.GetFileName(path));
         if (folder.AsSpan().ContainsAny("*?[") || pattern.Contains('[', StringComparison.Ordinal))
         {
-            throw directive.Error("only * and ? in the file name are supported as wildcards");
+            throw directive.Error("the only supported wildcards are * and ?, and only in the file name");
         }
 
         IEnumerable<string> files = !pattern.AsSpan().ContainsAny("*?") ? [path]

@@ -143,7 +143,7 @@ internal sealed class RedisConfiguration
 
         if (tls.Mode == TlsMode.Off || !Parsers.Port(tlsPort.Value(), out int port))
         {
-            throw tlsPort.Error("needs a port from 1 to 65535, tls-cert-file and tls-key-file");
+            throw tlsPort.Error("needs a port from 1 to 65535, and both tls-cert-file and tls-key-file must be set");
         }
 
         if (port == mainPort && tls.Mode != TlsMode.Require)
@@ -152,7 +152,8 @@ internal sealed class RedisConfiguration
         }
 
         return requiresCertificate && tls.AuthorityFile is null
-            ? throw tlsPort.Error("clients must present a certificate, as in Redis; add tls-ca-cert-file, or set 'tls-auth-clients no'")
+            ? throw tlsPort.Error("clients must present a certificate, as in Redis, but there is no CA to verify it; "
+                + "add tls-ca-cert-file, or set 'tls-auth-clients no'")
             : tls with { Port = port == mainPort ? null : port, RequiresClientCertificate = requiresCertificate };
     }
 
@@ -225,7 +226,8 @@ internal sealed class RedisConfiguration
         ];
         foreach (string path in files.Where(name => name.Length > 0).Select(name => Path.Combine(options.Data, name)).Where(Path.Exists))
         {
-            _warnings.Add($"{path} is data of Redis, which a node doesn't load; if you haven't yet, copy it in with 'holdfast import'");
+            _warnings.Add($"{path} holds Redis data, which a node doesn't load at startup; "
+                + "import it with 'holdfast import' if you haven't already");
         }
     }
 

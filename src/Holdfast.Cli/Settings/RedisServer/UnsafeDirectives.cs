@@ -9,16 +9,19 @@ internal static class UnsafeDirectives
         ("sentinel", _) => "Holdfast needs no separate sentinels; start the nodes with --sentinel-port",
         (_, "") => null,
         ("rename-command", _) => "commands can't be renamed or removed; deny the command with a rule such as 'user default ... -flushall'",
-        ("aclfile", _) => "ACL files are not supported; name the file in an 'include' line instead, so that its 'user' lines apply",
+        ("aclfile", _) => "ACL files are not supported; to apply the file's 'user' lines, load it with 'include' instead",
         ("replicaof" or "slaveof", not "no one") =>
-            "a node can't be a replica of Redis, and would accept writes; copy the data with 'holdfast migrate', or add a node with --join",
+            "a node can't be a replica of Redis, so it would accept writes like a primary; "
+            + "copy the data with 'holdfast migrate', or add a node with --join",
         ("min-replicas-to-write" or "min-slaves-to-write", not "0") =>
-            "a write always needs a majority of its replicas, and no other number can be set; remove the directive, and run three nodes",
+            "this number can't be configured, because every write needs a majority of the replicas; "
+            + "remove the directive, and run three nodes",
         ("tls-key-file-pass", _) => "encrypted keys are not supported; decrypt the key with 'openssl pkey'",
-        ("tls-ca-cert-dir", _) => "a directory of CAs is not supported; join the certificates in one file, and use tls-ca-cert-file",
+        ("tls-ca-cert-dir", _) => "a directory of CAs is not supported; combine the certificates into one file, and use tls-ca-cert-file",
         ("tls-ciphers" or "tls-ciphersuites", _) => "ciphers can't be chosen here; set them in the system's OpenSSL configuration",
         ("tls-protocols", var versions) when !versions.Split(' ').Contains("tlsv1.2") || !versions.Split(' ').Contains("tlsv1.3") =>
-            "Holdfast always accepts TLS 1.2 and 1.3; remove the directive, and restrict versions in the system's OpenSSL configuration",
+            "Holdfast always accepts TLS 1.2 and 1.3; remove the directive. "
+            + "To restrict the versions, use the system's OpenSSL configuration",
         ("unixsocketgroup", _) => "the socket's group can't be set; put the socket in a setgid directory of that group",
         _ => null,
     };

@@ -79,7 +79,7 @@ const TELL: Readonly<Record<string, Tell>> = {
       effect: 'Nodes, users and the placement of partitions can’t be changed.',
       fix: `Start at least ${missing === 1 ? 'one' : missing} of the unreachable nodes (${down}). If they are running, fix the network: `
         + 'those nodes may still be serving clients without this node.',
-      itself: 'Changes are possible again about a second after a majority is up.',
+      itself: 'Changes are possible again about a second after a majority of the nodes is up.',
       acts: [['Show the nodes', '#/nodes']],
     };
   },
@@ -94,7 +94,7 @@ const TELL: Readonly<Record<string, Tell>> = {
     title: `The disk of node ${node} has been nearly full`,
     effect: `Writes to the ${plural(cluster.node(node)?.leaders ?? 0, 'partition')} that it leads fail with \`disk-full\`, and are not applied. Reads and deletes work.`,
     fix: `Add disk space or delete keys. Free space: ${bytes(cluster.node(node)?.disk.free_bytes ?? 0)}.`,
-    itself: 'Writes are accepted again as soon as space is free. Deleted keys free space once the node has written new snapshots.',
+    itself: 'Writes are accepted again as soon as space is free. Deleting keys frees space only after the node writes new snapshots.',
   }),
   'disk-slow': (cluster, _, node) => ({
     title: `The disk of node ${node} has been slow`,
@@ -113,7 +113,7 @@ const TELL: Readonly<Record<string, Tell>> = {
   }),
   'memory-nearly-full': (cluster, _, node) => ({
     title: `Node ${node} has used over 90 % of its memory limit of ${bytes(cluster.node(node)?.max_memory_bytes ?? 0)}`,
-    effect: 'There is no effect yet. At the limit, writes that add data are rejected.',
+    effect: 'Requests are not affected yet. When the node reaches the limit, writes that add data are rejected.',
     fix: moreMemory(cluster, node),
     acts: [[`Show node ${node}`, `#/nodes?node=${node}`], ['Add a node…', '#/nodes?plan=add']],
   }),
@@ -146,7 +146,7 @@ const TELL: Readonly<Record<string, Tell>> = {
     itself: 'This notice disappears ten minutes after the rebuild.',
   }),
   'replica-differs-again': () => ({
-    title: 'For the third time, a replica’s data differs from the other replicas',
+    title: 'A replica’s data has diverged from the other replicas for the third time',
     standsAlone: true,
     itself: 'The other replicas serve the partition. '
       + 'The differing replica still votes, but serves no requests until its node is restarted.',

@@ -44,7 +44,7 @@ function stopped({ placement }: Cluster): Child {
   if (placement.paused) return h('div.in', inset('warn',
     'Moves are paused. Running moves will finish, but no new move starts until you resume them.'));
   return placement.stopped && h('div.in', inset('warn',
-    `Moves are on hold because ${placement.stopped}. Copying the replicas of those nodes now would add load to the remaining nodes. `
+    `Moves are on hold because ${placement.stopped}. Rebuilding their replicas now would add load to the remaining nodes. `
     + 'Restart those nodes, or remove any that are permanently lost.'));
 }
 

@@ -24,7 +24,7 @@ internal sealed class CommandSender(ImportTarget target, SkipReport skipReport, 
         : $"{(_replayer is null ? Executed : ExecutedAtLeast)}: resume with --from-line {target.Reached}";
 
     /// <summary>The same where the outcome of the last commands is unknown. The mark tells the next import.</summary>
-    public string SoFarAtLeast => $"{ExecutedAtLeast}: run the import again, and it will report the line to resume from";
+    public string SoFarAtLeast => $"{ExecutedAtLeast}: run the import again to find out which line to resume from";
 
     private string Executed => $"{Plural.Of(Done, "command was", "commands were")} executed";
 

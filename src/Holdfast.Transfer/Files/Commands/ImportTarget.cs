@@ -181,7 +181,7 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
             {
                 bool isLogin = refusal.Code == "WRONGPASS" || refusal.Message.StartsWith("ERR AUTH ", StringComparison.Ordinal);
                 string message = isLogin && options.User is null
-                    ? "the login was refused: to import Redis commands, add --user with the name of the user who owns the secret"
+                    ? "the login was refused: importing Redis commands requires a user name as well as the secret, so add --user"
                     : refusal.Message;
                 trouble = IsTransient(refusal.Message)
                     ? refusal.Message

@@ -87,7 +87,7 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         foreach ((string type, long count, SampledKey example) in sample.UnknownTypes)
         {
             yield return Missing($"the type {type}",
-                $"{Plural.Grouped(count, "key has", "keys have")} this type, out of {sample.Count:N0} sampled keys; for example "
+                $"{Plural.Grouped(count, "key has", "keys have")} this type in a sample of {sample.Count:N0}, for example "
                 + $"{PlainText.Of(example.Name)}");
         }
 
@@ -133,7 +133,7 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         {
             yield return Differs("the server's clock",
                 $"it is {Units.Duration(ahead.Duration())} {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} this machine's clock, so "
-                + $"keys will expire that much {(ahead > TimeSpan.Zero ? "later" : "earlier")}");
+                + $"migrated keys will expire that much {(ahead > TimeSpan.Zero ? "later" : "earlier")}");
         }
 
         if (Info.Text("redis_mode") == "cluster" || Info.Number("cluster_enabled") == 1)
@@ -152,7 +152,7 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         else if (Info.Number("connected_slaves") is > 0 and var replicas)
         {
             yield return Differs(Plural.Grouped(replicas, "replica"),
-                "each replica counts its own commands: also check the replicas that applications read from");
+                "commands sent to replicas are not counted here: also check the replicas that applications read from");
         }
 
         if (!state.CanBeFollowed && Info.Text("holdfast_version") is null)
@@ -166,7 +166,8 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
                 : $"{string.Join(", ", state.Users.Take(MostClients))}{(state.Users.Count > MostClients ? ", …" : "")}: they";
             yield return Differs(
                 state.Users is null ? "users" : Plural.Grouped(state.Users.Count, "user"),
-                $"{names} are not migrated, nor are their passwords and ACL rules. Add them with 'holdfast user add' before the switch");
+                $"{names} are not migrated, nor are their passwords and ACL rules. "
+                + "Add these users with 'holdfast user add' before the switch");
         }
 
         if (state.Clients.Count > 0)
@@ -194,7 +195,7 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         if (Info.Modules.Count > 0)
         {
             yield return Fine(Plural.Grouped(Info.Modules.Count, "module"),
-                $"{string.Join(", ", Info.Modules)}: if applications use commands or types from modules, this report lists them above");
+                $"{string.Join(", ", Info.Modules)}: any module commands or types that applications use are listed above");
         }
     }
 }

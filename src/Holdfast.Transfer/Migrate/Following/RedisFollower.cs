@@ -87,7 +87,7 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
             await Task.Delay(RedisCopy.Heartbeat * 3, clock, cancellationToken);
             if (await _cluster.ReadAsync(cancellationToken) is { } later && later.Step != known.Step)
             {
-                throw new TransferException($"another 'migrate follow' is already copying {later.From}");
+                throw new TransferException($"another 'migrate follow' is already copying from {later.From}");
             }
         }
 

@@ -25,7 +25,7 @@ internal static class RespCommands
                 writer.Bulk(operation.Value.Span);
                 break;
             default:
-                throw new ArgumentException($"the Redis protocol has no {operation.Kind.Name()}", nameof(operation));
+                throw new ArgumentException($"the Redis protocol does not support {operation.Kind.Name()}", nameof(operation));
         }
     }
 }

@@ -14,7 +14,8 @@ public static class TextReport
             $"{Plural.Grouped(report.Keys, "key")}, {report.Distribution}, values of {report.ValueBytes:N0} bytes, seed {report.Seed}"));
         output.WriteLine(report.Rate is { } rate
             ? Line($"open loop at {rate:N0}/s: latencies are measured from when each operation should have started")
-            : "closed loop: clients send nothing while they wait, so latencies understate stalls; use --rate to measure stalls in full");
+            : "closed loop: clients wait for replies before sending more, "
+                + "so latencies understate stalls; use --rate to measure stalls in full");
         output.WriteLine();
         output.WriteLine(Line($"{report.Operations:N0} operations in {report.ElapsedSeconds:0.0} s, {report.PerSecond:N0}/s"));
         if (report is { First: { } first, Last: { } last })
@@ -48,7 +49,7 @@ public static class TextReport
     {
         if (report.Unsent > 0)
         {
-            output.WriteLine(Line($"{report.Unsent:N0} scheduled operations were never sent; the latencies include their wait"));
+            output.WriteLine(Line($"{report.Unsent:N0} scheduled operations were never sent; the latencies include their waiting time"));
             output.WriteLine("the cluster is too slow for this rate, or --clients is too low");
         }
 

@@ -37,7 +37,7 @@ internal sealed class TagList(string key)
             _ends.Add(tag, length);
             _known = Math.Max(_known, length);
             return length >= knownBefore + tag.Length ? null
-                : $"an append to {key} returned a length of {length} bytes, although the value already had {knownBefore} bytes";
+                : $"an append to {key} returned a length of {length} bytes, although the value was already {knownBefore} bytes long";
         }
     }
 
@@ -59,7 +59,7 @@ internal sealed class TagList(string key)
             _longest = longer;
             _known = Math.Max(_known, value.Length);
             return value.Length < knownBefore
-                ? $"a read of {key} returned {value.Length} bytes, although the value already had {knownBefore} bytes"
+                ? $"a read of {key} returned {value.Length} bytes, although the value was already {knownBefore} bytes long"
                 : longer.StartsWith(shorter, StringComparison.Ordinal) ? null
                 : $"two reads of {key} disagree about the order of its writes";
         }
@@ -83,7 +83,7 @@ internal sealed class TagList(string key)
                 else if (!_ends.TryGetValue(tag, out long told) ? !_uncertain.Contains(tag) : told != end)
                 {
                     broken.Add(told == 0 ? $"write {tag} is in {key}, although the server reported it as not applied"
-                        : $"write {tag} ends at byte {end} of {key}, but according to its reply it should end at byte {told}");
+                        : $"write {tag} ends at byte {end} of {key}, but according to the server's reply it should end at byte {told}");
                 }
             }
 

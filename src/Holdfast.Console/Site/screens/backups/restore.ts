@@ -89,7 +89,7 @@ export function askToRestore(page: Page, moments: Moments, changed: () => void):
       check('restore-replace', 'Replace', replaces, (next) => { replaces = next; opened.draw(); },
         ['First delete ', into + prefix ? ['all keys with the prefix ', h('code', into + prefix)] : 'all keys of this cluster']),
       check('restore-users', 'Restore the users, too', withUsers, (next) => { withUsers = next; },
-        'Includes their rules and secrets. Users have to log in again')),
+        'Includes the users’ rules and secrets. Users have to log in again')),
     acts(button('Cancel', { onclick: () => opened.close() }), button(replaces ? 'Restore…' : 'Restore', { kind: 'primary', type: 'submit' })),
   ];
   const content = (): Child => (isRunning('restore') ? [showWork('restore'), acts(button('Continue in the background',

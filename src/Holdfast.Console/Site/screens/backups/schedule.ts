@@ -15,7 +15,7 @@ type Time = 'every' | 'copy_every' | 'keep';
 
 const MINUTE_MS = 60_000;
 const FIELDS: readonly (readonly [id: Time, title: string, hint: string, leastMs: number])[] = [
-  ['every', 'Back up changes every', 'If the whole cluster is lost, about one interval of writes is lost', 1000],
+  ['every', 'Back up changes every', 'If the whole cluster is lost, you lose roughly the writes of the last interval', 1000],
   ['copy_every', 'Take a full backup every', 'More frequent full backups make restores faster', MINUTE_MS],
   ['keep', 'Keep for', 'How far back in time you can restore', MINUTE_MS],
 ];

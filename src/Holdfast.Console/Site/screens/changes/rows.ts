@@ -63,7 +63,7 @@ function describe(mark: Mark, seen: Date): Child {
         + `${mark.count > 0 ? `up to ${plural(mark.count, 'change')}` : 'some'}. Use a longer prefix to see fewer changes.`;
     case 'rested': return `${mark.isPause ? 'Paused' : 'This page was hidden'} from ${clock(mark.from)} to ${clock(seen)}. `
       + 'The changes from that period were fetched afterwards, and are listed above.';
-    case 'widened': return ['Until this point, only keys with the prefix ', h('code', spell(mark.prefix)), ' were watched.'];
+    case 'widened': return ['Before this point, only keys with the prefix ', h('code', spell(mark.prefix)), ' were watched.'];
   }
 }
 

@@ -53,7 +53,7 @@ export function below(page: Page, cleared: () => void): Below {
   function ask(prefix: Key, now: CountBody): void {
     const title = `Delete ${amount(now)}`;
     dialog(`${title}?`, (close) => [
-      h('p', 'All keys with the prefix ', h('code', brief(prefix)), ' are deleted. This can’t be undone.'),
+      h('p', 'All keys with the prefix ', h('code', brief(prefix)), ' will be deleted. This can’t be undone.'),
       typed(spell(prefix), title, () => void clear(prefix, left(now), changed), close),
     ]);
   }

@@ -35,7 +35,7 @@ function shares(cluster: Cluster, plan: readonly MoveBody[]): readonly Share[] {
 export function summary(cluster: Cluster, plan: readonly MoveBody[]): string {
   const copies = plan.filter((move) => move.to !== null);
   if (plan.length === 0) return 'No replicas need to move.';
-  if (copies.length === 0) return `Nothing is copied, and ${plural(plan.length, 'replica is', 'replicas are')} dropped.`;
+  if (copies.length === 0) return `No data needs to be copied. ${plural(plan.length, 'replica')} will be dropped.`;
   const ids = [...new Set(copies.map((move) => move.to))].sort();
   const to = ids.length > MOST_NAMED ? `${ids.length} nodes` : list(ids.map((id) => `node ${id}`));
   return `${plural(copies.length, 'replica moves', 'replicas move')} to ${to}: ${bytes(sizeOf(cluster, copies))} to copy.`;
@@ -60,11 +60,11 @@ export function promises(cluster: Cluster, plan: readonly MoveBody[], leaving?: 
   const fewer = plan.some((move) => move.to === null);
   const isDown = leaving?.state === 'down';
   return h('ul.fine', deaf,
-    isDown && warn(`Node ${leaving.id} is down: its partitions are missing a replica until ${plural(plan.length, 'copy is', 'copies are')} `
-      + 'made from the other nodes.'),
+    isDown && warn(`Node ${leaving.id} is down: its partitions are missing a replica `
+      + `until ${plural(plan.length, 'replica is', 'replicas are')} rebuilt from the other nodes.`),
     !isDown && !fewer && good('No partition loses redundancy: each new replica is complete before the old one is removed.'),
     good(plan.some((move) => move.to !== null)
-      ? 'Each node receives at most two copies at a time. Clients can keep reading and writing.'
+      ? 'Each node receives at most two replicas at a time. Clients can keep reading and writing.'
       : 'Clients can keep reading and writing.'),
     silence(cluster, plan, leaving), tightness(cluster, plan), leaving && zoneLeft(cluster, leaving),
     cluster.placement.paused && warn('Moves are paused: none starts until you resume them.'));

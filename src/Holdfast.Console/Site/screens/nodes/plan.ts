@@ -80,7 +80,7 @@ function describe(cluster: Cluster, wish: Departure, node: NodeBody, { plan }: O
     wish.kind === 'remove' && wish.replicas !== undefined && inset('warn', fewerReplicas(wish.replicas)),
     forecast(cluster, plan), promises(cluster, plan, wish.kind === 'keep' ? undefined : node),
     wish.kind !== 'keep' && plan.length > 0 && h('p', wish.kind === 'remove' && wish.replicas !== undefined
-      ? 'You can cancel the removal until it finishes. Cancelling keeps the node, '
+      ? 'You can cancel the removal until it finishes. If you cancel, the node stays in the cluster, '
           + 'but the number of replicas per partition stays reduced.' : 'You can cancel this operation at any time until it finishes.'),
   ];
 }
@@ -103,7 +103,7 @@ function replacement(cluster: Cluster, node: NodeBody): Child {
     h('div', command(startOf(cluster, { address: node.address, id: node.id }))),
     inset('warn', h('span', 'You need to confirm the replacement here only if the restarted node keeps waiting for other nodes, '
       + 'or if you start it on a different machine. ',
-      h('b', 'The old data directory must be permanently gone. Writes that no other node has will be lost.'))),
+      h('b', 'Confirm only if the old data directory is permanently lost. Writes that no other node has will be lost.'))),
   ];
 }
 

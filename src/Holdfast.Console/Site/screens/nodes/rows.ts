@@ -58,6 +58,6 @@ function actions(cluster: Cluster, node: NodeBody): readonly MenuItem[] {
     ...(isRemoved(cluster, node) ? []
       : [item('remove', 'Remove…', isDown ? 'Remove the node permanently and rebuild its replicas elsewhere'
       : 'Move all replicas off the node, then remove it permanently')]),
-    item('update', 'Zone and weight…', 'Change its failure zone and its share of the data'),
+    item('update', 'Zone and weight…', 'Change the node’s zone and its share of the data'),
   ];
 }

@@ -87,7 +87,7 @@ function consequences(cluster: Cluster, partition: PartitionBody, from: number, 
   const isFromDown = partition.replicas.some((replica) => replica.node === from && replica.state === 'down');
   const shared = to.zone !== null && staying.find((replica) => cluster.node(replica.node)?.zone === to.zone);
   return h('ul.fine',
-    isFromDown ? warn(`Node ${from} is down: the partition is missing a replica until the new one is copied.`)
+    isFromDown ? warn(`Node ${from} is down: the partition is missing a replica until the move is complete.`)
       : good('The new replica is complete before the old one is removed. Reads and writes continue.'),
     partition.leader === from && good('Leadership of the partition is transferred during the move.'),
     !isFromDown && silent.map((node) => warn(`Node ${node} is down: the move waits until it is back.`)),

@@ -34,7 +34,7 @@ export interface FormActions {
 
 export const form = ({ text, shape, expiry, expires, basis, isOutdated, isSaving, fault }: Form, { type, choose, save, leave }: FormActions): Child => [
   isOutdated && h('div.inset.warn', icon('warn'), h('span', h('b',
-    'This key has changed since you opened it. '), 'When you save, you can compare both versions first.')),
+    'This key has changed since you opened it. '), 'If you choose Save, you can compare both versions before anything is written.')),
   fault,
   h('div.field', { key: 'value' },
     h('textarea.mono', { ...AS_TYPED, rows: rowsFor(text), value: text, 'aria-label': 'Value', oninput: (event: Event) => type((event.target as HTMLTextAreaElement).value) }),

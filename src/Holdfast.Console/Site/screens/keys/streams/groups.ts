@@ -32,7 +32,7 @@ export function groupsPanels(stream: OpenStream, mayWrite: boolean): Child {
 
 /** Commands over HTTP can't say a name that is no text. */
 const nameCell = (name: Key, isChosen: boolean, choose: () => void): HTMLElement => h('td.name', textOf(name) === null
-  ? [h('span.mono', spelled(name)), h('small', 'The console can’t open a name that is not text')]
+  ? [h('span.mono', spelled(name)), h('small', 'The console can’t open this because its name is not text')]
   : pick(spelled(name), choose, isChosen));
 
 const more = (shown: number, count: number, what: string, showMore: () => void): Child =>
@@ -73,7 +73,9 @@ function pendingPanel(stream: OpenStream, { place, pending, hasMore }: Members, 
 function askToAcknowledge(stream: OpenStream, group: Key, pending: readonly Pending[]): void {
   const ids = pending.map(({ id }) => id);
   const [which, it] = ids.length === 1 ? [h('code', ids[0]), 'it'] : [['the listed entries (', h('code', ids[0]), ' to ', h('code', ids.at(-1)), ')'], 'them'];
-  const text = h('p', 'The group ', h('code', spelled(group)), ' will count ', which, ` as done and never deliver ${it} again, even if no consumer has finished ${it}. The stream keeps ${it}.`);
+  const text = h('p', 'The group ', h('code', spelled(group)), ' will count ', which,
+    ` as done and never deliver ${it} again, even if no consumer has finished processing ${it}. `
+    + 'Nothing is deleted from the stream.');
   confirm(ids.length === 1 ? 'Acknowledge this entry?' : `Acknowledge ${ids.length} entries?`, text, 'Acknowledge', 'acknowledged', async () => {
     const count = await acknowledge(stream.of, group, ids);
     stream.goTo();

@@ -65,8 +65,8 @@ export function showLogins({ users, name, session, changed, closed }: Logins): L
   const end = (user: User, secret: Secret): void => confirm({
     title: `Revoke the secret ${secret.name}`,
     text: secret.last_used
-      ? `It was last used ${ago(secret.last_used)}. Clients that use it are rejected immediately.`
-      : 'It has no recorded use. Clients that use it are rejected immediately.',
+      ? `It was last used ${ago(secret.last_used)}. Clients that use it will be rejected immediately.`
+      : 'This secret has no recorded use. Clients that use it will be rejected immediately.',
     effects: effectsOf(users(), user, { ...user, secrets: user.secrets.filter((one) => one !== secret) }, session()),
     word: name,
     run: async (force) => {
