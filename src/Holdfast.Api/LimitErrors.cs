@@ -29,7 +29,7 @@ public static class LimitErrors
 
     /// <summary>A transaction would have to copy too many keys.</summary>
     public static string TooManyKeysToCopy { get; } = Text(
-        $"too many keys: the limit is {Limits.MaxCopiedKeys} if one command combines keys of several partitions; use a hash tag");
+        $"too many keys: the limit is {Limits.MaxCopiedKeys} for a command across partitions; give the keys the same hash tag");
 
     /// <summary>The arguments of a call are too long.</summary>
     public static string ArgumentsTooLong { get; } = Text(

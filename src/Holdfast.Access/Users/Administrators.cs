@@ -22,7 +22,8 @@ public static class Administrators
             return null;
         }
 
-        string detail = $"if {string.Join(" and ", all.Select(Deed.Quote))} lost administrator access, {UserChange.LockoutWarning}; "
+        string detail = $"this change would take administrator access from {string.Join(" and ", all.Select(Deed.Quote))}, "
+            + $"and then {UserChange.LockoutWarning}; "
             + "create another administrator first, or confirm the change with 'holdfast user ... --yes' (over HTTP: ?force=true)";
         return new Fault(FaultCode.BadRequest, Outcome.NotApplied, detail);
     }

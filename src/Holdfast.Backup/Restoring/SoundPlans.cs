@@ -40,7 +40,7 @@ internal static class SoundPlans
                 ? plan
                 : throw new DamagedBackupException(damage.File,
                     $"{damage.Why}; the latest time that can be restored without this file is "
-                    + $"{plan.Time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}: to restore that state, pass the time to --at") { IsOffer = true };
+                    + $"{plan.Time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}: to restore that state, pass this time to --at") { IsOffer = true };
         }
     }
 

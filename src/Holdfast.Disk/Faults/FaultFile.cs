@@ -30,7 +30,7 @@ internal sealed class FaultFile : IDisposable
             throw new DiskException(DiskFault.Failed, $"--disk-faults {_path}: {failure.Message}", failure);
         }
 
-        say($"injects disk faults from {_path} (for tests only): the disk {_now}");
+        say($"injecting disk faults from {_path} (for tests only): the disk {_now}");
         _thread = new Thread(Run) { Name = "disk faults", IsBackground = true };
         _thread.Start();
     }
@@ -90,7 +90,7 @@ internal sealed class FaultFile : IDisposable
 
             _text = text;
             _now = DiskFaults.Parse(text);
-            _say($"changed its injected disk faults: the disk {_now}");
+            _say($"the injected disk faults changed: the disk {_now}");
             Monitor.PulseAll(_changed);
         }
         catch (Exception failure) when (IsOfFile(failure))

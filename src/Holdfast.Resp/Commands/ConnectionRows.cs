@@ -134,7 +134,7 @@ internal static class ConnectionRows
                     Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "7.0.0",
-                    Summary = "Get the position in the change history up to which invalidations have been sent (Holdfast only)",
+                    Summary = "Get a position for CLIENT MISSED that marks the invalidations sent so far (Holdfast only)",
                     Complexity = "O(N) where N is the number of partitions",
                 },
                 new("reply", 3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.ReplyMode)

@@ -25,7 +25,7 @@ internal static class HotKeyRows
                     NeedsOfAll = KeyAccess.Read,
                     Group = "server",
                     Since = Since,
-                    Summary = "Get the keys with the most time or bytes in the current or last measurement",
+                    Summary = "Get the busiest keys, by command time or bytes, from the current or last measurement",
                     Tips = ["nondeterministic_output", "request_policy:special", "response_policy:special"],
                 },
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
@@ -46,7 +46,7 @@ internal static class HotKeyRows
                     Arguments = "METRICS metrics:integer [CPU] [NET] [COUNT k:integer] [DURATION seconds:integer] [SAMPLE ratio:integer]",
                     Group = "server",
                     Since = Since,
-                    Summary = "Start measuring the time and bytes of commands per key",
+                    Summary = "Start measuring command time and bytes transferred for each key",
                     Tips = ["request_policy:special"],
                 },
                 new("stop", 2, Admin, HotKeyCommands.Stop)

@@ -18,7 +18,7 @@ internal static class OperatorRows
         {
             Group = "server",
             Since = "1.0.0",
-            Summary = "Succeed without effect, because logs are compacted automatically",
+            Summary = "Do nothing, because logs are compacted automatically",
         },
         new("bgsave", -1, Saves, OperatorCommands.BackgroundSave)
         {
@@ -108,7 +108,7 @@ internal static class OperatorRows
         {
             Group = "server",
             Since = "4.0.0",
-            Summary = "Succeed without effect, because free memory is reused or released automatically",
+            Summary = "Do nothing, because free memory is reused or released automatically",
             Tips = ["request_policy:all_shards", "response_policy:all_succeeded"],
         },
         Report("stats", OperatorCommands.MemoryStatistics, "Show memory usage details"),

@@ -28,7 +28,7 @@ internal static class SentinelRows
                 Sub("get-master-addr-by-name", 3, SentinelCommands.MasterAddress, "Return the host and port of the master", Name),
                 Sub("help", 2, CommandCommands.Help, "Show helpful text about the different subcommands"),
                 Sub("master", 3, SentinelCommands.Master, "Return the state of the master", Name),
-                Sub("masters", 2, SentinelCommands.Masters, "Return the state of the master under each configured name"),
+                Sub("masters", 2, SentinelCommands.Masters, "Return the state of the master, once for each configured master name"),
                 Sub("myid", 2, SentinelCommands.MyId, "Return the ID of this sentinel"),
                 Sub("replicas", 3, SentinelCommands.Replicas, "List the nodes other than the master", Name),
                 Sub("sentinels", 3, SentinelCommands.Sentinels, "List the other sentinels", Name),

@@ -116,7 +116,7 @@ internal static class StreamGroupRows
             Group = "stream",
             Since = "8.8.0",
             Summary = "Release pending entries, so that any consumer can claim them immediately",
-            Complexity = "O(log(N)) for each entry, including those released earlier",
+            Complexity = "O(log(N)) for each entry, including the entries that earlier calls released",
         },
         new(Function.XPending)
         {

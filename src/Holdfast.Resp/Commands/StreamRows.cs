@@ -80,8 +80,8 @@ internal static class StreamRows
             Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "8.6.0",
-            Summary = "Set how long and how many idempotent IDs a stream remembers",
-            Complexity = "O(M*log(N)) where M is the number of idempotent IDs that are forgotten",
+            Summary = "Set how many idempotent IDs a stream keeps, and for how long",
+            Complexity = "O(M*log(N)) where M is the number of idempotent IDs removed",
         },
         new(Function.XIdmpRecord, CommandTraits.Fast)
         {
@@ -90,7 +90,7 @@ internal static class StreamRows
             Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "8.6.2",
-            Summary = "Give an existing entry an idempotent ID",
+            Summary = "Record an idempotent ID for an existing stream entry",
             Complexity = "O(log(N))",
         },
         new("xtrim", -4, CommandTraits.Write, StreamCommands.Trim)

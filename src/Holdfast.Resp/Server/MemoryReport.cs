@@ -101,14 +101,14 @@ internal sealed class MemoryReport
         (bool Applies, string Text)[] checks =
         [
             (_settings is { MaxBytes: > 0, Policy: EvictionPolicy.NoEviction } && Ratio(_used, _settings.MaxBytes) >= 0.9,
-                $"The limit is {Human(_settings.MaxBytes)}, and writes are refused there. Raise maxmemory or choose an eviction policy."),
+                $"At the limit of {Human(_settings.MaxBytes)}, writes are refused. Raise maxmemory or choose an eviction policy."),
             (_peak > SmallBytes && _peak > 1.5 * _used,
-                $"Keys took {Human(_peak)} at the peak. The process may keep that memory for reuse."),
-            (_used > SmallBytes && _resident > 2 * _peak, "The process takes more than twice as much as its keys ever did."),
-            (_clients > SmallBytes / 4, $"Clients have not read {Human(_clients)} of their output. See omem in CLIENT LIST."),
+                $"Memory used by keys peaked at {Human(_peak)}. The process may keep that memory for reuse."),
+            (_used > SmallBytes && _resident > 2 * _peak, "The process uses more than twice the peak memory of its keys."),
+            (_clients > SmallBytes / 4, $"Client output buffers hold {Human(_clients)} of unread data. See omem in CLIENT LIST."),
         ];
         string findings = string.Concat(checks.Where(static check => check.Applies).Select(static check => $" * {check.Text}\n"));
-        return $"This node's keys take {Human(_used)}, and its process takes {Human(_resident)}.\n"
+        return $"This node's keys use {Human(_used)} of memory, and the whole process uses {Human(_resident)}.\n"
             + (findings.Length == 0 ? "No memory problems were found.\n" : findings);
     }
 

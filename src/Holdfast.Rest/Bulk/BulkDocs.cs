@@ -17,7 +17,7 @@ internal static class BulkDocs
         """ + DataSchema + "}}}}}"));
 
     /// <summary><c>POST /set</c>.</summary>
-    public static readonly CallDoc Set = new("Sets several keys, atomically within each partition (short form)")
+    public static readonly CallDoc Set = new("Sets several keys, atomically within each partition")
     {
         Parameters = Parameters.OfWrite,
         Body = [ContentDoc.Json(Shape.Read(RestJson.Default.BoundedCollectionPairBody))],
@@ -26,10 +26,11 @@ internal static class BulkDocs
     };
 
     /// <summary><c>POST /fetch</c>.</summary>
-    public static readonly CallDoc Fetch = Read("Reads values (short form)", "FetchedPairs", """{"anyOf":[{"type":"null"},""" + DataSchema + "]}");
+    public static readonly CallDoc Fetch =
+        Read("Reads the values of several keys", "FetchedPairs", """{"anyOf":[{"type":"null"},""" + DataSchema + "]}");
 
     /// <summary><c>POST /query</c>.</summary>
-    public static readonly CallDoc Query = Read("Checks whether keys exist (short form)", "FoundKeys", """{"type":"boolean"}""");
+    public static readonly CallDoc Query = Read("Checks whether several keys exist", "FoundKeys", """{"type":"boolean"}""");
 
     private static CallDoc Read(string summary, string name, string value) => new(summary)
     {

@@ -120,7 +120,7 @@ internal static class ClusterDocs
             AnswerDoc.Json(202, "The request was accepted; `Location` is the URL of its progress",
                 Operation) with { Headers = ["Location"] },
             AnswerDoc.Json(200,
-                "Nothing was changed: either no change was needed, or `dry_run` was set and the response lists the planned moves",
+                "No change was needed, or `dry_run` was set. With `dry_run`, the response lists the planned moves",
                 Operation),
         ],
         Refusals = Refusals.OfChanges,

@@ -19,7 +19,7 @@ internal static class LockDocs
     public static readonly CallDoc Show = new("Shows the holder of a lock")
     {
         Parameters = [Parameters.Key, Parameters.KeyEncoding, .. Parameters.OfRead],
-        Answers = [AnswerDoc.Json(200, "The lock is held. If the key holds a value that is not a lock, `token` is null",
+        Answers = [AnswerDoc.Json(200, "The lock is held. `token` is null if the key contains an ordinary value instead of a lock",
             Shape.Written(RestJson.Default.LockBody)) with { Headers = AnswerHeaders.OfKey[2..] }],
         Refusals = [404, .. Refusals.OfReads],
     };

@@ -87,7 +87,8 @@ public sealed class NodeMetrics
             self.MaxMemoryBytes);
         text.Gauge("holdfast_memory_evicts", "1 if the node evicts keys at the memory limit instead of rejecting writes.",
             self.MakesRoom ? 1 : 0);
-        text.Counter("holdfast_evicted_keys_total", "Number of keys that this node evicted as a leader.", self.EvictedKeys);
+        text.Counter("holdfast_evicted_keys_total",
+            "Number of keys that this node evicted from the partitions it leads.", self.EvictedKeys);
         text.Gauge("holdfast_disk_free_bytes", "Free space on the disk.", self.Disk.FreeBytes);
         text.Gauge("holdfast_disk_size_bytes", "Size of the disk.", self.Disk.TotalBytes);
         text.Begin("holdfast_log_sync_seconds", "summary", "Time to write and sync the log. The quantile covers the last 1,024 syncs.");
@@ -162,8 +163,8 @@ public sealed class NodeMetrics
 
         text.Gauge("holdfast_watches", "Number of open watches.", _watches.Watchers);
         text.Counter("holdfast_watch_events_total", "Number of change events sent to watches.", _watches.Events);
-        text.Counter("holdfast_watch_fallen_behind_total", "Number of times a slow watch fell behind and had to catch up from the history.",
-            _watches.FallenBehind);
+        text.Counter("holdfast_watch_fallen_behind_total",
+            "Number of times a slow watch fell behind and had to catch up from the change history.", _watches.FallenBehind);
         text.Counter("holdfast_watch_gaps_total", "Number of gap events, which report changes that a watch missed.", _watches.Gaps);
         MessageCounts messages = _requests.Messages;
         text.Gauge("holdfast_channels", "Number of channels and channel patterns that clients of this process subscribe to.",

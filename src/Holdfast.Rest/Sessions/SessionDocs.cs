@@ -15,7 +15,7 @@ internal static class SessionDocs
     /// <summary><c>POST /v1/session</c>.</summary>
     public static readonly CallDoc Begin = new("Starts a browser session")
     {
-        Details = "Takes `user` and `password`, or `secret`, or `link`.",
+        Details = "The body must contain `secret`, or `link` (a one-time login token), or both `user` and `password`.",
         Body = [ContentDoc.Json(Shape.Read(RestJson.Default.NewSessionBody))],
         Answers = [AnswerDoc.Json(200, "Logged in; the response sets a session cookie", Session)],
         Refusals = [401, 429, .. Refusals.OfBodies],

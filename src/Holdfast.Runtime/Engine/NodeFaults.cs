@@ -13,7 +13,7 @@ public sealed class NodeStoppedException(string message, Exception? inner = null
     /// <summary>What is to be done about a directory that is gone, damaged or older than it was.</summary>
     internal const string WhatIsPossible =
         "if you have an intact, current copy of the directory, restart the node with it; otherwise restart it with an empty directory, "
-        + "which the other nodes fill if they form a majority";
+        + "and the other nodes will rebuild its data, provided that they form a majority";
 
     /// <summary>A group holds something that only a newer program can read: to skip it would make replicas differ.</summary>
     internal static NodeStoppedException NeedsNewerProgram(GroupId group, UnreadableCommandException unread, string others = "") => new(

@@ -40,8 +40,9 @@ internal sealed class RespUpkeep : ILoopWork
             foreach (SavedSetting setting in saved)
             {
                 log(applied.Contains(setting)
-                    ? $"{setting.Name} is '{setting.Value}', as CONFIG REWRITE saved it"
-                    : $"dropped the saved value '{setting.Value}' of {setting.Name}, because the configured value has changed since");
+                    ? $"{setting.Name} is '{setting.Value}', the value saved by CONFIG REWRITE"
+                    : $"dropped the saved value '{setting.Value}' of {setting.Name}, "
+                        + "because the configured value changed after CONFIG REWRITE");
             }
 
             if (applied.Count < saved.Length)
@@ -61,7 +62,7 @@ internal sealed class RespUpkeep : ILoopWork
         if (_configuredEvents is { Length: > 0 }
             && _server.SharedSettings().Values.TryGetValue(SharedSettings.KeyspaceEvents, out string? set))
         {
-            _log($"notify-keyspace-events is '{set}', as CONFIG SET stored it in the cluster; the configured value no longer applies");
+            _log($"notify-keyspace-events was set to '{set}' for the whole cluster with CONFIG SET, which overrides the configured value");
             _configuredEvents = null;
         }
     }

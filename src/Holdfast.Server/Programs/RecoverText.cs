@@ -32,7 +32,7 @@ internal static class RecoverText
     /// <param name="output">Where it is said.</param>
     public static void SayWhatNext(bool isDone, IReadOnlyCollection<uint> elsewhere, TextWriter output) => output.WriteLine(
         !isDone
-            ? "nothing was changed; add --yes to recover from the surviving data. Writes that the surviving nodes lack are then lost "
+            ? "nothing was changed; add --yes to recover from the surviving data. Any write that is not on a surviving node is then lost "
                 + "permanently, even if a lost disk is found later"
         : elsewhere.Count > 0
             ? "done on this machine; before you start any node, run 'holdfast recover' "

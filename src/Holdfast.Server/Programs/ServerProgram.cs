@@ -49,7 +49,7 @@ public static class ServerProgram
             ClientLimit clients = DescriptorBudget.ClientsOf([options]);
             if (clients.Most < options.MaxClients)
             {
-                log.Say($"maxclients is {clients.Most}, not {options.MaxClients}, because of the limit of open files (ulimit -n)");
+                log.Say($"maxclients was lowered from {options.MaxClients} to {clients.Most} because of the open file limit (ulimit -n)");
             }
 
             host = await NodeHost.StartAsync(self, options, clients, log);

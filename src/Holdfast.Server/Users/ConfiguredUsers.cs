@@ -90,7 +90,7 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
             long nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
             if (await UserQuestion.AskAsync(gate, change, nowMs).WaitAsync(cancellation) is not { } fault)
             {
-                log($"stored user '{user.Name}' in the cluster, as the configuration defines it");
+                log($"stored user '{user.Name}' from this node's configuration in the cluster");
                 return;
             }
 
@@ -102,7 +102,7 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
 
             if (failures == FailuresBeforeLogging)
             {
-                log($"serving no clients, because the configured user '{user.Name}' can't be stored yet: {fault.Detail}");
+                log($"not serving clients yet, because user '{user.Name}' from the configuration can't be stored: {fault.Detail}");
             }
 
             await Task.Delay(RetryInterval, cancellation);

@@ -102,7 +102,7 @@ internal sealed class UserKeeper(
 
                 ResetFile.Remove(directory);
                 access.NoteOwn(change.Name, $"reset {change.Name}",
-                    $"User {Deed.Quote(change.Name)} was given full access by 'user reset' on a node's machine");
+                    $"User {Deed.Quote(change.Name)} was given full access with 'holdfast user reset', run on a node's machine");
                 say($"user '{change.Name}' has full access again, with the secret that 'user reset' printed");
             }
 

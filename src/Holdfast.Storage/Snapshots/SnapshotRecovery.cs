@@ -107,8 +107,8 @@ internal sealed class SnapshotRecovery(IDisk disk, Incarnation incarnation, ISna
         SnapshotHeaderState.NewerVersion =>
             $"{snapshot.File.Path} has a newer format than this Holdfast version supports; start the newer version that wrote it",
         SnapshotHeaderState.Foreign =>
-            $"{snapshot.File.Path} was copied from another data directory: it belongs to directory {snapshot.Header?.Incarnation}, "
-                + $"not to {incarnation}",
+            $"{snapshot.File.Path} was copied from another data directory: it has the directory ID {snapshot.Header?.Incarnation}, "
+                + $"not {incarnation}",
         _ => null,
     };
 

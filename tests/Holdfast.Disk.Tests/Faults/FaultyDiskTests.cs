@@ -158,7 +158,7 @@ public sealed class FaultyDiskTests : IDisposable
         _said.Clear();
         File.WriteAllText(FaultFile + ".new", faults);
         File.Move(FaultFile + ".new", FaultFile, overwrite: true);
-        WaitFor("changed its injected disk faults");
+        WaitFor("the injected disk faults changed");
     }
 
     private void WaitFor(string words) => Assert.True(

@@ -46,7 +46,7 @@ public sealed class OlderCopyTests(ITestOutputHelper output)
         NodeProcess rebuilt = cluster.Start(1);
         await cluster.ReadyAsync();
         await HoldsAsync(cluster, 1, "after");
-        Assert.Contains("it was damaged (it is an outdated copy", rebuilt.Log, StringComparison.Ordinal);
+        Assert.Contains("the directory was damaged (it is an outdated copy", rebuilt.Log, StringComparison.Ordinal);
     }
 
     private static async Task WriteAsync(Cluster cluster, string value)

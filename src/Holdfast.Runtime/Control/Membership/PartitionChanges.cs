@@ -39,7 +39,7 @@ internal static class PartitionChanges
             return !wish.Contains(to) ? WishResult.Refused(FaultCode.BadRequest, $"node {to} has no replica of partition {partition}")
                 : LeaderGathering.ModeOf(map) == LeaderMode.Together
                     ? WishResult.Refused(FaultCode.BadRequest,
-                        $"the leader mode is 'together', which keeps all leaders on one node; change it to 'auto' or 'spread'")
+                        $"the leader mode is 'together', which keeps all leaders on one node; first change the mode to 'auto' or 'spread'")
                 : wish[0] == to && map.GatherOrder.Count == 0 ? WishResult.Done
                 : Record(record.Preferring(partition, to));
         }

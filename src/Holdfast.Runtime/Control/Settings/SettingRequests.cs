@@ -47,7 +47,7 @@ internal sealed class SettingRequests(NodeId self, SystemRecords records, ISyste
         (string name, string value) = Read(change);
         if (FeatureLevel < FeatureLevels.SharedSettings)
         {
-            return (null, BadRequest("the cluster can't store settings until all nodes run a version that supports that"));
+            return (null, BadRequest("cluster-wide settings can't be stored until all nodes run a version that supports them"));
         }
 
         if (name != SharedSettings.KeyspaceEvents || value.Length > SharedSettings.MaxValueBytes)

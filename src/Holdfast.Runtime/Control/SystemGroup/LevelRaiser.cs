@@ -101,8 +101,8 @@ internal sealed class LevelRaiser(
                 _ => "runs an older version",
             }
             : tally.Supported < FeatureLevels.Newest || tally.PreparedOf(member.Id) >= FeatureLevels.Newest ? null
-            : peers.IsUp(new NodeId(member.Id)) ? "is preparing its data directory for that level"
-            : "is down; start it so that it can prepare its data directory for that level";
+            : peers.IsUp(new NodeId(member.Id)) ? "is preparing its data directory for the new feature level"
+            : "is down; start it so that it can prepare its data directory for the new feature level";
         return reason is null ? null : new LevelHoldView(member.Id, supported, reason);
     }
 }

@@ -158,7 +158,7 @@ internal sealed class ProblemList
         {
             Add(
                 "policies-differ",
-                "the nodes have different eviction policies, so only keys that all of these policies can evict are evicted: "
+                "the nodes have different eviction policies, so a key is evicted only if every policy allows it: "
                     + $"{string.Join("; ", policies)}",
                 "give all nodes the same --maxmemory-policy");
         }

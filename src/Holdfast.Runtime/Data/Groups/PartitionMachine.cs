@@ -351,7 +351,8 @@ internal sealed partial class PartitionMachine(
         FaultCode.SessionExpired => "the client session has expired, or has already completed a later write"u8,
         FaultCode.InvalidArgument => "the command's arguments are invalid"u8,
         FaultCode.IdempotencyMismatch => "the idempotency key was already used for a different request"u8,
-        FaultCode.Overloaded => "the partition has reached its limit of stored results for sessions and idempotency keys; retry later"u8,
+        FaultCode.Overloaded =>
+            "the partition's storage for detecting duplicate requests (sessions and idempotency keys) is full; retry later"u8,
         _ => default,
     };
 }

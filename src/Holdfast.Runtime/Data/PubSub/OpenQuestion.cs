@@ -70,7 +70,7 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
         {
             bool fits = !_hasTooMany && (asker.Peer is null || Replies.WrittenCount <= MostBytes);
             (reply.Fault, reply.Outcome) = fits ? (FaultCode.None, Outcome.Done) : (FaultCode.InvalidArgument, Outcome.NotApplied);
-            reply.Payload = fits ? Replies.WrittenSpan : "another node failed, or its reply exceeds 16 MiB"u8;
+            reply.Payload = fits ? Replies.WrittenSpan : "another node returned an error, or the replies exceed 16 MiB"u8;
         }
 
         if (Names is null)

@@ -88,7 +88,7 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
                 $"node {node.Id.Value}, which holds a replica, has reached its --max-memory limit")
             : "this node has reached its --max-memory limit";
         string kept = evictor.Objector is { } objector ? string.Create(CultureInfo.InvariantCulture,
-            $", and node {objector} has the eviction policy noeviction")
+            $", and no key is evicted because node {objector} has the eviction policy noeviction")
             : evictor.Policy != EvictionPolicy.NoEviction ? ", and no key can be evicted"
             : "";
         return $"{full}{kept}; delete keys or raise --max-memory";

@@ -135,7 +135,7 @@ internal static class BatchCheck
         if (!row.IsOfBatch || operation.Operation == Operation.Effects || !operation.Session.IsNone || !operation.Token.IsEmpty)
         {
             return RequestCheck.Fault(FaultCode.BadRequest,
-                "a batch can contain only operations on keys; an operation in a batch can't have its own session or idempotency key");
+                "each operation in a batch must act on a key, and can't have its own session or idempotency key");
         }
 
         return RequestCheck.RefuseOperation(operation, row, maxValueBytes);

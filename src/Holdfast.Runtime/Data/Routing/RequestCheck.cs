@@ -42,7 +42,7 @@ internal static class RequestCheck
 
         if (!request.Cut.IsNone && (request.Operation is not (Operation.List or Operation.Scan or Operation.Count or Operation.EndCut) || request.MaxStalenessMs is not null || (request.Flags & RequestFlags.Stale) != RequestFlags.None))
         {
-            return Fault(FaultCode.BadRequest, "a snapshot read must be a list, scan or count, and must be served by the leader");
+            return Fault(FaultCode.BadRequest, "only list, scan and count requests can read from a snapshot, and only on the leader");
         }
 
         if (request.Operation == Operation.ReadBatch)

@@ -49,7 +49,7 @@ internal static class CallScreening
             case ReceiptState.NoRoom:
                 call.Refuse(
                     services.Self, FaultCode.Overloaded, Outcome.NotApplied,
-                    "the partition can't store more results for deduplicating retried requests; retry later", ReplyFlags.NotKept);
+                    "the partition's storage for detecting duplicate requests is full; retry later", ReplyFlags.NotKept);
                 return true;
             default:
                 // An earlier attempt could otherwise commit after this one has replied that it changed nothing.

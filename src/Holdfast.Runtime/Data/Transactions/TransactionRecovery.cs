@@ -63,8 +63,8 @@ internal sealed class TransactionRecovery : IReplySink
                 yield return new NodeProblem
                 {
                     Code = "keys-locked",
-                    What = $"keys in partition {replica.Group.Partition} are locked by {home.Count()} transactions that their coordinator, "
-                        + $"partition {home.Key}, has not committed or aborted yet; {replica.Locks.Waiting} requests are waiting",
+                    What = $"keys in partition {replica.Group.Partition} are locked by {home.Count()} transactions; their coordinator, "
+                        + $"partition {home.Key}, has not committed or aborted them yet, and {replica.Locks.Waiting} requests are waiting",
                     Remedy = $"restart a majority of the nodes that hold partition {home.Key}",
                 };
             }

@@ -24,8 +24,8 @@ internal static class StateProblems
             yield return new NodeProblem
             {
                 Code = "replica-differs-again",
-                What = $"{node} stopped serving {again} because its replica, which was already rebuilt, "
-                    + "differs from the other replicas again",
+                What = $"{node} stopped serving {again} because its replica differs from the other replicas again, "
+                    + "even though it was already rebuilt",
                 Remedy = "test the memory and disk of that machine, then restart the node to rebuild the replica again",
             };
         }
@@ -56,7 +56,7 @@ internal static class StateProblems
             yield return new NodeProblem
             {
                 Code = "replicas-disagree",
-                What = $"the replicas of {split} hold different data, and no majority of them has the same data, "
+                What = $"the replicas of {split} hold different data, and no majority agrees, "
                     + "so no replica can be rebuilt automatically",
                 Remedy = "start all nodes of the partition; if the problem persists, export the data, check it, "
                     + "and import it into a new cluster",

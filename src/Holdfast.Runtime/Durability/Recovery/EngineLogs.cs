@@ -40,7 +40,7 @@ internal static class EngineLogs
             : isNew ? Begin(disk, manifest, options.Engines, first)
             : Copy(disk, manifest, present, options.Engines, first);
         return hindrance is null ? null : string.Create(CultureInfo.InvariantCulture,
-            $"running {present.Length} of the {options.Engines} requested engines: {hindrance}");
+            $"running {present.Length} of the {options.Engines} requested engines (partition threads, set by --engines): {hindrance}");
     }
 
     /// <summary>Deletes the logs that count no more, or never did. After those that count were read.</summary>
@@ -81,8 +81,8 @@ internal static class EngineLogs
         if (disk.FreeBytes < needed)
         {
             return string.Create(CultureInfo.InvariantCulture,
-                $"the log must be copied to change the number of engines, "
-                    + $"and copying the log needs {(needed >> 20) + 1} MiB of free disk space at startup");
+                $"changing the number of engines requires copying the log, "
+                    + $"which needs {(needed >> 20) + 1} MiB of free disk space at startup");
         }
 
         var lanes = new LogLanes { First = present[0].Lane == 0 ? LogFolders.SecondRun : 0, Count = (uint)engines };

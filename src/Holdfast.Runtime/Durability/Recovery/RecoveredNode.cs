@@ -22,7 +22,8 @@ public sealed class RecoveredNode
 
     /// <summary>A sentence for the operator: what was found, and what was cut off.</summary>
     public string Report => Damage is null ? field
-        : $"it was damaged ({Damage}), so its files were moved to {DamagedFiles.Folder}/ and its data will be rebuilt from the other nodes";
+        : $"the directory was damaged ({Damage}), so its files were moved to {DamagedFiles.Folder}/ "
+            + "and its data will be rebuilt from the other nodes";
 
     /// <summary>What was wrong with the directory whose place this one takes; null when it takes none.</summary>
     public string? Damage { get; internal set; }

@@ -89,7 +89,7 @@ internal sealed record RecoveryCase(string Label, Side Side, Spot Spot, Body Bod
         new("missing batches that were not known to be durable", Side.Beyond, Spot.Hole, Body.Any, Decision.CutTail),
         new("torn batch header", Side.Beyond, Spot.Torn, Body.Any, Decision.CutTail),
         new("end of the log", Side.Beyond, Spot.Blank | Spot.Stale | Spot.EndOfFile, Body.Any, Decision.End),
-        new("missing batches at the end that were already durable",
+        new("the log is missing its last batches, which were already durable",
             Side.Below, Spot.Blank | Spot.Stale | Spot.Torn | Spot.EndOfFile, Body.Any, Decision.Impossible),
     ];
 

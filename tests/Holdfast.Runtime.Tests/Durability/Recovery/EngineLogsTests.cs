@@ -78,7 +78,11 @@ public sealed class EngineLogsTests
     {
         Found found = Open(Filled(level: FeatureLevels.Engines - 1), engines: 4);
         Assert.Equal((1, 100), (found.Engines, found.Keys));
-        Assert.EndsWith("running 1 of the 4 requested engines: adding engines needs feature level 11; restart the node after the cluster reaches that level", found.Report, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "running 1 of the 4 requested engines (partition threads, set by --engines): "
+                + "adding engines needs feature level 11; restart the node after the cluster reaches that level",
+            found.Report,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -88,7 +92,7 @@ public sealed class EngineLogsTests
         disk.Capacity = disk.Names.Sum(name => disk.Bytes(name).Length) + SegmentBytes;
         Found found = Open(disk, engines: 4);
         Assert.Equal((1, 100), (found.Engines, found.Keys));
-        Assert.EndsWith("copying the log needs 1 MiB of free disk space at startup", found.Report, StringComparison.Ordinal);
+        Assert.EndsWith("copying the log, which needs 1 MiB of free disk space at startup", found.Report, StringComparison.Ordinal);
     }
 
     [Fact]
