@@ -61,7 +61,7 @@ DRIVER = Driver()
 
 
 class Tagged(Workload):
-    """BullMQ, empty jobs in the queue `{mails}`: a producer, and a worker with 16 jobs in flight, at a node that doesn't lead it."""
+    """BullMQ with empty jobs in the queue `{mails}`. A producer and a worker (16 jobs in flight) connect to a follower node."""
 
     name = "bullmq-tag"
     queue = "{mails}"
@@ -83,7 +83,7 @@ class Tagged(Workload):
 
 
 class TaggedThree(Tagged):
-    """BullMQ with the queue `{mails}`, and workers at three nodes."""
+    """BullMQ with the queue `{mails}`, and workers connected to three nodes."""
 
     name = "bullmq-tag-3"
     workers = 3
@@ -97,7 +97,7 @@ class Plain(Tagged):
 
 
 class PlainThree(Plain):
-    """BullMQ with the queue `mails`, and workers at three nodes."""
+    """BullMQ with the queue `mails`, and workers connected to three nodes."""
 
     name = "bullmq-plain-3"
     workers = 3

@@ -11,7 +11,7 @@ from workload import KEYS, VALUE, Workload, expect, pool, random_key
 
 
 class Set(Workload):
-    """SET of 100 bytes; 50 clients. For reference, and not in the mean."""
+    """SET of 100 bytes; 50 clients. This row is only for reference, and is left out of the mean."""
 
     name = "set"
     needs_keys = True
@@ -63,7 +63,7 @@ class SlidingWindow(Workload):
 
 
 class Session(Workload):
-    """10,000 ASP.NET sessions of 500 bytes: HMGET, or one time in four HSET, pipelined with EXPIRE; 50 clients."""
+    """10,000 ASP.NET sessions of 500 bytes. Each request pipelines HMGET (75%) or HSET (25%) with EXPIRE; 50 clients."""
 
     name = "session"
 
@@ -81,7 +81,7 @@ class Session(Workload):
 
 
 class Leaderboard(Workload):
-    """ZINCRBY, then ZREVRANGE of the top ten, in a sorted set of a million; 50 clients."""
+    """ZINCRBY, then ZREVRANGE of the top ten, in a sorted set with a million members; 50 clients."""
 
     name = "leaderboard"
 
@@ -138,7 +138,7 @@ class MultiRead(Workload):
 
 
 class Pipeline(Workload):
-    """Pipelines of 45 GET, 25 SET, 10 INCR, 10 HSET, 4 MGET of five keys, 4 MSET of three and 2 DEL of two; 8 clients."""
+    """Pipelines of 45 GET, 25 SET, 10 INCR, 10 HSET, 4 MGET of five keys, 4 MSET of three keys and 2 DEL of two keys; 8 clients."""
 
     name = "pipeline-100"
     clients = 8
@@ -183,7 +183,7 @@ class ScriptJson(Workload):
 
 
 class Append(Workload):
-    """APPEND of 20 bytes to a value that has 5 MB when a run starts; 50 clients."""
+    """APPEND of 20 bytes to a value whose size is 5 MB at the start of each run; 50 clients."""
 
     name = "append"
 
@@ -201,7 +201,7 @@ class Append(Workload):
 
 
 class SetBit(Workload):
-    """SETBIT anywhere in 16 MiB; 16 clients."""
+    """SETBIT at scattered offsets in a 16 MiB value; 16 clients."""
 
     name = "setbit"
     clients = 16

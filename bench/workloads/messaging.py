@@ -54,7 +54,7 @@ class Celery(Sidekiq):
 
 
 class Streams(Workload):
-    """40 clients add entries to a stream; 10 consumers of a group read up to ten at a time and acknowledge them."""
+    """40 clients add entries to a stream. Ten consumers in one group read up to ten entries at a time, and acknowledge them."""
 
     name = "streams"
 
@@ -79,7 +79,7 @@ class Streams(Workload):
 
 
 class PubSub(Workload):
-    """Messages of 100 bytes from 6 publishers, each to 30 subscribers."""
+    """Six publishers send messages of 100 bytes. Each message goes to 30 subscribers."""
 
     name = "pubsub"
     subscribers = 30

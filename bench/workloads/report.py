@@ -21,14 +21,19 @@ COLUMNS = [
 def introduction(holdfast: Holdfast, version: str, peer: Peer, method: Method) -> str:
     flags = f"`{' '.join(holdfast.flags)}`" if holdfast.flags else "default settings"
     paragraphs = [
-        f"**Hardware.** {hardware(holdfast.folder)}. Servers and clients share the machine, and connect over loopback.",
-        f"**Servers.** {version}, nodes: {len(holdfast.ports)}, with {flags}. The peer is one {peer.version()} with `appendfsync always`.",
-        f"**Method.** After a warm-up of {method.warm_up_seconds:g} s, each workload runs {method.pairs} times on Holdfast and "
-        f"{method.pairs} times on the peer, in alternating order. A run takes {method.seconds:g} s. "
-        "Clients are spread over the nodes, and wait for their replies before they "
-        "send more. Work that has started when the time is up is finished and counted. Rates and ratios are medians. Entries (committed "
-        "in all partitions), syncs (of all logs) and CPU time (of all server processes) are per unit of work: a request, pipeline, job "
-        "or message. Load is the machine's load average.",
+        f"**Hardware.** The machine has {hardware(holdfast.folder)}. Servers and clients all run on it, and connect over loopback.",
+        f"**Servers.** Holdfast {version} runs as a {len(holdfast.ports)}-node cluster with {flags}. "
+        f"The peer is a single {peer.version()} server with `appendfsync always`.",
+        f"**Method.** Each workload warms up for {method.warm_up_seconds:g} s. It then runs alternately on Holdfast and on the peer, "
+        f"with {method.pairs} {'run' if method.pairs == 1 else 'runs'} of {method.seconds:g} s on each. "
+        "Clients are spread over the nodes, and wait for their replies before they send more requests. "
+        "If an operation is still in progress at the end of a run, it is allowed to finish and is counted.",
+        "**Columns.** An operation is one request, pipeline, job or message, depending on the workload. "
+        "*Holdfast/s* and *peer/s* are the median numbers of operations per second. "
+        "*Ratio* is Holdfast's throughput divided by the peer's, and the table shows its median and its range over the runs. "
+        "*Entries* is the number of committed Raft log entries per operation, and *syncs* is the number of disk syncs per operation. "
+        "Both are totals for the whole cluster. *CPU µs* is the CPU time that all server processes together use per operation. "
+        "*Load* is the machine's load average.",
     ]
     return "\n\n".join([*map(wrap, paragraphs), table_row(COLUMNS) + "\n" + table_row(["---"] * len(COLUMNS))])
 
@@ -57,9 +62,10 @@ def summary(ratios: Mapping[str, float], failed: Sequence[str]) -> str:
     if ratios:
         lowest = min(ratios, key=lambda name: ratios[name])
         sentences += [
-            f"The geometric mean is **{format_ratio(statistics.geometric_mean(ratios.values()))}**,",
+            f"The geometric mean of the ratios is **{format_ratio(statistics.geometric_mean(ratios.values()))}**,",
             f"and the lowest ratio is {format_ratio(ratios[lowest])} ({lowest}).",
-            f"{sum(ratio >= 0.5 for ratio in ratios.values())} of {len(ratios) + len(failed)} workloads reach 0.5.",
+            f"Holdfast reaches at least half of the peer's throughput in {sum(ratio >= 0.5 for ratio in ratios.values())}",
+            f"of the {len(ratios) + len(failed)} workloads.",
         ]
     return wrap(" ".join(sentences))
 
@@ -70,7 +76,7 @@ def hardware(data: Path) -> str:
     file_system = subprocess.run(["df", "--output=fstype", data], capture_output=True, text=True, check=True).stdout.split()[-1]
     return (
         f"{len(os.sched_getaffinity(0))} cores of {models[0] if models else platform.machine()}, {gibibytes:.0f} GiB of memory, "
-        f"Linux {platform.release()}, data on {file_system}"
+        f"Linux {platform.release()} and a data disk with {file_system}"
     )
 
 

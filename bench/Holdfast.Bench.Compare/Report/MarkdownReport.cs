@@ -9,10 +9,10 @@ internal static class MarkdownReport
 {
     private static readonly (Section Section, string Title)[] Sections =
     [
-        (Section.Plain, "Plain Redis clients against one node, beside redis-server"),
-        (Section.Cluster, "Redis clients that know the cluster, beside redis-server with as many client threads"),
-        (Section.Etcd, "Puts and linearizable gets over all three nodes, beside etcd's three members"),
-        (Section.Http, "HTTP with keep-alive (wrk) against one node, beside RESP"),
+        (Section.Plain, "Ordinary Redis clients connected to one node, compared with redis-server"),
+        (Section.Cluster, "Cluster-aware Redis clients, compared with redis-server with the same number of client threads"),
+        (Section.Etcd, "Writes and linearizable reads sent to all three nodes, compared with a three-member etcd cluster"),
+        (Section.Http, "HTTP with keep-alive (wrk) against one node, compared with the Redis protocol"),
     ];
 
     public static string Of(CompareOptions options, Machine machine, IReadOnlyList<RowResult> results)
@@ -20,9 +20,11 @@ internal static class MarkdownReport
         var text = new StringBuilder();
         text.Append(CultureInfo.InvariantCulture, $"Taken {machine.Taken:yyyy-MM-dd HH:mm} UTC at {machine.Commit}, ");
         text.Append(CultureInfo.InvariantCulture, $"{options.Scale.Name} scale, runs of each row and system: {options.Runs}.\n");
+        text.Append("**Hardware.** ");
         text.Append(CultureInfo.InvariantCulture, $"{machine.Processor}, {machine.Cores} cores, {machine.Kernel}, {machine.FileSystem}, ");
         text.Append(CultureInfo.InvariantCulture, $"load average {machine.LoadAverage} before, {Machine.LoadAverageNow()} after.\n");
-        text.Append(string.Join("; ", machine.Versions.Select(version => $"{version.Key}: {version.Value}"))).Append('\n');
+        text.Append("\n**Software.** The programs reported these versions:\n\n");
+        text.Append(string.Concat(machine.Versions.Select(version => $"- {version.Key}: {version.Value}\n")));
         foreach ((Section section, string title) in Sections)
         {
             RowResult[] rows = [.. results.Where(row => row.Title.Section == section)];
@@ -41,7 +43,7 @@ internal static class MarkdownReport
 
     private static void AppendRates(StringBuilder text, RowResult[] rows)
     {
-        text.Append("| | system | operations/s | p50 ms | p99 ms | ratio to | ratio |\n| --- | --- | --- | --- | --- | --- | --- |\n");
+        text.Append("| | system | operations/s | p50 ms | p99 ms | compared with | ratio |\n| --- | --- | --- | --- | --- | --- | --- |\n");
         foreach (RowResult row in rows)
         {
             if (row.LeftOut is { } why)
@@ -76,7 +78,7 @@ internal static class MarkdownReport
             return;
         }
 
-        text.Append("\n| over all processes, an operation | system | CPU µs | context switches | bytes written | fdatasyncs |\n");
+        text.Append("\n| cost per operation (all processes) | system | CPU µs | context switches | bytes written | fdatasyncs |\n");
         text.Append("| --- | --- | --- | --- | --- | --- |\n");
         foreach (RowResult row in rows.Where(row => row.LeftOut is null))
         {
@@ -101,8 +103,10 @@ internal static class MarkdownReport
             return;
         }
 
-        text.Append("\n### One SET at one client beside the disk\n\n");
-        text.Append("| clients | p50 ms | three concurrent fdatasync loops | more than these |\n| --- | --- | --- | --- |\n");
+        text.Append("\n### Latency of a single client's SET, compared with the disk's sync time\n\n");
+        text.Append("The third column shows the p50 latency in ms when three threads only append to files and sync them. ");
+        text.Append("A write cannot be faster than that.\n\n");
+        text.Append("| clients | p50 ms | three concurrent fdatasync loops | difference |\n| --- | --- | --- | --- |\n");
         foreach (RowResult row in rows)
         {
             Spread ours = row.Of(row.Ours[0], run => run.P50Milliseconds);

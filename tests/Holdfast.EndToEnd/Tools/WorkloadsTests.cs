@@ -26,7 +26,7 @@ public sealed class WorkloadsTests
         Assert.Equal(names, rows.Select(cells => cells[0]));
         Assert.All(rows, cells => Assert.True(double.Parse(cells[1], CultureInfo.InvariantCulture) > 0, $"{cells[0]} did some work"));
         Assert.Contains("**Hardware.**", ended.Out, StringComparison.Ordinal);
-        Assert.Contains("The geometric mean is", ended.Out, StringComparison.Ordinal);
+        Assert.Contains("The geometric mean of the ratios is", ended.Out, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFileSystemEntries(folder.Path));
     }
 
