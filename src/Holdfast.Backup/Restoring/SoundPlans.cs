@@ -39,7 +39,7 @@ internal static class SoundPlans
             return damage is null
                 ? plan
                 : throw new DamagedBackupException(damage.File,
-                    $"{damage.Why}; the latest time that can be restored without this file is "
+                    $"{damage.Why}; without this file, the data can be restored only up to "
                     + $"{plan.Time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}: to restore that state, pass this time to --at") { IsOffer = true };
         }
     }

@@ -74,7 +74,7 @@ internal sealed class RestoreCommand : BackupCommand
     {
         Description =
             "Use a named restore point from 'backup list'. The names before-flushall, before-flushdb, before-clear and before-restore "
-            + "select the state just before the most recent operation of that kind.",
+            + "select the state just before the most recent FLUSHALL, FLUSHDB, clear or restore.",
         HelpName = "name",
     };
 
@@ -152,7 +152,7 @@ internal sealed class RestoreCommand : BackupCommand
             result is { Keys: 0, Deleted: > 0 }
                 ? "the backup has no matching keys at the chosen restore point; 'holdfast backup list' shows other restore points" : null,
             result is { Exact: false, Point: not null }
-                ? "this restore point is incomplete: it lacks the last writes made before the keys were deleted" : null,
+                ? "this restore point is incomplete: the writes made just before the keys were deleted are missing" : null,
             result is { Exact: false, Point: null }
                 ? "part of the backup is missing, so the restore includes only the changes made before that gap" : null,
             result.UndoProblem is { } problem ? $"the previous state could not be saved as a restore point: {problem}" : null,

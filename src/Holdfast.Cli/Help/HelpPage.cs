@@ -45,7 +45,7 @@ internal sealed class HelpPage(string program, Func<int?> width) : SynchronousCo
             WriteWrapped(
                 output,
                 "",
-                "Flags in the sections that follow \"Options\" can also be set by an environment variable or in the --config file. "
+                "Except for those under \"Options\", flags can also be set by an environment variable or in the --config file. "
                 + $"For example, {first.FlagName} can be set as {first.VariableName}, or as \"{first.Name}\" in the file.",
                 columns);
         }

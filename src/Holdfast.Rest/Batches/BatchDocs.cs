@@ -18,7 +18,7 @@ internal static class BatchDocs
             AnswerDoc.Json(200, "Done", Shape.Streamed("BatchResult", """
                 {"type":"object","required":["revision","results"],"properties":{
                   "revision":{"type":["integer","null"],
-                    "description":"Revision of the last change; null if the batch changed no partition or more than one"},
+                    "description":"Revision of the last change; null if the batch changed nothing, or changed several partitions"},
                   "results":{"type":"array","items":{"type":"object","required":["op","key","revision"],"properties":{
                     "op":{"type":"string"},"key":{"type":"string"},"key_encoding":{"const":"base64"},"revision":{"type":["integer","null"]},
                     "created":{"type":"boolean"},"length":{"type":"integer"},"deleted":{"type":"integer"},

@@ -127,7 +127,7 @@ internal static class KeyDocs
         Parameters = [Parameters.Key, .. ListingDocs.Parameters, .. OfRead],
         Answers =
         [
-            new AnswerDoc(200, "The keys and values, the count, or the single value",
+            new AnswerDoc(200, "A list of keys and values, a count, or one value, depending on the parameters",
                 ListingDocs.Document, ListingDocs.Count, Pair, ListingDocs.Lines, ContentDoc.Bytes) { Headers = Found.Headers },
             Part, Unchanged,
         ],

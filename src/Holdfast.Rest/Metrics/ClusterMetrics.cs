@@ -22,7 +22,8 @@ internal static class ClusterMetrics
             view.Partitions.Sum(static partition => partition.Waiting));
         if (view.ClockSkewMs is { } skew)
         {
-            list.Gauge("holdfast_clock_offset_seconds", "How far this node's clock is ahead of the majority of nodes.", skew / 1000.0);
+            list.Gauge("holdfast_clock_offset_seconds",
+                "How far this node's clock is ahead of the clocks of a majority of the nodes.", skew / 1000.0);
             list.Counter("holdfast_leaderships_total", "Number of times this node became a partition leader, by election or by transfer.",
                 view.LeadershipsBegun);
         }
@@ -37,7 +38,7 @@ internal static class ClusterMetrics
             }
 
             list.Gauge("holdfast_moves_progress_ratio",
-                "Sum of the progress of all replica moves, where each move goes from 0 to 1. "
+                "Total progress of all replica moves: each move counts from 0 (not started) to 1 (done). "
                 + "If the sum stops changing, the moves are stalled.",
                 placement.Moves.Sum(static move => PercentOf(move.State)) / 100.0);
         }

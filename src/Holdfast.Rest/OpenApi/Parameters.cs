@@ -31,8 +31,10 @@ internal static class Parameters
     /// <summary>The conditions of headers.</summary>
     public static readonly ParameterDoc[] Conditions =
     [
-        ParameterDoc.Header("If-Match", "The key must have one of these revisions, each in quotes. With `*`, the key must exist"),
-        ParameterDoc.Header("If-None-Match", "The key must have none of these revisions, each in quotes. With `*`, the key must not exist"),
+        ParameterDoc.Header("If-Match",
+            "The key must have one of these revisions. Put each revision in quotes. With `*`, the key must exist"),
+        ParameterDoc.Header("If-None-Match",
+            "The key must not have any of these revisions. Put each revision in quotes. With `*`, the key must not exist"),
     ];
 
     /// <summary>How fresh a read is.</summary>

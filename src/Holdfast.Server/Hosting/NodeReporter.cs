@@ -57,7 +57,7 @@ internal sealed class NodeReporter(NodeLog log, Action<Exception> fatal) : INetw
         RefusalReason.TooManyConnections =>
             "was refused: the node has reached its connection limit; close some connections, or raise the open file limit (ulimit -n)",
         RefusalReason.TlsRequired => "was refused: it uses plaintext, but this node accepts only TLS (--tls require)",
-        RefusalReason.ProtocolNotServed => "was refused: the port does not serve its protocol",
+        RefusalReason.ProtocolNotServed => "was refused: it uses a protocol that this port does not serve",
         RefusalReason.PeerCertificateUnknown =>
             "was refused: that node or proxy needs a certificate that is signed by a CA in --tls-ca "
             + "and has the name given in --peer-certificate",

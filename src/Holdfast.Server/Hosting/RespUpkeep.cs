@@ -62,7 +62,7 @@ internal sealed class RespUpkeep : ILoopWork
         if (_configuredEvents is { Length: > 0 }
             && _server.SharedSettings().Values.TryGetValue(SharedSettings.KeyspaceEvents, out string? set))
         {
-            _log($"notify-keyspace-events was set to '{set}' for the whole cluster with CONFIG SET, which overrides the configured value");
+            _log($"the configured notify-keyspace-events is ignored, because CONFIG SET set it to '{set}' for the whole cluster");
             _configuredEvents = null;
         }
     }

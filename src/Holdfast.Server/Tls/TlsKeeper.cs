@@ -130,7 +130,7 @@ internal sealed class TlsKeeper : IDisposable
     private string? FindRegression(TlsIdentity current, TlsIdentity next) =>
         current.IsForServers && !next.IsForServers ? "is not a server certificate: its extended key usage lacks serverAuth"
         : _options.PeerCertificate is not null && current.IsConfirmedByOwn && !next.IsConfirmedByOwn
-            ? $"is not accepted as a client certificate by the CAs in {_options.AuthorityFile}, so the other nodes would refuse this node"
+            ? $"fails verification as a client certificate against {_options.AuthorityFile}, so the other nodes would refuse this node"
         : null;
 
     /// <summary>Keeps what there is. It is said once, and only of files that were unfit twice: one may be replaced a moment before the other.</summary>

@@ -64,7 +64,8 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
         }
         catch (IOException failure)
         {
-            log($"can't write {FileName}, so the next start will store the configured users again: {failure.Message}");
+            log($"can't write {FileName}, so at its next start this node will save the users in its configuration "
+                + $"to the cluster again: {failure.Message}");
         }
 
         _isPending = false;
@@ -90,19 +91,19 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
             long nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
             if (await UserQuestion.AskAsync(gate, change, nowMs).WaitAsync(cancellation) is not { } fault)
             {
-                log($"stored user '{user.Name}' from this node's configuration in the cluster");
+                log($"saved user '{user.Name}' to the cluster, as defined in this node's configuration");
                 return;
             }
 
             if (fault.Code == FaultCode.AlreadyExists && onlyIfUnprotected && IsProtected(user))
             {
-                log($"the cluster already has user '{user.Name}', so this node's configuration of that user is not applied");
+                log($"the cluster already has user '{user.Name}', so the definition of that user in this node's configuration is ignored");
                 return;
             }
 
             if (failures == FailuresBeforeLogging)
             {
-                log($"not serving clients yet, because user '{user.Name}' from the configuration can't be stored: {fault.Detail}");
+                log($"not serving clients yet, because the configured user '{user.Name}' can't be saved to the cluster: {fault.Detail}");
             }
 
             await Task.Delay(RetryInterval, cancellation);
@@ -124,7 +125,7 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            log($"can't read {FileName}, so the configured users are stored again: {failure.Message}");
+            log($"can't read {FileName}, so the users in this node's configuration are saved to the cluster again: {failure.Message}");
         }
 
         return hashes;

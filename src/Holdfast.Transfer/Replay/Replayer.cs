@@ -222,7 +222,8 @@ internal sealed class Replayer(IReplayTarget target, PostponedDeadlines later, S
     {
         bool wasDamaged = _damaged.Track(step);
         string? error = reply is { IsError: true } ? reply.Text
-            : isPropagated && step.Name is "MOVE" or "COPY" && reply?.Bytes is [(byte)'0'] ? "ERR no such key, or its destination exists"
+            : isPropagated && step.Name is "MOVE" or "COPY" && reply?.Bytes is [(byte)'0']
+                ? "ERR no such key, or the destination key already exists"
             : null;
         if (error is null)
         {

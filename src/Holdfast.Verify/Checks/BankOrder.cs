@@ -104,8 +104,8 @@ internal sealed class BankOrder
                 if ((part.Operation == Operation.Increment && sum != _states[place + 1][part.Key])
                     || (part.Flags == RequestFlags.IfRevision && revisions[place] != 0 && revisions[place] != part.IfRevision))
                 {
-                    return $"batch {place} on '{_bank}': operation {i} "
-                        + $"does not match the state that the earlier batches left ({Describe(_states[place])}; "
+                    return $"batch {place} on '{_bank}': the result of operation {i} "
+                        + $"contradicts the state after the earlier batches ({Describe(_states[place])}; "
                         + $"log key at revision {revisions[place]})\n  {change}";
                 }
             }
@@ -123,8 +123,8 @@ internal sealed class BankOrder
             seen.Remove(_log);
             if (seen.Count != state.Count || state.Any(pair => seen.GetValueOrDefault(pair.Key) != pair.Value))
             {
-                return $"a read of '{_bank}' returned values that do not match its log of committed batches; "
-                    + $"according to that log, the values should be {Describe(state)}\n  {read}";
+                return $"a read of '{_bank}' returned a log of committed batches, and values that contradict that log; "
+                    + $"according to the log, the values should be {Describe(state)}\n  {read}";
             }
         }
 

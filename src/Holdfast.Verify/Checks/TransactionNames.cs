@@ -29,10 +29,13 @@ internal static class TransactionNames
             bool lacksOne = told.Length > 1 && told.Any(t => t is { MustName: true, Change.Transaction.IsNone: true });
             if (named.Length > (operation.IsOfOneKey ? 0 : 1) || lacksOne || (named.Length == 1 && !owners.TryAdd(named[0], operation)))
             {
-                string other = named.Length == 1 && owners[named[0]] != operation
-                    ? $", and it reported the same ID for the changes of {owners[named[0]]}" : "";
-                return $"the watch reported the transaction IDs [{string.Join(", ", told.Select(t => t.Change?.Transaction))}] for the "
-                    + $"changes of {operation}{other}";
+                string ids = string.Join(", ", told.Select(t => t.Change?.Transaction));
+                return operation.IsOfOneKey
+                    ? $"a single-key write must have no transaction ID, but the watch reported the ID {ids} for {operation}"
+                    : named.Length > 1 || lacksOne
+                    ? $"all changes of a batch must share one transaction ID, but the watch reported the IDs [{ids}] for {operation}"
+                    : $"each batch must have its own transaction ID, but the watch reported the ID {named[0]} for two batches:"
+                        + $"\n  {owners[named[0]]}\n  {operation}";
             }
         }
 

@@ -37,7 +37,8 @@ internal static class WatchCompleteness
 
             if (change.Revision <= last || (!mayHaveGaps && watch.HasAllKeys && change.Revision != last + 1))
             {
-                return $"partition {watch.Partition}: revision {last} was followed by {change}";
+                return $"partition {watch.Partition}: the watch skipped, repeated or reordered a change: "
+                    + $"after revision {last}, it reported {change}";
             }
 
             last = change.Revision;

@@ -31,7 +31,7 @@ internal static class CollectionChanges
             string sum = HeldCollection.Show(type, told);
             if (sum != read.Read && !(read.Read == nothing && changes[^1].HasDeadline))
             {
-                return $"replaying the changes that the watch reported for '{read.Key}' gives {sum}, but a read returned\n  {read}";
+                return $"according to the changes that the watch reported, '{read.Key}' should hold {sum}, but a read returned\n  {read}";
             }
         }
 

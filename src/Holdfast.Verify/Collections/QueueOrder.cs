@@ -54,7 +54,7 @@ internal static class QueueOrder
             (int, string) pair = (take.Client, parts[0]);
             if (last.TryGetValue(pair, out ClientOperation? before) && NumberOf(before.Read) > NumberOf(take.Read))
             {
-                return $"one client's elements were taken from '{queue}' in a different order than they were added\n  {before}\n  {take}";
+                return $"two elements that one client pushed to '{queue}' were popped in the wrong order\n  {before}\n  {take}";
             }
 
             last[pair] = take;
@@ -84,7 +84,8 @@ internal static class QueueOrder
         int unknown = operations.Count(o => o is { Outcome: OperationOutcome.Unknown, Call.Function: Function.LPop });
         string[] lost = [.. added.Where(push => push.Value.Outcome == OperationOutcome.Done && !left.Contains(push.Key) && !taken.ContainsKey(push.Key)).Select(push => push.Key)];
         return lost.Length <= unknown ? null
-            : $"{lost.Length} elements are missing from '{queue}', but pops with an unknown outcome can account for only {unknown}: "
+            : $"{lost.Length} elements are missing from '{queue}', but at most {unknown} of them "
+                + $"could have been removed by pops with an unknown outcome: "
                 + $"{string.Join(' ', lost)}\n  {read}";
     }
 

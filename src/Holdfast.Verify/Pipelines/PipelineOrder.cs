@@ -81,8 +81,8 @@ public static class PipelineOrder
     {
         IEnumerable<string> replies =
             possible.Select(state => $"'{Apply(commands[^1], state.Value).Reply}'").Distinct().Take(ShownCommands);
-        return $"if these commands for '{key}' had run in the order sent, "
-            + $"the last one would have returned {string.Join(" or ", replies)}:\n  "
+        return $"the last of these commands for '{key}' got the wrong reply; if they had run in the order sent, "
+            + $"it would have returned {string.Join(" or ", replies)}:\n  "
             + string.Join("\n  ", commands.TakeLast(ShownCommands));
     }
 

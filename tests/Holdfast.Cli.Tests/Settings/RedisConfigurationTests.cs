@@ -77,7 +77,7 @@ public sealed class RedisConfigurationTests : IDisposable
     [InlineData("rename-command FLUSHALL \"\"", "redis.conf:1: rename-command: commands can't be renamed")]
     [InlineData("aclfile users.acl", "ACL files are not supported")]
     [InlineData("replicaof db 6379", "can't be a replica")]
-    [InlineData("min-replicas-to-write 1", "needs a majority")]
+    [InlineData("min-replicas-to-write 1", "is always a majority")]
     [InlineData("tls-protocols TLSv1.3", "always accepts TLS 1.2")]
     [InlineData("port 0\nunixsocket s", "always needs a TCP port")]
     [InlineData("\nrequirepas hunter2", "redis.conf:2: unknown directive")]

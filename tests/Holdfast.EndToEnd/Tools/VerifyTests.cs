@@ -32,7 +32,7 @@ public sealed class VerifyTests(ITestOutputHelper output)
     {
         Ended ended = await VerifyAsync("--for", "6s", "--faults", "kill,partition,power", "--seed", "2");
         Assert.Contains("passed: all operations were linearizable", ended.Succeeded().Out, StringComparison.Ordinal);
-        Assert.Matches("pipelines +[1-9][0-9,]* commands checked", ended.Out);
+        Assert.Matches("pipelines +[1-9][0-9,]* commands were checked", ended.Out);
     }
 
     [Fact]

@@ -25,7 +25,7 @@ public class BankOrderTests
 
         Assert.Null(BankOrder.Check(Bank, [lost, Read(3, ("", null, null))]));
         Assert.Null(BankOrder.Check(Bank, [lost, Read(3, ("a;", "-5", "5"))]));
-        Assert.Contains("do not match its log", BankOrder.Check(Bank, [lost, Read(3, ("", "-5", "5"))]));
+        Assert.Contains("contradict that log", BankOrder.Check(Bank, [lost, Read(3, ("", "-5", "5"))]));
     }
 
     [Theory]
@@ -37,8 +37,8 @@ public class BankOrderTests
     {
         ClientOperation end = Read(9, ("a;", "-5", "5"));
 
-        Assert.Contains("do not match its log", BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 5), Read(2, (log, from, to)), end]));
-        Assert.Contains("do not match its log", BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 5), Page(2, (log, from, to)), end]));
+        Assert.Contains("contradict that log", BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 5), Read(2, (log, from, to)), end]));
+        Assert.Contains("contradict that log", BankOrder.Check(Bank, [Transfer(1, "a;", 5, -5, 5), Page(2, (log, from, to)), end]));
     }
 
     [Fact]

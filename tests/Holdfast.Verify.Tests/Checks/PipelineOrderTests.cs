@@ -39,7 +39,8 @@ public sealed class PipelineOrderTests
             new("GET", ["b"]) { Outcome = OperationOutcome.Done, Reply = "" },
         ];
         Assert.Equal(
-            "if these commands for 'b' had run in the order sent, the last one would have returned '1':\n  MSET a 1 b 1 -> 'OK'\n  GET b -> ''",
+            "the last of these commands for 'b' got the wrong reply; if they had run in the order sent, "
+                + "it would have returned '1':\n  MSET a 1 b 1 -> 'OK'\n  GET b -> ''",
             PipelineOrder.FindBroken(history));
     }
 

@@ -33,7 +33,7 @@ public class QueueOrderTests
 
     [Fact]
     public void One_client_takes_the_elements_of_another_in_their_order() =>
-        Assert.Contains("a different order", Check(Push("1:1:", "1:2:"), Take("1:2:"), Take("1:1:"), Left()));
+        Assert.Contains("the wrong order", Check(Push("1:1:", "1:2:"), Take("1:2:"), Take("1:1:"), Left()));
 
     private static ClientOperation Push(params string[] elements) => Ask(new CollectionCall(Function.RPush, [Queue], elements), 1, "1");
 

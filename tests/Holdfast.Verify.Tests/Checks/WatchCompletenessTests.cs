@@ -11,14 +11,14 @@ public sealed class WatchCompletenessTests
 
     [Fact]
     public void Who_watches_all_keys_misses_no_revision() =>
-        Assert.Contains("revision 2 was followed by", Check(new WatchedPartition(default, [Told(1, "b"), Told(2, "b"), Told(4, "a")], 0)), StringComparison.Ordinal);
+        Assert.Contains("after revision 2, it reported", Check(new WatchedPartition(default, [Told(1, "b"), Told(2, "b"), Told(4, "a")], 0)), StringComparison.Ordinal);
 
     [Fact]
     public void Who_watches_some_keys_is_told_all_changes_of_these_in_order()
     {
         Assert.Null(Check(Some(Told(2, "b"), Told(4, "a"))));
         Assert.Contains("the watch missed this write", Check(Some(Told(2, "b"))), StringComparison.Ordinal);
-        Assert.Contains("revision 4 was followed by", Check(Some(Told(4, "a"), Told(2, "b"))), StringComparison.Ordinal);
+        Assert.Contains("after revision 4, it reported", Check(Some(Told(4, "a"), Told(2, "b"))), StringComparison.Ordinal);
         Assert.Matches("the watch reported .+, which does not match the write ", Check(Some(Told(4, "b"))));
     }
 

@@ -32,9 +32,9 @@ public sealed class TagListTests
     {
         Assert.Equal(4, _list.Known);
         Assert.Null(_list.Read("a;b;", _list.Known));
-        Assert.Equal("a read of k returned 2 bytes, although the value was already 4 bytes long",
+        Assert.Equal("stale read: k was already 4 bytes long, but a later read returned only 2 bytes",
             _list.Read("a;", _list.Known));
-        Assert.Equal("an append to k returned a length of 4 bytes, although the value was already 4 bytes long",
+        Assert.Equal("k was already 4 bytes long, but a later append of 2 bytes returned a total length of only 4",
             _list.Acknowledged("e;", 4, _list.Known));
     }
 

@@ -200,7 +200,7 @@ export interface components {
             }[];
         };
         readonly BatchResult: {
-            /** @description Revision of the last change; null if the batch changed no partition or more than one */
+            /** @description Revision of the last change; null if the batch changed nothing, or changed several partitions */
             readonly revision: number | null;
             readonly results: readonly {
                 readonly op: string;

@@ -7,7 +7,8 @@ namespace Holdfast.Runtime.Control.Bootstrap;
 internal static class FormationFaults
 {
     public static NodeStoppedException OtherCluster(Member self, Member sender) => new(
-        $"node {self.Id} is not a member of the cluster that {sender.Address} belongs to; start it with the addresses of its own cluster");
+        $"node {self.Id} and the node at {sender.Address} are not in the same cluster; "
+            + $"start node {self.Id} with the addresses of its own cluster");
 
     public static NodeStoppedException DataIsGone(Member self) => new(
         $"data of node {self.Id} is gone: its data directory is empty, but the cluster has a different directory registered for this node; "

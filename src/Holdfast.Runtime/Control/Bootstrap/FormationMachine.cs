@@ -103,7 +103,7 @@ internal sealed class FormationMachine
             Member[] unaware = [.. _list.Heard.Where(hello => !_list.KnowsAll(hello)).Select(hello => hello.Sender)];
             Member[] unsaved = [.. _list.Heard.Where(hello => !Agrees(hello)).Select(hello => hello.Sender)];
             return formed.Length > 0
-                ? $"{Describe(formed)} to form the cluster without this node, which lost its data during setup"
+                ? $"{Describe(formed)} to form the cluster without this node, because this node lost its data during setup"
                 : unaware.Length > 0
                     ? $"all nodes in --peers to reach each other, so that the cluster can form; still waiting for: {Describe(unaware)}"
                 : unsaved.Length > 0

@@ -26,7 +26,7 @@ internal static class LostEntries
             {
                 return string.Create(
                     CultureInfo.InvariantCulture,
-                    $"in term {led.Term}, this node told node {peer} that it had stored entry {match} of Raft group {led.Group}, "
+                    $"this node acknowledged entry {match} of Raft group {led.Group} to node {peer} in term {led.Term}, "
                     + $"but this node's log now ends at entry {raft.LastIndex} in term {raft.Term}");
             }
         }

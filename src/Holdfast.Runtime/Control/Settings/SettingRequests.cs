@@ -52,7 +52,7 @@ internal sealed class SettingRequests(NodeId self, SystemRecords records, ISyste
 
         if (name != SharedSettings.KeyspaceEvents || value.Length > SharedSettings.MaxValueBytes)
         {
-            return (null, BadRequest("the cluster stores no setting with this name, or the value is too long"));
+            return (null, BadRequest("either this is not a cluster-wide setting, or the value is too long"));
         }
 
         SortedDictionary<string, string> values = new(records.Settings.Values.ToDictionary(), StringComparer.Ordinal) { [name] = value };

@@ -86,7 +86,7 @@ internal sealed class NodeProblems(
         Code = "older-copy",
         What = $"node {node.Id} is excluded because its data directory is an outdated copy: node {peer} last saw the directory "
             + $"{DirectoryGuard.Describe(newer)}, but this copy is {DirectoryGuard.Describe(marks.Own!)}",
-        Remedy = "restore the node's latest data directory; if you restored every node from a copy, start all nodes instead, "
-            + "and the cluster resumes from those copies",
+        Remedy = "restore the node's latest data directory. If you restored every node from a copy, just start all nodes: "
+            + "the cluster then resumes from those copies",
     };
 }

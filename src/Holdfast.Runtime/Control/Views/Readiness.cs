@@ -38,7 +38,7 @@ internal sealed class Readiness(
 
         if (HasLostLeader(system.Raft.Leader?.Node, system.LastLedMicros))
         {
-            return "the system group to have a leader again" + DescribeDownPeers();
+            return "the system group (cluster metadata) to have a leader again" + DescribeDownPeers();
         }
 
         if (others.Running.Count(static other => other.KnowsMap) < others.Statuses.Length)

@@ -348,7 +348,7 @@ internal sealed partial class PartitionMachine(
         FaultCode.ValueTooLarge => LimitErrors.StringWouldGrow,
         FaultCode.InvalidKey => "a key must have 1 to 40960 bytes"u8,
         FaultCode.NotFound => "there is no such key"u8,
-        FaultCode.SessionExpired => "the client session has expired, or has already completed a later write"u8,
+        FaultCode.SessionExpired => "the client session has expired, or a later write in that session has already completed"u8,
         FaultCode.InvalidArgument => "the command's arguments are invalid"u8,
         FaultCode.IdempotencyMismatch => "the idempotency key was already used for a different request"u8,
         FaultCode.Overloaded =>

@@ -26,7 +26,7 @@ internal sealed class GroupProblems(NodeId self, GroupSet groups, StateGuard gua
             What = $"node {self} stopped replicating group {replica.Group} with node {replica.Raft.Contradiction!.Peer.Node}, "
                 + $"which {replica.Raft.Contradiction.What}; "
                 + "this contradiction means that a node is running on an outdated copy of its data directory",
-            Remedy = "find the node whose directory was restored from a copy, and restore its latest directory",
+            Remedy = "find the node that runs on an outdated copy, and restart it with its latest data directory",
         });
 
     private IEnumerable<NodeProblem> FindSlowedWriters() => groups.Partitions

@@ -56,7 +56,7 @@ internal static class Replies
         Outcome.NotApplied,
         operation.IsWrite()
             ? "the write was rejected; it was not retried, because a retry would run after a later write from this connection"
-            : "the reply to the read was lost; the read was not retried, because it could then see a later write from this connection");
+            : "the reply to the read was lost; the read was not retried, because a retry could see a later write from this connection");
 
     /// <summary>Answers a request whose deadline passed.</summary>
     public static void RefuseLate(this EngineSession session, NodeId self, ulong id, Operation operation, bool mayBeApplied)

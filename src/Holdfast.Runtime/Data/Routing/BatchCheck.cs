@@ -22,7 +22,7 @@ internal static class BatchCheck
         if ((batch.Key.IsEmpty && !BeginsWithAll(batch)) || batch.Expiry.Kind != ExpiryKind.Never)
         {
             return RequestCheck.Fault(FaultCode.BadRequest,
-                "a batch request must name a key and must not have an expiry time; set expiry times on its operations instead");
+                "a batch must name a key, and expiry times must be set on its operations, not on the batch itself");
         }
 
         PartitionId home = ranges.PartitionOf(SlotHash.Of(batch.Key, partitionBy));

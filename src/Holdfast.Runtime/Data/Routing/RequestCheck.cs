@@ -95,7 +95,7 @@ internal static class RequestCheck
 
         if (request.Operation is Operation.Await or Operation.AwaitAbsence && !ElementWait.TryRead(request.Operation, request.Value, out _))
         {
-            return Fault(FaultCode.BadRequest, "a blocking request must specify the type of element or the revision to wait for");
+            return Fault(FaultCode.BadRequest, "a blocking request must specify what it waits for: an element type or a revision");
         }
 
         if (request.Operation is Operation.Flush or Operation.Count && request.Argument is < 0 or > KeyDatabase.Count)

@@ -44,7 +44,7 @@ internal static class CallScreening
                 return true;
             case ReceiptState.Expired:
                 call.Refuse(services.Self, FaultCode.SessionExpired, Outcome.NotApplied,
-                    "the script was forwarded by a node whose session with this partition has expired");
+                    "the script was not run: another node forwarded it, and that node's session with this partition has expired");
                 return true;
             case ReceiptState.NoRoom:
                 call.Refuse(

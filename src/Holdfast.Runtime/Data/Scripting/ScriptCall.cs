@@ -140,7 +140,7 @@ internal sealed class ScriptCall(EngineSession session, ulong id, IKeyProgram? p
     /// <summary>Fails the call because its deadline has passed before it was committed.</summary>
     public void RefuseLate(NodeId self) => Refuse(self, FaultCode.Timeout, Outcome.NotApplied, HasMissedKeys
         ? "the script timed out while reading keys that it did not declare; pass them in KEYS"
-        : IsLong ? "the long-running script timed out, because it waited for other long-running scripts or its keys kept changing"
+        : IsLong ? "the long-running script timed out: either it had to wait for other long-running scripts, or its keys kept changing"
         : "the script timed out; possible causes: its keys were unavailable, its keys kept changing, or it used too many keys");
 
     private void Restart(ScriptStatus status)

@@ -63,8 +63,9 @@ internal sealed class TransactionRecovery : IReplySink
                 yield return new NodeProblem
                 {
                     Code = "keys-locked",
-                    What = $"keys in partition {replica.Group.Partition} are locked by {home.Count()} transactions; their coordinator, "
-                        + $"partition {home.Key}, has not committed or aborted them yet, and {replica.Locks.Waiting} requests are waiting",
+                    What = $"{replica.Locks.Waiting} requests are waiting in partition {replica.Group.Partition}, "
+                        + $"where {home.Count()} transactions have locked keys; "
+                        + $"partition {home.Key} coordinates these transactions and has not committed or aborted them yet",
                     Remedy = $"restart a majority of the nodes that hold partition {home.Key}",
                 };
             }

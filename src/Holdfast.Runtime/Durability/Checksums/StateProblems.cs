@@ -24,8 +24,8 @@ internal static class StateProblems
             yield return new NodeProblem
             {
                 Code = "replica-differs-again",
-                What = $"{node} stopped serving {again} because its replica differs from the other replicas again, "
-                    + "even though it was already rebuilt",
+                What = $"{node} stopped serving {again}: its replica was already rebuilt, "
+                    + "but differs from the other replicas again",
                 Remedy = "test the memory and disk of that machine, then restart the node to rebuild the replica again",
             };
         }
@@ -46,7 +46,7 @@ internal static class StateProblems
             yield return new NodeProblem
             {
                 Code = "replica-rebuilt",
-                What = $"{node} rebuilt {rebuilt} in the last ten minutes because its data differed from the other replicas",
+                What = $"in the last ten minutes, {node} rebuilt its copy of {rebuilt}, which differed from the other replicas",
                 Remedy = "no action is needed; if it happens again, test the memory and disk of that machine",
             };
         }

@@ -40,7 +40,7 @@ internal static class EngineLogs
             : isNew ? Begin(disk, manifest, options.Engines, first)
             : Copy(disk, manifest, present, options.Engines, first);
         return hindrance is null ? null : string.Create(CultureInfo.InvariantCulture,
-            $"running {present.Length} of the {options.Engines} requested engines (partition threads, set by --engines): {hindrance}");
+            $"--engines asks for {options.Engines} engines (partition threads), but the node runs {present.Length}: {hindrance}");
     }
 
     /// <summary>Deletes the logs that count no more, or never did. After those that count were read.</summary>

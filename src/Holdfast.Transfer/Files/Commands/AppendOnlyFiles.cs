@@ -64,7 +64,7 @@ internal static partial class AppendOnlyFiles
             later = parts.Contains(path)
                 ? parts.Skip(parts.IndexOf(path) + 1)
                 : throw new FormatException(
-                    $"the file is left over from an earlier rewrite: {Path.GetFileName(manifest)} doesn't list it; import the folder "
+                    $"the file is left over from an earlier AOF rewrite: {Path.GetFileName(manifest)} doesn't list it; import the folder "
                     + $"instead");
         }
         else

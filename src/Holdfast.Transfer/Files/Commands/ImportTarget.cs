@@ -215,7 +215,7 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
         if (_hasBegun && found != _expected)
         {
             throw new ImportStoppedException(
-                "the key that tracks this import's progress was deleted, or changed by another import of the same file",
+                "the key that tracks this import's progress was deleted, or another import of the same file changed it",
                 TransferFailure.Failed);
         }
 

@@ -146,13 +146,13 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         if (Info.Text("role") == "slave")
         {
             yield return Differs("a replica",
-                "this server is a replica, and write commands are counted on its primary: "
+                "this server is a replica, so this report omits the write commands sent to its primary: "
                 + $"also check redis://{Info.Text("master_host")}:{Info.Text("master_port")}");
         }
         else if (Info.Number("connected_slaves") is > 0 and var replicas)
         {
             yield return Differs(Plural.Grouped(replicas, "replica"),
-                "commands sent to replicas are not counted here: also check the replicas that applications read from");
+                "this report omits commands sent to replicas: also run this check on each replica that applications read from");
         }
 
         if (!state.CanBeFollowed && Info.Text("holdfast_version") is null)
@@ -195,7 +195,7 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         if (Info.Modules.Count > 0)
         {
             yield return Fine(Plural.Grouped(Info.Modules.Count, "module"),
-                $"{string.Join(", ", Info.Modules)}: any module commands or types that applications use are listed above");
+                $"{string.Join(", ", Info.Modules)}: if applications use a module's commands or types, those are listed above");
         }
     }
 }

@@ -86,7 +86,7 @@ internal sealed class FollowedServer(RedisAddress server, HoldfastClientOptions 
             throw new IOException(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{server} restarted with only {Plural.Grouped(there, "key")}, so the data in the cluster ("
-                + $"{Plural.Grouped(here, "key")}) was not replaced: to copy again anyway, "
+                + $"{Plural.Grouped(here, "key")}) was not replaced: to replace it anyway, "
                 + $"delete the key holdfast:migration and rerun with --replace"));
         }
     }

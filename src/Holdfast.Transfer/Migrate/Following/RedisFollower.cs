@@ -178,7 +178,7 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
                 continue;
             }
 
-            string note = $"{why}; if that server is permanently lost, add --lost to switch with the data that the cluster has";
+            string note = $"{why}; if that server is permanently lost, add --lost to switch using only the data copied so far";
             await (request.Hold == TimeSpan.Zero && applier.Record.State != MigrationState.Copying
                 ? SwitchoverOf(applier).RunAloneAsync(why, cancellationToken)
                 : applier.SetAsync(record => record with { Note = note }, cancellationToken));

@@ -33,9 +33,9 @@ internal sealed record ConsistencySummary(OperationStats Clients, IReadOnlySet<s
             ? ""
             : $"; {Plural.Of(UndecidedKeys, "key")} could not be checked, because too many writes have an unknown outcome";
         string[] untested = [.. LocalFaults.Names.Except(Faults), "clock jumps, disk corruption, nodes joining or leaving"];
-        output.WriteLine($"longest wait  {Clients.LongestWait.TotalSeconds:0.0} s without a reply to any client");
+        output.WriteLine($"longest wait  {Clients.LongestWait.TotalSeconds:0.0} s during which no client got a reply");
         output.WriteLine($"checked       {CheckedKeys:N0} keys, and {WatchedChanges:N0} changes that a watch received{undecided}");
-        output.WriteLine($"pipelines     {PipelinedCommands:N0} commands checked to have run in the order sent");
+        output.WriteLine($"pipelines     {PipelinedCommands:N0} commands were checked for execution order");
         output.WriteLine($"not tested    {string.Join(", ", untested)}");
         output.WriteLine("              key expiration, blocking commands");
         output.WriteLine();

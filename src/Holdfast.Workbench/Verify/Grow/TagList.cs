@@ -37,7 +37,8 @@ internal sealed class TagList(string key)
             _ends.Add(tag, length);
             _known = Math.Max(_known, length);
             return length >= knownBefore + tag.Length ? null
-                : $"an append to {key} returned a length of {length} bytes, although the value was already {knownBefore} bytes long";
+                : $"{key} was already {knownBefore} bytes long, but a later append of {tag.Length} bytes "
+                    + $"returned a total length of only {length}";
         }
     }
 
@@ -59,7 +60,7 @@ internal sealed class TagList(string key)
             _longest = longer;
             _known = Math.Max(_known, value.Length);
             return value.Length < knownBefore
-                ? $"a read of {key} returned {value.Length} bytes, although the value was already {knownBefore} bytes long"
+                ? $"stale read: {key} was already {knownBefore} bytes long, but a later read returned only {value.Length} bytes"
                 : longer.StartsWith(shorter, StringComparison.Ordinal) ? null
                 : $"two reads of {key} disagree about the order of its writes";
         }

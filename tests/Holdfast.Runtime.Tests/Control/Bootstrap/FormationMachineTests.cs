@@ -92,7 +92,8 @@ public class FormationMachineTests
         cluster.Calm(20);
         Assert.Null(cluster[2].Stopped);
         Assert.Equal(
-            "node 0 (node0:1), node 1 (node1:1) to form the cluster without this node, which lost its data during setup", cluster[2].Machine.WaitingFor);
+            "node 0 (node0:1), node 1 (node1:1) to form the cluster without this node, because this node lost its data during setup",
+            cluster[2].Machine.WaitingFor);
 
         cluster[0].Machine.IsOver = true;
         cluster.Calm(20);

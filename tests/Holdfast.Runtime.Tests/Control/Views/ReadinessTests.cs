@@ -14,7 +14,8 @@ public sealed class ReadinessTests : IDisposable
     {
         _cluster.Until(() => ViewOf(0).WaitingFor is null);
         _cluster.Network.CutOff(TestCluster.AddressOf(0));
-        _cluster.Until(() => ViewOf(0).WaitingFor == "the system group to have a leader again; unreachable: node 1 (node1:1), node 2 (node2:1)");
+        _cluster.Until(() => ViewOf(0).WaitingFor
+            == "the system group (cluster metadata) to have a leader again; unreachable: node 1 (node1:1), node 2 (node2:1)");
         Assert.Equal(["no-majority", "no-leader", "node-down", "node-down"], ViewOf(0).Problems.Select(problem => problem.Code));
         Assert.Equal(ClusterHealth.Unavailable, ViewOf(0).Health);
         Assert.Null(ViewOf(1).WaitingFor);

@@ -79,7 +79,7 @@ public sealed class EngineLogsTests
         Found found = Open(Filled(level: FeatureLevels.Engines - 1), engines: 4);
         Assert.Equal((1, 100), (found.Engines, found.Keys));
         Assert.EndsWith(
-            "running 1 of the 4 requested engines (partition threads, set by --engines): "
+            "--engines asks for 4 engines (partition threads), but the node runs 1: "
                 + "adding engines needs feature level 11; restart the node after the cluster reaches that level",
             found.Report,
             StringComparison.Ordinal);

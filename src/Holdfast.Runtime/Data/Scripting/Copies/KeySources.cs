@@ -198,7 +198,7 @@ internal sealed class KeySources(ScriptServices services, long deadlineMicros, b
         _fetchedBytes += payload.Length;
         if (_fetchedBytes > MaxFetchedBytes)
         {
-            key.Problem = "the keys that the script must fetch from other nodes exceed the limit of 256 MiB in total";
+            key.Problem = "the script needs more data from other nodes than the limit of 256 MiB";
             return;
         }
 
