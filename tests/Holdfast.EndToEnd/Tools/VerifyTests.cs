@@ -59,7 +59,10 @@ public sealed class VerifyTests(ITestOutputHelper output)
         Assert.Equal(["hiccup begin", "hiccup end"], (await File.ReadAllLinesAsync(folder["calls"])).Take(2));
         Assert.Equal(["holdfast-verify:mine"], (await Tool.HoldfastAsync(["list", "--keys-only", "--endpoint", address])).Succeeded().Lines);
 
-        Assert.Equal(Broken, (await VerifyAsync("--endpoint", address, "--for", "2s", "--stale-reads")).Status);
+        // A replica is outdated for only a moment after each write, so a short run may contain no stale read.
+        Ended stale = await Patience.ForAsync("a run contains a stale read", async () =>
+            await VerifyAsync("--endpoint", address, "--for", "2s", "--stale-reads") is { Status: not 0 } failed ? failed : null);
+        Assert.Equal(Broken, stale.Status);
     }
 
     private async Task<Ended> VerifyAsync(params string[] arguments)
