@@ -38,9 +38,17 @@ internal sealed class LongWork(PartitionReplica replica)
     /// <summary>Whether requests of the partition are late because of a long write. It will end, so they are not failed.</summary>
     public bool DefersTimeouts(long nowMicros) => _isWriting || Early.NeedsSlices || nowMicros < _timeoutsFromMicros;
 
-    /// <summary>Whether the next entry may be applied now. If not, its long calls run first, and consensus delivers it again.</summary>
+    /// <summary>
+    /// Whether the next entry may be applied now. If not, it waits for a later turn or for its long calls, and consensus delivers it again.
+    /// </summary>
     public bool MayApply(in Entry entry)
     {
+        if (Scheduler.IsTurnUsedUp)
+        {
+            _wantsPause = true;
+            return false;
+        }
+
         if (entry.Kind != EntryKind.Command || entry.Id.Index == _lookedAhead)
         {
             return true;
@@ -48,7 +56,7 @@ internal sealed class LongWork(PartitionReplica replica)
 
         if (EarlyRuns.IsNotice(entry.Data.Span))
         {
-            _timeoutsFromMicros = Scheduler.TurnMicros + TimeoutGraceMicros;
+            ExtendTimeouts(Scheduler.TurnMicros);
             return true;
         }
 
@@ -65,14 +73,6 @@ internal sealed class LongWork(PartitionReplica replica)
         return false;
     }
 
-    /// <summary>An entry took so many steps. Whether this turn has room for another.</summary>
-    public bool Applied(long steps)
-    {
-        Scheduler.Count(steps);
-        _wantsPause = Scheduler.IsTurnUsedUp;
-        return !_wantsPause;
-    }
-
     /// <summary>
     /// Called once consensus knows what was applied. Stops the delivery of entries if the last ones were not all taken, and schedules an
     /// early run that waited for them.
@@ -85,13 +85,25 @@ internal sealed class LongWork(PartitionReplica replica)
             Scheduler.Add(this);
         }
 
-        if (_wantsPause)
+        if (!_wantsPause)
         {
-            (_wantsPause, _isPaused) = (false, true);
-            replica.Raft.PauseApply();
+            return;
+        }
+
+        (_wantsPause, _isPaused) = (false, _isWriting);
+        replica.Raft.PauseApply();
+        if (_isWriting)
+        {
             Scheduler.Add(this);
         }
+        else
+        {
+            Scheduler.Defer(replica);
+        }
     }
+
+    /// <summary>The partition's entries wait behind long ones. Those will end, so the partition's requests don't time out yet.</summary>
+    public void ExtendTimeouts(long nowMicros) => _timeoutsFromMicros = nowMicros + TimeoutGraceMicros;
 
     /// <summary>Lets consensus deliver entries again, unless a long write is still running.</summary>
     public void ResumeIfReady(GroupSet groups)
@@ -120,11 +132,11 @@ internal sealed class LongWork(PartitionReplica replica)
         if (isTurnOfWrites && _isWriting)
         {
             _isWriting = !replica.Machine.State.Lookahead.Step();
-            _timeoutsFromMicros = nowMicros + TimeoutGraceMicros;
+            ExtendTimeouts(nowMicros);
         }
         else if (isTurnOfWrites && Early.NeedsSlices)
         {
-            _timeoutsFromMicros = nowMicros + TimeoutGraceMicros;
+            ExtendTimeouts(nowMicros);
             if (Early.RunSlice(groups, nowMicros))
             {
                 replica.Locks.Wake();

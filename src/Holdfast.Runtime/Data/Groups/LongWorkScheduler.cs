@@ -1,14 +1,20 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Holdfast.Runtime.Data.Groups;
 
 /// <summary>
 /// Keeps each turn of an engine short (docs/adr/0052). A turn runs one slice of one partition's long commands and one of a job, and stops
-/// applying entries once they have taken a few slices' worth of work.
+/// applying entries once they have taken a few slices' worth of work. The partitions whose entries had to wait go first in the next turn.
 /// </summary>
 internal sealed class LongWorkScheduler : IDisposable
 {
     private const int AppliedSlices = 4;
 
+    // A turn this long has applied an entry that has no slices, such as a FLUSHDB.
+    private const int OverrunSlices = 16;
+
     private readonly List<LongWork> _busy = [];
+    private readonly Queue<PartitionReplica> _deferred = new();
 
     // One at a time, since each has its own copies of keys.
     private readonly Queue<LongJob> _jobs = new();
@@ -21,7 +27,7 @@ internal sealed class LongWorkScheduler : IDisposable
     public long TurnMicros { get; private set; }
 
     /// <summary>Whether the next turn has something to do.</summary>
-    public bool HasWork => _busy.Count + _jobs.Count > 0;
+    public bool HasWork => _busy.Count + _jobs.Count + _deferred.Count > 0;
 
     /// <summary>Whether further entries have to wait for the next turn.</summary>
     public bool IsTurnUsedUp => _steps >= (long)AppliedSlices * SliceSteps;
@@ -36,6 +42,25 @@ internal sealed class LongWorkScheduler : IDisposable
         {
             _busy.Add(work);
         }
+    }
+
+    /// <summary>A replica has stopped applying entries because the turn is used up.</summary>
+    public void Defer(PartitionReplica replica) => _deferred.Enqueue(replica);
+
+    /// <summary>Lets the replica that was deferred first apply entries again, if the turn has time left.</summary>
+    public bool TryResumeDeferred([NotNullWhen(true)] out PartitionReplica? replica)
+    {
+        while (!IsTurnUsedUp && _deferred.TryDequeue(out replica))
+        {
+            if (!replica.IsGone)
+            {
+                replica.Raft.ResumeApply();
+                return true;
+            }
+        }
+
+        replica = null;
+        return false;
     }
 
     /// <summary>Adds a job behind the others.</summary>
@@ -54,6 +79,14 @@ internal sealed class LongWorkScheduler : IDisposable
     /// <returns>The replica, if any, where a waiting write can now be proposed.</returns>
     public PartitionReplica? BeginTurn(GroupSet groups, long nowMicros)
     {
+        if (_steps >= (long)OverrunSlices * SliceSteps)
+        {
+            foreach (PartitionReplica replica in _deferred)
+            {
+                replica.LongWork.ExtendTimeouts(nowMicros);
+            }
+        }
+
         TurnMicros = nowMicros;
         _steps = 0;
         if (_jobs.TryPeek(out LongJob? job) && job.Step())

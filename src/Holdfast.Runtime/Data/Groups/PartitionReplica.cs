@@ -110,10 +110,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
                 long steps = Machine.State.Steps;
                 base.Apply(next.Slice(i, 1));
-                if (!LongWork.Applied(Machine.State.Steps - steps))
-                {
-                    return;
-                }
+                LongWork.Scheduler.Count(Machine.State.Steps - steps);
             }
         }
     }

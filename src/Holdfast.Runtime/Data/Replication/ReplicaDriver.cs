@@ -65,11 +65,19 @@ internal sealed class ReplicaDriver(
         _due.Clear();
     }
 
-    /// <summary>Processes the replicas that have pending work, as far as this loop iteration has time.</summary>
+    /// <summary>
+    /// Processes the replicas that have pending work. Entries are applied only while this loop iteration has time, but messages are always
+    /// sent: a group whose heartbeats waited for other groups' entries would lose its leader.
+    /// </summary>
     public void ProcessDirty()
     {
+        while (groups.LongWork.TryResumeDeferred(out PartitionReplica? deferred))
+        {
+            Drain(deferred);
+        }
+
         int budget = groups.DirtyCount * 2;
-        while (budget-- > 0 && !groups.LongWork.IsTurnUsedUp && groups.TryTakeDirty(out Replica? replica))
+        while (budget-- > 0 && groups.TryTakeDirty(out Replica? replica))
         {
             if (replica is PartitionReplica partition && partition.Reads.TryClose(out ulong context)
                 && replica.Raft.RequestRead(context) == ReadResult.NotLeader)
