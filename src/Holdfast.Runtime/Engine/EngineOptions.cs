@@ -105,6 +105,9 @@ public sealed record EngineOptions
     /// <summary>The steps, about 20 ns each, after which a long command lets other work run (docs/adr/0052).</summary>
     public int SliceSteps { get; init; } = Keyspace.KeyspaceOptions.DefaultSliceSteps;
 
+    /// <summary>A transaction with more keys is sent to its partitions in waves of about this many keys (docs/adr/0052).</summary>
+    public int WaveKeys { get; init; } = 16_384;
+
     /// <summary>The most requests that may wait for an answer at once.</summary>
     public int MaxPendingRequests { get; init; } = 200_000;
 

@@ -39,6 +39,9 @@ public sealed class EngineFactory : ISimNodeFactory
 
             // One node runs the commands of large collections in slices. Its state is compared with the others'.
             SliceSteps = environment.Id.Value == 1 ? 300 : int.MaxValue,
+
+            // Another node coordinates transactions of more than three keys in waves.
+            WaveKeys = environment.Id.Value == 2 ? 3 : int.MaxValue,
             CompareMicros = 500 * VirtualTime.Millisecond,
             MaxHistoryBytes = environment.HistoryBytes,
             HistoryMs = environment.HistoryMs,

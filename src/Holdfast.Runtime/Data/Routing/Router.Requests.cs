@@ -4,6 +4,7 @@ using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Routing;
 
@@ -149,6 +150,12 @@ internal sealed partial class Router
         if (isSpread)
         {
             BeginTransaction(session, replica, encoded, request, deadlineMicros);
+            return true;
+        }
+
+        if (request.Operation == Operation.Resolve && Transactions.WithholdsOutcome(StepRequest.BodyOf(request).Id))
+        {
+            session.Refuse(_options.Self, request.Id, FaultCode.Overloaded, Outcome.NotApplied, "the transaction is still in progress");
             return true;
         }
 

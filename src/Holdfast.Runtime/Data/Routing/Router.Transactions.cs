@@ -81,12 +81,6 @@ internal sealed partial class Router
     /// <summary>Whether a request has to wait for others, or was refused for them.</summary>
     private bool WaitsForLocks(EngineSession session, PartitionReplica replica, ReadOnlySpan<byte> encoded, in Request request, long deadlineMicros)
     {
-        if (request.Operation == Operation.Resolve && Transactions.IsUndecided(StepRequest.BodyOf(request).Id))
-        {
-            session.Refuse(_options.Self, request.Id, FaultCode.Overloaded, Outcome.NotApplied, "the transaction is not decided yet");
-            return true;
-        }
-
         switch (replica.Locks.Judge(request, _nowMicros))
         {
             case LockVerdict.Passes:

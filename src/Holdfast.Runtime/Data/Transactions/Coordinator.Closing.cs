@@ -3,10 +3,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Transactions;
 
-/// <content>
-/// The home partition's last entry on a transaction: all have carried it out, so its record may go. Nobody waits for that. The entries gather, so that many
-/// share one sync of the disk, which the next request would otherwise have to wait for.
-/// </content>
+/// <content>The steps after a commit: the other partitions apply the transaction, and then the home partition drops its record.</content>
 internal sealed partial class Coordinator
 {
     private const long GatherMicros = 10_000;
@@ -14,6 +11,68 @@ internal sealed partial class Coordinator
     private readonly List<(PartitionId Home, TransactionId Id, ulong EndMs)> _carriedOut = [];
     private long _closeMicros;
 
+    /// <summary>Sends the finishes for the first time. After the last of them, the clients' next requests find the keys unlocked.</summary>
+    private void SendFinishes(Transaction transaction, IEnumerable<SpreadBatch.Part> parts)
+    {
+        if (transaction.Pacer is not { HasUnsent: true })
+        {
+            foreach (Transaction client in transaction.Clients)
+            {
+                _queue.Leave(client);
+                if (client.IsAnsweredAtCommit)
+                {
+                    _replies.SendDone(client);
+                }
+            }
+
+            _queue.BeginGathering(transaction, _nowMicros);
+        }
+
+        Finish(transaction, parts);
+    }
+
+    private void Finish(Transaction transaction, IEnumerable<SpreadBatch.Part> parts)
+    {
+        transaction.NextMicros = _nowMicros + AskAgainMicros;
+        foreach (SpreadBatch.Part part in parts)
+        {
+            if (!part.IsDone)
+            {
+                Ask(Operation.Finish, transaction, part, part.Partition, transaction.Describe(TransactionFlags.Commits), StepTimeoutMs);
+            }
+        }
+    }
+
+    private void Finished(Transaction transaction, SpreadBatch.Part? part, in Reply reply)
+    {
+        if (part is null || reply.Fault != FaultCode.None)
+        {
+            return;
+        }
+
+        part.IsDone = true;
+        transaction.Removed += Math.Max(0, reply.Number);
+        part.Items = reply.Payload.IsEmpty ? part.Items : reply.Payload.ToArray();
+        foreach (Transaction member in transaction.Round?.Finished(part) ?? [])
+        {
+            _replies.SendDone(member);
+        }
+
+        EndIfCarriedOut(transaction);
+    }
+
+    private void EndIfCarriedOut(Transaction transaction)
+    {
+        if (transaction.Others.All(other => other.IsDone))
+        {
+            _replies.SendDone(transaction);
+            _queue.EndGathering(transaction);
+            CloseSoon(transaction);
+            End(transaction);
+        }
+    }
+
+    /// <summary>No client waits for this last entry, so several of them share one disk sync.</summary>
     private void CloseSoon(Transaction transaction)
     {
         if (_carriedOut.Count == 0)

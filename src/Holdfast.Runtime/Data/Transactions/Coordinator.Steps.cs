@@ -8,7 +8,7 @@ using Holdfast.Runtime.Data.Transactions.Plans;
 
 namespace Holdfast.Runtime.Data.Transactions;
 
-/// <content>The steps of one transaction: prepare, decide, finish.</content>
+/// <content>The steps of a transaction up to its commit: prepare and decide.</content>
 internal sealed partial class Coordinator
 {
     /// <summary>
@@ -35,7 +35,8 @@ internal sealed partial class Coordinator
 
         // A script's 100,000 keys take seconds to prepare, and a timeout would only repeat that work. So each byte gets a microsecond.
         long firstMicros = Math.Max(FirstPatienceMicros, transaction.Clients.Sum(static client => (long)client.Request.Bytes.Length));
-        transaction.NextMicros = _nowMicros + Math.Min(firstMicros << Math.Min(transaction.Attempts++, 6), leftMicros);
+        transaction.AttemptMicros = firstMicros << Math.Min(transaction.Attempts++, 6);
+        transaction.NextMicros = _nowMicros + Math.Min(transaction.AttemptMicros, leftMicros);
         transaction.IsPlanned = transaction.Plan is { } plan
             && (transaction.Rounds < (plan.CopiesKeys ? MaxCopyingRounds : MaxRounds) || transaction.ExceededLimit is not null);
         if (transaction.IsPack)
@@ -108,17 +109,50 @@ internal sealed partial class Coordinator
     private void Prepare(Transaction transaction)
     {
         transaction.Phase = TransactionPhase.Prepares;
-        long patience = Math.Max(0, transaction.NextMicros - _nowMicros);
-        TransactionBody body = transaction.Describe((transaction.Batch.IsSequential ? TransactionFlags.Sequential : TransactionFlags.None) | transaction.Scope);
-        foreach (SpreadBatch.Part part in transaction.Preparing)
+
+        // A transaction on all keys locks whole partitions, so pacing would only make other clients wait longer.
+        bool mayPace = transaction is { Round: null, Scope: TransactionFlags.None };
+        transaction.Pacer = mayPace ? StepPacer.For(transaction.Batch, _options.WaveKeys) : null;
+        SendPrepares(transaction, BeginStep(transaction, transaction.Preparing));
+        DecideIfPrepared(transaction);
+    }
+
+    /// <summary>Returns the parts that get the step immediately. The rest follow in <see cref="SendNextWave"/>.</summary>
+    private IEnumerable<SpreadBatch.Part> BeginStep(Transaction transaction, IEnumerable<SpreadBatch.Part> parts)
+    {
+        foreach (SpreadBatch.Part part in parts)
         {
             part.IsDone = false;
-            body.Operations = part.Operations;
-            body.Members = transaction.Round is { } round ? round.Describe(part) : default;
-            Ask(Operation.Prepare, transaction, part, part.Partition, body, (uint)Math.Max(1, patience / 1_000));
         }
 
-        DecideIfPrepared(transaction);
+        transaction.Pacer?.Begin(parts, _nowMicros, transaction.Request.DeadlineMicros);
+        return transaction.Pacer?.TakeDue(_nowMicros) ?? parts;
+    }
+
+    private void SendNextWave(Transaction transaction, IReadOnlyList<SpreadBatch.Part> wave)
+    {
+        if (transaction.Phase == TransactionPhase.Finishes)
+        {
+            SendFinishes(transaction, wave);
+            return;
+        }
+
+        // The attempt's timeout is for slow partitions, and the time of earlier waves doesn't count toward it.
+        transaction.NextMicros = Math.Min(_nowMicros + transaction.AttemptMicros, transaction.Request.DeadlineMicros);
+        SendPrepares(transaction, wave);
+    }
+
+    private void SendPrepares(Transaction transaction, IEnumerable<SpreadBatch.Part> parts)
+    {
+        uint timeoutMs = (uint)Math.Max(1, (transaction.NextMicros - _nowMicros) / 1_000);
+        TransactionFlags flags = transaction.Batch.IsSequential ? TransactionFlags.Sequential : TransactionFlags.None;
+        TransactionBody body = transaction.Describe(flags | transaction.Scope);
+        foreach (SpreadBatch.Part part in parts)
+        {
+            body.Operations = part.Operations;
+            body.Members = transaction.Round is { } round ? round.Describe(part) : default;
+            Ask(Operation.Prepare, transaction, part, part.Partition, body, timeoutMs);
+        }
     }
 
     private void Prepared(Transaction transaction, SpreadBatch.Part part, Reply reply)
@@ -314,65 +348,12 @@ internal sealed partial class Coordinator
             _replies.Send(transaction, FailureOf(transaction, home, reply));
         }
 
-        // The next steps follow the finishes on the same way, and find the names free.
         foreach (Transaction client in transaction.Clients)
         {
             client.NextMicros = client.IsPack ? client.Request.DeadlineMicros : long.MaxValue;
-            _queue.Leave(client);
-            if (client.IsAnsweredAtCommit)
-            {
-                _replies.SendDone(client);
-            }
         }
 
-        _queue.BeginGathering(transaction, _nowMicros);
-        foreach (SpreadBatch.Part part in transaction.Others)
-        {
-            part.IsDone = false;
-        }
-
-        Finish(transaction);
+        SendFinishes(transaction, BeginStep(transaction, transaction.Others));
         EndIfCarriedOut(transaction);
-    }
-
-    private void Finish(Transaction transaction)
-    {
-        transaction.NextMicros = _nowMicros + AskAgainMicros;
-        foreach (SpreadBatch.Part part in transaction.Others)
-        {
-            if (!part.IsDone)
-            {
-                Ask(Operation.Finish, transaction, part, part.Partition, transaction.Describe(TransactionFlags.Commits), StepTimeoutMs);
-            }
-        }
-    }
-
-    private void Finished(Transaction transaction, SpreadBatch.Part? part, in Reply reply)
-    {
-        if (part is null || reply.Fault != FaultCode.None)
-        {
-            return;
-        }
-
-        part.IsDone = true;
-        transaction.Removed += Math.Max(0, reply.Number);
-        part.Items = reply.Payload.IsEmpty ? part.Items : reply.Payload.ToArray();
-        foreach (Transaction member in transaction.Round?.Finished(part) ?? [])
-        {
-            _replies.SendDone(member);
-        }
-
-        EndIfCarriedOut(transaction);
-    }
-
-    private void EndIfCarriedOut(Transaction transaction)
-    {
-        if (transaction.Others.All(other => other.IsDone))
-        {
-            _replies.SendDone(transaction);
-            _queue.EndGathering(transaction);
-            CloseSoon(transaction);
-            End(transaction);
-        }
     }
 }

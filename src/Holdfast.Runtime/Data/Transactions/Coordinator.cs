@@ -104,8 +104,12 @@ internal sealed partial class Coordinator : IReplySink
         Send();
     }
 
-    /// <summary>Whether one is under way here that is not decided: who asks for its fate has to wait.</summary>
-    public bool IsUndecided(TransactionId id) => _all.Exists(transaction => transaction.Id == id && transaction.Phase is TransactionPhase.Prepares or TransactionPhase.Decides);
+    /// <summary>
+    /// Whether a partition that requests a transaction's outcome must wait. An answer would abort a transaction that is only slow, or
+    /// make all partitions apply a large one at the same time.
+    /// </summary>
+    public bool WithholdsOutcome(TransactionId id) => _all.Exists(transaction =>
+        transaction.Id == id && (transaction.Phase is TransactionPhase.Prepares or TransactionPhase.Decides || transaction.HasUnsentSteps));
 
     /// <summary>The engine's time, for the deadlines of what comes next.</summary>
     public void SetTime(long nowMicros) => _nowMicros = nowMicros;
@@ -123,6 +127,11 @@ internal sealed partial class Coordinator : IReplySink
             else if (_nowMicros >= transaction.NextMicros)
             {
                 GoOn(transaction);
+            }
+
+            if (transaction.HasUnsentSteps && transaction.Pacer!.TakeDue(_nowMicros) is { Count: > 0 } wave)
+            {
+                SendNextWave(transaction, wave);
             }
         }
 
@@ -241,7 +250,7 @@ internal sealed partial class Coordinator : IReplySink
                 BeginAttempt(transaction);
                 break;
             case TransactionPhase.Finishes:
-                Finish(transaction);
+                Finish(transaction, transaction.Pacer?.Sent ?? transaction.Others);
                 break;
             default:
                 break;

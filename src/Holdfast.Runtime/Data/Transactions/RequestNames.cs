@@ -41,6 +41,17 @@ internal static class RequestNames
         }
     }
 
+    /// <summary>Visits the names of a sequence of encoded operations.</summary>
+    public static void VisitAll<TVisitor>(scoped ReadOnlySpan<byte> operations, ref TVisitor visitor)
+        where TVisitor : INameVisitor
+    {
+        while (Request.TryRead(operations, out Request operation, out int consumed) == OperationStatus.Done)
+        {
+            operations = operations[consumed..];
+            VisitOne(operation, ref visitor);
+        }
+    }
+
     private static void VisitStep<TVisitor>(in TransactionBody step, ref TVisitor visitor)
         where TVisitor : INameVisitor
     {
@@ -50,16 +61,6 @@ internal static class RequestNames
         }
 
         VisitAll(step.Operations, ref visitor);
-    }
-
-    private static void VisitAll<TVisitor>(scoped ReadOnlySpan<byte> operations, ref TVisitor visitor)
-        where TVisitor : INameVisitor
-    {
-        while (Request.TryRead(operations, out Request operation, out int consumed) == OperationStatus.Done)
-        {
-            operations = operations[consumed..];
-            VisitOne(operation, ref visitor);
-        }
     }
 
     private static void VisitOne<TVisitor>(in Request operation, ref TVisitor visitor)

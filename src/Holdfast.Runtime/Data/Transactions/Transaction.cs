@@ -98,6 +98,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>How many attempts there were.</summary>
     public int Attempts { get; set; }
 
+    /// <summary>How long the partitions may take to prepare in the current attempt.</summary>
+    public long AttemptMicros { get; set; }
+
     /// <summary>How far it is.</summary>
     public TransactionPhase Phase { get; set; }
 
@@ -132,6 +135,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>How many merged rounds were aborted with it as a member.</summary>
     public int FailedRounds { get; set; }
 
+    /// <summary>Spreads the steps of the current attempt over time, if the attempt has many keys; else null.</summary>
+    public StepPacer? Pacer { get; set; }
+
     /// <summary>Whether it claims its keys in the <see cref="TransactionQueue"/>.</summary>
     public bool IsQueued { get; set; }
 
@@ -149,6 +155,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
 
     /// <summary>The parts of the partitions that prepare in the current attempt.</summary>
     public IEnumerable<SpreadBatch.Part> Preparing => IsPlanned ? Batch.Parts : Others;
+
+    /// <summary>Whether some partitions have yet to be sent its current prepare or finish.</summary>
+    public bool HasUnsentSteps => Phase is TransactionPhase.Prepares or TransactionPhase.Finishes && Pacer is { HasUnsent: true };
 
     /// <summary>The operations of the present attempt were computed, with what it does to all keys and the reply to the whole.</summary>
     public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, byte database = 0) =>
