@@ -36,7 +36,8 @@ internal sealed class LongWork(PartitionReplica replica)
     public bool NeedsSlices => !replica.IsGone && (_isWriting || _reads.Count > 0 || Early.NeedsSlices);
 
     /// <summary>Whether requests of the partition are late because of a long write. It will end, so they are not failed.</summary>
-    public bool DefersTimeouts(long nowMicros) => _isWriting || Early.NeedsSlices || nowMicros < _timeoutsFromMicros;
+    public bool DefersTimeouts(long nowMicros) =>
+        _isWriting || Early.NeedsSlices || nowMicros < _timeoutsFromMicros || Scheduler.IsBehindOverrun(replica);
 
     /// <summary>
     /// Whether the next entry may be applied now. If not, it waits for a later turn or for its long calls, and consensus delivers it again.

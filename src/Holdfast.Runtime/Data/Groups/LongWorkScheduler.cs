@@ -32,6 +32,11 @@ internal sealed class LongWorkScheduler : IDisposable
     /// <summary>Whether further entries have to wait for the next turn.</summary>
     public bool IsTurnUsedUp => _steps >= (long)AppliedSlices * SliceSteps;
 
+    private bool HasOverrun => _steps >= (long)OverrunSlices * SliceSteps;
+
+    /// <summary>Whether a replica's entries wait behind an entry that has just made the turn overrun.</summary>
+    public bool IsBehindOverrun(PartitionReplica replica) => HasOverrun && _deferred.Contains(replica);
+
     /// <summary>Counts the steps of an entry that was applied, or of a write that was tried.</summary>
     public void Count(long steps) => _steps += steps;
 
@@ -79,7 +84,7 @@ internal sealed class LongWorkScheduler : IDisposable
     /// <returns>The replica, if any, where a waiting write can now be proposed.</returns>
     public PartitionReplica? BeginTurn(GroupSet groups, long nowMicros)
     {
-        if (_steps >= (long)OverrunSlices * SliceSteps)
+        if (HasOverrun)
         {
             foreach (PartitionReplica replica in _deferred)
             {

@@ -244,7 +244,7 @@ internal sealed class ReplicaDriver(
 
         if (replica.IsLeader && committed[^1].Id.Term == replica.Raft.Term)
         {
-            replica.HearCommit(replica.StateIndex);
+            replica.HearCommit(committed[^1].Id.Index);
         }
 
         return replica.StateIndex;

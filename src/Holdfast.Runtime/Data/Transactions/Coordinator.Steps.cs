@@ -113,19 +113,22 @@ internal sealed partial class Coordinator
         // A transaction on all keys locks whole partitions, so pacing would only make other clients wait longer.
         bool mayPace = transaction is { Round: null, Scope: TransactionFlags.None };
         transaction.Pacer = mayPace ? StepPacer.For(transaction.Batch, _options.WaveKeys) : null;
-        SendPrepares(transaction, BeginStep(transaction, transaction.Preparing));
+
+        // The later rounds of a plan must lock all keys right behind the aborts (see EndRound).
+        long paceUntilMicros = transaction.Rounds > 0 ? _nowMicros : transaction.HalfwayFrom(transaction.StartedMicros);
+        SendPrepares(transaction, BeginStep(transaction, transaction.Preparing, paceUntilMicros));
         DecideIfPrepared(transaction);
     }
 
     /// <summary>Returns the parts that get the step immediately. The rest follow in <see cref="SendNextWave"/>.</summary>
-    private IEnumerable<SpreadBatch.Part> BeginStep(Transaction transaction, IEnumerable<SpreadBatch.Part> parts)
+    private IEnumerable<SpreadBatch.Part> BeginStep(Transaction transaction, IEnumerable<SpreadBatch.Part> parts, long paceUntilMicros)
     {
         foreach (SpreadBatch.Part part in parts)
         {
             part.IsDone = false;
         }
 
-        transaction.Pacer?.Begin(parts, _nowMicros, transaction.Request.DeadlineMicros);
+        transaction.Pacer?.Begin(parts, _nowMicros, paceUntilMicros);
         return transaction.Pacer?.TakeDue(_nowMicros) ?? parts;
     }
 
@@ -353,7 +356,7 @@ internal sealed partial class Coordinator
             client.NextMicros = client.IsPack ? client.Request.DeadlineMicros : long.MaxValue;
         }
 
-        SendFinishes(transaction, BeginStep(transaction, transaction.Others));
+        SendFinishes(transaction, BeginStep(transaction, transaction.Others, transaction.HalfwayFrom(_nowMicros)));
         EndIfCarriedOut(transaction);
     }
 }

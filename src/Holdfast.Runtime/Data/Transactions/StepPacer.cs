@@ -14,6 +14,9 @@ internal sealed class StepPacer
     /// <summary>The next wave starts after this time at the latest, so that an unavailable partition doesn't delay the others.</summary>
     private const long MaxWaveMicros = 1_000_000;
 
+    /// <summary>The longest pacing of one step. The keys are locked meanwhile, and requests for them must not time out.</summary>
+    private const long MaxPacingMicros = 3_000_000;
+
     private readonly Dictionary<SpreadBatch.Part, int> _keyCounts;
     private readonly int _waveKeys;
     private readonly Queue<SpreadBatch.Part> _unsent = new();
@@ -43,8 +46,8 @@ internal sealed class StepPacer
         return keyCounts.Values.Sum() > waveKeys ? new StepPacer(keyCounts, waveKeys) : null;
     }
 
-    /// <summary>Begins a step. Pacing ends when half of the time until the deadline has passed, so that it causes no timeout.</summary>
-    public void Begin(IEnumerable<SpreadBatch.Part> parts, long nowMicros, long deadlineMicros)
+    /// <summary>Begins a step. At <paramref name="untilMicros"/>, pacing ends and the remaining partitions get the step together.</summary>
+    public void Begin(IEnumerable<SpreadBatch.Part> parts, long nowMicros, long untilMicros)
     {
         _unsent.Clear();
         _sent.Clear();
@@ -53,7 +56,7 @@ internal sealed class StepPacer
             _unsent.Enqueue(part);
         }
 
-        (_waveStart, _nextWaveMicros, _sendAllMicros) = (0, nowMicros, nowMicros + ((deadlineMicros - nowMicros) / 2));
+        (_waveStart, _nextWaveMicros, _sendAllMicros) = (0, nowMicros, Math.Min(untilMicros, nowMicros + MaxPacingMicros));
     }
 
     /// <summary>Returns the parts that get the step now, which may be none.</summary>

@@ -159,6 +159,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether some partitions have yet to be sent its current prepare or finish.</summary>
     public bool HasUnsentSteps => Phase is TransactionPhase.Prepares or TransactionPhase.Finishes && Pacer is { HasUnsent: true };
 
+    /// <summary>The time halfway to the request's deadline. Pacing ends there, so that it causes no timeout.</summary>
+    public long HalfwayFrom(long startMicros) => startMicros + ((request.DeadlineMicros - startMicros) / 2);
+
     /// <summary>The operations of the present attempt were computed, with what it does to all keys and the reply to the whole.</summary>
     public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, byte database = 0) =>
         (Batch, Scope, Computed, Database) = (operations, scope, reply, database);

@@ -74,7 +74,7 @@ public sealed class LargeTransactionTests : IDisposable
             return transaction.Reply is not null;
         });
 
-        Assert.InRange(steps * _cluster.StepMicros, 6_000_000, int.MaxValue);
+        Assert.InRange(steps * _cluster.StepMicros, 4_000_000, int.MaxValue);
         Assert.Equal(FaultCode.None, transaction.Reply!.Fault);
         Assert.Single(attempts);
     }
@@ -107,11 +107,15 @@ public sealed class LargeTransactionTests : IDisposable
         List<BatchSink> writes = [];
         for (int i = 0; i < 3 * Partitions; i++)
         {
-            byte[] put = Fakes.Requests.Put(1, SpreadScene.KeyIn(i % Partitions), "v", timeoutMs: 60_000);
-            writes.Add(_client.Begin(_cluster.LeaderOf(i % Partitions)!.Value, put));
+            string key = SpreadScene.KeyIn(i % Partitions);
+            writes.Add(Begin(_cluster.LeaderOf(i % Partitions)!.Value, [key], timeoutMs: 60_000));
         }
 
-        _cluster.Until(() => writes.TrueForAll(write => write.Reply is not null));
+        _cluster.Until(() =>
+        {
+            Assert.All(_cluster.Nodes.SelectMany(ReplicasOf), replica => Assert.NotNull(replica.Raft.Leader));
+            return writes.TrueForAll(write => write.Reply is not null);
+        });
 
         Assert.All(writes, write => Assert.Equal(FaultCode.None, write.Reply!.Fault));
         Assert.Equal(terms, ReplicasOf(_cluster[0]).Select(replica => replica.Raft.Term));
@@ -127,10 +131,13 @@ public sealed class LargeTransactionTests : IDisposable
     private bool IsLocked(int partition) => _cluster.Nodes.SelectMany(ReplicasOf)
         .Any(replica => replica.IsLeader && replica.Group.Partition.Value == partition && !replica.Machine.State.Locks.IsEmpty);
 
-    private BatchSink BeginWritingAll(uint node = 0, RequestFlags flags = RequestFlags.None, uint timeoutMs = 0)
+    private BatchSink BeginWritingAll(uint node = 0, RequestFlags flags = RequestFlags.None, uint timeoutMs = 0) =>
+        Begin(node, Keys(), flags, timeoutMs);
+
+    private BatchSink Begin(uint node, IEnumerable<string> names, RequestFlags flags = RequestFlags.None, uint timeoutMs = 0)
     {
         var batch = new BatchBuilder();
-        byte[][] keys = [.. Keys().Select(Encoding.UTF8.GetBytes)];
+        byte[][] keys = [.. names.Select(Encoding.UTF8.GetBytes)];
         foreach (byte[] key in keys)
         {
             batch.Add(new Request { Operation = Operation.Put, Key = key, Value = "written"u8 });
