@@ -135,7 +135,6 @@ internal sealed class Replayer(IReplayTarget target, PostponedDeadlines later, S
     private static string? ProblemOf(ReplayCommand step) =>
         step.Database >= KeyDatabase.Count ? $"Holdfast has only {KeyDatabase.Count} databases"
         : step.Words.Length > MaxWords || step.Bytes > Limits.MaxBatchBytes ? "the command exceeds Holdfast's size limit"
-        : step.Name == "GEOSEARCHSTORE" && IndexOf(step.Words, "BYPOLYGON", 3) > 0 ? "BYPOLYGON is not supported"
         : null;
 
     /// <summary>Queues the deletion of a command's keys in its place.</summary>

@@ -85,6 +85,14 @@ public sealed class AppendOnlyImportTests(ServedNode node) : IClassFixture<Serve
     }
 
     [Fact]
+    public async Task A_search_by_polygon_is_replayed()
+    {
+        Assert.Equal(0, await ImportAsync(Protocol(
+            "SELECT 0", "GEOADD places 1 1 in 3 3 out", "GEOSEARCHSTORE found places BYPOLYGON 3 0 0 4 0 0 4")));
+        Assert.Equal(("1", "0"), (await node.AskAsync("ZCARD found"), await node.AskAsync("ZRANK found in")));
+    }
+
+    [Fact]
     public async Task A_key_of_the_cluster_that_is_in_the_way_stops_the_import_and_is_kept()
     {
         await node.AskAsync("SET mine 1");
