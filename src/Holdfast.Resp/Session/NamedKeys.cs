@@ -23,7 +23,9 @@ internal sealed class NamedKeys(SessionContext context)
         }
 
         int other = spec.HasTargetDatabase ? BatchCommands.DatabaseOfCopy(given) ?? database : database;
-        return database + other == 0 && AreStoredAsGiven(spec, given) ? given : Of(spec, given, database, other);
+
+        // Shard channels have key positions for routing, but belong to no database.
+        return (database + other == 0 && AreStoredAsGiven(spec, given)) || !spec.Keys.AreKeys ? given : Of(spec, given, database, other);
     }
 
     /// <summary>Whether no key of a command in database 0 is empty or too long.</summary>
@@ -49,7 +51,6 @@ internal sealed class NamedKeys(SessionContext context)
     public RespCommand Of(CommandSpec spec, in RespCommand given, int database, int otherDatabase)
     {
         KeyArguments keys = spec.Keys.In(given);
-        bool areKeys = spec.Keys.AreKeys;
         Reserve(given, (long)keys.Count * KeyDatabase.EmptyKey.Length);
         int written = 0;
         for (int i = 0; i < given.Count; i++)
@@ -59,8 +60,8 @@ internal sealed class NamedKeys(SessionContext context)
             if (keys.Has(i))
             {
                 int own = i == keys.First ? database : otherDatabase;
-                prefix = areKeys ? KeyDatabase.PrefixFor(own, name) : KeyDatabase.Prefix(own);
-                if (areKeys && prefix.Length + name.Length > Limits.MaxKeyBytes && NeverCreates(spec, isFirst: i == keys.First))
+                prefix = KeyDatabase.PrefixFor(own, name);
+                if (prefix.Length + name.Length > Limits.MaxKeyBytes && NeverCreates(spec, isFirst: i == keys.First))
                 {
                     prefix = default;
                     name = AbsentKey.For(name, context.Options.Cluster ? context.Server.Routes : null);

@@ -97,6 +97,24 @@ public sealed class ListeningTests
         Assert.Equal(":0\r\n", client.Call("PUBLISH", "x", "1"));
     }
 
+    [Theory]
+    [InlineData("9", "0")]
+    [InlineData("0", "9")]
+    [InlineData("9", "9")]
+    public void A_shard_channel_has_the_same_name_in_all_databases(string ofSubscriber, string ofPublisher)
+    {
+        using FakeConnection subscriber = _node.Connect();
+        using FakeConnection publisher = _node.Connect();
+        subscriber.Call("SELECT", ofSubscriber);
+        publisher.Call("SELECT", ofPublisher);
+        Assert.Equal("*3\r\n$10\r\nssubscribe\r\n$1\r\nx\r\n:1\r\n", subscriber.Call("SSUBSCRIBE", "x"));
+        Assert.Equal(":1\r\n", publisher.Call("SPUBLISH", "x", "1"));
+        Assert.Equal("*3\r\n$8\r\nsmessage\r\n$1\r\nx\r\n$1\r\n1\r\n", subscriber.Take());
+        publisher.Call("EVAL", "return redis.call('spublish', 'x', '2')", "0");
+        Assert.Equal("*3\r\n$8\r\nsmessage\r\n$1\r\nx\r\n$1\r\n2\r\n", subscriber.Take());
+        Assert.Equal("*3\r\n$12\r\nsunsubscribe\r\n$1\r\nx\r\n:0\r\n", subscriber.Call("SUNSUBSCRIBE", "x"));
+    }
+
     [Fact]
     public void A_client_that_is_gone_listens_no_more()
     {
