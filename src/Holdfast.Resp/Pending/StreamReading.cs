@@ -41,6 +41,9 @@ internal sealed class StreamReading : WaitingReply
     }
 
     /// <inheritdoc/>
+    public override bool EndsOnDeletion => _query.Group is not null;
+
+    /// <inheritdoc/>
     protected override long? PollMs => _pollMs;
 
     private long CountOfWaiter => _query.Count > 0 ? _query.Count : CountAfterWaiting;

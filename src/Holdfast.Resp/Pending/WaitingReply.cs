@@ -25,8 +25,11 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     /// <summary>Whether it waits, so that its client may leave without losing anything.</summary>
     public bool IsWaiting { get; private set; }
 
-    /// <summary>The keys that it waits for, each once.</summary>
-    protected IReadOnlyList<byte[]> Keys => keys;
+    /// <summary>The keys that it waits for, each once. They never change, so any thread may read them.</summary>
+    public IReadOnlyList<byte[]> Keys => keys;
+
+    /// <summary>Whether the wait ends when one of its keys is deleted.</summary>
+    public virtual bool EndsOnDeletion => false;
 
     /// <summary>Whether it has asked for a turn.</summary>
     protected bool HasWaited { get; private set; }
@@ -68,7 +71,7 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     /// <summary>Waits for a turn at any key.</summary>
     protected void Await(RespSession session)
     {
-        IsWaiting = session.Client.IsBlocked = true;
+        (IsWaiting, session.Client.BlockedCommand) = (true, this);
         long left = Math.Min(((_untilMicros - session.Context.NowMicros) / 1_000) + 1, Math.Min(PollMs ?? MostWaitMs, MostWaitMs));
         for (int i = 0; i < keys.Count; i++)
         {

@@ -63,8 +63,11 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
     /// <summary>The numbered database that its commands are about.</summary>
     public int Database { get; set; }
 
+    /// <summary>The command with which it waits for elements, if any.</summary>
+    public WaitingReply? BlockedCommand { get; set; }
+
     /// <summary>Whether it waits for elements.</summary>
-    public bool IsBlocked { get; set; }
+    public bool IsBlocked => BlockedCommand is not null;
 
     /// <summary>Whether its next command waits for the end of CLIENT PAUSE.</summary>
     public bool IsPaused { get; set; }

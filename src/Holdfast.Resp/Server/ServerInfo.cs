@@ -4,6 +4,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Pending;
 
 namespace Holdfast.Resp.Server;
 
@@ -115,7 +116,13 @@ internal static class ServerInfo
         Line(text, "paused_actions", server.Pause.Actions);
         Line(text, "tracking_clients", server.Tracker.Clients);
         Line(text, "clients_in_timeout_table", 0);
+        WaitingReply[] blocked = [.. clients.Select(static client => client.BlockedCommand).OfType<WaitingReply>()];
+        Line(text, "total_blocking_keys", CountKeys(blocked));
+        Line(text, "total_blocking_keys_on_nokey", CountKeys(blocked.Where(static command => command.EndsOnDeletion)));
     }
+
+    private static int CountKeys(IEnumerable<WaitingReply> commands) =>
+        commands.SelectMany(static command => command.Keys).Distinct(BytesComparer.Instance).Count();
 
     private static void AppendMemory(StringBuilder text, RespServer server, bool cluster)
     {

@@ -230,7 +230,7 @@ internal sealed class ReplyQueue(SessionContext context)
         if (number == _exclusive)
         {
             _exclusive = null;
-            _client.IsBlocked = false;
+            _client.BlockedCommand = null;
         }
     }
 

@@ -133,6 +133,26 @@ public sealed class BlockingTests : IDisposable
     }
 
     [Fact]
+    public void Info_counts_each_key_that_clients_are_blocked_on_once()
+    {
+        using FakeConnection admin = _node.Connect();
+        void AssertKeys(int all, int ofGroups) => Assert.Contains(
+            $"total_blocking_keys:{all}\r\ntotal_blocking_keys_on_nokey:{ofGroups}\r\n",
+            admin.Send("INFO clients\r\n"),
+            StringComparison.Ordinal);
+
+        _client.Send("BLPOP s q q 0\r\n");
+        AssertKeys(2, 0);
+        _other.Send("XGROUP CREATE s g $ MKSTREAM\r\nXREADGROUP GROUP g c BLOCK 0 STREAMS s >\r\n");
+        AssertKeys(2, 1);
+        admin.Send("RPUSH q a\r\n");
+        Assert.NotEmpty(_client.Send(""));
+        AssertKeys(1, 1);
+        _other.Session.Unblock(withError: false);
+        AssertKeys(0, 0);
+    }
+
+    [Fact]
     public void A_wait_outlives_a_change_of_leader_and_ends_with_an_error_where_there_is_none()
     {
         _client.Send("BLPOP q 0\r\n");
