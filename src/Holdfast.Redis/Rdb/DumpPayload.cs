@@ -35,6 +35,9 @@ public static class DumpPayload
     /// <summary>The version of a hash with field deadlines: that of Redis 7.4.</summary>
     private const int VersionOfFieldDeadlines = 12;
 
+    /// <summary>The version of a stream with idempotent producers: that of Redis 8.8.</summary>
+    private const int VersionOfIdempotentStreams = 14;
+
     private const int FooterBytes = sizeof(ushort) + sizeof(ulong);
 
     /// <summary>Makes one.</summary>
@@ -43,7 +46,12 @@ public static class DumpPayload
     {
         var output = new ArrayBufferWriter<byte>(content.Length + 32);
         RdbValueWriter.Write(content, output);
-        return End(output, output.WrittenSpan[0] == (byte)RdbType.HashOfFieldsThatExpire ? VersionOfFieldDeadlines : Version);
+        return End(output, (RdbType)output.WrittenSpan[0] switch
+        {
+            RdbType.HashOfFieldsThatExpire => VersionOfFieldDeadlines,
+            RdbType.Stream5 => VersionOfIdempotentStreams,
+            _ => Version,
+        });
     }
 
     /// <summary>Ends one.</summary>

@@ -4,7 +4,10 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Redis;
 
-/// <summary>Writes a stream as Redis 7.0 does (<see cref="RdbType.Stream2"/>).</summary>
+/// <summary>
+/// Writes a stream as Redis 7.0 does (<see cref="RdbType.Stream2"/>). That format has no place for idempotent producers, so
+/// <see cref="Write"/> uses the format of Redis 8.8 (<see cref="RdbType.Stream5"/>) for a stream that has them.
+/// </summary>
 internal sealed class RdbStreamWriter
 {
     // The defaults of stream-node-max-entries and stream-node-max-bytes.
@@ -16,6 +19,7 @@ internal sealed class RdbStreamWriter
     private readonly List<RdbEntry> _open = [];
     private readonly OrderedDictionary<byte[], Group> _groups = new(BytesComparer.Instance);
     private (StreamId Last, StreamId MaxDeleted, long Added) _counters;
+    private RdbProducers? _producers;
     private StreamId _first;
     private ulong _length;
     private ulong _nodeCount;
@@ -24,7 +28,7 @@ internal sealed class RdbStreamWriter
     // A stream that is written in parts has the same number of entries in each node, because the number of nodes comes first.
     private int? _entriesPerNode;
 
-    /// <summary>Writes the value that follows the type.</summary>
+    /// <summary>Writes the type and the value.</summary>
     /// <param name="content">The stream as <see cref="Function.Describe"/> tells it.</param>
     /// <param name="output">Where it goes.</param>
     public static void Write(ReadOnlySpan<byte> content, IBufferWriter<byte> output)
@@ -32,6 +36,7 @@ internal sealed class RdbStreamWriter
         var stream = new RdbStreamWriter();
         stream.Add(content);
         stream.CloseNode();
+        output.Write([(byte)(stream._producers is null ? RdbType.Stream2 : RdbType.Stream5)]);
         WriteNumbers(output, stream._nodeCount);
         stream.End(output);
     }
@@ -91,7 +96,12 @@ internal sealed class RdbStreamWriter
                 _groups[item.Group.ToArray()] = new Group(item.Id, item.Count);
                 break;
             case StreamPart.Idempotency or StreamPart.Produced:
-                // The format of Redis 7.0 has no place for these.
+                // The type of a stream in parts was written before these items were known.
+                if (_entriesPerNode is null)
+                {
+                    (_producers ??= new()).Add(item);
+                }
+
                 break;
             default:
                 // A file that was written by hand may have imported members of no group.
@@ -120,11 +130,14 @@ internal sealed class RdbStreamWriter
         foreach ((byte[] name, Group group) in _groups)
         {
             RdbValueWriter.WriteString(name, output);
-            group.Write(output);
+            group.Write(output, isNewFormat: _producers is not null);
         }
+
+        _producers?.Write(output);
     }
 
-    private static void WriteNumbers(IBufferWriter<byte> output, params ReadOnlySpan<ulong> numbers)
+    /// <summary>Writes numbers without a sign.</summary>
+    public static void WriteNumbers(IBufferWriter<byte> output, params ReadOnlySpan<ulong> numbers)
     {
         foreach (ulong number in numbers)
         {
@@ -134,39 +147,61 @@ internal sealed class RdbStreamWriter
 
     private sealed class Group(StreamId delivered, long read)
     {
-        private readonly List<(StreamId Id, ulong TimeMs, long Deliveries)> _pending = [];
-        private readonly OrderedDictionary<byte[], (ulong SeenMs, List<StreamId> Owned)> _consumers = new(BytesComparer.Instance);
+        private readonly List<Pending> _pending = [];
+        private readonly OrderedDictionary<byte[], Consumer> _consumers = new(BytesComparer.Instance);
 
         /// <summary>Adds a consumer, or a pending entry.</summary>
         public void Add(in StreamItem item)
         {
             byte[] name = item.Consumer.ToArray();
-            _consumers.TryAdd(name, (item.TimeMs, []));
+            _consumers.TryAdd(name, new Consumer(item.TimeMs, item.ActiveMs, item.IsReleased, []));
             if (item.Part == StreamPart.Pending)
             {
-                _pending.Add((item.Id, item.TimeMs, item.Count));
-                _consumers[name].Owned.Add(item.Id);
+                _pending.Add(new Pending(item.Id, item.TimeMs, item.Count, item.IsReleased));
+                _consumers[name].Owned.Add(_pending[^1]);
             }
         }
 
-        public void Write(IBufferWriter<byte> output)
+        /// <summary>The old format has released entries under a consumer without a name. The new one lists them separately.</summary>
+        public void Write(IBufferWriter<byte> output, bool isNewFormat)
         {
             WriteNumbers(output, delivered.Ms, delivered.Sequence, unchecked((ulong)read), (ulong)_pending.Count);
-            foreach ((StreamId id, ulong timeMs, long deliveries) in _pending)
+            foreach (Pending entry in _pending)
             {
-                RdbStreamNode.WriteId(id, output);
-                RdbValueWriter.WriteUInt64(timeMs, output);
-                WriteNumbers(output, unchecked((ulong)deliveries));
+                RdbStreamNode.WriteId(entry.Id, output);
+                RdbValueWriter.WriteUInt64(isNewFormat && entry.IsReleased ? 0 : entry.TimeMs, output);
+                WriteNumbers(output, unchecked((ulong)entry.Deliveries));
             }
 
-            WriteNumbers(output, (ulong)_consumers.Count);
-            foreach ((byte[] name, (ulong seenMs, List<StreamId> owned)) in _consumers)
+            KeyValuePair<byte[], Consumer>[] consumers = [.. _consumers.Where(consumer => !(isNewFormat && consumer.Value.IsPlaceholder))];
+            WriteNumbers(output, (ulong)consumers.Length);
+            foreach ((byte[] name, Consumer consumer) in consumers)
             {
                 RdbValueWriter.WriteString(name, output);
-                RdbValueWriter.WriteUInt64(seenMs, output);
-                WriteNumbers(output, (ulong)owned.Count);
-                owned.ForEach(id => RdbStreamNode.WriteId(id, output));
+                RdbValueWriter.WriteUInt64(consumer.SeenMs, output);
+                if (isNewFormat)
+                {
+                    RdbValueWriter.WriteUInt64(unchecked((ulong)consumer.ActiveMs), output);
+                }
+
+                WriteIds([.. consumer.Owned.Where(entry => !(isNewFormat && entry.IsReleased))], output);
+            }
+
+            if (isNewFormat)
+            {
+                WriteIds([.. _pending.Where(static entry => entry.IsReleased).OrderBy(static entry => entry.TimeMs)], output);
             }
         }
+
+        private static void WriteIds(List<Pending> entries, IBufferWriter<byte> output)
+        {
+            WriteNumbers(output, (ulong)entries.Count);
+            entries.ForEach(entry => RdbStreamNode.WriteId(entry.Id, output));
+        }
+
+        private readonly record struct Pending(StreamId Id, ulong TimeMs, long Deliveries, bool IsReleased);
+
+        // A placeholder exists only to hold the released entries.
+        private sealed record Consumer(ulong SeenMs, long ActiveMs, bool IsPlaceholder, List<Pending> Owned);
     }
 }

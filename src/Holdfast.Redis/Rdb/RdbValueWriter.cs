@@ -17,17 +17,17 @@ internal static class RdbValueWriter
     public static void Write(ReadOnlySpan<byte> content, IBufferWriter<byte> output)
     {
         var type = (KeyType)content[0];
+        if (type == KeyType.Stream)
+        {
+            RdbStreamWriter.Write(content, output);
+            return;
+        }
+
         RdbType written = TypeOf(type, type == KeyType.Hash && EditLog.HasFieldExpiry(content));
         output.Write([(byte)written]);
         if (type == KeyType.String)
         {
             WriteString(content[1..], output);
-            return;
-        }
-
-        if (type == KeyType.Stream)
-        {
-            RdbStreamWriter.Write(content, output);
             return;
         }
 

@@ -37,8 +37,11 @@ internal static class ConfigValues
         ("proto-max-bulk-len", (server, _) => Text(server.Gate.MaxValueBytes)),
         ("replicaof", (_, _) => ""),
         ("requirepass", (_, _) => ""),
+        ("sanitize-dump-payload", (_, _) => "yes"),
         ("save", (_, _) => ""),
         ("slaveof", (_, _) => ""),
+        ("stream-idmp-duration", (_, _) => Text((long)StreamIdempotency.Default.DurationSeconds)),
+        ("stream-idmp-maxsize", (_, _) => Text((long)StreamIdempotency.Default.MaxMessages)),
     ];
 
     /// <summary>Those that can be changed.</summary>

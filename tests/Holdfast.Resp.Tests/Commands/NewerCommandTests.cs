@@ -96,6 +96,27 @@ public sealed class NewerCommandTests : IDisposable
     }
 
     [Fact]
+    public void A_restored_stream_keeps_its_idempotency_ids_and_released_entries()
+    {
+        Run($"{Group};XREADGROUP GROUP g c STREAMS s >;XNACK s g FAIL IDS 2 2 1;XCFGSET s IDMP-MAXSIZE 7");
+        string first = Run("XADD s IDMP p i * a b");
+        string dump = _client.Call("DUMP", "s");
+        Assert.Equal("+OK\r\n", _client.Call("RESTORE", "c", "0", dump[(dump.IndexOf('\n', StringComparison.Ordinal) + 1)..^2]));
+        Assert.Equal(Run("XINFO STREAM s FULL"), Run("XINFO STREAM c FULL"));
+        Assert.Equal($"{first} :3", Run("XADD c IDMP p i * a other;XLEN c"));
+    }
+
+    [Theory]
+    [InlineData("stream-idmp-duration", "100", "5")]
+    [InlineData("stream-idmp-maxsize", "100", "5")]
+    [InlineData("sanitize-dump-payload", "yes", "no")]
+    public void A_fixed_setting_can_be_read_and_set_only_to_its_value(string name, string value, string other)
+    {
+        Assert.Equal($"{name} {value} +OK", Run($"CONFIG GET {name};CONFIG SET {name} {value}"));
+        Assert.StartsWith("-ERR", Run($"CONFIG SET {name} {other}"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_expired_ids_of_stopped_producers_do_not_accumulate()
     {
         long SizeAfterRound(int round)

@@ -69,6 +69,36 @@ public sealed partial class StreamDumpConformanceTests
         Assert.InRange(refused, 3 * value.Length, 5 * value.Length);
     }
 
+    [NewerRedisTheory]
+    [Trait("Tier", "Extended")]
+    [InlineData("SILENT")]
+    [InlineData("FATAL")]
+    public void Redis_8_restores_the_idempotency_ids_and_released_entries_of_a_stream(string releaseMode)
+    {
+        using RedisServer redis = RedisServer.StartRedis8();
+        using Socket socket = redis.Connect();
+        using FakeConnection client = new FakeNode(partitions: 1).Connect();
+        string Send(string line) => client.Send(FakeConnection.Encode(line.Split(' ')));
+
+        // The IDs lie in the future, so that both servers generate the same ones, and nothing expires.
+        Array.ForEach(
+            [
+                "XADD k 99999999999999-0 a b", "XCFGSET k IDMP-MAXSIZE 2", "XADD k IDMP p z * a b", "XADD k IDMP p a * a b",
+                "XADD k IDMP 7 7 * a b", "XGROUP CREATE k g 0", "XGROUP CREATECONSUMER k g idle",
+                "XREADGROUP GROUP g c STREAMS k >", $"XNACK k g {releaseMode} IDS 2 99999999999999-2 99999999999999-1",
+            ],
+            line => Assert.NotEqual('-', Send(line)[0]));
+
+        Assert.Equal("+OK\r\n", Ask(socket, "CONFIG", "SET", "sanitize-dump-payload", "yes"));
+        Assert.Equal("+OK\r\n", Ask(socket, "RESTORE", "k", "0", BulkOf(Send("DUMP k"))));
+        Assert.Equal(Show(command => Send(string.Join(' ', command))), Show(command => Ask(socket, command)));
+
+        // The third ID of a producer displaces its oldest one.
+        Array.ForEach(
+            ["XADD k IDMP 7 7 * a b", "XADD k IDMP p new * a b", "XADD k IDMP p a * a b", "XADD k IDMP p z * a b"],
+            line => Assert.Equal(Send(line), Ask(socket, line.Split(' '))));
+    }
+
     private static void Fill(Socket socket, Random random, int steps)
     {
         List<string> ids = ["1-1"];
