@@ -31,12 +31,18 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
     /// <summary>Whether a name that somebody listens to is that of such channels alone.</summary>
     public static bool IsOurs(ReadOnlySpan<byte> name) => name.StartsWith(KeyPrefix) || name.StartsWith(FieldPrefix);
 
+    /// <summary>Whether a subscription may match a keyspace or keyevent channel.</summary>
+    public static bool MayMatchKeys(ChannelKind kind, ReadOnlySpan<byte> name) => MayMatch(kind, name, KeyPrefix);
+
+    /// <summary>Whether a subscription may match a subkey channel.</summary>
+    public static bool MayMatchFields(ChannelKind kind, ReadOnlySpan<byte> name) => MayMatch(kind, name, FieldPrefix);
+
     /// <summary>Adds or removes a subscriber after its channels have changed.</summary>
     public void Update(Subscriptions subscriber)
     {
-        bool wantsFields = MayMatch(subscriber.Channels, FieldPrefix);
+        bool wantsFields = subscriber.FieldEventNames > 0;
         _ = wantsFields ? _fieldListeners.Add(subscriber) : _fieldListeners.Remove(subscriber);
-        if (!wantsFields && !MayMatch(subscriber.Channels, KeyPrefix))
+        if (!wantsFields && subscriber.KeyEventNames == 0)
         {
             if (_listeners.Remove(subscriber) && _listeners.Count == 0)
             {
@@ -76,13 +82,9 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
         PublishFields(fieldEvents, fieldEvents?.Count ?? 0, database, key);
     }
 
-    private static bool MayMatch(ClientChannels channels, ReadOnlySpan<byte> prefix)
-    {
-        byte[] start = prefix.ToArray();
-        return channels[ChannelKind.Channel].Any(name => name.AsSpan().StartsWith(start))
-            || channels[ChannelKind.Pattern].Any(
-                pattern => pattern.AsSpan().StartsWith(start) || start.AsSpan().StartsWith(GlobPattern.LiteralPrefix(pattern)));
-    }
+    private static bool MayMatch(ChannelKind kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> prefix) =>
+        (kind != ChannelKind.Shard && name.StartsWith(prefix))
+        || (kind == ChannelKind.Pattern && prefix.StartsWith(GlobPattern.LiteralPrefix(name)));
 
     private static byte[] WithLength(ReadOnlySpan<byte> name) =>
         [.. Encoding.ASCII.GetBytes(name.Length.ToString(CultureInfo.InvariantCulture)), (byte)':', .. name];

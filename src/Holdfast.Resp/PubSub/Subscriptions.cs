@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
+using Holdfast.Resp.Sentinel;
 
 namespace Holdfast.Resp.PubSub;
 
@@ -14,6 +15,15 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
 
     /// <summary>Whether the client is on the Sentinel port, where it gets neither published messages nor keyspace events.</summary>
     public bool IsOnSentinelPort => context.Options.Sentinel;
+
+    /// <summary>How many subscriptions may match keyspace events. Counting them saves a scan of all names at each change.</summary>
+    public int KeyEventNames { get; private set; }
+
+    /// <summary>How many subscriptions may match subkey events.</summary>
+    public int FieldEventNames { get; private set; }
+
+    /// <summary>How many subscriptions receive Sentinel's <c>+switch-master</c>.</summary>
+    public int SwitchNames { get; private set; }
 
     /// <summary>Subscribes to a channel or pattern, unless the client already is.</summary>
     public void Subscribe(ChannelKind kind, ReadOnlySpan<byte> name)
@@ -50,6 +60,7 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
         }
 
         Channels = new ClientChannels();
+        KeyEventNames = FieldEventNames = SwitchNames = 0;
         OnChannelsChanged();
     }
 
@@ -116,6 +127,10 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
             requests.Append(new Request { Operation = operation, Argument = (long)kind, Key = name, Id = RequestId.Unheard });
         }
 
+        int change = operation == Operation.Subscribe ? 1 : -1;
+        KeyEventNames += KeyEvents.MayMatchKeys(kind, name) ? change : 0;
+        FieldEventNames += KeyEvents.MayMatchFields(kind, name) ? change : 0;
+        SwitchNames += SentinelService.MatchesSwitch(kind, name, IsOnSentinelPort) ? change : 0;
         OnChannelsChanged();
         requests.FlushIfFull();
     }

@@ -77,8 +77,7 @@ public sealed class SentinelService
     /// <summary>Adds or removes a subscriber after its channels have changed.</summary>
     internal void Update(Subscriptions subscriber)
     {
-        if (!subscriber.Channels.Has(ChannelKind.Channel, SwitchChannel)
-            && !(subscriber.IsOnSentinelPort && subscriber.Channels[ChannelKind.Pattern].Any(MatchesSwitchChannel)))
+        if (subscriber.SwitchNames == 0)
         {
             _subscribers.Remove(subscriber);
         }
@@ -103,5 +102,8 @@ public sealed class SentinelService
         return string.Join("\r\n", lines);
     }
 
-    private static bool MatchesSwitchChannel(byte[] pattern) => GlobPattern.Matches(pattern, SwitchChannel);
+    /// <summary>Whether a subscription receives <c>+switch-master</c>. Patterns do so only on the Sentinel port.</summary>
+    internal static bool MatchesSwitch(ChannelKind kind, ReadOnlySpan<byte> name, bool isOnSentinelPort) => kind == ChannelKind.Pattern
+        ? isOnSentinelPort && GlobPattern.Matches(name, SwitchChannel)
+        : kind == ChannelKind.Channel && name.SequenceEqual(SwitchChannel);
 }
