@@ -19,12 +19,16 @@ internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPu
     // Pushes that arrived while a reply was incomplete or, in RESP2, pending.
     private ArrayBufferWriter<byte>? _delayed;
 
+    // Messages that arrived while a PUBLISH was the oldest pending command, and that command's number.
+    private ArrayBufferWriter<byte>? _afterPublish;
+    private ulong _publishNumber;
+
     // Counted since the output was last empty, so that a long reply doesn't make the client look slow at reading invalidations.
     private long _invalidationBytes;
 
     private bool IsResp3 => context.Client.Resp3;
 
-    private long UnsentBytes => _output.UnsentBytes + (_delayed?.WrittenCount ?? 0);
+    private long UnsentBytes => _output.UnsentBytes + (_delayed?.WrittenCount ?? 0) + (_afterPublish?.WrittenCount ?? 0);
 
     private bool IsBetweenReplies =>
         !replies.IsReplyIncomplete && (replies.Count == 0 || (IsResp3 && context.Client.Monitor == MonitorScope.None));
@@ -34,7 +38,14 @@ internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPu
     {
         context.ReadClock();
         long written = _output.WrittenBytes;
-        PushText.Write(NextWriter(), message);
+
+        // As in Redis since 7.2, a client gets the reply to its PUBLISH before the message.
+        if (_afterPublish is null && IsResp3 && replies.Count > 0 && replies[replies.First].Spec is { Channels.IsFirstAlone: true })
+        {
+            (_afterPublish, _publishNumber) = (new(), replies.First);
+        }
+
+        PushText.Write(_afterPublish is null ? NextWriter() : new RespWriter(_afterPublish, IsResp3), message);
         context.Server.Statistics.Give(_output.WrittenBytes - written);
         CheckBacklog(UnsentBytes, notifyOutput: true);
     }
@@ -69,6 +80,12 @@ internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPu
     /// <summary>Writes the delayed pushes, if the replies that they waited for are written.</summary>
     public void WriteDelayed()
     {
+        if (_afterPublish is { } messages && replies.First > _publishNumber)
+        {
+            _afterPublish = null;
+            NextWriter().Encoded(messages.WrittenSpan);
+        }
+
         if (_delayed is { } delayed && IsBetweenReplies)
         {
             _delayed = null;
@@ -77,7 +94,7 @@ internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPu
     }
 
     /// <summary>Drops the delayed pushes.</summary>
-    public void DropDelayed() => _delayed = null;
+    public void DropDelayed() => (_delayed, _afterPublish) = (null, null);
 
     /// <summary>Stops counting the client as a slow reader.</summary>
     public void ClearBacklog() => _backlog.Clear();

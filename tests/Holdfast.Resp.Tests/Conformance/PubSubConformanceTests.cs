@@ -19,10 +19,11 @@ public sealed class PubSubConformanceTests
         "a: MULTI", "a: SUBSCRIBE x", "a: PSUBSCRIBE y", "a: UNSUBSCRIBE x", "a: SSUBSCRIBE x", "a: EXEC", "b: PUBLISH y 1", "a: QUIT", "b: PUBLISH y 2",
     ];
 
-    // What only a client of RESP3 can do.
+    // What only a client of RESP3 can do. It doesn't publish to itself, because Redis 7.0 sends that message before the reply.
     private static readonly string[] OfResp3 =
     [
-        "a: SUBSCRIBE x", "a: PUBLISH x own", "a: GET k", "a: SET k v", "a: INCR k", "a: DEL k", "a: PSUBSCRIBE *", "a: PUBLISH x twice", "a: PING", "a: PING x", "a: UNSUBSCRIBE", "a: PUNSUBSCRIBE", "",
+        "a: SUBSCRIBE x", "b: PUBLISH x one", "a: GET k", "a: SET k v", "a: INCR k", "a: DEL k", "a: PSUBSCRIBE *",
+        "b: PUBLISH x twice", "a: PING", "a: PING x", "a: UNSUBSCRIBE", "a: PUNSUBSCRIBE", "",
         "a: CLIENT REPLY OFF", "a: SUBSCRIBE x", "a: PUBLISH x 1", "a: PING", "a: CLIENT REPLY ON", "a: UNSUBSCRIBE", "",
         "a: SUBSCRIBE x", "a: HELLO 2 SETNAME me", "b: PUBLISH x 1", "a: GET k",
     ];

@@ -20,6 +20,39 @@ public sealed class ListeningTests
         Assert.Equal("*2\r\n:1\r\n+PONG\r\n>3\r\n$7\r\nmessage\r\n$1\r\nx\r\n$1\r\n1\r\n", client.Call("EXEC"));
     }
 
+    [Theory]
+    [InlineData("SUBSCRIBE", "PUBLISH", "$7\r\nmessage")]
+    [InlineData("SSUBSCRIBE", "SPUBLISH", "$8\r\nsmessage")]
+    public void A_client_that_publishes_to_itself_gets_the_reply_before_the_message(string subscribe, string publish, string type)
+    {
+        using FakeConnection client = _node.Connect();
+        client.Call("HELLO", "3");
+        client.Call(subscribe, "x");
+        string Message(int text) => $">3\r\n{type}\r\n$1\r\nx\r\n$1\r\n{text}\r\n";
+        Assert.Equal(":1\r\n" + Message(1), client.Call(publish, "x", "1"));
+
+        string pipelined = client.Send($"{publish} x 2\r\n{publish} x 3\r\n");
+        Assert.StartsWith(":1\r\n", pipelined, StringComparison.Ordinal);
+        Assert.Equal(Message(2) + Message(3), pipelined.Replace(":1\r\n", "", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Only_subscriptions_that_may_match_keyspace_events_are_counted()
+    {
+        using FakeConnection client = _node.Connect();
+        (int, int) CountsAfter(string command)
+        {
+            client.Send(command + "\r\n");
+            return (client.Session.Subscriptions.KeyEventNames, client.Session.Subscriptions.FieldEventNames);
+        }
+
+        Assert.Equal((0, 0), CountsAfter("SSUBSCRIBE __keyspace@0__:k"));
+        Assert.Equal((1, 0), CountsAfter("SUBSCRIBE news __keyspace@0__:k __keyspace@0__:k"));
+        Assert.Equal((2, 2), CountsAfter("PSUBSCRIBE n* * __sub*"));
+        Assert.Equal((1, 1), CountsAfter("PUNSUBSCRIBE * __key*"));
+        Assert.Equal((0, 0), CountsAfter("RESET"));
+    }
+
     [Fact]
     public void A_confirmation_comes_after_the_replies_that_were_due_before_it()
     {
