@@ -13,8 +13,8 @@ internal static class CommandPage
 
         Holdfast implements the commands of Redis 7.4. A supported command without a note behaves as in Redis, within the general
         [limits](limits.md). See also how [partitioning affects commands](../guides/data-types.md), and the
-        [results of test suites](../guides/redis.md#compatibility-with-redis). The last section explains
-        the [failing tests of client libraries](#failing-client-tests).
+        [results of test suites](../guides/redis.md#compatibility-with-redis). The last sections explain the failing tests of
+        [client libraries](#failing-client-tests) and of [Redis's own suite](#failing-tests-of-rediss-own-suite).
 
         A command that is not on this page returns `-ERR unknown command`. That includes the commands for JSON, search, time series,
         arrays and vector sets.
@@ -38,6 +38,44 @@ internal static class CommandPage
         | There is no `REPLICAOF` | `test_replicaof` | |
         | There is no `MIGRATE` | `test_get_moveable_keys` | |
         | `WAIT` counts a follower, and the test expects a server without replicas | | `wait` (3) |
+
+        """;
+
+    private const string FailingRedisTests = """
+
+        ## Failing tests of Redis's own suite
+
+        These [tests](../guides/redis.md#rediss-own-test-suite) pass on Redis 8.8 and fail on Holdfast:
+
+        | Difference | Tests |
+        | --- | --- |
+        | Subscriptions don't count toward `maxmemory` | `pubsub`: `… fails with OOM when memory limit exceeded` (6) |
+        | The same, and a channel name has at most 4,096 bytes | `pubsub`: `… with large … due to OOM` (6) |
+        | `HSETEX` with a past time on a missing key sends no subkey messages | `pubsub`: `… HSETEX past timestamp …` (4) |
+        | A key may stay visible for about 10 ms after its expiry time | `string`: `GETEX and GET expired key or not exist`, in most runs |
+        | `XSETID` accepts an ID below `max-deleted-entry-id` | `stream`: `XSETID cannot set smaller ID than current MAXDELETEDID` |
+        | `stream-idmp-duration` and `stream-idmp-maxsize` can't be changed | `stream`: `CONFIG SET stream-idmp-duration and …` |
+
+        These tests depend on how Redis stores its data:
+
+        | Difference | Tests |
+        | --- | --- |
+        | Raising `hash-max-ziplist-value` doesn't keep a large hash in order | `hash`: `Hash ziplist of various encodings` (2) |
+        | `stream-node-max-entries` has no effect | `stream`: `XADD with LIMIT consecutive calls`, `XTRIM with LIMIT delete entries …` |
+        | `rdb_changes_since_last_save` is always 0 | `stream-cgroups`: `… changes dirty by one`, `… does not change dirty` |
+        | A key has more overhead | `string`: `MEMORY USAGE - STRINGS` |
+        | Holdfast doesn't use jemalloc, so the test doesn't run | `string`: `trim on SET with big value` |
+
+        These tests of `hash-field-expire` fail in the separate run of the tests that are normally skipped:
+
+        | Difference | Tests |
+        | --- | --- |
+        | A field may stay visible for about 10 ms after its time | `HGETALL …`, `HMGET …`, `HINCRBY - discards …`, `HRANDFIELD deletes …` |
+        | Redis counts expired fields until it removes them, but Holdfast doesn't | `Lazy Expire - …` (5), `RENAME hash with fields …` |
+        | `INFO` has no `subexpiry` or `expired_subkeys` | `Statistics - …` (3), `HRANDFIELD deletes …` |
+        | `HSETEX` accepts Valkey's `NX` | `HSETEX - input validation` (2) |
+
+        The tests in the first row depend on timing, so the number of failures varies between runs.
 
         """;
 
@@ -78,7 +116,7 @@ internal static class CommandPage
             }
         }
 
-        return page.Append(FailingClientTests.ReplaceLineEndings("\n")).ToString();
+        return page.Append((FailingClientTests + FailingRedisTests).ReplaceLineEndings("\n")).ToString();
     }
 
     private static string Row(string name, CommandNote[] notes)
