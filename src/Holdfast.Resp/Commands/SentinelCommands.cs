@@ -10,7 +10,8 @@ namespace Holdfast.Resp.Commands;
 /// <summary>SENTINEL: the commands with which clients discover a master. Every master name stands for the whole cluster.</summary>
 internal static class SentinelCommands
 {
-    private const string NoLeader = "NOQUORUM The cluster has no leader: a majority of the nodes is unreachable, or is electing one";
+    private const string NoLeader =
+        "NOQUORUM The cluster has no leader: either a majority of the nodes is unreachable, or an election is in progress";
 
     /// <summary>SENTINEL GET-MASTER-ADDR-BY-NAME name. Null makes a client try another sentinel, which may reach a majority.</summary>
     public static void MasterAddress(RespSession session, in RespCommand command)

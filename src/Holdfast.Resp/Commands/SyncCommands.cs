@@ -97,7 +97,7 @@ internal static class SyncCommands
     {
         SyncState state = session.Client.Sync;
         string? error = !state.IsRdbOnly ? NoReplicas
-            : !state.AcceptsEndMark ? "ERR the length of the RDB file isn't known in advance, so SYNC needs 'REPLCONF capa eof'"
+            : !state.AcceptsEndMark ? "ERR send 'REPLCONF capa eof' before SYNC: the RDB file is sent with an end marker, not a length"
             : session.GetsPushes ? "ERR SYNC is not allowed on a connection that is subscribed or tracks keys"
             : null;
         if (error is not null)

@@ -97,7 +97,7 @@ internal static class TrackingCommands
         }
         else if (tracking.IsRedirectBroken)
         {
-            session.Writer.Error("ERR invalidations were lost because the redirect target has disconnected"u8);
+            session.Writer.Error("ERR invalidations were lost because the client named in REDIRECT has disconnected"u8);
         }
         else
         {

@@ -32,7 +32,8 @@ internal sealed class KeyUseReply(UseMeasure asked) : GatheredReply
         }
         else if ((reply.Flags & ReplyFlags.Found) != ReplyFlags.None)
         {
-            Fail("ERR the key's access time and frequency are unknown: either this script wrote the key, or a node needs an upgrade"u8);
+            Fail("ERR access time and frequency are not available for a key that the running script has written, "u8
+                + "or until all nodes are upgraded"u8);
         }
 
         return false;

@@ -15,7 +15,7 @@ internal static class ResultText
     {
         if (!IsKnown(result))
         {
-            writer.Error("ERR unsupported: this node can't read the result, because a node with a newer version executed the command"u8);
+            writer.Error("ERR unsupported: a node with a newer version executed the command, and this node can't read its result"u8);
             return;
         }
 

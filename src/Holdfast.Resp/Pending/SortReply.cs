@@ -107,7 +107,7 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
 
         if (!_lookup.TryFindKeys())
         {
-            Fail("ERR SORT can look up at most 100000 values of other keys"u8);
+            Fail("ERR SORT can look up at most 100000 values for its BY and GET patterns"u8);
             return;
         }
 
@@ -119,7 +119,7 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
     {
         if (_attempts == MostAttempts)
         {
-            Fail("TRYAGAIN not-applied: the keys change faster than they can be sorted"u8);
+            Fail("TRYAGAIN not-applied: the data changed during every attempt to sort it"u8);
         }
         else
         {

@@ -61,7 +61,7 @@ internal sealed class ScriptBudget(IRespClock? clock, IKeyCopies? copies = null)
         if (_cost > MaxCost)
         {
             throw new ScriptLimitException(
-                "the script exceeded its work limit: it did too much work in Redis commands and Lua library functions");
+                "the script exceeded its work limit for calls to Redis commands and Lua library functions");
         }
 
         if (clock is not null && clock.MonotonicMicros is var nowMicros && nowMicros >= _nextCheckMicros)

@@ -17,8 +17,8 @@ internal static class LatencyReport
         ("other-node", "Another node served these requests. Run 'holdfast slow' to see where that node spent the time."),
         ("queued", "Requests waited for a leader, for free capacity or for a locked key. "
             + "'holdfast status' lists the partitions that have problems."),
-        ("steps", "A batch across partitions needs three sequential writes. Give its keys the same hash tag, "
-            + "so that the batch needs only one write."),
+        ("steps", "A batch whose keys are in several partitions needs three sequential writes. If you give the keys the same hash tag, "
+            + "they are in one partition, and the batch needs only one write."),
     ];
 
     /// <summary>The report.</summary>

@@ -101,10 +101,11 @@ internal sealed class MemoryReport
         (bool Applies, string Text)[] checks =
         [
             (_settings is { MaxBytes: > 0, Policy: EvictionPolicy.NoEviction } && Ratio(_used, _settings.MaxBytes) >= 0.9,
-                $"At the limit of {Human(_settings.MaxBytes)}, writes are refused. Raise maxmemory or choose an eviction policy."),
+                $"Keys use at least 90 % of maxmemory ({Human(_settings.MaxBytes)}). When they reach that limit, writes are refused. "
+                + "Raise maxmemory or choose an eviction policy."),
             (_peak > SmallBytes && _peak > 1.5 * _used,
                 $"Memory used by keys peaked at {Human(_peak)}. The process may keep that memory for reuse."),
-            (_used > SmallBytes && _resident > 2 * _peak, "The process uses more than twice the peak memory of its keys."),
+            (_used > SmallBytes && _resident > 2 * _peak, "The process uses over twice as much memory as the keys did at their peak."),
             (_clients > SmallBytes / 4, $"Client output buffers hold {Human(_clients)} of unread data. See omem in CLIENT LIST."),
         ];
         string findings = string.Concat(checks.Where(static check => check.Applies).Select(static check => $" * {check.Text}\n"));

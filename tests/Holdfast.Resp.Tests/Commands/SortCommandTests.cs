@@ -65,7 +65,7 @@ public sealed class SortCommandTests
             _node.Gate.Deliver(1);
         }
 
-        Assert.Equal("-TRYAGAIN not-applied: the keys change faster than they can be sorted\r\n", _client.Take());
+        Assert.Equal("-TRYAGAIN not-applied: the data changed during every attempt to sort it\r\n", _client.Take());
     }
 
     [Fact]

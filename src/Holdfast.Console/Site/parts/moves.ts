@@ -44,8 +44,9 @@ function stopped({ placement }: Cluster): Child {
   if (placement.paused) return h('div.in', inset('warn',
     'Moves are paused. Running moves will finish, but no new move starts until you resume them.'));
   return placement.stopped && h('div.in', inset('warn',
-    `Moves are on hold because ${placement.stopped}. Rebuilding their replicas now would add load to the remaining nodes. `
-    + 'Restart those nodes, or remove any that are permanently lost.'));
+    `Moves are on hold because ${placement.stopped}. `
+    + 'Rebuilding the replicas of the unreachable nodes now would add load to the remaining nodes. '
+    + 'Restart the unreachable nodes, or remove any that are permanently lost.'));
 }
 
 function progress(page: Page, operation: OperationBody, mayChange: boolean): HTMLElement {

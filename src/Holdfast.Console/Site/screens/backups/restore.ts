@@ -84,7 +84,8 @@ export function askToRestore(page: Page, moments: Moments, changed: () => void):
     field('Add this prefix to each key',
       plainInput('restore-into', into, (text) => { into = text; opened.draw(); }, { placeholder: 'nothing' }),
       { hint: into ? [h('code', `${prefix}a`), ' is restored as ',
-        h('code', `${into}${prefix}a`), ', and the existing key is kept'] : 'Keys are restored under their original names' }),
+        h('code', `${into}${prefix}a`), '; the current ', h('code', `${prefix}a`), ' is not changed']
+        : 'Keys are restored under their original names' }),
     h('div',
       check('restore-replace', 'Replace', replaces, (next) => { replaces = next; opened.draw(); },
         ['First delete ', into + prefix ? ['all keys with the prefix ', h('code', into + prefix)] : 'all keys of this cluster']),

@@ -97,9 +97,9 @@ function replacement(cluster: Cluster, node: NodeBody): Child {
   }
 
   return [
-    h('p', 'If its data directory still exists, close this dialog and restart the node. It catches up automatically.'),
-    h('p', 'If its disk is lost, start it with an empty data directory. '
-      + `The cluster readmits it after 10 seconds and rebuilds its ${plural(held, 'replica')}:`),
+    h('p', 'If the node’s data directory still exists, close this dialog and restart the node. It catches up automatically.'),
+    h('p', 'If the disk is lost, start the node with an empty data directory. '
+      + `The cluster readmits the node after 10 seconds and rebuilds its ${plural(held, 'replica')}:`),
     h('div', command(startOf(cluster, { address: node.address, id: node.id }))),
     inset('warn', h('span', 'You need to confirm the replacement here only if the restarted node keeps waiting for other nodes, '
       + 'or if you start it on a different machine. ',

@@ -67,7 +67,7 @@ function about(cluster: Cluster): string {
 function leaders({ about: { leaders: { mode, gathered_at: node } } }: Cluster): string {
   if (node === null) return mode === 'spread' ? 'Leaders are always spread across the nodes.' : 'Leaders are spread over the nodes.';
   if (mode === 'together') return `All leaders are kept on node ${node}.`;
-  return `All leaders are currently on node ${node}, because many requests span partitions.`;
+  return `All leaders are currently on node ${node}, to speed up the many requests that use keys in several partitions.`;
 }
 
 /** Opens what the address asks for, such as `#/partitions?p=11&plan=move&node=3`. */

@@ -32,7 +32,7 @@ export function effectsOf(users: readonly User[], before: User, after: User | nu
   if (canManage(before) && !(after && canManage(after)) && !others.some(canManage)) {
     effects.push({
       text: `${before.name} is the last user that can manage users and nodes. `
-        + 'The only way to undo this is to run `holdfast user reset` on the data directory of a stopped node.',
+        + 'To undo this change, you would have to stop a node and run `holdfast user reset` on its data directory.',
       isGrave: true,
     });
   }

@@ -9,4 +9,5 @@ export const passwordFault = (password: string): string | null => (password.leng
 
 export const passwordField = (password: string, fault: string | null, typed: (password: string) => void): HTMLElement =>
   field('Password', plainInput('user-password', password, typed, { type: 'password', autocomplete: 'new-password' }),
-    { fault, hint: `For this console only; at least ${LEAST} characters. Applications and the command line need a secret.` });
+    { fault, hint: `At least ${LEAST} characters. The password works only in this console. `
+      + 'Applications and the command line log in with a secret (API key) instead.' });
