@@ -12,7 +12,7 @@ public static class Limits
     public const int MaxShortKeyBytes = 4096;
 
     /// <summary>The longest name or pattern of a channel, in bytes.</summary>
-    public const int MaxChannelBytes = 4096;
+    public const int MaxChannelBytes = 16_384;
 
     /// <summary>The longest value in bytes unless the operator sets another.</summary>
     public const int DefaultMaxValueBytes = 16 * 1024 * 1024;

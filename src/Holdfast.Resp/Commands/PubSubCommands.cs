@@ -65,7 +65,7 @@ internal static class PubSubCommands
             return;
         }
 
-        if (!AreNames(session, command, from: 1, command.Count - 1))
+        if (!HasMemory(session, command, kind) || !AreNames(session, command, from: 1, command.Count - 1))
         {
             return;
         }
@@ -75,6 +75,24 @@ internal static class PubSubCommands
             session.Subscriptions.Subscribe(kind, command[i]);
             Confirm(session, kind, command[i], isSubscribed: true);
         }
+    }
+
+    /// <summary>Checks that the command's new subscriptions fit within <c>maxmemory</c>, or writes the error reply.</summary>
+    private static bool HasMemory(RespSession session, in RespCommand command, ChannelKind kind)
+    {
+        long bytes = 0;
+        for (int i = 1; i < command.Count; i++)
+        {
+            bytes += session.Subscriptions.Channels.Has(kind, command[i]) ? 0 : SubscriptionMemory.BytesOf(command[i]);
+        }
+
+        if (session.Server.SubscriptionMemory.HasRoom(bytes, session.Server.Identity.MemorySettings.MaxBytes))
+        {
+            return true;
+        }
+
+        session.Writer.Error(FaultCode.MemoryFull.Row().RedisText!);
+        return false;
     }
 
     private static void Leave(RespSession session, in RespCommand command, ChannelKind kind)
@@ -157,7 +175,7 @@ internal static class PubSubCommands
         {
             if (command[i].Length > Limits.MaxChannelBytes)
             {
-                session.Writer.Error("ERR a channel name must have at most 4096 bytes"u8);
+                session.Writer.Error($"ERR a channel name must have at most {Limits.MaxChannelBytes} bytes");
                 return false;
             }
         }

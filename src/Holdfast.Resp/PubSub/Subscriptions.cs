@@ -128,6 +128,7 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
         }
 
         int change = operation == Operation.Subscribe ? 1 : -1;
+        context.Server.SubscriptionMemory.Add(change * SubscriptionMemory.BytesOf(name));
         KeyEventNames += KeyEvents.MayMatchKeys(kind, name) ? change : 0;
         FieldEventNames += KeyEvents.MayMatchFields(kind, name) ? change : 0;
         SwitchNames += SentinelService.MatchesSwitch(kind, name, IsOnSentinelPort) ? change : 0;

@@ -149,6 +149,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>What waits for clients that listen to channels and are behind.</summary>
     internal BacklogSum Backlogs { get; private init; } = new();
 
+    /// <summary>The memory that the node's subscriptions use.</summary>
+    internal SubscriptionMemory SubscriptionMemory { get; private init; } = new();
+
     /// <summary>The errors that were answered.</summary>
     internal ErrorStatistics Errors { get; private init; } = new();
 
@@ -211,6 +214,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Latency = Latency,
             FormLimits = FormLimits,
             Backlogs = Backlogs,
+            SubscriptionMemory = SubscriptionMemory,
             Errors = Errors,
         };
         Engines.Add(server);

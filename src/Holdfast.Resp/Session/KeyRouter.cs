@@ -88,7 +88,7 @@ internal sealed class KeyRouter(SessionContext context, ReplyQueue replies)
         }
 
         KeyArguments keys = spec.Keys.In(command);
-        return IsAvailable() && AreValid(keys, command) && IsServedHere(spec, keys, command, transaction);
+        return IsAvailable() && (!spec.Keys.AreKeys || AreValid(keys, command)) && IsServedHere(spec, keys, command, transaction);
     }
 
     // While a leader moves, a scan may get a key from two nodes but must not miss it. A write also covers partitions without a leader:

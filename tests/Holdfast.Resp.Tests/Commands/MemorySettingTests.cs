@@ -52,6 +52,28 @@ public sealed class MemorySettingTests
     public void An_eviction_has_an_event_of_its_own() =>
         Assert.Equal([KeyEvent.Evicted], RecordedEvents.Of(new ChangeItem { Kind = ChangeKind.Delete, IsEvicted = true }));
 
+    [Theory]
+    [InlineData("SUBSCRIBE")]
+    [InlineData("PSUBSCRIBE")]
+    [InlineData("SSUBSCRIBE")]
+    public void The_subscriptions_of_all_clients_must_fit_within_maxmemory(string subscribe)
+    {
+        const string Refusal = "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
+        var node = new FakeNode(memory: _memory);
+        _memory.MemorySettings = _memory.MemorySettings with { MaxBytes = 30_000 };
+        (string first, string second) = (new string('a', 10_000), new string('b', 10_000));
+        using FakeConnection other = node.Connect();
+        using (FakeConnection client = node.Connect())
+        {
+            Assert.Equal(Refusal, client.Call(subscribe, first, second));
+            Assert.EndsWith(":1\r\n", client.Call(subscribe, first), StringComparison.Ordinal);
+            Assert.EndsWith(":1\r\n", client.Call(subscribe, first), StringComparison.Ordinal);
+            Assert.Equal(Refusal, other.Call(subscribe, second));
+        }
+
+        Assert.EndsWith(":1\r\n", other.Call(subscribe, second), StringComparison.Ordinal);
+    }
+
     private sealed class FakeMemory : IMemoryControl
     {
         public MemorySettings MemorySettings { get; set; }

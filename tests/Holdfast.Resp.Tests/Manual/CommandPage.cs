@@ -49,8 +49,6 @@ internal static class CommandPage
 
         | Difference | Tests |
         | --- | --- |
-        | Subscriptions don't count toward `maxmemory` | `pubsub`: `… fails with OOM when memory limit exceeded` (6) |
-        | The same, and a channel name has at most 4,096 bytes | `pubsub`: `… with large … due to OOM` (6) |
         | `HSETEX` with a past time on a missing key sends no subkey messages | `pubsub`: `… HSETEX past timestamp …` (4) |
         | A key may stay visible for about 10 ms after its expiry time | `string`: `GETEX and GET expired key or not exist`, in most runs |
         | `XSETID` accepts an ID below `max-deleted-entry-id` | `stream`: `XSETID cannot set smaller ID than current MAXDELETEDID` |
