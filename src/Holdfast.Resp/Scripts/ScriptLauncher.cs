@@ -31,7 +31,7 @@ internal sealed class ScriptLauncher(
     /// <summary>Whether a command is a script that can join those that are being collected.</summary>
     public bool CanAppend(CommandSpec? spec, in RespCommand command) =>
         spec is { RunsScript: true } && spec.TakesCount(command.Count) && host.Tracking is null
-        && _scripts.Count < MaxScripts && _bytes < MaxBytes && PlaceOf(spec, command) == _place;
+        && _scripts.Count < MaxScripts && _bytes < MaxBytes && CanJoin(PlaceOf(spec, command));
 
     /// <summary>Makes the current command a pending script. It starts with the next <see cref="Submit"/>.</summary>
     public void Start(ScriptRun run, in RespCommand command)
@@ -97,6 +97,9 @@ internal sealed class ScriptLauncher(
         _last = _scripts.Count == 0 ? default : _last;
         return RequestId.Of(number, 0);
     }
+
+    // Without a hash tag, the keys of some scripts are in one partition by chance. Each of those would otherwise end a spanning call.
+    private bool CanJoin(long place) => place == _place || (_place == Spanning && place != Keyless);
 
     private long PlaceOf(CommandSpec spec, in RespCommand command) =>
         spec.Keys.In(command).Count == 0 ? Keyless : router.PartitionOf(spec, command)?.Value ?? Spanning;

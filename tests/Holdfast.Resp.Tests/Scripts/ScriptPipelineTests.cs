@@ -41,6 +41,16 @@ public sealed class ScriptPipelineTests : IDisposable
         Assert.Equal([3, 2], _calls);
     }
 
+    [Fact]
+    public void A_script_in_one_partition_joins_a_call_that_spans_partitions()
+    {
+        string spanning = FakeConnection.Encode("EVAL", Increment, "2", "a", "b");
+        string local = FakeConnection.Encode("EVAL", Increment, "2", "a", "{a}other");
+
+        Assert.Equal(":1\r\n:2\r\n:3\r\n:4\r\n", _client.Send(local + spanning + local + spanning));
+        Assert.Equal([1, 3], _calls);
+    }
+
     [Theory]
     [InlineData("redis.call('incr', KEYS[1]) while true do end", "-ERR the script exceeded its step limit")]
     [InlineData("for i = 1, 3 do redis.call('setrange', 'big' .. i, 1e7, 'x') end redis.call('incr', KEYS[1])", "-ERR the script's keys")]
