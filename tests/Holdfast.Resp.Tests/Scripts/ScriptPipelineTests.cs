@@ -8,7 +8,7 @@ public sealed class ScriptPipelineTests : IDisposable
 {
     private const string Increment = "return redis.call('incr', KEYS[1])";
 
-    private readonly FakeNode _node = new();
+    private readonly FakeNode _node = new(routes: new FakeShards());
     private readonly FakeConnection _client;
     private readonly List<int> _calls = [];
 
