@@ -164,7 +164,7 @@ public sealed class RestoreTests : IDisposable
                 DamagedBackupException damage = await Assert.ThrowsAsync<DamagedBackupException>(() => RestoreAsync(other, new RestoreOptions()));
                 Assert.StartsWith(name, damage.Message, StringComparison.Ordinal);
                 Assert.Empty(other.All());
-                string offered = damage.Message.Split(" is ")[^1].Split(": ")[0];
+                string offered = damage.Message.Split(" only up to ")[^1].Split(": ")[0];
                 await RestoreAsync(other, new RestoreOptions { At = DateTimeOffset.Parse(offered, null) });
                 Assert.Equal(["a=1"], other.All());
             }

@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: fc693c2a1f63be109a58086bc1c567d9a9ade7094c878127deebb204bbb6e81f
+// Checksum: 4106571ab41372e330972f669124733d5ed42004d6a432e3796a32fa6ec798c2
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
