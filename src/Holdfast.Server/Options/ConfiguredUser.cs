@@ -13,6 +13,11 @@ public sealed record ConfiguredUser(string Name, IReadOnlyList<string> Rules)
     /// <summary>Why the rules are not valid; null if they are. Passwords are left out of the check, and so of the message.</summary>
     public string? FindProblem()
     {
+        if (Rules.Where((rule, index) => rule is ['<', ..] && !Rules.Take(index).Contains(">" + rule[1..])).Any())
+        {
+            return "a '<' rule removes a password that the line doesn't add";
+        }
+
         string[] rules = [.. Rules.Where(rule => rule is not ['>' or '<', ..])];
         var change = new Api.UserChange { Kind = Api.UserChangeKind.Set, Name = Name, Rules = rules, Force = true };
         return UserChanges.Apply(UserDirectory.Open, change).Fault?.Detail;

@@ -44,6 +44,19 @@ public sealed class RedisConfigurationTests : IDisposable
         Assert.DoesNotContain("a b", _cli.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_flag_and_its_value_may_be_one_argument() =>
+        Assert.Equal(["resetpass", ">my.secret"], Assert.Single((await StartAsync("", "--requirepass my.secret")).Users).Rules);
+
+    [Fact]
+    public async Task The_password_of_a_user_line_wins_over_requirepass()
+    {
+        ServerOptions server = await StartAsync("requirepass old\nuser default on >new ~* +@all");
+
+        Assert.Equal(["reset", "on", ">new", "~*", "+@all"], Assert.Single(server.Users).Rules);
+        Assert.Contains("no effect: requirepass", _cli.Error, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("a#b", "a#b")]
     [InlineData("\"a \\\"b\\\" \\xc3\\xa9\\t\"", "a \"b\" é\t")]
@@ -81,6 +94,10 @@ public sealed class RedisConfigurationTests : IDisposable
     [InlineData("tls-protocols TLSv1.3", "always accepts TLS 1.2")]
     [InlineData("port 0\nunixsocket s", "always needs a TCP port")]
     [InlineData("\nrequirepas hunter2", "redis.conf:2: unknown directive")]
+    [InlineData("requirepass=hunter2.x", "redis.conf:1: unknown directive")]
+    [InlineData("user ada on >new <hunter2", "removes a password that the line doesn't add")]
+    [InlineData("", "can't be a replica", "--replicaof 10.0.0.1 6379")]
+    [InlineData("", "put the configuration file before all flags", "--daemonize", "no", "/etc/redis.conf")]
     [InlineData("requirepass hunter2 # ours", "expected one value")]
     [InlineData("requirepass \"hunter2", "unbalanced quotes")]
     [InlineData("user ada on >hunter2 (+get ~a)", "selectors are not supported")]

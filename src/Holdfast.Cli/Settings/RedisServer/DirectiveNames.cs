@@ -32,7 +32,12 @@ internal static class DirectiveNames
         """.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries).ToFrozenSet();
 
     /// <summary>Whether Redis has a directive. A name with a dot belongs to a module.</summary>
-    public static bool Contains(string name) => Names.Contains(name) || name.Contains('.', StringComparison.Ordinal)
+    public static bool Contains(string name) => Names.Contains(name) || (IsWellFormed(name) && IsOfModuleOrFamily(name));
+
+    // Text such as "requirepass=my.secret" must not pass for a module's directive, which would be ignored and logged.
+    private static bool IsWellFormed(string name) => name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
+
+    private static bool IsOfModuleOrFamily(string name) => name.Contains('.', StringComparison.Ordinal)
         || (Array.Exists(Families, family => name.StartsWith(family, StringComparison.Ordinal))
             && !name.StartsWith("cluster-sec", StringComparison.Ordinal)); // Holdfast's own cluster secret
 }

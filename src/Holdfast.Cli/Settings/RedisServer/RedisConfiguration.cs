@@ -60,9 +60,11 @@ internal sealed class RedisConfiguration
         };
         CheckDurability(options);
         SecurityChecks.RefuseUnsafe(options);
-        WarnOfIgnored();
+        WarnOfIgnored(options.Fsync);
         return options;
     }
+
+    private static bool IsConfigurationFile(string word) => word.EndsWith(".conf", StringComparison.Ordinal) || File.Exists(word);
 
     private void RefuseUnsupported()
     {
@@ -72,6 +74,11 @@ internal sealed class RedisConfiguration
             {
                 // The line may be a password that was wrapped, so it isn't shown.
                 throw new UsageException($"{directive.Line}: unknown directive; for a JSON file of Holdfast's settings, use --config");
+            }
+
+            if (directive.Line is null && directive.Words.Skip(1).Any(IsConfigurationFile))
+            {
+                throw directive.Error("is followed by the name of a file; put the configuration file before all flags");
             }
 
             bool counts = directive.Name == "rename-command" || ReferenceEquals(directive, Find(directive.Name));
@@ -195,9 +202,10 @@ internal sealed class RedisConfiguration
             users.Add(user);
         }
 
-        if (Use("requirepass")?.Value() is { Length: > 0 } password)
+        // As in Redis, the passwords of a user line win. An old requirepass beside them may have been revoked.
+        IReadOnlyList<string> rules = users.Find(user => user.Name == DefaultUser)?.Rules ?? [];
+        if (!rules.Any(static rule => rule is ['>' or '#', ..]) && Use("requirepass")?.Value() is { Length: > 0 } password)
         {
-            IReadOnlyList<string> rules = users.Find(user => user.Name == DefaultUser)?.Rules ?? [];
             users.RemoveAll(user => user.Name == DefaultUser);
             users.Add(new ConfiguredUser(DefaultUser, [.. rules, "resetpass", ">" + password]));
         }
@@ -231,7 +239,7 @@ internal sealed class RedisConfiguration
         }
     }
 
-    private void WarnOfIgnored()
+    private void WarnOfIgnored(bool syncsWrites)
     {
         IEnumerable<string> overridden =
             from pair in _translated
@@ -242,7 +250,7 @@ internal sealed class RedisConfiguration
         if (ignored.Length > 0)
         {
             bool namesPersistence = ignored.Any(name => name is "save" or "appendonly" or "appendfsync");
-            string note = namesPersistence ? ". Every write is always stored on disk" : "";
+            string note = namesPersistence && syncsWrites ? ". Every write is always stored on disk" : "";
             _warnings.Add($"these Redis settings have no effect: {string.Join(", ", ignored)}{note}");
         }
     }

@@ -27,7 +27,8 @@ internal static class RedisFlags
         List<string> packed = ["server"];
         for (int i = 1; i < arguments.Count;)
         {
-            string[] flag = IsFlag(arguments[i]) ? arguments[i][2..].Split('=', 2) : [""];
+            // Redis also accepts a flag and its value in one argument, as container manifests often write them.
+            string[] flag = IsFlag(arguments[i]) ? arguments[i][2..].Split(['=', ' '], 2) : [""];
 
             // As in Redis, a password may start with dashes.
             int literal = flag is ["requirepass" or "masterauth"] ? 1 : 0;
