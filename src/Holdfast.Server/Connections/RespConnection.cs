@@ -137,7 +137,18 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     public void Fail(Exception failure) => Connection.Fail(failure);
 
     /// <inheritdoc/>
-    public void RequestClose() => Post(Connection.Close);
+    /// <remarks>A graceful close can take seconds. A blocked client could meanwhile pop an element that it never receives.</remarks>
+    public void RequestClose() => Post(() =>
+    {
+        if (Session.IsBlocked)
+        {
+            Connection.Abort();
+        }
+        else
+        {
+            Connection.Close();
+        }
+    });
 
     /// <inheritdoc/>
     public void Post(Action work) => Connection.Post(new LoopWork(work));
