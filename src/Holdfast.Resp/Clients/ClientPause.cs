@@ -79,10 +79,11 @@ internal sealed class ClientPause
         }
     }
 
-    // Unlike in Redis, a client can always log in and end a pause. Otherwise only restarting every node would end a long one.
+    // Unlike in Redis, a client can always connect and end a pause. Otherwise only restarting every node would end a long one.
     private static bool IsExempt(RespSession session, CommandSpec spec) =>
         session.Context.IsCall || session.Options.Sentinel || session.Client.Monitor != MonitorScope.None
-        || (spec.Traits & CommandTraits.NoAuth) != CommandTraits.None || spec.FullName == "client|unpause";
+        || (spec.Traits & CommandTraits.NoAuth) != CommandTraits.None || session.Login.IsNobody
+        || spec.FullName is "client|unpause" or "client|setinfo" or "client|setname" or "select";
 
     private static bool MayWrite(RespSession session, CommandSpec spec, in RespCommand command)
     {

@@ -86,7 +86,7 @@ internal static class PubSubCommands
             bytes += session.Subscriptions.Channels.Has(kind, command[i]) ? 0 : SubscriptionMemory.BytesOf(command[i]);
         }
 
-        if (session.Server.SubscriptionMemory.HasRoom(bytes, session.Server.Identity.MemorySettings.MaxBytes))
+        if (session.Subscriptions.HasRoom(bytes))
         {
             return true;
         }

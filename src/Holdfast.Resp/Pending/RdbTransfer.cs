@@ -21,13 +21,14 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
 
     private const int PageKeys = 1_000;
     private const int MaxUnsentBytes = 256 * 1024;
+    private const long KeepAliveMs = 60_000;
 
-    /// <summary>The partitions take turns, because one that isn't read for minutes drops its snapshot.</summary>
     private readonly Queue<Place> _waiting = new();
     private Place _place;
     private TransactionId _cut;
     private RdbFileWriter? _file;
     private byte[] _mark = [];
+    private long _keepAliveDueMs;
     private bool _isPaused;
     private bool _isOver;
 
@@ -175,11 +176,29 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
 
     private void WriteAndContinue(RespSession session)
     {
+        KeepSnapshotsAlive(session);
         _file!.Flush(session.Context.Output.Writer);
         _isPaused = session.Context.Output.UnsentBytes >= MaxUnsentBytes;
         if (!_isPaused)
         {
             RequestPage(session);
+        }
+    }
+
+    /// <summary>A partition drops a snapshot that isn't read, and a large collection can keep the other partitions waiting.</summary>
+    private void KeepSnapshotsAlive(RespSession session)
+    {
+        if (session.Context.NowMs < _keepAliveDueMs)
+        {
+            return;
+        }
+
+        _keepAliveDueMs = session.Context.NowMs + KeepAliveMs;
+        foreach (Place place in _waiting.Append(_place))
+        {
+            session.Send(
+                new Request { Operation = Operation.Count, Partition = place.Partition, Cut = _cut, Id = RequestId.Unheard },
+                mayBeStale: false);
         }
     }
 

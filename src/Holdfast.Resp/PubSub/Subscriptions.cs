@@ -8,7 +8,12 @@ namespace Holdfast.Resp.PubSub;
 /// <summary>One connection's pub/sub subscriptions. Registers them with the node, and delivers messages and keyspace events.</summary>
 internal sealed class Subscriptions(SessionContext context, SessionAccess access, RequestSender requests, PushWriter pushes, IPushHost host)
 {
+    // The Sentinel port needs no login, so its clients get a small budget of their own.
+    private const long MaxSentinelBytes = 32 * 1024;
+
     private static readonly ChannelKind[] Kinds = Enum.GetValues<ChannelKind>();
+
+    private readonly SubscriptionMemory _memory = context.Options.Sentinel ? new() : context.Server.SubscriptionMemory;
 
     /// <summary>The channels and patterns that the client is subscribed to.</summary>
     public ClientChannels Channels { get; private set; } = new();
@@ -24,6 +29,10 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
 
     /// <summary>How many subscriptions receive Sentinel's <c>+switch-master</c>.</summary>
     public int SwitchNames { get; private set; }
+
+    /// <summary>Whether further subscriptions of this size fit within the memory limit.</summary>
+    public bool HasRoom(long bytes) =>
+        _memory.HasRoom(bytes, IsOnSentinelPort ? MaxSentinelBytes : context.Server.Identity.MemorySettings.MaxBytes);
 
     /// <summary>Subscribes to a channel or pattern, unless the client already is.</summary>
     public void Subscribe(ChannelKind kind, ReadOnlySpan<byte> name)
@@ -128,7 +137,7 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
         }
 
         int change = operation == Operation.Subscribe ? 1 : -1;
-        context.Server.SubscriptionMemory.Add(change * SubscriptionMemory.BytesOf(name));
+        _memory.Add(change * SubscriptionMemory.BytesOf(name));
         KeyEventNames += KeyEvents.MayMatchKeys(kind, name) ? change : 0;
         FieldEventNames += KeyEvents.MayMatchFields(kind, name) ? change : 0;
         SwitchNames += SentinelService.MatchesSwitch(kind, name, IsOnSentinelPort) ? change : 0;

@@ -15,7 +15,7 @@ internal static class ConfigValues
 {
     private static readonly (string Name, Func<RespServer, bool, string> Value)[] Own =
     [
-        ("appendfsync", (_, _) => "always"),
+        ("appendfsync", (server, _) => server.Identity.SyncsWrites ? "always" : "no"),
         ("appendonly", (_, _) => "yes"),
         ("bind", (_, _) => ""),
         ("client-output-buffer-limit", (_, _) => "normal 0 0 0 slave 0 0 0 pubsub 33554432 8388608 60"),

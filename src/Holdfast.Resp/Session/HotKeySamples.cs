@@ -8,6 +8,9 @@ namespace Holdfast.Resp;
 /// <summary>Keeps the keys and sizes of a session's pending commands while HOTKEYS measures. A transaction counts as one command.</summary>
 internal sealed class HotKeySamples(HotKeys hotKeys)
 {
+    // Ranking the keys takes a lock that all engines need.
+    private const int MaxKeys = 1_000;
+
     private readonly Dictionary<ulong, Sample> _pending = [];
     private Sample? _open;
 
@@ -20,7 +23,7 @@ internal sealed class HotKeySamples(HotKeys hotKeys)
         _open ??= new Sample();
         _open.Bytes += command.Bytes;
         KeyArguments keys = spec.Keys.AreKeys ? spec.Keys.In(command) : default;
-        for (int i = 0; i < keys.Count; i++)
+        for (int i = 0; i < keys.Count && _open.Keys.Count < MaxKeys; i++)
         {
             _open.Keys.Add(Encoding.Latin1.GetString(command[keys[i]]));
         }

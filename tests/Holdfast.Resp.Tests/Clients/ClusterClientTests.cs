@@ -112,5 +112,5 @@ public sealed class ClusterClientTests : IDisposable
 
     [Fact]
     public void A_pause_of_all_commands_can_be_lifted() =>
-        Assert.Equal(Ok + Ok + "+PONG\r\n", _admin.Send("CLIENT PAUSE 100000\r\nCLIENT UNPAUSE\r\nPING\r\n"));
+        Assert.Equal(Ok + Ok + Ok + "+PONG\r\n", _admin.Send("CLIENT PAUSE 100000\r\nSELECT 1\r\nCLIENT UNPAUSE\r\nPING\r\n"));
 }

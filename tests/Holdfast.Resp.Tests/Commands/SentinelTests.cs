@@ -28,6 +28,14 @@ public sealed class SentinelTests
     }
 
     [Fact]
+    public void A_client_of_the_sentinel_port_has_a_small_budget_for_subscriptions()
+    {
+        using FakeConnection client = _node.Connect(SentinelPort);
+        Assert.StartsWith("-OOM", client.Call(["SUBSCRIBE", .. Enumerable.Range(0, 200).Select(i => $"c{i}")]), StringComparison.Ordinal);
+        Assert.EndsWith(":1\r\n", client.Call("SUBSCRIBE", "+switch-master"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Clients_get_the_main_port_of_a_node_whose_address_is_for_peers()
     {
         _cluster.Current = _cluster.Current with { Nodes = [.. _cluster.Current.Nodes.Select(node => node with { ClientPort = 6379 })] };
