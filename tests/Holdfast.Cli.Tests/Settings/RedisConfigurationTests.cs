@@ -20,13 +20,13 @@ public sealed class RedisConfigurationTests : IDisposable
         ServerOptions server = await StartAsync(
             "bind 127.0.0.1 -203.0.113.9\ndaemonize yes\nsave 900 1\nsave 60 9\ndir /srv/a\nMAXMEMORY 100m\nappendfsync no\nmaxclients 7\n"
             + "maxmemory-policy allkeys-lru\nunixsocket r.sock\nunixsocketperm 770\nnotify-keyspace-events \"Ex\"\nslowlog-max-len 9",
-            "--dir", "/srv/b", "--appendonly", "yes", "--loglevel", "warning");
+            "--dir", "/srv/b", "--appendonly", "yes", "--loglevel", "warning", "--timeout", "300");
 
         Assert.Equal((6379, "/srv/b", true, 7, 0), (server.Port, server.Data, server.Fsync, server.MaxClients, server.RespClusterPort));
         Assert.Equal((100_000_000L, EvictionPolicy.AllKeysLru), (server.MaxMemoryBytes, server.EvictionPolicy));
         Assert.Equal(("/srv/b/r.sock", (UnixFileMode)0b111_111_000), (server.UnixSocket, server.UnixSocketMode));
         Assert.Equal([IPAddress.Loopback], server.Bind);
-        Assert.Equal([("notify-keyspace-events", "Ex"), ("slowlog-max-len", "9")], server.RedisSettings);
+        Assert.Equal([("notify-keyspace-events", "Ex"), ("slowlog-max-len", "9"), ("timeout", "300")], server.RedisSettings);
         Assert.Matches("no effect: daemonize, save, appendfsync, loglevel[.]", Assert.Single(_cli.Error.Trim().Split('\n')));
     }
 

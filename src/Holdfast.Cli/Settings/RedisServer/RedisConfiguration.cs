@@ -10,7 +10,7 @@ internal sealed class RedisConfiguration
     private const string DefaultUser = "default";
 
     private static readonly string[] RuntimeSettings =
-        ["slowlog-log-slower-than", "slowlog-max-len", "latency-monitor-threshold", "tracking-table-max-keys"];
+        ["slowlog-log-slower-than", "slowlog-max-len", "latency-monitor-threshold", "tracking-table-max-keys", "timeout"];
 
     private static readonly string[] SharedNames =
         ["maxmemory-policy", "maxmemory-samples", "maxclients", "unixsocketperm", "notify-keyspace-events"];
