@@ -153,6 +153,14 @@ internal sealed class GroupReplay(Manifest manifest, EngineOptions options)
                 "entries that this version does not support"));
         }
 
+        if (last <= recovered.SnapshotIndex)
+        {
+            // The log ended at this record when it was written, so entries read earlier that lie past the snapshot were overwritten.
+            // LookForConflict can't be relied on here: the overwritten entry at the snapshot's index may be in a freed segment.
+            Invariant.Require(recovered.Applied == recovered.SnapshotIndex, $"group {group}: no committed entry is overwritten ({first})");
+            recovered.Truncate(keep: 0);
+        }
+
         foreach (Entry entry in _decoded)
         {
             Add(group, recovered, entry, place);

@@ -120,6 +120,35 @@ public sealed class GroupReplayTests
         Assert.Equal([Id(3, 3)], group.Entries.Select(entry => entry.Id));
     }
 
+    [Theory]
+    [InlineData(5, 11)]
+    [InlineData(5, 10)]
+    [InlineData(7, 11)]
+    public void Entries_past_the_snapshot_are_dropped_when_their_freed_predecessors_were_overwritten(ulong staleTerm, ulong writtenThrough)
+    {
+        GroupReplay replay = NewReplay();
+        Snapshot(replay, Id(6, 11));
+        Append(replay, commit: 9, Entry(staleTerm, 12));
+        Append(replay, commit: 9, writtenThrough == 10 ? [Entry(6, 10)] : [Entry(6, 10), Entry(6, 11)]);
+        replay.Finish();
+
+        Assert.Null(replay.Damage);
+        Assert.Equal(Id(6, 11), replay.Groups[GroupId.System].Last);
+    }
+
+    [Fact]
+    public void Entries_past_the_snapshot_are_kept_when_the_log_was_rewritten_from_before_it()
+    {
+        GroupReplay replay = NewReplay();
+        Snapshot(replay, Id(6, 11));
+        Append(replay, commit: 12, Entry(6, 12), Entry(6, 13));
+        Append(replay, commit: 12, Entry(6, 10), Entry(6, 11), Entry(6, 12), Entry(6, 13));
+        replay.Finish();
+
+        Assert.Null(replay.Damage);
+        Assert.Equal([Id(6, 12), Id(6, 13)], replay.Groups[GroupId.System].Entries.Select(entry => entry.Id));
+    }
+
     private static void Snapshot(GroupReplay replay, EntryId id)
     {
         var meta = new SnapshotMeta(id, new Configuration([new ReplicaId(1)]));
