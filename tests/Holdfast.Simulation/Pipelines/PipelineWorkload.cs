@@ -97,7 +97,7 @@ internal sealed class PipelineWorkload(SeededRandom random)
     {
         string key = Key();
         string declared = random.Chance(0.7) ? key : Key();
-        return new("EVAL", "return redis.call('get', ARGV[1])", "1", declared, key) { Reads = key };
+        return new("EVAL", "return redis.call('get', ARGV[1])", "1", declared, key) { Reads = key, MayBeSpread = true };
     }
 
     private PipelinedCommand[] Transaction()
