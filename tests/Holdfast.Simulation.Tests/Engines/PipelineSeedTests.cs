@@ -25,6 +25,13 @@ public class PipelineSeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_forwarded_write_that_waits_through_an_election_does_not_overtake_the_retry_of_an_earlier_one()
+    {
+        SeedResult result = SeedRunner.Run(10062, Options, new EngineFactory());
+        Assert.True(result.Violation is null, result.Report);
+    }
+
+    [Fact]
     public void A_seed_with_pipelines_replays_to_the_same_events() =>
         Assert.Equal(SeedRunner.Run(1, Options, new EngineFactory()).TraceHash, SeedRunner.Run(1, Options, new EngineFactory()).TraceHash);
 

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
@@ -98,7 +99,7 @@ internal sealed partial class Router
         foreach (PendingRequest request in first)
         {
             // A long pipeline behind one lock is not copied each time that some other lock is released.
-            if (replica.Serves && !_options.Bugs.OvertakesLockWaiters && replica.Locks.IsBehindWaiter(request.Session, request.Decode()))
+            if (replica.Serves && !_options.Bugs.OvertakesLockWaiters && KeepsItsPlace(replica, request))
             {
                 replica.Locks.WaitBehind(request);
             }
@@ -112,5 +113,18 @@ internal sealed partial class Router
         {
             _held.Add(replica.Group.Partition, request);
         }
+    }
+
+    /// <summary>
+    /// Whether a waiting request stays behind an earlier one of its client. A write that was forwarded in an earlier term may have to be
+    /// refused, like the write before it. If it stayed, it would overtake the retry of that write.
+    /// </summary>
+    private bool KeepsItsPlace(PartitionReplica replica, in PendingRequest waiting)
+    {
+        (EngineSession session, PartitionId partition) = (waiting.Session, replica.Group.Partition);
+        Request request = waiting.Decode();
+        return replica.Locks.IsBehindWaiter(session, request)
+            && (!session.IsForwarder || !request.IsInOrder
+                || session.OrderOf(partition, _table.Ranges!.Partitions).IsTurnOf(request.Session, replica.Raft.Term));
     }
 }
