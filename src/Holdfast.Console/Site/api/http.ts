@@ -60,6 +60,14 @@ async function askNodes(path: string, question: Question): Promise<Response> {
 
 export const askJson = async <T>(path: string, question: Question = {}): Promise<T> => await (await ask(path, question)).json() as T;
 
+/** Sends a request to one particular node, without failing over. */
+export async function askJsonAt<T>(base: string, path: string, question: Question = {}): Promise<T> {
+  const response = await tryAsk(base, path, question);
+  if (!response) throw new NoAnswer();
+  if (!response.ok) throw await Problem.of(response);
+  return await response.json() as T;
+}
+
 export const sendJson = <T>(method: string, path: string, body?: unknown, question: Question = {}): Promise<T> => askJson<T>(path, {
   ...question,
   method,

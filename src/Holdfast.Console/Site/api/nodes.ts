@@ -10,10 +10,12 @@ let token: string | null = null;
 export const currentBase = (): string => bases[asked] ?? home;
 export const countOfBases = (): number => bases.length;
 
+export const baseOf = (address: string): string => `${location.protocol}//${address}/`;
+
 /** Learns where the other nodes are. */
 export function learnBases(addresses: readonly string[]): void {
   const current = currentBase();
-  bases.splice(1, bases.length, ...addresses.map((address) => `${location.protocol}//${address}/`).filter((base) => base !== home));
+  bases.splice(1, bases.length, ...addresses.map(baseOf).filter((base) => base !== home));
   asked = Math.max(0, bases.indexOf(current));
 }
 

@@ -20,6 +20,10 @@ export const SCREENS: readonly ScreenRow[] = [
   { id: 'overview', title: 'Overview', letter: 'o', load: () => Promise.resolve(overview) },
   { id: 'keys', title: 'Keys', letter: 'k', load: async () => (await import('../screens/keys/keys.js')).keys, needs: ['read', '+@read'] },
   { id: 'changes', title: 'Changes', letter: 'c', load: async () => (await import('../screens/changes/changes.js')).changes, needs: ['watch', '+@read'] },
+  {
+    id: 'slow', title: 'Performance', letter: 's', needs: ['see', '+info'], begins: true,
+    load: async () => (await import('../screens/slow/slow.js')).slow,
+  },
   { id: 'partitions', title: 'Partitions', letter: 'p', load: async () => (await import('../screens/partitions/partitions.js')).partitions, needs: ['see', '+info'], begins: true },
   { id: 'nodes', title: 'Nodes', letter: 'n', load: async () => (await import('../screens/nodes/nodes.js')).nodes, needs: ['see', '+info'] },
   { id: 'backups', title: 'Backups', letter: 'b', load: async () => (await import('../screens/backups/backups.js')).backups, needs: ['backups', '+save'] },

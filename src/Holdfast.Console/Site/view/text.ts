@@ -15,6 +15,12 @@ export function bytes(n: number): string {
   return `${unit && n < 100 ? n.toFixed(1) : num(Math.round(n))}${SPACE}${n === 1 && !unit ? 'byte' : UNITS[unit]}`;
 }
 
+/** A latency: 85 µs, 1.2 ms, 340 ms, 2.5 s. */
+export function micros(us: number): string {
+  if (us < 1000) return `${Math.round(us)}${SPACE}µs`;
+  return us < 1e6 ? `${(us / 1000).toFixed(us < 1e5 ? 1 : 0)}${SPACE}ms` : `${(us / 1e6).toFixed(1)}${SPACE}s`;
+}
+
 /** 53 min, 2 h 5 min, 3 d 4 h: two units at most, the way one says it. */
 export function span(ms: number): string {
   const s = Math.max(0, Math.round(ms / 1000));
