@@ -197,10 +197,20 @@ internal sealed class ClusterClock
         _hasNews = false;
         Gather(static told => told.ClusterOffsetMs, _offsetMs);
         long common = Median();
-        if (Math.Abs(common - _offsetMs) > ToleranceMs && CountNear(common) * 2 > Others + 1)
+        if (Math.Abs(common - _offsetMs) > ToleranceMs && Prevails(common))
         {
             _offsetMs = common;
         }
+    }
+
+    /// <summary>
+    /// Whether a majority has this time, or the earlier half of an even split. Two nodes are no such split: one delayed report would
+    /// look like it.
+    /// </summary>
+    private bool Prevails(long offsetMs)
+    {
+        int near = CountNear(offsetMs);
+        return near * 2 > Others + 1 || (near > 1 && near * 2 == Others + 1 && _offsets.Count == Others + 1 && offsetMs < _offsetMs);
     }
 
     private int CountNear(long offsetMs)

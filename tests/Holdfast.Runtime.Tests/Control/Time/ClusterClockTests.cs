@@ -89,6 +89,28 @@ public class ClusterClockTests
         Assert.True(_clock.IsSlewing);
     }
 
+    [Theory]
+    [InlineData(new long[] { 0, -40_000, -40_000 }, -40_000)]
+    [InlineData(new long[] { 0, 40_000, 40_000 }, 0)]
+    [InlineData(new long[] { 0, 0, -40_000 }, 0)]
+    [InlineData(new long[] { -40_000 }, 0)]
+    public void Four_nodes_split_evenly_between_two_times_adopt_the_earlier_one(long[] others, long expected)
+    {
+        var clock = new ClusterClock { Others = others.Length };
+        clock.Advance(_micros, Epoch);
+        foreach (long[] times in (long[][])[new long[others.Length], others])
+        {
+            for (uint node = 0; node < times.Length; node++)
+            {
+                clock.Heard(new NodeId(node + 1), Epoch - 3_600_000, clusterMs: Epoch + times[node]);
+            }
+
+            clock.Advance(_micros, Epoch - 3_600_000);
+        }
+
+        Assert.Equal(Epoch + expected, (long)clock.UnixMs);
+    }
+
     [Fact]
     public void After_a_jump_back_time_goes_on_a_tenth_slower()
     {
