@@ -32,6 +32,15 @@ public class PipelineSeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Transactions_that_two_engines_of_a_node_begin_in_the_same_millisecond_do_not_deadlock()
+    {
+        SimulationOptions options = Options.Bursting();
+        options = options with { World = options.World with { Proxies = 1, MostEngines = 2 } };
+        SeedResult result = SeedRunner.Run(10579, options, new EngineFactory());
+        Assert.True(result.Violation is null, result.Report);
+    }
+
+    [Fact]
     public void A_seed_with_pipelines_replays_to_the_same_events() =>
         Assert.Equal(SeedRunner.Run(1, Options, new EngineFactory()).TraceHash, SeedRunner.Run(1, Options, new EngineFactory()).TraceHash);
 

@@ -60,7 +60,7 @@ internal sealed partial class Router : IRequestRouter
             ? new EngineDispatcher(_options, _table, systemRequests, outbox, this, setup.Clock)
             : null;
         Forwarder = new Forwarder(_options, setup.Peers, _table, setup.Random, this, setup.Outbox);
-        Transactions = new Coordinator(_options, _table, _clock, setup.Random, this, setup.NewScratch, Again);
+        Transactions = new Coordinator(_options, setup.Outbox?.Sender ?? default, _table, _clock, setup.Random, this, setup.NewScratch, Again);
         var reads = new ReadOnlyTransactions(_options, _table, this, () => _nowMicros, Again);
         _batches = new BatchDispatcher(_options, _table, reads, partition => _otherEngines?.Owns(partition) ?? true, Again);
         Scripts = new ScriptRunner(ScriptServices.Of(setup, this), Again, ResumeWaiting);

@@ -26,6 +26,8 @@ internal sealed partial class Coordinator : IReplySink
     private const uint StepTimeoutMs = 1_000;
     private const long AskAgainMicros = 100_000;
     private const int MostRestMicros = 20_000;
+    private const int AgeCounterBits = 28;
+    private const ulong AgeCounterMask = (1UL << AgeCounterBits) - 1;
 
     private readonly List<Transaction> _all = [];
     private readonly Dictionary<ulong, Asked> _asked = [];
@@ -34,6 +36,7 @@ internal sealed partial class Coordinator : IReplySink
     private readonly List<(long AtMicros, Asked Abort)> _untold = [];
     private readonly ArrayBufferWriter<byte> _steps = new();
     private ulong _lastNumber;
+    private readonly ulong _ageOrigin;
     private ulong _lastAge;
     private long _lastCohort;
     private readonly TransactionQueue _queue = new();
@@ -48,6 +51,7 @@ internal sealed partial class Coordinator : IReplySink
 
     /// <summary>A coordinator without transactions.</summary>
     /// <param name="options">What the node was started with.</param>
+    /// <param name="engine">Which of the node's engines this is.</param>
     /// <param name="table">The replicas on this node.</param>
     /// <param name="clock">The cluster's time.</param>
     /// <param name="random">Gives each attempt its id.</param>
@@ -56,6 +60,7 @@ internal sealed partial class Coordinator : IReplySink
     /// <param name="routeAgain">Brings a request to another node, since its home partition is not led here any more.</param>
     public Coordinator(
         EngineOptions options,
+        EngineIndex engine,
         RoutingTable table,
         ClusterClock clock,
         SeededRandom random,
@@ -64,6 +69,7 @@ internal sealed partial class Coordinator : IReplySink
         Action<PendingRequest> routeAgain)
     {
         (_options, _table, _clock, _random, _newScratch, _routeAgain) = (options, table, clock, random, newScratch, routeAgain);
+        _ageOrigin = ((ulong)options.Self.Value << 32) | ((ulong)engine.Number << AgeCounterBits);
         _replies = new TransactionReplies(options.Self);
         Recovery = new TransactionRecovery(options.Bugs, table, clock, router, id => _all.Exists(transaction => transaction.Id == id));
         Session = new EngineSession(router, this, isForwarder: false) { IsCounted = false, IsOfTransactions = true };
@@ -166,7 +172,8 @@ internal sealed partial class Coordinator : IReplySink
         Send();
     }
 
-    private TransactionAge NewAge() => new(_clock.UnixMs, ((ulong)_options.Self.Value << 32) | (uint)++_lastAge);
+    /// <summary>Ages are unique across nodes and engines, because two transactions of equal age would wait for each other.</summary>
+    private TransactionAge NewAge() => new(_clock.UnixMs, _ageOrigin | (++_lastAge & AgeCounterMask));
 
     /// <summary>Starts a transaction by itself, or a merged round as a transaction that has no client.</summary>
     private void Start(List<Transaction> members)
