@@ -20,6 +20,7 @@ using Holdfast.Rest.OpenApi;
 using Holdfast.Rest.Problems;
 using Holdfast.Rest.Routing;
 using Holdfast.Rest.Sessions;
+using Holdfast.Rest.Streaming;
 using Holdfast.Rest.Target;
 using Holdfast.Rest.Users;
 using Holdfast.Rest.Watching;
@@ -74,6 +75,7 @@ internal sealed class RestFrontEnd : IDisposable
             new SetCalls(gate, routes, _calls),
             new BulkReads(_calls),
             new CommandCalls(options.Commands),
+            new StreamCalls(options, _isStopping),
             described,
             new NameCalls(cluster, changes, described),
             new EventCalls(cluster),

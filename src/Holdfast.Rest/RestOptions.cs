@@ -1,5 +1,6 @@
 using Holdfast.Rest.Cluster;
 using Holdfast.Rest.Commands;
+using Holdfast.Rest.Streaming;
 
 namespace Holdfast.Rest;
 
@@ -26,6 +27,12 @@ public sealed record RestOptions
 
     /// <summary>Carries out the commands of the Redis protocol; null where nobody does.</summary>
     public CommandPort? Commands { get; init; }
+
+    /// <summary>Runs subscriptions and monitors; null where nothing does.</summary>
+    public StreamPort? Streams { get; init; }
+
+    /// <summary>The most subscription and monitor streams at once. One HTTP/2 connection can carry many.</summary>
+    public int MaxStreams { get; init; } = 10_000;
 
     /// <summary>The bounds of watches.</summary>
     public WatchHubOptions Watch { get; init; } = new();

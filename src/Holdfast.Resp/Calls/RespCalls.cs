@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Holdfast.Access;
+using Holdfast.Api;
 
 namespace Holdfast.Resp;
 
@@ -11,6 +12,12 @@ namespace Holdfast.Resp;
 /// <param name="post">Runs work on the thread of the sessions, in order.</param>
 public sealed class RespCalls(RespOptions options, RespServer server, string localAddress, Action<Action> post)
 {
+    // A delivery that is in progress when its stream ends gets this long, so that a client that reads can still learn the reason.
+    private static readonly TimeSpan LastDelivery = TimeSpan.FromSeconds(5);
+
+    /// <summary>How often a stream checks its login, and sends a heartbeat if it is idle.</summary>
+    public TimeSpan HeartbeatPeriod { get; init; } = TimeSpan.FromSeconds(1);
+
     /// <summary>
     /// Carries commands out in their order and gives a reply for each, all as RESP2 has them. There are fewer replies where the call ended early: what has none
     /// was not carried out. Cancelled, the call is over: what was begun may still take effect.
@@ -38,5 +45,57 @@ public sealed class RespCalls(RespOptions options, RespServer server, string loc
         {
             await replies.Reader.CompleteAsync();
         }
+    }
+
+    /// <summary>Runs SUBSCRIBE commands or MONITOR, and delivers their replies and all later messages until the session ends.</summary>
+    /// <param name="login">The caller. Its permissions are checked as on a connection.</param>
+    /// <param name="commands">The commands, each an array of bulk strings.</param>
+    /// <param name="deliver">Takes whole RESP2 replies, or no bytes as a heartbeat. Throws to end the stream.</param>
+    /// <param name="cancellation">Ends the stream.</param>
+    /// <returns>Why the node ended the session.</returns>
+    public async Task<DisconnectReason> StreamAsync(
+        Login login,
+        ReadOnlyMemory<byte> commands,
+        Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> deliver,
+        CancellationToken cancellation)
+    {
+        var stream = new RespStream(post, server.Incidents);
+        stream.Post(() => stream.Begin(new RespSession(options, server, stream, login.Caller, localAddress, login), commands.Span));
+        using var delivery = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task ticking = TickAsync(stream, delivery);
+        try
+        {
+            await foreach (byte[] chunk in stream.Chunks.ReadAllAsync(cancellation))
+            {
+                // Earlier chunks may have been dropped already.
+                if (stream.Ended.IsCompleted)
+                {
+                    break;
+                }
+
+                await deliver(chunk, delivery.Token);
+                stream.Release(chunk);
+            }
+
+            return await stream.Ended;
+        }
+        finally
+        {
+            stream.Close(DisconnectReason.HttpAborted);
+            await ticking;
+        }
+    }
+
+    private async Task TickAsync(RespStream stream, CancellationTokenSource delivery)
+    {
+        using var timer = new PeriodicTimer(HeartbeatPeriod);
+        Task closing = stream.Ended.ContinueWith(_ => timer.Dispose(), TaskScheduler.Default);
+        while (await timer.WaitForNextTickAsync())
+        {
+            stream.Post(stream.Tick);
+        }
+
+        await closing;
+        delivery.CancelAfter(LastDelivery);
     }
 }

@@ -36,6 +36,9 @@ internal sealed class SessionContext(RespOptions options, RespServer server, Res
     /// <summary>Whether the connection closes after the pending replies. It accepts no more commands.</summary>
     public bool IsClosing { get; private set; }
 
+    /// <summary>Why the server dropped the client; null unless it did.</summary>
+    public DisconnectReason? DisconnectReason { get; private set; }
+
     /// <summary>Whether the session was disposed.</summary>
     public bool IsDisposed { get; private set; }
 
@@ -69,6 +72,7 @@ internal sealed class SessionContext(RespOptions options, RespServer server, Res
             Server.Incidents.Disconnect(reason, Client.RemoteAddress);
         }
 
+        DisconnectReason ??= reason;
         IsClosing = true;
     }
 

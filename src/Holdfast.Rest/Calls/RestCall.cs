@@ -33,6 +33,16 @@ internal sealed class RestCall(HttpContext http, RequestTarget target, QueryPara
     /// <summary>The answer.</summary>
     public HttpResponse Response => Http.Response;
 
+    /// <summary>Sets the headers of server-sent events, unless the response has started.</summary>
+    public void BeginEventStream()
+    {
+        if (!Response.HasStarted)
+        {
+            Response.ContentType = "text/event-stream";
+            Response.Headers["X-Accel-Buffering"] = "no";
+        }
+    }
+
     /// <summary>Tells who answered, in the answer's headers.</summary>
     public void NameServer(GateCall gateCall)
     {

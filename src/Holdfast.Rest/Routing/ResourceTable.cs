@@ -13,6 +13,7 @@ using Holdfast.Rest.Metrics;
 using Holdfast.Rest.OpenApi;
 using Holdfast.Rest.Problems;
 using Holdfast.Rest.Sessions;
+using Holdfast.Rest.Streaming;
 using Holdfast.Rest.Users;
 using Holdfast.Rest.Watching;
 
@@ -49,6 +50,7 @@ internal sealed partial class ResourceTable
         SetCalls sets,
         BulkReads bulkReads,
         CommandCalls commands,
+        StreamCalls streams,
         ClusterCalls cluster,
         NameCalls names,
         EventCalls events,
@@ -80,6 +82,8 @@ internal sealed partial class ResourceTable
         AddKeys(reads, writes, listing, counts, clears);
         AddMany(batches, sets, bulkReads);
         AddCommands(commands);
+        _fixed["/v1/subscribe"] = new Resource(new Verb(Get, Right.Subscribe, Serving(streams.SubscribeAsync), StreamDocs.Subscribe));
+        _fixed["/v1/monitor"] = new Resource(new Verb(Get, Right.Monitor, Serving(streams.MonitorAsync), StreamDocs.Monitor));
         AddCluster(cluster, names, events);
         _fixed["/v1/cluster/load"] = Readable(Right.Info, load.LoadAsync, ClusterDocs.Load);
         _fixed["/v1/slow"] = Readable(Right.Info, slow.ListAsync, ClusterDocs.Slow);

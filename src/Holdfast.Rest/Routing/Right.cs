@@ -33,6 +33,21 @@ internal sealed class Right
     /// <summary>To take all that is stored away, or to put it back.</summary>
     public static Right Backup { get; } = new(new CommandWord("save", OfOperators));
 
+    /// <summary>To list the Redis clients.</summary>
+    public static Right Clients { get; } = new(new CommandWord("client|list", OfOperators | CommandCategories.Connection));
+
+    /// <summary>To disconnect Redis clients.</summary>
+    public static Right Disconnect { get; } = new(new CommandWord("client|kill", OfOperators | CommandCategories.Connection));
+
+    /// <summary>To see the commands of all clients.</summary>
+    public static Right Monitor { get; } = new(new CommandWord("monitor", OfOperators));
+
+    /// <summary>To subscribe to channels, patterns or shard channels.</summary>
+    public static Right Subscribe { get; } = OfChannels(CommandCategories.Slow, "subscribe", "psubscribe", "ssubscribe");
+
+    /// <summary>To publish to channels or shard channels.</summary>
+    public static Right Publish { get; } = OfChannels(CommandCategories.Fast, "publish", "spublish");
+
     /// <summary>Whether it has to be known who asks.</summary>
     public bool AsksForUser => this != OfAnybody;
 
@@ -67,4 +82,7 @@ internal sealed class Right
 
         return _words.Length == 0;
     }
+
+    private static Right OfChannels(CommandCategories speed, params string[] commands) =>
+        new(Array.ConvertAll(commands, name => new CommandWord(name, CommandCategories.PubSub | speed)));
 }

@@ -17,6 +17,11 @@ internal static class SessionRights
         ("admin", Right.To(Operation.Place)),
         ("users", Right.Users),
         ("backups", Right.Backup),
+        ("clients", Right.Clients),
+        ("disconnect", Right.Disconnect),
+        ("monitor", Right.Monitor),
+        ("subscribe", Right.Subscribe),
+        ("publish", Right.Publish),
     ];
 
     /// <summary>The names of all rights.</summary>

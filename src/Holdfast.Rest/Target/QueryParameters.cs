@@ -19,7 +19,7 @@ internal sealed class QueryParameters
     private static readonly string[] Keys = ["key", "prefix", "start", "end", "after"];
 
     /// <summary>Parameters that may come more than once.</summary>
-    private static readonly string[] Lists = ["delimiter"];
+    private static readonly string[] Lists = ["delimiter", "channel", "pattern", "shard_channel"];
 
     private readonly List<KeyValuePair<string, byte[]>> _values = [];
 

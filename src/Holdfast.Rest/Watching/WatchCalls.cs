@@ -11,7 +11,6 @@ namespace Holdfast.Rest.Watching;
 /// <summary>Tells clients of changes as they happen. Thread-safe.</summary>
 internal sealed class WatchCalls : IDisposable
 {
-    private const string EventStream = "text/event-stream";
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly IRequestGate _gate;
@@ -168,7 +167,7 @@ internal sealed class WatchCalls : IDisposable
     /// <summary>Waits before another look. The answer begins with a comment meanwhile: a browser that is refused with 503 never asks again.</summary>
     private async ValueTask PauseAsync(RestCall call, CancellationToken ended)
     {
-        Begin(call);
+        call.BeginEventStream();
         await call.Response.BodyWriter.WriteAsync(EventText.Comment, ended);
         await Task.Delay(Pause, _options.Clock, ended);
     }
@@ -197,22 +196,13 @@ internal sealed class WatchCalls : IDisposable
     /// </summary>
     private static void Open(RestCall call, ReadOnlySpan<Revision> ofOtherEpoch, WatchOutput output)
     {
-        Begin(call);
+        call.BeginEventStream();
         for (int i = 0; i < ofOtherEpoch.Length; i++)
         {
             output.WriteGap(new Gap(i, ofOtherEpoch[i], output.Positions[i], Gap.Epoch), hasId: false);
         }
 
         output.WriteProgress();
-    }
-
-    private static void Begin(RestCall call)
-    {
-        if (!call.Response.HasStarted)
-        {
-            call.Response.ContentType = EventStream;
-            call.Response.Headers["X-Accel-Buffering"] = "no";
-        }
     }
 
     /// <summary>Refuses a watch. One whose answer has begun ends: the client asks again by itself, and is told then.</summary>

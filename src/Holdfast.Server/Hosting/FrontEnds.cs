@@ -125,13 +125,15 @@ internal sealed class FrontEnds : IAsyncDisposable
         }
 
         engine.NodeService = resp.NodeService;
+        var calls = new RespCalls(_respOptions.ForCalls(), resp, address.ToString(), work => loop.Post(new LoopWork(work)));
         var restOptions = new RestOptions
         {
             AllowedHosts = [.. options.AllowedHosts, address.Host],
             Joining = () => new JoiningNeeds(options.Tls.Mode, options.Tls.AuthorityFile is not null, options.Tls.PeerCertificate, secret is { IsOptional: false }),
             Clients = () => (clients.Count, clients.Most),
             CertificateEnd = () => tls is null ? null : new DateTimeOffset(tls.Identity.Certificate.NotAfter),
-            Commands = new RespCalls(_respOptions.ForCalls(), resp, address.ToString(), work => loop.Post(new LoopWork(work))).CarryOutAsync,
+            Commands = calls.CarryOutAsync,
+            Streams = calls.StreamAsync,
         };
         _backups = new BackupService(
             new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries), options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, say, shown => engine.Backup = shown);

@@ -149,13 +149,4 @@ public sealed class CommandTests : HostedTest
     }
 
     private Task<Answer> PostAsync(string target, string body, params string[] headers) => Host.SendAsync("POST", target, Bytes(body), headers);
-
-    private sealed class StoppedClock : IRespClock
-    {
-        public long UnixTimeMicroseconds => 1_700_000_000_000_000;
-
-        public long MonotonicMs => 5_000;
-
-        public long MonotonicMicros => 5_000_000;
-    }
 }

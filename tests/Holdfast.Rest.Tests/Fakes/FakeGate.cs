@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.Tests.Fakes;
 using Holdfast.TestKit.Nodes;
 
 namespace Holdfast.Rest.Tests.Fakes;
@@ -21,6 +22,7 @@ public sealed class FakeGate : IRequestGate, IRouteMap, IDisposable
     private readonly ConcurrentQueue<Action> _held = new();
     private readonly Lock _lock = new();
     private readonly Lazy<MemoryStore> _store;
+    private readonly FakeChannels _channels = new();
     private int _openSessions;
 
     public FakeGate()
@@ -185,6 +187,16 @@ public sealed class FakeGate : IRequestGate, IRouteMap, IDisposable
         {
             Changes.Take(bytes, seen, session.Reply);
         }
+        else if (request.Operation is Operation.Subscribe or Operation.Unsubscribe or Operation.Publish or Operation.Listeners)
+        {
+            session.Reply(_channels.Carry(session.Sink, request));
+            _channels.Deliver();
+        }
+        else if (request.Operation == Operation.Broadcast)
+        {
+            // There are no other nodes to reply.
+            session.Reply(Refuse(request, new Fault(FaultCode.None, Outcome.Done, "")));
+        }
         else if (request.Operation == Operation.AwaitAbsence)
         {
             session.Reply(AwaitAbsence(request));
@@ -263,6 +275,8 @@ public sealed class FakeGate : IRequestGate, IRouteMap, IDisposable
     private sealed class Session(FakeGate gate, IReplySink sink) : IRequestSession
     {
         private int _disposed;
+
+        public IReplySink Sink => sink;
 
         public void Reply(ReadOnlySpan<byte> replies)
         {

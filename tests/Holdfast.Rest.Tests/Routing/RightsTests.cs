@@ -48,6 +48,8 @@ public sealed partial class RightsTests : HostedTest
         ("POST /v1/command", "nothing", "/v1/command", """["PING"]"""),
         ("POST /v1/command/pipeline", "nothing", "/v1/command/pipeline", """[["PING"]]"""),
         ("POST /v1/command/multi-exec", "nothing", "/v1/command/multi-exec", """[["PING"]]"""),
+        ("GET /v1/subscribe", "reader", "/v1/subscribe?channel=a", null),
+        ("GET /v1/monitor", "admin", "/v1/monitor", null),
         ("GET /v1/watch", "reader", "/v1/watch", null),
         ("GET /v1/cluster", "reader", "/v1/cluster", null),
         ("HEAD /v1/cluster", "reader", "/v1/cluster", null),

@@ -56,9 +56,12 @@ public sealed class WatchClient : IDisposable
         return client;
     }
 
-    public static async Task<WatchClient> OpenAsync(RestHost host, string query = "", params string[] headers)
+    public static Task<WatchClient> OpenAsync(RestHost host, string query = "", params string[] headers) =>
+        OpenTargetAsync(host, "/v1/watch" + query, headers);
+
+    public static async Task<WatchClient> OpenTargetAsync(RestHost host, string target, params string[] headers)
     {
-        HttpResponseMessage response = await host.OpenAsync("GET", "/v1/watch" + query, headers).WaitAsync(Patience);
+        HttpResponseMessage response = await host.OpenAsync("GET", target, headers).WaitAsync(Patience);
         Assert.Equal(200, (int)response.StatusCode);
         return new WatchClient(response, await response.Content.ReadAsStreamAsync());
     }

@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: 4106571ab41372e330972f669124733d5ed42004d6a432e3796a32fa6ec798c2
+// Checksum: 613b6a056f71e9abb0571077818174238d5386b56a2c8534652f88d9260a2729
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -511,6 +511,25 @@ export interface components {
         readonly ReleasedLock: {
             readonly released: boolean;
         };
+        /** @description The data of a `ready` event */
+        readonly StreamReady: Record<string, never>;
+        /** @description The data of a `command` event */
+        readonly MonitoredCommand: {
+            readonly time_us: number;
+            readonly database: number;
+            readonly client: string;
+            readonly command: readonly string[];
+            /**
+             * @description Present if all strings in `command` are base64-encoded
+             * @constant
+             */
+            readonly encoding?: "base64";
+        };
+        /** @description The data of an `end` event */
+        readonly StreamEnd: {
+            /** @enum {unknown} */
+            readonly reason: "access-revoked" | "too-slow" | "killed" | "stopping" | "internal-error";
+        };
         readonly Restore: {
             readonly cluster?: string | null;
             /** Format: date-time */
@@ -543,7 +562,7 @@ export interface components {
         readonly Session: {
             readonly user: string;
             readonly rules: readonly string[];
-            readonly may: readonly ("read" | "write" | "delete" | "watch" | "see" | "admin" | "users" | "backups")[];
+            readonly may: readonly ("read" | "write" | "delete" | "watch" | "see" | "admin" | "users" | "backups" | "clients" | "disconnect" | "monitor" | "subscribe" | "publish")[];
             readonly logged_in: boolean;
             readonly token?: string;
         };
@@ -575,6 +594,20 @@ export interface components {
                     readonly us: number;
                 }[];
             }[];
+        };
+        /** @description The data of a `message` event */
+        readonly ChannelMessage: {
+            readonly channel: string;
+            /** @constant */
+            readonly channel_encoding?: "base64";
+            readonly pattern?: string;
+            /** @constant */
+            readonly pattern_encoding?: "base64";
+            /** @constant */
+            readonly shard?: true;
+            readonly value: string;
+            /** @enum {unknown} */
+            readonly encoding: "utf8" | "base64";
         };
         readonly Users: {
             readonly users: readonly {
