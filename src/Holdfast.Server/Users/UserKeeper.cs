@@ -24,11 +24,9 @@ internal sealed class UserKeeper(
     /// <summary>The first attempts can fail in a healthy cluster: it has no leader yet, or another node makes the same change.</summary>
     private const int FailuresBeforeLogging = 3;
 
-
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    /// <summary>Each use on record is a change that all nodes hear of.</summary>
-    private static readonly TimeSpan UsesPeriod = TimeSpan.FromMinutes(10);
+    /// <summary>Each recorded use is a change for all nodes, so after a secret's first use they are this far apart.</summary>
     private static readonly TimeSpan UsesWithin = TimeSpan.FromHours(1);
 
     private readonly CancellationTokenSource _stopping = new();
@@ -51,7 +49,6 @@ internal sealed class UserKeeper(
     private async Task RunAsync(Func<CancellationToken, Task> first)
     {
         using var timer = new PeriodicTimer(Period);
-        long usesToldMs = Environment.TickCount64;
         try
         {
             await first(_stopping.Token);
@@ -65,12 +62,7 @@ internal sealed class UserKeeper(
                 await ResetAsync().WaitAsync(_stopping.Token);
                 await MakeFirstAsync().WaitAsync(_stopping.Token);
                 await RotateSessionKeyAsync().WaitAsync(_stopping.Token);
-                if (Environment.TickCount64 - usesToldMs >= UsesPeriod.TotalMilliseconds)
-                {
-                    usesToldMs = Environment.TickCount64;
-                    await TellUsesAsync().WaitAsync(_stopping.Token);
-                }
-
+                await RecordUsesAsync().WaitAsync(_stopping.Token);
                 if (options.SecretWaitsForUsers && secret is not null)
                 {
                     secret.IsOptional = access.Users.Version == 0;
@@ -146,19 +138,22 @@ internal sealed class UserKeeper(
         }
     }
 
-    private async Task TellUsesAsync()
+    private async Task RecordUsesAsync()
     {
-        foreach (User user in access.Users.All)
+        foreach (string name in access.Users.All.Where(user => user.Secrets.Any(HasUnrecordedUse)).Select(static user => user.Name))
         {
-            Dictionary<string, long> uses = user.Secrets
-                .Where(secret => access.LastUse(secret.Hash) - secret.UsedMs > UsesWithin.TotalMilliseconds)
-                .ToDictionary(secret => secret.Name, secret => access.LastUse(secret.Hash));
-            if (uses.Count > 0)
+            // Another node may have recorded the use while this one waited for the previous change.
+            Dictionary<string, long> uses = (access.Users.Find(name)?.Secrets ?? [])
+                .Where(HasUnrecordedUse)
+                .ToDictionary(static used => used.Name, used => access.LastUse(used.Hash));
+            if (uses.Count > 0 && !await TryAskAsync(new UserChange { Kind = UserChangeKind.Update, Name = name, UsedSecrets = uses }))
             {
-                await TryAskAsync(new UserChange { Kind = UserChangeKind.Update, Name = user.Name, UsedSecrets = uses });
+                return;
             }
         }
     }
+
+    private bool HasUnrecordedUse(Secret used) => access.LastUse(used.Hash) - used.UsedMs > UsesWithin.TotalMilliseconds;
 
     private async Task<bool> TryAskAsync(UserChange change)
     {
