@@ -1,21 +1,26 @@
-import { readCluster, readMoves, readNodes, readOperations, readPartitions, type ClusterBody, type MovesBody, type NodeBody, type OperationBody, type PartitionBody, type ProblemBody } from '../api/cluster.js';
+import {
+  readCluster, readMoves, readNodes, readOperations, readPartitions,
+  type ClusterBody, type MovesBody, type NodeBody, type OperationBody, type PartitionBody, type ProblemBody, type ReplicaBody,
+} from '../api/cluster.js';
 import type { Question } from '../api/http.js';
 
 /** What the cluster was like at a moment. Every screen draws from the same one, so they never disagree. */
 export class Cluster {
   readonly nodes: readonly NodeBody[];
   readonly problems: readonly ProblemBody[];
+  readonly partitions: readonly PartitionBody[];
 
   constructor(
     readonly heard: Date,
     readonly about: ClusterBody,
     nodes: readonly NodeBody[],
-    readonly partitions: readonly PartitionBody[],
+    partitions: readonly PartitionBody[],
     readonly placement: MovesBody,
     readonly operations: readonly OperationBody[],
   ) {
     this.nodes = nodes.filter((node) => node.state !== 'removed');
     this.problems = about.problems;
+    this.partitions = partitions.map((partition) => (isServed(partition) ? partition : { ...partition, leader: null }));
   }
 
   get name(): string {
@@ -51,6 +56,28 @@ export class Cluster {
   get short(): readonly PartitionBody[] {
     return this.partitions.filter((partition) => goodReplicas(partition) < this.about.replicas);
   }
+
+  /** The partitions that are short for another reason than a node that is loading its replica. */
+  get missing(): readonly PartitionBody[] {
+    return this.short.filter((partition) =>
+      goodReplicas(partition) + partition.replicas.filter((replica) => this.isLoading(replica)).length < this.about.replicas);
+  }
+
+  /** The nodes that are reading their replicas from disk after a start. */
+  get loading(): readonly NodeBody[] {
+    return this.nodes.filter((node) => node.loading);
+  }
+
+  isLoading({ node, role, state }: ReplicaBody): boolean {
+    return state === 'catching-up' && role !== 'learner' && Boolean(this.node(node)?.loading);
+  }
+}
+
+/** A node still names a leader for a moment after that leader, or the majority that it needs, has gone down. */
+function isServed({ state, replicas }: PartitionBody): boolean {
+  const voters = replicas.filter((replica) => replica.role !== 'learner');
+  // During a move, the list also has replicas that don't vote yet.
+  return state === 'moving' || (state !== 'no-leader' && voters.filter((voter) => voter.state !== 'down').length > voters.length / 2);
 }
 
 export const goodReplicas = (partition: PartitionBody): number => partition.replicas.filter((replica) => replica.state === 'ok' && replica.role !== 'learner').length;

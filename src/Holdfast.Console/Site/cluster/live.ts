@@ -1,3 +1,4 @@
+import { readCluster, type ClusterBody } from '../api/cluster.js';
 import { NoAnswer } from '../api/problem.js';
 import { currentBase, home, learnBases } from '../api/nodes.js';
 import { readAll, type Cluster } from './cluster.js';
@@ -8,6 +9,10 @@ const REST_OVER_WORK = 20;
 /** Nodes that are merely slow are asked again before what the page shows is long over. */
 const LONGEST_REST_MS = 10_000;
 const PATIENCE_MS = 3000;
+/** The cluster's summary is small at any size, so it is checked often, whatever the full state costs. */
+const CHECK_MS = 1000;
+/** After a check has taken this long, the page no longer claims that the cluster is healthy. */
+const OVERDUE_MS = 1500;
 
 export interface Live {
   /** What was last heard; null until then. */
@@ -18,11 +23,14 @@ export interface Live {
   readonly silentSince: Date | null;
   /** When the page had to leave the node that it came from. */
   readonly leftHome: Date | null;
+  /** Whether the last check of `cluster` has failed, or is overdue. */
+  readonly isUnconfirmed: boolean;
 }
 
-let live: Live = { cluster: null, failure: null, silentSince: null, leftHome: null };
+let live: Live = { cluster: null, failure: null, silentSince: null, leftHome: null, isUnconfirmed: false };
 let timer = 0;
-let isAsking = false;
+let reading: Promise<void> | null = null;
+let isChecking = false;
 let tell: () => void = () => undefined;
 
 export const now = (): Live => live;
@@ -32,23 +40,50 @@ export function follow(changed: () => void): void {
   tell = changed;
   document.addEventListener('visibilitychange', () => void refresh());
   void refresh();
+  setInterval(() => void check(), CHECK_MS);
 }
 
 /** Asks at once. */
 export async function refresh(): Promise<void> {
+  if (document.hidden) return;
+  reading ??= read();
+  await reading;
+}
+
+const summaryOf = ({ health, problems }: ClusterBody): string => `${health} ${problems.map(({ code, node }) => `${code} ${node}`)}`;
+
+/** Reads the full state ahead of its turn if the cluster's health or problems have changed. */
+async function check(): Promise<void> {
+  if (document.hidden || isChecking || !live.cluster || live.silentSince) return;
+  isChecking = true;
+  const overdue = setTimeout(() => setUnconfirmed(true), OVERDUE_MS);
+  const about = await readCluster({ patienceMs: PATIENCE_MS }).catch(() => null);
+  const isShown = (): boolean => about !== null && live.cluster !== null && summaryOf(about) === summaryOf(live.cluster.about);
+  if (!isShown()) await refresh();
+  clearTimeout(overdue);
+  isChecking = false;
+  setUnconfirmed(!isShown() && live.failure !== null);
+}
+
+function setUnconfirmed(isUnconfirmed: boolean): void {
+  if (live.isUnconfirmed === isUnconfirmed) return;
+  live = { ...live, isUnconfirmed };
+  tell();
+}
+
+async function read(): Promise<void> {
   clearTimeout(timer);
-  if (document.hidden || isAsking) return;
-  isAsking = true;
   const began = performance.now();
   try {
     const cluster = await readAll({ patienceMs: PATIENCE_MS });
     learnBases(cluster.nodes.map((node) => node.address));
-    live = { cluster, failure: null, silentSince: null, leftHome: currentBase() === home ? null : live.leftHome ?? new Date() };
+    const leftHome = currentBase() === home ? null : live.leftHome ?? new Date();
+    live = { cluster, failure: null, silentSince: null, leftHome, isUnconfirmed: false };
   } catch (failure) {
     live = { ...live, failure, silentSince: failure instanceof NoAnswer ? live.silentSince ?? live.cluster?.heard ?? new Date() : null };
   }
 
-  isAsking = false;
+  reading = null;
   const rest = live.failure === null ? Math.min(LONGEST_REST_MS, (performance.now() - began) * REST_OVER_WORK) : 0;
   timer = setTimeout(() => void refresh(), Math.max(REST_MS, rest));
   tell();

@@ -33,6 +33,19 @@ export function startFirst(cluster: Cluster): string | null {
     : `Start ${names(enough, ' or ')}. Any one of these nodes is enough.`;
 }
 
+/** `node 2 is loading its data from disk`; null if no node is. */
+export function loadingText({ loading }: Cluster): string | null {
+  if (loading.length === 0) return null;
+  const ids = list(loading.map((node) => String(node.id)));
+  return loading.length === 1 ? `node ${ids} is loading its data from disk` : `nodes ${ids} are loading their data from disk`;
+}
+
+/** What to do about partitions without a leader; null if they only need an election. */
+export function remedy(cluster: Cluster): string | null {
+  const loading = loadingText(cluster);
+  return startFirst(cluster) ?? (loading && `Wait: ${loading}.`);
+}
+
 /** Why writes are refused, somewhere at least; null while they are taken. */
 export function refusal(cluster: Cluster): string | null {
   const nodesWith = (code: string): readonly string[] => cluster.problems.filter((problem) => problem.code === code).map((problem) => `node ${problem.node}`);

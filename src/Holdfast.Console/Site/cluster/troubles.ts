@@ -2,7 +2,7 @@ import type { ProblemBody } from '../api/cluster.js';
 import { currentBase } from '../api/nodes.js';
 import { bytes, clock, list, num, plural, sentence, span } from '../view/text.js';
 import type { Cluster } from './cluster.js';
-import { lossOf, partitionsStopped, startFirst, whatMoves } from './outage.js';
+import { lossOf, partitionsStopped, remedy, startFirst, whatMoves } from './outage.js';
 
 /** A problem as a person needs it: what, its effect, what to do, and what happens by itself. */
 export interface Trouble {
@@ -60,10 +60,10 @@ const TELL: Readonly<Record<string, Tell>> = {
     title: `${partitionsStopped(cluster)} had no leader`,
     effect: 'Their keys can’t be read or written. Writes fail with `not-applied` and are safe to retry. '
       + 'No acknowledged write is lost as long as the disks are intact.',
-    fix: startFirst(cluster) ?? 'Wait a few seconds for an election. If the problem persists, '
+    fix: remedy(cluster) ?? 'Wait a few seconds for an election. If the problem persists, '
       + 'check the logs of the nodes that hold these partitions.',
     itself: startFirst(cluster) === null
-      ? 'A partition usually elects a leader within a second.'
+      ? `A partition usually elects a leader within a second${cluster.loading.length > 0 ? ' after it is loaded' : ''}.`
       : 'The partitions elect leaders about a second after the nodes are back.',
     acts: [['Show the partitions', `#/partitions?p=${cluster.withoutLeader[0]?.id ?? 0}`]],
   }),

@@ -1,6 +1,7 @@
-import { plural } from '../view/text.js';
+import { clock, plural } from '../view/text.js';
 import { goodReplicas, type Cluster } from './cluster.js';
-import { refusal, startFirst } from './outage.js';
+import type { Live } from './live.js';
+import { loadingText, refusal, remedy } from './outage.js';
 
 /** The sentence that stands on every screen. */
 export interface Verdict {
@@ -11,8 +12,8 @@ export interface Verdict {
   readonly more: string;
 }
 
-export function judge(cluster: Cluster, isSilent: boolean): Verdict {
-  if (isSilent) {
+export function judge(cluster: Cluster, { silentSince, isUnconfirmed }: Live): Verdict {
+  if (silentSince) {
     const text = cluster.nodes.length === 1
       ? 'this page can’t reach the only node'
       : `this page can’t reach any of the ${plural(cluster.nodes.length, 'node')}`;
@@ -27,7 +28,17 @@ export function judge(cluster: Cluster, isSilent: boolean): Verdict {
   if (cluster.withoutLeader.length > 0) return outage(cluster);
   const full = refusal(cluster);
   if (full) return { level: 'bad', word: 'Writes refused', text: full, more: `Every key can be read, and deletes work. ${needs(cluster)}` };
-  return cluster.short.length > 0 ? risk(cluster) : fine(cluster);
+  if (isUnconfirmed) {
+    return { level: 'warn', word: 'Unknown', text: 'this page is waiting for the cluster’s current status',
+      more: `The data below is from ${clock(cluster.heard)}.` };
+  }
+
+  if (cluster.missing.length > 0) return risk(cluster);
+  const loading = loadingText(cluster);
+  if (loading === null) return fine(cluster);
+  const left = plural(cluster.loading.reduce((sum, node) => sum + (node.loading ?? 0), 0), 'replica');
+  return { level: 'warn', word: 'Loading', text: `all keys are available, and ${loading}`,
+    more: `${left} left to load. Don’t stop another node until this has finished.` };
 }
 
 const needs = ({ problems }: Cluster): string => (problems.length === 1
@@ -39,11 +50,11 @@ function outage(cluster: Cluster): Verdict {
   const without = cluster.withoutLeader.length;
   const text = without === all ? 'no key can be read or written'
     : `${all - without} of ${all} partitions work, ${without} ${without === 1 ? 'has' : 'have'} no leader`;
-  return { level: 'bad', word: 'Outage', text, more: startFirst(cluster) ?? 'The nodes are about to elect a leader.' };
+  return { level: 'bad', word: 'Outage', text, more: remedy(cluster) ?? 'The nodes are about to elect a leader.' };
 }
 
 function risk(cluster: Cluster): Verdict {
-  const { short, partitions, problems, about: { replicas } } = cluster;
+  const { missing: short, partitions, problems, about: { replicas } } = cluster;
   const least = Math.min(...short.map(goodReplicas));
   const isDown = cluster.nodes.some((node) => node.state === 'down');
   return {

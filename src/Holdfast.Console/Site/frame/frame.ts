@@ -21,7 +21,7 @@ const place = (selector: string): HTMLElement => document.querySelector<HTMLElem
 
 export function drawFrame(): void {
   const { cluster, silentSince } = now();
-  const verdict = cluster && judge(cluster, silentSince !== null);
+  const verdict = cluster && judge(cluster, now());
   document.body.classList.toggle('stale', silentSince !== null || loggedOutSince() !== null);
   render(place('.top'), top(cluster, verdict));
   render(place('.side'), h('ul', SCREENS.map((row) => entry(row, cluster, verdict))));

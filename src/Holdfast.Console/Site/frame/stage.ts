@@ -49,8 +49,8 @@ export function drawScreen(): void {
   if (!open) return;
   const { row } = open;
   render(main, contentOf(open));
-  const { cluster, silentSince } = now();
-  const verdict = cluster && judge(cluster, silentSince !== null);
+  const { cluster } = now();
+  const verdict = cluster && judge(cluster, now());
   document.title = `${verdict && verdict.level !== 'ok' ? `${verdict.word}: ` : ''}${row?.title ?? 'Not found'} · ${cluster?.name ?? 'Holdfast'}`;
 }
 

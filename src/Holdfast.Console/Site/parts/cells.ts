@@ -48,5 +48,7 @@ export function legend(cluster: Cluster): Child {
   const shown = new Set(cluster.partitions.flatMap((partition) => partition.replicas.map((replica) => kindOf(partition, replica.node))));
   const differs = cluster.partitions.some((partition) => partition.replicas.some((replica) => replica.state === 'quarantined'));
   const item = (kind: CellKind, text: string, style = {}): Child => shown.has(kind) && h('span', h('span.cell', { class: kind, style }), text);
-  return h('span.legend', item('lead', 'leader'), item('copy', 'replica'), item('late', 'behind'), item('move', 'being copied', { '--v': '45%' }), item('gone', differs ? 'down or differing' : 'down'));
+  return h('span.legend', item('lead', 'leader'), item('copy', 'replica'),
+    item('late', cluster.loading.length > 0 ? 'loading or behind' : 'behind'), item('move', 'being copied', { '--v': '45%' }),
+    item('gone', differs ? 'down or differing' : 'down'));
 }

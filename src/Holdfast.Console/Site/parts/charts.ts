@@ -83,10 +83,13 @@ export function chart({ title, series, format, unit = '', marks = [], top, spanM
   return h('figure.chart', { 'aria-label': `${title}: ${series.map((one) => `${one.name} ${say(one.values.at(-1))}${unit}`).join(', ')}` },
     h('figcaption', h('h3', title), series.map((one, at) => h('span.now.num', { class: series.length === 1 ? 'only' : at ? 'second' : '' },
       h('span', say(one.values.at(-1))), h('small', `${unit} ${series.length === 1 ? note : one.name}`)))),
-    h('div.plot', { 'data-hold': true, onpointermove: follow, onpointerleave: (event: PointerEvent) => point(event, null) },
-      box('', ...grid, area, ...lines),
-      ticks.map((text, at) => (at === 0 || text !== ticks[0]) && h('span.tick.num', { style: { top: at ? '50%' : '0' } }, text)),
-      marks.map((mark, at) => h('span.mark', { class: mark.at > 0.6 && 'flip', style: { left: `${mark.at * 100}%`, '--row': at } }, mark.text)),
-      h('div.hair', { hidden: true })),
+    // The labels stand beside and above the plot, where no line can cross them.
+    h('div.plotted',
+      h('div.marks', marks.map((mark) => h('span', { class: mark.at > 0.5 && 'flip', style: { '--at': `${mark.at * 100}%` } }, mark.text))),
+      h('div.scale.num', ticks.map((text, at) => (at === 0 || text !== ticks[0]) && h('span', text))),
+      h('div.plot', { 'data-hold': true, onpointermove: follow, onpointerleave: (event: PointerEvent) => point(event, null) },
+        box('', ...grid, area, ...lines),
+        marks.map((mark) => h('div.mark', { style: { left: `${mark.at * 100}%` } })),
+        h('div.hair', { hidden: true }))),
     h('div.axis', h('span', `${duration(spanMs)} ${before}`), h('span', end ?? 'now')));
 }

@@ -16,7 +16,10 @@ const FULL = 0.99;
 /** Such a node says nothing of itself now. */
 const isSilent = (node: NodeBody): boolean => node.state === 'down' || node.state === 'joining';
 
-export const nodeState = (node: NodeBody): HTMLElement => (node.state === 'draining' && node.replicas === 0 ? state('', 'drained') : state(...STATES[node.state]));
+export function nodeState(node: NodeBody): HTMLElement {
+  if (node.loading) return state('wait', 'loading');
+  return node.state === 'draining' && node.replicas === 0 ? state('', 'drained') : state(...STATES[node.state]);
+}
 
 export function memoryGauge(node: NodeBody): HTMLElement {
   if (isSilent(node)) return unknown();

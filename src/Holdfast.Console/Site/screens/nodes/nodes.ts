@@ -1,6 +1,7 @@
 // The members of the cluster, what moves between them, and what can be done with each.
 import type { PartitionBody } from '../../api/cluster.js';
 import type { Cluster } from '../../cluster/cluster.js';
+import { loadingText } from '../../cluster/outage.js';
 import { goodReplicas } from '../../cluster/cluster.js';
 import { replaceAddress } from '../../frame/address.js';
 import { link, type Page, type Screen } from '../../frame/page.js';
@@ -10,7 +11,7 @@ import { liveDialog, type Live } from '../../parts/dialogs.js';
 import { movesPanel } from '../../parts/moves.js';
 import { head } from '../../parts/panels.js';
 import { h } from '../../view/elements.js';
-import { plural } from '../../view/text.js';
+import { plural, sentence } from '../../view/text.js';
 import { nodeDetail } from './detail.js';
 import { history } from './history.js';
 import { departure, titleOf } from './plan.js';
@@ -43,11 +44,13 @@ const chosenIn = ({ ask }: Page): number | null => (ask.get('node') === null ? n
 
 function about(cluster: Cluster): string {
   const up = cluster.nodes.filter((node) => node.state === 'up' || node.state === 'draining').length;
-  const { zones, short, about: { replicas } } = cluster;
+  const { zones, missing, about: { replicas } } = cluster;
   const zonesOf = (partition: PartitionBody): number => new Set(partition.replicas.map((replica) => cluster.node(replica.node)?.zone)).size;
   const where = zones.length > 0 && cluster.nodes.every((node) => node.zone !== null) ? `, in ${plural(zones.length, 'zone')}` : '';
   const isSpread = zones.length >= replicas && cluster.partitions.every((partition) => zonesOf(partition) >= replicas);
-  const data = short.length > 0 ? `${plural(short.length, 'partition is', 'partitions are')} missing a replica.`
+  const loading = loadingText(cluster);
+  const data = missing.length > 0 ? `${plural(missing.length, 'partition is', 'partitions are')} missing a replica.`
+    : loading ? sentence(loading)
     : isSpread ? 'Each partition has its replicas in different zones.' : `Each partition has ${plural(Math.min(...cluster.partitions.map(goodReplicas)), 'replica')}.`;
   return `${cluster.nodes.length === 1 ? 'A cluster of one node' : `${up} of ${cluster.nodes.length} are up`}${where}. ${data}`;
 }

@@ -34,6 +34,7 @@ const noted = (text: string | null): Child => text !== null && [h('br'), h('smal
 function stateNote(cluster: Cluster, node: NodeBody): string | null {
   const since = cluster.problems.find((problem) => problem.code === 'node-down' && problem.node === node.id)?.since;
   if (node.state === 'down') return since ? `since ${clock(new Date(since), { seconds: false })} (${span(Date.now() - Date.parse(since))})` : null;
+  if (node.loading) return `${node.loading} of ${node.replicas} replicas left`;
   if (node.state === 'joining') return 'waiting to start or join';
   if (node.state === 'draining') return isRemoved(cluster, node)
     ? 'will be removed when empty'

@@ -38,7 +38,7 @@ export function overview(page: Page): Screen {
   return {
     render: () => {
       const { cluster } = page;
-      const verdict = judge(cluster, now().silentSince !== null);
+      const verdict = judge(cluster, now());
       return h('div.page', speak(verdict), troublesOf(cluster).map(trouble),
         cluster.isEmpty && verdict.level === 'ok' ? firstKey(page) : null,
         figures(cluster, load, now().silentSince !== null || loggedOutSince() !== null, span, choose), nodesPanel(cluster, load));

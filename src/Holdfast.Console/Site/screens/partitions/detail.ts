@@ -28,7 +28,8 @@ function silence(cluster: Cluster, partition: PartitionBody): string {
   const since = cluster.problems.find((problem) => problem.code === 'no-leader')?.since;
   const down = partition.replicas.filter((replica) => replica.state === 'down').map((replica) => `node ${replica.node}`);
   const missing = Math.floor(partition.replicas.length / 2) + 1 - (partition.replicas.length - down.length);
-  const until = missing <= 0 ? 'until its nodes elect one, which takes about a second'
+  const isLoading = partition.replicas.some((replica) => cluster.isLoading(replica));
+  const until = missing <= 0 ? `until its nodes ${isLoading ? 'have loaded it from disk' : 'elect one, which takes about a second'}`
     : missing === down.length ? `until ${list(down)} ${missing === 1 ? 'is' : 'are'} back`
     : missing === 1 ? `until ${down.join(' or ')} is back` : `until ${missing} of ${list(down)} are back`;
   return `No leader${since ? ` since ${clock(new Date(since))} (${span(Date.now() - Date.parse(since))})` : ''}. Its keys can’t be read or written ${until}.`;
@@ -41,7 +42,8 @@ function row(cluster: Cluster, partition: PartitionBody, replica: ReplicaBody, m
   return h('tr', { key: `replica-${replica.node}` },
     h('td', h('a', { href: link('nodes', { node: replica.node }), 'data-row': true }, `Node ${replica.node}`), zone && [' ', h('small', `zone ${zone}`)]),
     h('td', isLeader ? badge('leader', 'ok') : replica.role === 'learner' ? 'non-voting replica' : 'replica'),
-    h('td', isCopied ? [state('wait', 'being copied'), ` ${percent(doneOf(cluster, partition.id, replica.node))}`] : state(...STATES[replica.state])),
+    h('td', isCopied ? [state('wait', 'being copied'), ` ${percent(doneOf(cluster, partition.id, replica.node))}`]
+      : cluster.isLoading(replica) ? state('wait', 'loading from disk') : state(...STATES[replica.state])),
     h('td.r.desk', replica.state === 'down' || partition.leader === null ? h('span.dim', 'unknown') : num(replica.lag)),
     mayChange && h('td.r', menu(['Actions', h('span.hush', ` for the replica on node ${replica.node}`)], `replica-menu-${replica.node}`,
       actions(partition, replica, isLeader, isCopied))));

@@ -7,10 +7,13 @@ import { rich } from '../../../view/text.js';
 
 const TYPING_MS = 250;
 const OWN = 'own';
-const CHOICES: readonly (readonly [Role | typeof OWN, string])[] = [
-  ['reader', 'Reader: reads and watches'],
-  ['writer', 'Writer: reads, writes, deletes'],
-  ['admin', 'Admin: also manages nodes and users'],
+export const ROLES: Readonly<Record<Role, readonly [name: string, meaning: string]>> = {
+  reader: ['Reader', 'reads and watches'],
+  writer: ['Writer', 'reads, writes, deletes'],
+  admin: ['Admin', 'also manages nodes and users'],
+};
+const CHOICES: readonly (readonly [string, string])[] = [
+  ...Object.entries(ROLES).map(([role, words]) => [role, words.join(': ')] as const),
   [OWN, 'Custom ACL rules'],
 ];
 /** These are said elsewhere: whether the user is on, and how it logs in. */
