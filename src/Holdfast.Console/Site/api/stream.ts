@@ -1,4 +1,12 @@
 // Reads answers that come bit by bit: lines, and server-sent events (HTML Living Standard §9.2) as far as nodes send them, with a name, an id, and data of one line.
+import { ask, type Question } from './http.js';
+import { Problem } from './problem.js';
+
+/** The pauses before a broken stream is opened again. */
+export const FIRST_PAUSE_MS = 250;
+export const LONGEST_PAUSE_MS = 15_000;
+/** A node sends something every second. */
+const SILENCE_MS = 12_000;
 
 export interface ServerEvent {
   readonly name: string;
@@ -6,8 +14,33 @@ export interface ServerEvent {
   readonly data: string;
 }
 
+/** Whether opening a stream again would fail in the same way. */
+export const isFinal = (failure: unknown): boolean => failure instanceof Problem && failure.status < 500 && failure.status !== 429;
+
+export const rest = (ms: number, signal: AbortSignal): Promise<void> => new Promise((done) => {
+  const timer = setTimeout(done, ms);
+  signal.addEventListener('abort', () => { clearTimeout(timer); done(); }, { once: true });
+});
+
+/** Opens a stream of events. Throws if the node falls silent. */
+export async function* openEvents(path: string, query: NonNullable<Question['query']>, signal: AbortSignal): ReturnType<typeof eventsOf> {
+  const silence = new AbortController();
+  const answer = await ask(path, { query, signal: AbortSignal.any([signal, silence.signal]) });
+  const listen = (): number => setTimeout(() => silence.abort(), SILENCE_MS);
+  let timer = listen();
+  try {
+    for await (const portion of eventsOf(answer)) {
+      clearTimeout(timer);
+      yield portion;
+      timer = listen();
+    }
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
 /** Gives events in the portions in which they arrive, with how much was read for them. */
-export async function* eventsOf(answer: Response): AsyncGenerator<{ readonly events: readonly ServerEvent[]; readonly size: number }> {
+async function* eventsOf(answer: Response): AsyncGenerator<{ readonly events: readonly ServerEvent[]; readonly size: number }> {
   const reader = answer.body!.pipeThrough(new TextDecoderStream()).getReader();
   const take = reading();
   try {

@@ -1,9 +1,7 @@
 // Watches keys (docs/reference/http-api.md, "Watches"): from node to node, and from the last id on, so that each change comes once.
 import type { KeyType } from './elements.js';
-import { ask } from './http.js';
 import { keyParameters, readKey, type Key } from './key.js';
-import { Problem } from './problem.js';
-import { eventsOf, type ServerEvent } from './stream.js';
+import { FIRST_PAUSE_MS, isFinal, LONGEST_PAUSE_MS, openEvents, rest, type ServerEvent } from './stream.js';
 import type { Schemas } from './types.js';
 
 export interface Change {
@@ -62,10 +60,6 @@ export interface Watching {
   lost(failure: unknown, pauseMs: number): void;
 }
 
-const FIRST_PAUSE_MS = 250;
-const LONGEST_PAUSE_MS = 15_000;
-/** A node says something each second. */
-const SILENCE_MS = 12_000;
 const SHOWN = 200;
 
 /** Watches until the signal. Throws what another try would not mend. */
@@ -74,14 +68,14 @@ export async function watch({ prefix, from, signal, take, lost }: Watching): Pro
   for (;;) {
     let failure: unknown = null;
     try {
-      for await (const { events, size } of connect(prefix, from, signal)) {
+      for await (const { events, size } of openEvents('v1/watch', { ...keyParameters({ prefix }), from, edits: true }, signal)) {
         const id = events.findLast((event) => event.id !== null)?.id ?? null;
         from = id ?? from;
         pause = FIRST_PAUSE_MS;
         take({ told: events.flatMap(read), id, size });
       }
     } catch (thrown) {
-      if (thrown instanceof Problem && thrown.status < 500 && thrown.status !== 429) throw thrown;
+      if (isFinal(thrown)) throw thrown;
       failure = thrown;
     }
 
@@ -91,27 +85,6 @@ export async function watch({ prefix, from, signal, take, lost }: Watching): Pro
     pause = Math.min(pause * 2, LONGEST_PAUSE_MS);
   }
 }
-
-async function* connect(prefix: Key, from: string | null, signal: AbortSignal): ReturnType<typeof eventsOf> {
-  const silence = new AbortController();
-  const answer = await ask('v1/watch', { query: { ...keyParameters({ prefix }), from, edits: true }, signal: AbortSignal.any([signal, silence.signal]) });
-  const listen = (): number => setTimeout(() => silence.abort(), SILENCE_MS);
-  let timer = listen();
-  try {
-    for await (const portion of eventsOf(answer)) {
-      clearTimeout(timer);
-      yield portion;
-      timer = listen();
-    }
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
-const rest = (ms: number, signal: AbortSignal): Promise<void> => new Promise((done) => {
-  const timer = setTimeout(done, ms);
-  signal.addEventListener('abort', () => { clearTimeout(timer); done(); }, { once: true });
-});
 
 function read({ name, data }: ServerEvent): readonly Told[] {
   if (name === 'progress') return [];

@@ -27,7 +27,8 @@ export function help(): void {
   const line = (what: string, ...keys: readonly string[]): Child => h('div', what, h('span', keys.map((key) => [' ', h('kbd', key)])));
   dialog('Keyboard', (close) => [
     h('div.help', SCREENS.map(({ title, letter }) => line(title, 'g', letter)), line('Search', '/'), line('Next, previous row', 'j', 'k'), line('Open', 'Enter'),
-      line('Back, up, close', 'Esc'), line('Edit the key', 'e'), line('Save', 'Ctrl', 'Enter'), line('Pause the changes', 'p'), line('This list', '?')),
+      line('Back, up, close', 'Esc'), line('Edit the key', 'e'), line('Save', 'Ctrl', 'Enter'),
+      line('Pause a live list', 'p'), line('This list', '?')),
     acts(button('Close', { onclick: close, autofocus: true })),
   ]);
 }

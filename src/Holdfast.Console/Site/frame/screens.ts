@@ -21,8 +21,16 @@ export const SCREENS: readonly ScreenRow[] = [
   { id: 'keys', title: 'Keys', letter: 'k', load: async () => (await import('../screens/keys/keys.js')).keys, needs: ['read', '+@read'] },
   { id: 'changes', title: 'Changes', letter: 'c', load: async () => (await import('../screens/changes/changes.js')).changes, needs: ['watch', '+@read'] },
   {
+    id: 'channels', title: 'Channels', letter: 'h', needs: ['subscribe', '+@pubsub'],
+    load: async () => (await import('../screens/channels/channels.js')).channels,
+  },
+  {
     id: 'slow', title: 'Performance', letter: 's', needs: ['see', '+info'], begins: true,
     load: async () => (await import('../screens/slow/slow.js')).slow,
+  },
+  {
+    id: 'clients', title: 'Clients', letter: 'l', needs: ['clients', '+client|list'],
+    load: async () => (await import('../screens/clients/clients.js')).clients,
   },
   { id: 'partitions', title: 'Partitions', letter: 'p', load: async () => (await import('../screens/partitions/partitions.js')).partitions, needs: ['see', '+info'], begins: true },
   { id: 'nodes', title: 'Nodes', letter: 'n', load: async () => (await import('../screens/nodes/nodes.js')).nodes, needs: ['see', '+info'] },

@@ -2,7 +2,7 @@
 import { NO_KEY, type Key } from '../../api/key.js';
 import { Problem } from '../../api/problem.js';
 import { watch, type Gap, type Portion, type Told } from '../../api/watch.js';
-import { allowance } from './allowance.js';
+import { allowance } from '../../parts/allowance.js';
 
 /** Something between the changes that a reader must know of. */
 export type Mark =
