@@ -86,8 +86,9 @@ export class Tail {
       listen(path, { signal, ready, take: (data, size) => this.take(path, data, size), lost: () => this.enter('lost') }).then(
         () => resolve(null),
         (failure: unknown) => {
-          if (!signal.aborted) this.stop(failure);
-          resolve(signal.aborted ? null : failure);
+          if (signal.aborted) return resolve(null);
+          this.stop(failure);
+          return resolve(failure);
         });
     });
   }
