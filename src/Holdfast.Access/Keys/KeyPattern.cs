@@ -10,11 +10,11 @@ public sealed class KeyPattern
     private readonly byte[] _pattern;
     private readonly byte[] _prefix;
 
-    private KeyPattern(string text, KeyAccess access)
+    private KeyPattern(string text, KeyAccess access, int database = 0)
     {
         Text = text;
         Access = access;
-        _pattern = Encoding.UTF8.GetBytes(text);
+        _pattern = [.. KeyDatabase.Prefix(database), .. Encoding.UTF8.GetBytes(text)];
         _prefix = GlobPattern.LiteralPrefix(_pattern).ToArray();
         IsPrefix = _pattern.AsSpan(_prefix.Length) is [(byte)'*'];
     }
@@ -45,6 +45,9 @@ public sealed class KeyPattern
 
     /// <summary>Whether a key is one of them.</summary>
     public bool Matches(ReadOnlySpan<byte> key) => IsPrefix ? key.StartsWith(_prefix) : GlobPattern.Matches(_pattern, key);
+
+    /// <summary>The same pattern for the stored keys of a database.</summary>
+    internal KeyPattern InDatabase(int database) => new(Text, Access, database);
 
     /// <inheritdoc/>
     public override string ToString() => Access switch

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Access;
 
@@ -6,6 +7,7 @@ namespace Holdfast.Access;
 public sealed class KeyRights
 {
     private readonly KeyPattern[] _patterns;
+    private KeyRights?[]? _inDatabases;
 
     private KeyRights(KeyPattern[] patterns) => _patterns = patterns;
 
@@ -103,6 +105,15 @@ public sealed class KeyRights
 
     /// <summary>The words that make these rights.</summary>
     public override string ToString() => string.Join(' ', _patterns.AsEnumerable());
+
+    /// <summary>These rights for the stored keys of a database. A pattern that begins with a wildcard also applies unchanged.</summary>
+    internal KeyRights InDatabase(int database)
+    {
+        // Threads that race here compute equal results.
+        KeyRights?[] known = _inDatabases ??= new KeyRights?[KeyDatabase.Count];
+        return known[database] ??= new(
+            [.. _patterns.Select(pattern => pattern.InDatabase(database)), .. _patterns.Where(static pattern => pattern.Prefix.IsEmpty)]);
+    }
 
     private bool IsReadable(ReadOnlySpan<byte> pattern)
     {

@@ -25,13 +25,13 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
     public bool IsIdle => _open.Count == 0;
 
     /// <summary>Asks for a page.</summary>
-    public void Ask(KeyRights keys, Request request)
+    public void Ask(User user, Request request)
     {
         if (request.Operation == Operation.List)
         {
             ReadOnlySpan<byte> start = request.Key;
             ReadOnlySpan<byte> end = request.Value;
-            bool isAny = keys.TryNarrow(ref start, ref end);
+            bool isAny = user.KeysAt(start).TryNarrow(ref start, ref end);
             request.Flags &= start.SequenceEqual(request.Key) ? ~RequestFlags.None : ~RequestFlags.AfterStart;
 
             // From a key to itself there is nothing.
@@ -47,20 +47,20 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
 
     /// <summary>Gives out a reply as the user may see it.</summary>
     /// <returns>False when its request goes on, and is answered later.</returns>
-    public bool TryShow(KeyRights keys, Reply reply, IBufferWriter<byte> output)
+    public bool TryShow(User user, Reply reply, IBufferWriter<byte> output)
     {
         if (_open.Remove(reply.Id, out byte[]? asked) && reply.Fault == FaultCode.None)
         {
             _ = Request.TryRead(asked, out Request request, out _);
             _page.ResetWrittenCount();
-            ReadOnlySpan<byte> last = request.Operation == Operation.Changes ? KeepChanges(keys, reply.Payload) : KeepItems(keys, reply.Payload);
+            ReadOnlySpan<byte> last = request.Operation == Operation.Changes ? KeepChanges(user, reply.Payload) : KeepItems(user, reply.Payload);
             if (request.Operation == Operation.List && _page.WrittenCount == 0 && (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
             {
                 // A page of an earlier moment may hold nothing but the key to go on from.
                 request.Key = reply.Number > 0 ? last : reply.Payload;
                 request.Collections = request.Collections is { } collections ? collections with { From = 0, Of = default } : null;
                 request.Flags = reply.Number > 0 ? request.Flags | RequestFlags.AfterStart : request.Flags & ~RequestFlags.AfterStart;
-                Ask(keys, request);
+                Ask(user, request);
                 return false;
             }
 
@@ -72,13 +72,13 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
     }
 
     /// <summary>Keeps the pairs that may be read; returns the last key of all.</summary>
-    private ReadOnlySpan<byte> KeepItems(KeyRights keys, ReadOnlySpan<byte> page)
+    private ReadOnlySpan<byte> KeepItems(User user, ReadOnlySpan<byte> page)
     {
         ReadOnlySpan<byte> last = default;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
             last = item.Key;
-            if (keys.Allows(item.Key, KeyAccess.Read))
+            if (user.MayUseStoredKey(item.Key, KeyAccess.Read))
             {
                 item.Write(_page);
             }
@@ -87,11 +87,11 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
         return last;
     }
 
-    private ReadOnlySpan<byte> KeepChanges(KeyRights keys, ReadOnlySpan<byte> page)
+    private ReadOnlySpan<byte> KeepChanges(User user, ReadOnlySpan<byte> page)
     {
         while (ChangeItem.TryRead(ref page, out ChangeItem item))
         {
-            if (item.Kind == ChangeKind.Flush || keys.Allows(item.Key, KeyAccess.Read))
+            if (item.Kind == ChangeKind.Flush || user.MayUseStoredKey(item.Key, KeyAccess.Read))
             {
                 item.Write(_page);
             }

@@ -36,7 +36,7 @@ public static class RequestRights
         OperationRow row = request.Row();
         return !user.Commands.Allows(CommandWord.Of(row)) ? $"may not use '{row.Command}'"
             : request.Operation is Operation.Publish or Operation.Subscribe && !user.MayUseChannel(request.Key, (ChannelKind)request.Argument) ? "may not use this channel"
-            : !MayUseKeys(user.Keys, request, row)
+            : !MayUseKeys(user, request, row)
                 ? $"may not use '{row.Command}' on {(row.HasKey ? "this key" : "at least one of these keys")}"
             : null;
     }
@@ -57,20 +57,22 @@ public static class RequestRights
         return null;
     }
 
-    private static bool MayUseKeys(KeyRights keys, in Request request, OperationRow row) => request.Operation switch
+    private static bool MayUseKeys(User user, in Request request, OperationRow row) => request.Operation switch
     {
-        Operation.Call or Operation.Query => MayUseKeys(keys, request.Value, row),
-        Operation.Clear => keys.AllowsRange(request.Key, request.Value, row.Access),
-        Operation.CountRange => CountedKeys.TryRead(request.Value, out CountedKeys counted) && keys.AllowsCount(request.Key, counted),
-        Operation.Flush => keys.AllowsRange(default, default, row.Access),
-        _ => !row.HasKey || (keys.Allows(request.Key, AccessOf(request, row)) && (row.Keys != KeyUse.Two || keys.Allows(request.Value, row.OtherAccess))),
+        Operation.Call or Operation.Query => MayUseKeys(user, request.Value, row),
+        Operation.Clear => user.KeysAt(request.Key).AllowsRange(request.Key, request.Value, row.Access),
+        Operation.CountRange => CountedKeys.TryRead(request.Value, out CountedKeys counted)
+            && user.KeysAt(request.Key).AllowsCount(request.Key, counted),
+        Operation.Flush => user.Keys.AllowsRange(default, default, row.Access),
+        _ => !row.HasKey || (user.MayUseStoredKey(request.Key, AccessOf(request, row))
+            && (row.Keys != KeyUse.Two || user.MayUseStoredKey(request.Value, row.OtherAccess))),
     };
 
     /// <summary>A write that answers with the value that it found reads it, too.</summary>
     private static KeyAccess AccessOf(in Request request, OperationRow row) =>
         (request.Flags & RequestFlags.ReturnOld) != RequestFlags.None ? row.Access | KeyAccess.Read : row.Access;
 
-    private static bool MayUseKeys(KeyRights keys, ReadOnlySpan<byte> call, OperationRow row)
+    private static bool MayUseKeys(User user, ReadOnlySpan<byte> call, OperationRow row)
     {
         if (!CallBody.TryRead(call, out CallBody body))
         {
@@ -80,7 +82,7 @@ public static class RequestRights
         ArgumentReader arguments = body.Arguments;
         for (int i = 0; i < body.KeyCount; i++)
         {
-            if (!keys.Allows(arguments.Next(), i == 0 ? row.Access : row.OtherAccess))
+            if (!user.MayUseStoredKey(arguments.Next(), i == 0 ? row.Access : row.OtherAccess))
             {
                 return false;
             }

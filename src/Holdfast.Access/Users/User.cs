@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Access;
 
@@ -8,6 +9,8 @@ public sealed record User(string Name)
 {
     /// <summary>The name of the user that connections have until they log in.</summary>
     public const string DefaultName = "default";
+
+    private static readonly CommandWord SelectCommand = new("select", CommandCategories.Connection | CommandCategories.Fast);
 
     private readonly ChannelRights _channels = ChannelRights.None;
 
@@ -56,6 +59,18 @@ public sealed record User(string Name)
 
     /// <summary>Whether there is nothing to check: it may do everything.</summary>
     public bool MayDoAll => Commands.AllowsAll && Keys.AllowsAll && _channels.AllowsAll;
+
+    /// <summary>
+    /// The rights that apply to a stored key, or to a range that starts at it. Stored keys begin with their database's prefix, which rules
+    /// don't mention. As over the Redis protocol, the rules extend to other databases only for a user who may run <c>SELECT</c>.
+    /// </summary>
+    public KeyRights KeysAt(ReadOnlySpan<byte> storedKey) =>
+        KeyDatabase.Of(storedKey) is > 0 and int database && !Keys.AllowsAll && Commands.Allows(SelectCommand)
+            ? Keys.InDatabase(database)
+            : Keys;
+
+    /// <summary>Whether it may access a stored key in this way.</summary>
+    public bool MayUseStoredKey(ReadOnlySpan<byte> storedKey, KeyAccess access) => KeysAt(storedKey).Allows(storedKey, access);
 
     /// <summary>Whether it may publish to a channel or listen to it; or, as in Redis, to a pattern that is word for word one of its own.</summary>
     public bool MayUseChannel(ReadOnlySpan<byte> name, ChannelKind kind) => _channels.Allows(name, kind);

@@ -71,7 +71,8 @@ internal sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
     public ReadOnlyMemory<byte> Payload => _reply.AsMemory(Reply.HeaderBytes, _replyLength - Reply.HeaderBytes);
 
     /// <summary>Whether whom it asks for may read a key.</summary>
-    public bool MayRead(ReadOnlySpan<byte> key) => Login is null or { IsUnchecked: true } || Login.User.Keys.Allows(key, KeyAccess.Read);
+    public bool MayRead(ReadOnlySpan<byte> key) =>
+        Login is null or { IsUnchecked: true } || Login.User.MayUseStoredKey(key, KeyAccess.Read);
 
     /// <summary>
     /// Sends a request, numbering it, and completes when <see cref="Reply"/> is there: that of the store, or a refusal when the user may not ask this. The request's

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Rest.Calls;
 using Holdfast.Rest.Gate;
@@ -38,7 +37,7 @@ internal sealed class CountCalls(IRequestGate gate, GateCallPool calls)
             return badOptions;
         }
 
-        using var count = new RangeCount(gate.PartitionCount, range.Narrow(call.Login.User.Keys), options, call.Login, calls);
+        using var count = new RangeCount(gate.PartitionCount, range.Narrow(call.Login.User), options, call.Login, calls);
         if (await count.RunAsync(limit, call.Aborted) is { } problem)
         {
             return problem;

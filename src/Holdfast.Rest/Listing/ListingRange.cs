@@ -46,8 +46,9 @@ internal readonly record struct ListingRange(byte[] Start, bool AfterStart, byte
     }
 
     /// <summary>The part of it outside of which a user may read nothing.</summary>
-    public ListingRange Narrow(KeyRights keys)
+    public ListingRange Narrow(User user)
     {
+        KeyRights keys = user.KeysAt(Start);
         ReadOnlySpan<byte> start = Start;
         ReadOnlySpan<byte> end = End;
         return keys.TryNarrow(ref start, ref end) ? new ListingRange(start.ToArray(), AfterStart && start.SequenceEqual(Start), end.ToArray()) : Nothing;

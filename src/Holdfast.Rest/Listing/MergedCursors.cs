@@ -28,7 +28,8 @@ internal sealed class MergedCursors : IDisposable
     public MergedCursors(int partitions, in ListingQuery query, Login login, GateCallPool calls)
     {
         // Of a page of which only some are shown there can be too few.
-        bool isWhole = query.Type is null && login.User.Keys.AllowsRange(query.Range.Start, query.Range.End, KeyAccess.Read);
+        bool isWhole = query.Type is null
+            && login.User.KeysAt(query.Range.Start).AllowsRange(query.Range.Start, query.Range.End, KeyAccess.Read);
         int mostItems = query.Folders.Delimiters.Count > 0 ? FolderPageItems : MaxPageItems;
         int pageItems = (int)Math.Min(isWhole ? query.Limit : mostItems, Math.Clamp(ItemsHeld / partitions, MinPageItems, mostItems));
         _range = query.Range;

@@ -30,12 +30,14 @@ internal sealed class WatchRights(AccessControl access, Login login, byte[] pref
     {
         ReadOnlySpan<byte> start = prefix;
         ReadOnlySpan<byte> end = KeyRange.EndOfPrefix(prefix);
-        return !login.IsNobody && login.User.Commands.Allows(CommandWord.Of(Operation.Changes.Row())) && login.User.Keys.TryNarrow(ref start, ref end);
+        return !login.IsNobody && login.User.Commands.Allows(CommandWord.Of(Operation.Changes.Row()))
+            && login.User.KeysAt(prefix).TryNarrow(ref start, ref end);
     }
 
     /// <summary>Counts what the client is sent against what its user may take.</summary>
     public void Count(long bytes) => _login?.Meter.Count(bytes, access.Clock.MonotonicMs);
 
     /// <summary>Whether a change of a key may be shown.</summary>
-    public bool MayRead(ReadOnlySpan<byte> key) => Current is { } known && (known.IsUnchecked || known.User.Keys.Allows(key, KeyAccess.Read));
+    public bool MayRead(ReadOnlySpan<byte> key) =>
+        Current is { } known && (known.IsUnchecked || known.User.MayUseStoredKey(key, KeyAccess.Read));
 }

@@ -13,6 +13,8 @@ namespace Holdfast.Server.Connections;
 /// <param name="submit">Asks the store.</param>
 internal sealed class NativeUser(AccessControl access, IRequestGate gate, LoopConnection connection, Action<ReadOnlySpan<byte>> submit)
 {
+    private static readonly User WithoutRights = new(User.DefaultName);
+
     private readonly Caller _caller = Caller.Of(connection.RemoteEndPoint, "native", connection.ClientCertificate);
     private readonly ReadablePages _pages = new(submit);
     private readonly Dictionary<ulong, (Login By, Deed Deed)> _audited = [];
@@ -72,7 +74,7 @@ internal sealed class NativeUser(AccessControl access, IRequestGate gate, LoopCo
         }
         else if (ReadablePages.MayBeEmpty(request) || (ReadablePages.IsPage(request.Operation) && !login.User.Keys.AllowsAll))
         {
-            _pages.Ask(login.User.Keys, request);
+            _pages.Ask(login.User, request);
             return true;
         }
         else
@@ -99,9 +101,9 @@ internal sealed class NativeUser(AccessControl access, IRequestGate gate, LoopCo
             access.Note(audited.Deed, audited.By, reply.Fault == FaultCode.None ? AccessEvent.IsDone : reply.Fault.Name());
         }
 
-        KeyRights keys = _login?.User.Keys ?? KeyRights.None;
+        User user = _login?.User ?? WithoutRights;
         _login?.Meter.Count(reply.Payload.Length, access.Clock.MonotonicMs);
-        return _pages.TryShow(keys, reply, output);
+        return _pages.TryShow(user, reply, output);
     }
 
     /// <summary>If a login has an unchecked short password, starts the check, and resumes the connection when it has ended.</summary>
