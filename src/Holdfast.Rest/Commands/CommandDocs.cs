@@ -6,7 +6,8 @@ namespace Holdfast.Rest.Commands;
 internal static class CommandDocs
 {
     private const string Encoding =
-        "If any string in `result` is not valid UTF-8, all strings in `result` are base64-encoded, and the field `encoding` is `base64`.";
+        "An argument that is not UTF-8 can be sent as `{\"base64\":\"AP8=\"}`. "
+        + "If any string in `result` is not valid UTF-8, all strings in `result` are base64-encoded, and the field `encoding` is `base64`.";
 
     private static readonly Shape OfCommand = Shape.Streamed("Command", """
         {"type":"array","minItems":1,"items":{"type":["string","number","boolean"]},"description":"The command name and arguments"}

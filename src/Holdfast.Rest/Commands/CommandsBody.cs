@@ -77,6 +77,13 @@ internal sealed class CommandsConverter : JsonConverter<CommandsBody>
         commands.Write(arguments.WrittenSpan);
     }
 
+    private static byte[] ReadBinary(ref Utf8JsonReader reader) =>
+        reader.Read() && reader.TokenType == JsonTokenType.PropertyName && reader.ValueTextEquals("base64"u8)
+        && reader.Read() && reader.TokenType == JsonTokenType.String && reader.TryGetBytesFromBase64(out byte[]? bytes)
+        && reader.Read() && reader.TokenType == JsonTokenType.EndObject
+            ? bytes
+            : throw new BodyException("A binary argument must be {\"base64\":\"…\"}, with valid base64 and no other field.");
+
     private static void ReadArgument(ref Utf8JsonReader reader, ArrayBufferWriter<byte> arguments)
     {
         if (reader.TokenType is JsonTokenType.Number or JsonTokenType.True or JsonTokenType.False)
@@ -85,9 +92,15 @@ internal sealed class CommandsConverter : JsonConverter<CommandsBody>
             return;
         }
 
+        if (reader.TokenType == JsonTokenType.StartObject)
+        {
+            arguments.WriteBulk(ReadBinary(ref reader));
+            return;
+        }
+
         if (reader.TokenType != JsonTokenType.String)
         {
-            throw new BodyException("An argument must be a string, a number, true or false.");
+            throw new BodyException("An argument must be a string, a number, true, false or {\"base64\":\"…\"}.");
         }
 
         byte[] text = ArrayPool<byte>.Shared.Rent(reader.ValueSpan.Length);
