@@ -50,7 +50,7 @@ public sealed class KeysTests(SteadyCluster steady, Browser browser)
 
         IPage page = await browser.OpenAsync(Cluster, 0, "keys?prefix=kinds/");
         ILocator elements = page.GetByRole(AriaRole.Table, new() { Name = "Elements" });
-        foreach ((string key, string type, string shown) in new[] { ("queue", "list", "0a1<b>b</b>"), ("cart", "hash", "apples3"), ("board", "sorted set", "ada7.5"), ("tags", "set", "red") })
+        foreach ((string key, string type, string shown) in new[] { ("queue", "list", "0a1<b>b</b>"), ("cart", "hash", "apples3"), ("board", "sorted set", "0ada7.5"), ("tags", "set", "red") })
         {
             await page.GetByRole(AriaRole.Link, new() { Name = $"kinds/{key}" }).ClickAsync();
             await Expect(page.Locator(".facts")).ToContainTextAsync(type);

@@ -28,6 +28,12 @@ public sealed class ModulesTests(SteadyCluster steady, Browser browser)
     [FactNeeding(Browser.Program)]
     public Task Every_key_can_be_seen_typed_and_linked() => HoldAsync("keynames", "scrolling");
 
+    [FactNeeding(Browser.Program)]
+    public Task Collections_are_paged_and_searched_in_bounded_steps() => HoldAsync("pages");
+
+    [FactNeeding(Browser.Program)]
+    public Task Rules_are_evaluated_as_the_nodes_evaluate_them() => HoldAsync("rules");
+
     private async Task HoldAsync(params string[] areas)
     {
         IPage page = await browser.OpenAsync(steady.Nodes, 0);

@@ -1,4 +1,5 @@
 // Redis' commands on one key (docs/reference/http-api.md).
+import { databaseOf, nameOf } from './databases.js';
 import { sendJson, type Question } from './http.js';
 import { bytesOf, textOf, type Key } from './key.js';
 import { Problem } from './problem.js';
@@ -6,24 +7,22 @@ import type { Schemas } from './types.js';
 
 /** A reply, whose strings are in base64. */
 export type Result = string | number | null | readonly Result[];
-export type Command = readonly string[];
+export type Argument = string | { readonly base64: string };
+export type Command = readonly Argument[];
 
 /** A key as commands say it. */
 export interface Named {
   readonly key: Key;
   readonly database: string;
-  readonly name: string;
+  readonly name: Argument;
 }
 
-/** The name under which the empty key of database 0 is stored and listed. */
-const storedEmptyKey = '\xffdb0:{06S}';
-
-/** Null for a key that is no text: commands over HTTP can't say it. */
-export function named(key: Key): Named | null {
-  const [, database = '0', rest = key] = /^\xffdb(\d+):([^]*)$/.exec(key) ?? [];
-  const name = key === storedEmptyKey ? '' : textOf(rest as Key);
-  return name === null ? null : { key, database, name };
+/** Any bytes as an argument. JSON would need six characters for each zero byte. */
+export function argument(bytes: Key): Argument {
+  return (bytes.includes('\0') ? null : textOf(bytes)) ?? { base64: btoa(bytes) };
 }
+
+export const named = (key: Key): Named => ({ key, database: String(databaseOf(key)), name: argument(nameOf(key)) });
 
 /** Runs commands in a key's database, and throws the first error as a `Problem`. */
 export async function run({ database }: Named, commands: readonly Command[], question: Question = {}): Promise<readonly Result[]> {
@@ -34,6 +33,14 @@ export async function run({ database }: Named, commands: readonly Command[], que
   if (error !== undefined) throw problemOf(error);
   return answers.slice(-commands.length).map(({ result = null }) => result as Result);
 }
+
+/** Runs a command that writes. A pipeline continues in database 0 if its SELECT is refused, so SELECT is tried alone first. */
+export async function write(of: Named, command: Command, question: Question = {}): Promise<Result> {
+  if (of.database !== '0') await run(of, []);
+  return (await run(of, [command], question))[0] ?? null;
+}
+
+export const isReplyTooLong = (failure: unknown): boolean => failure instanceof Problem && failure.detail.includes('would be longer than');
 
 function problemOf(error: string): Problem {
   const [, code = 'ERR', detail = error] = /^([A-Z]+) ([^]*)$/.exec(error) ?? [];

@@ -1,7 +1,6 @@
 // The entries of a stream.
-import { bytesIn, listIn, nameIn, pairsIn, run, type Named, type Result } from './commands.js';
+import { bytesIn, isReplyTooLong, listIn, nameIn, pairsIn, run, write, type Named, type Result } from './commands.js';
 import type { Key } from './key.js';
-import { Problem } from './problem.js';
 
 export interface Entry {
   readonly id: string;
@@ -69,7 +68,7 @@ async function gather(range: ReadRange, { from, to }: Place): Promise<{ readonly
     const fitting = Math.ceil((PAGE_BYTES - size) / Math.max(1, ...found.map((entry) => entry.size)));
     let count = Math.max(1, Math.min(PAGE_ENTRIES + 1 - found.length, found.length * GROWTH, fitting));
     const more = await range(place, count).catch((failure: unknown) => {
-      if (count === 1 || !isTooLong(failure)) throw failure;
+      if (count === 1 || !isReplyTooLong(failure)) throw failure;
       return range(place, count = 1);
     });
     found.push(...more);
@@ -79,8 +78,6 @@ async function gather(range: ReadRange, { from, to }: Place): Promise<{ readonly
 
   return { found, size, hasMore: true };
 }
-
-const isTooLong = (failure: unknown): boolean => failure instanceof Problem && failure.detail.includes('would be longer than');
 
 /** Null when it was deleted. */
 export async function readEntry(of: Named, id: string): Promise<Entry | null> {
@@ -96,16 +93,15 @@ function entryIn(result: Result): Entry {
 
 /** Gives the new entry's ID; null when the stream is gone. */
 export async function addEntry(of: Named, id: string, fields: readonly (readonly [string, string])[]): Promise<string | null> {
-  const [added] = await run(of, [['XADD', of.name, 'NOMKSTREAM', id, ...fields.flat()]]);
+  const added = await write(of, ['XADD', of.name, 'NOMKSTREAM', id, ...fields.flat()]);
   return added === null ? null : nameIn(added);
 }
 
 export async function deleteEntry(of: Named, id: string): Promise<void> {
-  await run(of, [['XDEL', of.name, id]]);
+  await write(of, ['XDEL', of.name, id]);
 }
 
 /** Gives how many entries were deleted. */
 export async function trim(of: Named, by: 'MAXLEN' | 'MINID', threshold: string): Promise<number> {
-  const [deleted] = await run(of, [['XTRIM', of.name, by, threshold]], { patienceMs: HOUR_MS });
-  return Number(deleted);
+  return Number(await write(of, ['XTRIM', of.name, by, threshold], { patienceMs: HOUR_MS }));
 }

@@ -1,6 +1,6 @@
 // The consumer groups of a stream.
-import { listIn, nameIn, pairsIn, run, type Named, type Result } from './commands.js';
-import { textOf, type Key } from './key.js';
+import { argument, listIn, nameIn, pairsIn, run, write, type Named, type Result } from './commands.js';
+import type { Key } from './key.js';
 
 /** Names of groups and consumers hold any bytes, as keys do. */
 export interface Group {
@@ -25,7 +25,7 @@ export interface Pending {
   readonly deliveries: number;
 }
 
-/** Which of a group's pending entries are wanted. Both names are text. */
+/** Which of a group's pending entries are wanted. */
 export interface PendingPlace {
   readonly group: Key;
   /** Null: those of all. */
@@ -57,10 +57,10 @@ export async function readSummary(of: Named, signal: AbortSignal): Promise<{ rea
 }
 
 export async function readMembers(of: Named, place: PendingPlace, signal: AbortSignal): Promise<Members> {
-  const group = textOf(place.group)!;
+  const group = argument(place.group);
   const [consumers, pending] = await run(of, [
     ['XINFO', 'CONSUMERS', of.name, group],
-    ['XPENDING', of.name, group, place.after === null ? '-' : `(${place.after}`, '+', String(PAGE_PENDING + 1), ...(place.consumer === null ? [] : [textOf(place.consumer)!])],
+    ['XPENDING', of.name, group, place.after === null ? '-' : `(${place.after}`, '+', String(PAGE_PENDING + 1), ...(place.consumer === null ? [] : [argument(place.consumer)])],
   ], { signal });
   return {
     place,
@@ -74,6 +74,5 @@ export async function readMembers(of: Named, place: PendingPlace, signal: AbortS
 
 /** Gives how many of them were still pending. */
 export async function acknowledge(of: Named, group: Key, ids: readonly string[]): Promise<number> {
-  const [acknowledged] = await run(of, [['XACK', of.name, textOf(group)!, ...ids]]);
-  return Number(acknowledged);
+  return Number(await write(of, ['XACK', of.name, argument(group), ...ids]));
 }

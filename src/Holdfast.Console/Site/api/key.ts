@@ -16,12 +16,13 @@ export function bytesOf(key: Key): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-export function keyOf(text: string): Key {
-  if (isAscii(text)) return text as Key;
+export function keyOfBytes(bytes: Uint8Array): Key {
   let key = '';
-  for (const byte of new TextEncoder().encode(text)) key += String.fromCharCode(byte);
+  for (const byte of bytes) key += String.fromCharCode(byte);
   return key as Key;
 }
+
+export const keyOf = (text: string): Key => (isAscii(text) ? text as Key : keyOfBytes(new TextEncoder().encode(text)));
 
 /** The text that a key is; null when it is none. */
 export function textOf(key: Key): string | null {

@@ -1,4 +1,5 @@
 // The calls on keys and their values (docs/reference/http-api.md).
+import { databaseOf, OTHER_DATABASES, spansDatabases, STORED_EMPTY_KEY } from './databases.js';
 import type { KeyType } from './elements.js';
 import { ask, askJson, type Question } from './http.js';
 import { keyParameters, readKey, type Key } from './key.js';
@@ -58,7 +59,31 @@ async function askLeaders(question: Question): Promise<Answer> {
   }
 }
 
-export async function listKeys(prefix: Key, { after, limit, signal }: { after: string | null; limit: number; signal: AbortSignal }): Promise<ListingPage> {
+interface PageOptions {
+  readonly after: string | null;
+  readonly limit: number;
+  readonly signal: AbortSignal;
+}
+
+/** Lists the keys of the prefix's own database. Every page but the last is full. */
+export async function listKeys(prefix: Key, options: PageOptions): Promise<ListingPage> {
+  const page = await listStored(prefix, options);
+  if (!spansDatabases(prefix)) return page;
+  const own = page.items.filter(({ key }) => databaseOf(key) === 0);
+  const items = await Promise.all(own.map((item) => showEmptyKey(item, options.signal)));
+  if (page.next === null || items.length === page.items.length) return { ...page, items };
+  const rest = await listKeys(prefix, { ...options, after: page.next, limit: options.limit - items.length });
+  return { items: [...items, ...rest.items], next: rest.next, isOld: page.isOld || rest.isOld };
+}
+
+/** The stored name of the empty key has a colon, so listings put it in a folder. */
+async function showEmptyKey(item: Listed, signal: AbortSignal): Promise<Listed> {
+  if (!item.folder || !STORED_EMPTY_KEY.startsWith(item.key)) return item;
+  const { items: [only], next } = await listStored(item.key, { after: null, limit: 1, signal });
+  return only?.key === STORED_EMPTY_KEY && next === null ? only : item;
+}
+
+async function listStored(prefix: Key, { after, limit, signal }: PageOptions): Promise<ListingPage> {
   const { response, isOld } = await askLeaders({
     query: { ...keyParameters({ prefix }), after, limit, delimiter: ['/', ':'], preview: PREVIEW_BYTES },
     signal,
@@ -77,8 +102,15 @@ function readItem(item: Schemas['Listing']['items'][number]): Listed {
   return { folder: false, key, size, beginning, expires: afterMs(ttl) };
 }
 
-export const countKeys = (prefix: Key, most: number, question: Question = {}): Promise<CountBody> =>
-  askJson(PATH, { ...question, query: { ...keyParameters({ prefix }), count: most } });
+/** Counts the keys of the prefix's own database. */
+export async function countKeys(prefix: Key, most: number, question: Question = {}): Promise<CountBody> {
+  const count = (range: Readonly<Record<string, Key>>): Promise<CountBody> =>
+    askJson(PATH, { ...question, query: { ...keyParameters({ prefix, ...range }), count: most } });
+  if (!spansDatabases(prefix)) return await count({});
+  const [low, high] = await Promise.all([count({ end: OTHER_DATABASES.start }), count({ start: OTHER_DATABASES.end })]);
+  const sum = (field: 'keys' | 'bytes' | 'expiring'): number => low[field] + high[field];
+  return { keys: sum('keys'), bytes: sum('bytes'), expiring: sum('expiring'), complete: low.complete && high.complete };
+}
 
 /** Where a browser finds a value, or all pairs under a prefix, by itself. */
 export const valueQuery = (key: Key): NonNullable<Question['query']> => keyParameters({ key });

@@ -1,4 +1,5 @@
 // How keys are written on the page and typed into it.
+import { DATABASE_COUNT, databaseOf, inDatabase, nameOf, rootOf } from '../api/databases.js';
 import { keyOf, keyParameters, NO_KEY, readKey, textOf, type Key } from '../api/key.js';
 import { link } from '../frame/page.js';
 import { quote, shorten } from '../view/text.js';
@@ -17,8 +18,14 @@ export function isPlain(key: Key): boolean {
 /** All of a key, so that nothing in it is unseen. */
 export const spell = (key: Key): string => (isPlain(key) ? textOf(key)! : escape(key));
 
+/** A key or prefix as it is named in its database. */
+export const spellName = (key: Key): string => spell(nameOf(key));
+
 /** The same with long random parts shortened. */
-export const brief = (key: Key): string => shorten(spell(key));
+export const brief = (key: Key): string => shorten(spellName(key));
+
+/** The same for a key, where an empty name must be visible too. */
+export const keyLabel = (key: Key): string => brief(key) || '(empty name)';
 
 function escape(key: Key): string {
   // One character of UTF-8, or one byte that belongs to none.
@@ -35,8 +42,12 @@ export function typedKey(text: string, beside: Key): Key {
     : part.startsWith('\\x') ? String.fromCharCode(parseInt(part.slice(2), 16)) : JSON.parse(`"${part}"`) as string)).join('') as Key;
 }
 
-/** The folder that a key or folder is in: up to the last `/` or `:` before its end. */
+/** Reads a name that was typed beside a key, and puts it in that key's database. */
+export const typedName = (text: string, beside: Key): Key => inDatabase(databaseOf(beside), typedKey(text, nameOf(beside)));
+
+/** The folder that a key or folder is in: up to the last `/` or `:` before its end, but never outside its database. */
 export function folderOf(key: Key): Key {
+  if (nameOf(key) === NO_KEY) return rootOf(key);
   for (let at = key.length - 2; at >= 0; at--) if (DELIMITERS.test(key.charAt(at))) return key.slice(0, at + 1) as Key;
   return NO_KEY;
 }
@@ -45,21 +56,32 @@ export const isFolder = (key: Key): boolean => /[/:]$/.test(key);
 
 /** The address of a key, or of the keys that begin with a prefix. */
 export function keysLink({ prefix = NO_KEY, key = NO_KEY }: { prefix?: Key; key?: Key }): string {
-  return link('keys', keyParameters({ prefix, key }));
+  const database = databaseOf(key || prefix);
+  // An empty name would be left out of the address, so such a key is linked by its stored name.
+  const isStoredForm = (key !== NO_KEY && nameOf(key) === NO_KEY) || (prefix !== NO_KEY && databaseOf(prefix) !== database);
+  if (isStoredForm) return link('keys', keyParameters({ prefix, key }));
+  return link('keys', { db: database || undefined, ...keyParameters({ prefix: nameOf(prefix), key: nameOf(key) }) });
 }
+
+/** The parameters of an address that names a prefix. */
+export const prefixParameters = (prefix: Key): Readonly<Record<string, string | number | undefined>> =>
+  ({ db: databaseOf(prefix) || undefined, ...keyParameters({ prefix: nameOf(prefix) }) });
 
 /** What such an address names. Without a prefix it is the key's folder. */
 export function readLink(ask: URLSearchParams): { readonly prefix: Key; readonly key: Key | null } {
   const encoding = ask.get('key_encoding');
+  const asked = Number(ask.get('db'));
+  const database = Number.isInteger(asked) && asked > 0 && asked < DATABASE_COUNT ? asked : 0;
   const read = (name: string): Key | null => {
     try {
-      return readKey(ask.get(name) ?? '', encoding) || null;
+      const found = readKey(ask.get(name) ?? '', encoding);
+      return found ? inDatabase(database, found) : null;
     } catch {
       return null;
     }
   };
   const key = read('key');
-  return { key, prefix: read('prefix') ?? (key && !ask.has('prefix') ? folderOf(key) : NO_KEY) };
+  return { key, prefix: read('prefix') ?? (key && !ask.has('prefix') ? folderOf(key) : inDatabase(database)) };
 }
 
 /** The command that lists keys by prefix; null when that can't be typed in a terminal. */

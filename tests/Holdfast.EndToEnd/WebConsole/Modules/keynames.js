@@ -1,5 +1,6 @@
+import { databaseOf, inDatabase } from '../api/databases.js';
 import { keyOf, keyParameters, readKey } from '../api/key.js';
-import { brief, folderOf, isPlain, keysLink, readLink, spell, typedKey } from '../parts/keynames.js';
+import { brief, folderOf, isPlain, keysLink, readLink, spell, spellName, typedKey, typedName } from '../parts/keynames.js';
 import { same } from './run.js';
 
 /** Any bytes, though mostly what people use. */
@@ -24,12 +25,21 @@ export default {
     same(isPlain(one) || spell(one).includes('\\'), true, 'whether one sees that it is written in another way');
   },
 
+  'a key stays in its database when it is typed or left'(random) {
+    const database = random.below(16);
+    const one = inDatabase(database, key(random));
+    same(typedName(throughField(spellName(one)), one), one, `the key that is shown as ${spellName(one)}`);
+    same(databaseOf(folderOf(folderOf(one))), database, 'the database of its folders');
+  },
+
   'every key has an address'(random) {
-    const one = key(random);
-    const prefix = random.one([folderOf(one), one.slice(0, random.below(one.length + 1))]);
+    const database = random.one([0, random.below(16)]);
+    const name = key(random) || random.one(['', 'a']);
+    const one = inDatabase(database, name);
+    const prefix = random.one([folderOf(one), inDatabase(database, name.slice(0, random.below(name.length + 1)))]);
     const read = (address) => readLink(new URLSearchParams(new URL(address, 'http://localhost/console/').hash.split('?')[1]));
     same(read(keysLink({ key: one })), { key: one || null, prefix: folderOf(one) }, 'the key that an address names');
-    if (prefix !== '') same(read(keysLink({ prefix, key: one })), { key: one || null, prefix }, 'the key and prefix that an address names');
+    if (prefix !== inDatabase(database)) same(read(keysLink({ prefix, key: one })), { key: one || null, prefix }, 'the key and prefix that an address names');
     const { key: text, key_encoding: encoding } = keyParameters({ key: one });
     same(readKey(text, encoding), one, 'the key that a call names');
   },

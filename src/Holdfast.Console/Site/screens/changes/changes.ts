@@ -1,11 +1,12 @@
 // Changes of keys as they happen, the newest first.
-import { NO_KEY, keyParameters, type Key } from '../../api/key.js';
+import { databaseOf, nameOf } from '../../api/databases.js';
+import { NO_KEY, type Key } from '../../api/key.js';
 import { replaceAddress } from '../../frame/address.js';
 import { link, type Page, type Screen } from '../../frame/page.js';
 import { button } from '../../parts/buttons.js';
 import { unread } from '../../parts/failures.js';
 import { plainInput } from '../../parts/fields.js';
-import { readLink, spell, typedKey } from '../../parts/keynames.js';
+import { prefixParameters, readLink, spellName, typedName } from '../../parts/keynames.js';
 import { blank, bones, head } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
 import { icon } from '../../view/icons.js';
@@ -51,13 +52,13 @@ export function changes(page: Page): Screen {
   };
   const seek = (next: Key): void => {
     prefix = next;
-    replaceAddress(link('changes', keyParameters({ prefix })));
+    replaceAddress(link('changes', prefixParameters(prefix)));
     settle();
     page.redraw();
   };
   const type = (text: string): void => {
     clearTimeout(typing);
-    typing = setTimeout(() => seek(typedKey(text, prefix)), TYPING_MS);
+    typing = setTimeout(() => seek(typedName(text, prefix)), TYPING_MS);
   };
   const showValues = (event: Event): void => {
     showsValues = (event.target as HTMLInputElement).checked;
@@ -76,7 +77,7 @@ export function changes(page: Page): Screen {
 
   const tools = (): Child => h('header',
     h('div.seek', icon('search'),
-      plainInput('changes-prefix', spell(prefix), type, { type: 'search', 'data-search': true, placeholder: 'Filter by key prefix…',
+      plainInput('changes-prefix', spellName(prefix), type, { type: 'search', 'data-search': true, placeholder: 'Filter by key prefix…',
         'aria-label': 'Prefix' }), h('kbd', '/')),
     button(isPaused ? 'Resume' : 'Pause', { mark: isPaused ? 'play' : 'pause', kind: isPaused ? 'primary' : '', onclick: pause }),
     h('label.check', h('input', { type: 'checkbox', checked: showsValues, onchange: showValues }), 'Values'),
@@ -101,14 +102,16 @@ export function changes(page: Page): Screen {
     const rows = feed.rows.filter(({ what }) => !('key' in what) || what.key.startsWith(prefix));
     if (rows.length > 0) return h('ol.flow', { 'aria-label': 'Changes, newest first' }, columns(), rows.map((one) => row(one, prefix, showsValues)));
     if (feed.state.kind === 'opening') return bones(4);
-    const waiting = prefix === NO_KEY
+    const waiting = nameOf(prefix) === NO_KEY
       ? 'Changes appear here as they happen.'
-      : `Waiting for changes to keys with the prefix \`${spell(prefix)}\`.`;
+      : `Waiting for changes to keys with the prefix \`${spellName(prefix)}\`.`;
     return blank('changes', 'Nothing has changed yet', waiting);
   }
 
+  const scope = (): string => (databaseOf(prefix) === 0 ? '' : ` in database ${databaseOf(prefix)}`);
+
   return {
-    render: () => h('div.page', head('Changes', 'Live changes to keys, newest first.'), h('section.panel', tools(), list())),
+    render: () => h('div.page', head('Changes', `Live changes to keys${scope()}, newest first.`), h('section.panel', tools(), list())),
     moved: () => {
       const next = readLink(page.ask).prefix;
       if (next !== prefix) seek(next);

@@ -1,7 +1,8 @@
 // How changes and what lies between them are written.
+import { databaseOf } from '../../api/databases.js';
 import type { Key } from '../../api/key.js';
 import type { Change, Edit, Gap, ValueBeginning } from '../../api/watch.js';
-import { brief, keysLink, spell } from '../../parts/keynames.js';
+import { keyLabel, keysLink, spellName } from '../../parts/keynames.js';
 import { badge } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
 import { icon } from '../../view/icons.js';
@@ -36,7 +37,8 @@ export function row({ id, seen, what, isCalm }: Row, prefix: Key, showsValues: b
 
 const time = (seen: Date): HTMLElement => h('span.time.num', `${clock(seen)}.${Math.floor(seen.getMilliseconds() / 100)}`);
 
-const name = ({ key }: Change | Edit): HTMLElement => h('a.mono.clip', { href: keysLink({ key }), title: brief(key), 'data-row': true }, h('bdi', brief(key)));
+const name = ({ key }: Change | Edit): HTMLElement => h('a.mono.clip', { href: keysLink({ key }), title: keyLabel(key), 'data-row': true },
+  databaseOf(key) !== 0 && [badge(`db ${databaseOf(key)}`), ' '], h('bdi', keyLabel(key)));
 
 function value({ text, length, isText }: ValueBeginning): Child {
   const isCut = isText ? length > text.length : length > text.length / 3 + 1;
@@ -63,7 +65,7 @@ function describe(mark: Mark, seen: Date): Child {
         + `${mark.count > 0 ? `up to ${plural(mark.count, 'change')}` : 'some'}. Use a longer prefix to see fewer changes.`;
     case 'rested': return `${mark.isPause ? 'Paused' : 'This page was hidden'} from ${clock(mark.from)} to ${clock(seen)}. `
       + 'The changes from that period were fetched afterwards, and are listed above.';
-    case 'widened': return ['Before this point, only keys with the prefix ', h('code', spell(mark.prefix)), ' were watched.'];
+    case 'widened': return ['Before this point, only keys with the prefix ', h('code', spellName(mark.prefix)), ' were watched.'];
   }
 }
 

@@ -4,7 +4,7 @@ import { readKey, type Key } from '../../api/key.js';
 import type { Edit, Step } from '../../api/watch.js';
 import { spell } from '../../parts/keynames.js';
 import { num, plural } from '../../view/text.js';
-import { TYPE_NAMES } from '../keys/value/elements.js';
+import { TYPE_NAMES } from '../keys/types.js';
 
 /** Words of this page, or what a user wrote. */
 export type Word = string | { readonly written: string };

@@ -1,17 +1,20 @@
 // The right side while no key is open: what can be done with all keys under a prefix, and the way back to single ones.
-import { keyParameters, NO_KEY, type Key } from '../../api/key.js';
+import { databaseOf, nameOf, spansDatabases } from '../../api/databases.js';
+import { NO_KEY, type Key } from '../../api/key.js';
 import { countKeys, pairsQuery, type CountBody } from '../../api/keys.js';
 import { link, type Page } from '../../frame/page.js';
 import { may } from '../../frame/rights.js';
 import { button, command, go } from '../../parts/buttons.js';
 import { dialog, typed } from '../../parts/dialogs.js';
 import { refusal, explain } from '../../parts/failures.js';
-import { brief, keysLink, listCommand, spell } from '../../parts/keynames.js';
+import { brief, keyLabel, keysLink, listCommand, prefixParameters, spellName } from '../../parts/keynames.js';
 import { badge, panel } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
 import { bytes, clock, num, plural, rich } from '../../view/text.js';
 import { clear, clearingOf, forgetClearing, MOST_COUNTED, type Clearing } from './clearing.js';
-import { allDrafts } from './editing/drafts.js';
+import { elementDrafts } from './collections/drafts.js';
+import { valueDrafts } from './editing/drafts.js';
+import type { Databases } from './list/databases.js';
 import { openedLately } from './opened.js';
 import { fact } from './parts.js';
 import { mayDeleteAll, mayReadBelow, readable } from './rights.js';
@@ -23,7 +26,7 @@ export interface Below {
   refresh(): void;
 }
 
-export function below(page: Page, cleared: () => void): Below {
+export function below(page: Page, databases: Databases, cleared: () => void): Below {
   let counted: { readonly prefix: Key; readonly count: CountBody | null; readonly failure: unknown } | null = null;
   let asking = new AbortController();
 
@@ -50,11 +53,13 @@ export function below(page: Page, cleared: () => void): Below {
     }
   };
 
+  const where = (prefix: Key): string => (databaseOf(prefix) !== 0 || databases.hasOthers ? ` in database ${databaseOf(prefix)}` : '');
+
   function ask(prefix: Key, now: CountBody): void {
     const title = `Delete ${amount(now)}`;
     dialog(`${title}?`, (close) => [
-      h('p', 'All keys with the prefix ', h('code', brief(prefix)), ' will be deleted. This can’t be undone.'),
-      typed(spell(prefix), title, () => void clear(prefix, left(now), changed), close),
+      h('p', 'All keys with the prefix ', h('code', brief(prefix)), where(prefix), ' will be deleted. This can’t be undone.'),
+      typed(spellName(prefix), title, () => void clear(prefix, left(now), changed), close),
     ]);
   }
 
@@ -64,16 +69,18 @@ export function below(page: Page, cleared: () => void): Below {
       if (counted?.prefix !== prefix) count(prefix);
       const now = counted?.count ?? null;
       const running = clearingOf(prefix);
-      const listing = listCommand(prefix);
+      const isShared = spansDatabases(prefix) && databases.hasOthers;
+      const listing = isShared ? null : listCommand(prefix);
       return [
-        h('h1.prefix', { tabindex: -1 }, prefix ? ['Keys with the prefix ', h('code', brief(prefix))] : 'All keys'),
-        counted?.failure ? h('p.dim', 'The keys could not be counted: ', rich(explain(counted.failure))) : facts(page, prefix, now),
+        h('h1.prefix', { tabindex: -1 }, nameOf(prefix) ? ['Keys with the prefix ', h('code', brief(prefix))] : 'All keys', where(prefix)),
+        counted?.failure ? h('p.dim', 'The keys could not be counted: ', rich(explain(counted.failure)))
+          : facts(page, databases, prefix, now),
         running && progress(running, () => void clear(prefix, now && left(now), changed), () => { forgetClearing(prefix); page.redraw(); }),
         h('div.row',
-          may(page.session, 'watch') && go('Watch their changes', link('changes', prefix ? keyParameters({ prefix }) : {}), { mark: 'changes' }),
-          button('Export', { mark: 'load', title: 'Export as JSON that `holdfast import` can read',
+          may(page.session, 'watch') && go('Watch their changes', link('changes', prefixParameters(prefix)), { mark: 'changes' }),
+          button(isShared ? 'Export all databases' : 'Export', { mark: 'load', title: 'Export as JSON that `holdfast import` can read',
             onclick: () => void download(pairsQuery(prefix), 'keys.json') }),
-          prefix !== NO_KEY && now !== null && now.keys > 0 && running === null && mayDeleteAll(page.session, prefix)
+          now !== null && now.keys > 0 && running === null && mayDeleteAll(page.session, prefix)
             && button('Delete them all…', { mark: 'trash', kind: 'danger', onclick: () => ask(prefix, now) })),
         unsaved(page),
         lately(page),
@@ -86,14 +93,14 @@ export function below(page: Page, cleared: () => void): Below {
 const left = ({ keys, complete }: CountBody): number | null => (complete ? keys : null);
 const amount = ({ keys, complete }: CountBody): string => (complete ? plural(keys, 'key') : `more than ${num(keys)} keys`);
 
-function facts(page: Page, prefix: Key, now: CountBody | null): Child {
+function facts(page: Page, { sizes, hasOthers }: Databases, prefix: Key, now: CountBody | null): Child {
   if (now === null) return h('dl.facts', fact('Keys', '…'), fact('Size', '…'), fact('With an expiry', '…'));
   if (now.complete) return h('dl.facts', fact('Keys', num(now.keys)), fact('Size', bytes(now.bytes)), fact('With an expiry', num(now.expiring)));
   // The partitions know how many keys they have in all. That is of use to who may read them all.
-  const { partitions } = page.cluster;
-  const sum = (of: 'keys' | 'bytes'): number => partitions.reduce((all, partition) => all + partition[of], 0);
-  return prefix === NO_KEY && readable(page.session).includes(NO_KEY)
-    ? h('dl.facts', fact('Keys', num(sum('keys'))), fact('Size', bytes(sum('bytes'))))
+  const keys = nameOf(prefix) === NO_KEY && readable(page.session, prefix).includes(prefix) ? sizes?.get(databaseOf(prefix)) : undefined;
+  const size = page.cluster.partitions.reduce((sum, partition) => sum + partition.bytes, 0);
+  return keys !== undefined
+    ? h('dl.facts', fact('Keys', num(keys)), fact('Size', hasOthers ? `more than ${bytes(now.bytes)}` : bytes(size)))
     : h('dl.facts', fact('Keys', `more than ${num(now.keys)}`), fact('Size', `more than ${bytes(now.bytes)}`));
 }
 
@@ -108,7 +115,7 @@ function progress({ prefix, left, failure }: Clearing, again: () => void, close:
 }
 
 function unsaved(page: Page): Child {
-  const drafts = allDrafts(page);
+  const drafts = [...valueDrafts.all(page), ...elementDrafts.all(page)];
   return drafts.length > 0 && panel('Unsaved drafts', {}, h('div.plainrows', drafts.map(({ key, typed: time }) =>
     line(key, h('span.dim', clock(new Date(time)))))));
 }
@@ -120,4 +127,5 @@ function lately(page: Page): Child {
     line(key, badge(format)))));
 }
 
-const line = (key: Key, about: Child): HTMLElement => h('a.key.plain', { href: keysLink({ key }), 'data-row': true }, h('span.name.clip', brief(key)), about);
+const line = (key: Key, about: Child): HTMLElement => h('a.key.plain', { href: keysLink({ key }), 'data-row': true },
+  h('span.name.clip', databaseOf(key) !== 0 && [badge(`db ${databaseOf(key)}`), ' '], keyLabel(key)), about);

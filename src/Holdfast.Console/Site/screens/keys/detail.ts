@@ -1,27 +1,28 @@
 // The right side while a key is open: shows it, keeps it up to date, and lets it be edited.
-import type { Collection } from '../../api/elements.js';
-import { keyParameters, type Key } from '../../api/key.js';
+import { databaseOf } from '../../api/databases.js';
+import type { Key } from '../../api/key.js';
 import type { Stored } from '../../api/keys.js';
 import { hasEviction } from '../../cluster/eviction.js';
 import { link, type Page } from '../../frame/page.js';
 import { button, go, square } from '../../parts/buttons.js';
 import { explain, unread } from '../../parts/failures.js';
-import { brief, folderOf, keysLink, spell } from '../../parts/keynames.js';
-import { blank, bones } from '../../parts/panels.js';
+import { folderOf, keyLabel, keysLink, prefixParameters, spellName } from '../../parts/keynames.js';
+import { badge, blank, bones } from '../../parts/panels.js';
 import { copy } from '../../parts/toasts.js';
 import { h, type Child } from '../../view/elements.js';
 import { icon } from '../../view/icons.js';
 import { clock } from '../../view/text.js';
-import { renameKey } from './dialogs/rename.js';
-import { draftOf, dropDraft } from './editing/drafts.js';
+import { unsavedElements } from './collections/editor.js';
+import { collectionPanel } from './collections/panel.js';
+import { renameCollectionKey, renameKey } from './dialogs/rename.js';
+import { valueDrafts } from './editing/drafts.js';
 import { Editor } from './editing/editor.js';
 import { focusField } from './editing/form.js';
 import { forgetOpened, rememberOpened } from './opened.js';
-import { textButton } from './parts.js';
-import { mayChange } from './rights.js';
+import { textButton, type KeyActions } from './parts.js';
+import { mayChange, mayRunOn } from './rights.js';
 import { streamPanel } from './streams/panel.js';
 import type { View } from './value/content.js';
-import { elementsPanel, unnamed } from './value/elements.js';
 import { OpenKey } from './value/open.js';
 import { isEditable, valuePanel } from './value/panel.js';
 
@@ -66,7 +67,7 @@ export class Detail {
     const { content } = opened;
     if (content && !isEditable(content)) return;
     if (content && content.stored.bytes.length < content.stored.size) return void this.editOnceRead(opened);
-    const draft = draftOf(page, opened.key);
+    const draft = valueDrafts.find(page, opened.key);
     const stored = content?.stored ?? (draft && { ...draft, revision: draft.revision ?? 0, bytes: new Uint8Array(), size: 0, partition: null, isOld: true });
     if (!stored) return;
     this.editing = new Editor(page, stored, { saved: (now) => this.saved(now), closed: () => this.closed(), goOn: (key) => { location.hash = `${keysLink({ key })}&edit=1`; } });
@@ -75,7 +76,8 @@ export class Detail {
   }
 
   render(): Child {
-    return this.opened && [this.name(this.opened), this.content(this.opened)];
+    const { opened, page } = this;
+    return opened && [this.name(opened), unsavedElements(page, opened.key, this.actionsFor(opened).changed), this.content(opened)];
   }
 
   private async editOnceRead(here: OpenKey): Promise<void> {
@@ -106,22 +108,26 @@ export class Detail {
     if (wasTyping) document.querySelector<HTMLElement>('.detail h1')?.focus();
   }
 
-  private name({ key, content }: OpenKey): Child {
+  private name({ key, content, collection, stream }: OpenKey): Child {
     const { session, cluster } = this.page;
-    const mayRename = content !== null && this.editing === null && mayChange(session, 'write', key) && mayChange(session, 'delete', key);
+    const mayRename = this.editing === null && (content
+      ? mayChange(session, 'write', key) && mayChange(session, 'delete', key)
+      : (collection ?? stream) !== null && mayRunOn(session, ['renamenx'], key));
     const renamed = (next: Key): void => {
       forgetOpened(cluster, key);
       location.hash = keysLink({ key: next });
     };
-    return h('div.keyname', h('h1', { tabindex: -1 }, h('bdi', brief(key))), square('Copy the key', 'copy', { onclick: () => void copy(spell(key), 'Key') }),
-      mayRename && textButton('Rename…', () => renameKey(content.stored, { renamed, changed: this.actions.changed })));
+    const actions = { renamed, changed: this.actions.changed };
+    return h('div.keyname', h('h1', { tabindex: -1 }, h('bdi', keyLabel(key))),
+      databaseOf(key) !== 0 && badge(`db ${databaseOf(key)}`),
+      square('Copy the key', 'copy', { onclick: () => void copy(spellName(key), 'Key') }),
+      mayRename && textButton('Rename…', () => (content ? renameKey(content.stored, actions) : renameCollectionKey(key, actions))));
   }
 
   private content(here: OpenKey): Child {
     if (this.editing) return this.editing.render();
-    if (here.collection) return this.elements(here, here.collection);
-    if (here.stream) return streamPanel(this.page.session, here, here.stream, (key) => this.deleted(key));
-    if (here.isUnnamed) return unnamed();
+    if (here.collection) return collectionPanel(this.page, here, here.collection, this.actionsFor(here));
+    if (here.stream) return streamPanel(this.page.session, here, here.stream, this.actionsFor(here));
     if (here.content) return this.value(here);
     if (here.isAbsent) return this.absent(here.key);
     if (here.failure === null) return bones(5);
@@ -129,8 +135,14 @@ export class Detail {
       explain(here.failure)) : unread('This key could not be read', here.failure, () => void here.read());
   }
 
-  private elements(here: OpenKey, collection: Collection): Child {
-    return elementsPanel(this.page.session, here, collection, { loadMore: () => void here.readMore(), deleted: (key) => this.deleted(key) });
+  private actionsFor(here: OpenKey): KeyActions {
+    return {
+      changed: () => {
+        void here.readAgain();
+        this.actions.changed();
+      },
+      deleted: (key) => this.deleted(key),
+    };
   }
 
   private deleted(key: Key): void {
@@ -140,7 +152,7 @@ export class Detail {
   }
 
   private value(here: OpenKey): Child {
-    const { page, actions } = this;
+    const { page } = this;
     return here.content && valuePanel(page.session, here, here.content, this.view, this.unsaved(here.key), {
       edit: () => this.edit(),
       choose: (view) => {
@@ -151,26 +163,22 @@ export class Detail {
         void here.read(true);
         page.redraw();
       },
-      changed: () => {
-        void here.read();
-        actions.changed();
-      },
-      deleted: (key) => this.deleted(key),
+      ...this.actionsFor(here),
     });
   }
 
   private absent(key: Key): Child {
-    return [this.unsaved(key), blank('search', 'This key does not exist', `\`${brief(key)}\` was deleted${hasEviction(this.page.cluster) ? ' or evicted' : ''}, has expired or was never written.`,
+    return [this.unsaved(key), blank('search', 'This key does not exist', `\`${keyLabel(key)}\` was deleted${hasEviction(this.page.cluster) ? ' or evicted' : ''}, has expired or was never written.`,
       mayChange(this.page.session, 'write', key) && button('Create it', { onclick: () => this.actions.create(key) }),
-      go('Watch for it', link('changes', keyParameters({ prefix: key }))))];
+      go('Watch for it', link('changes', prefixParameters(key))))];
   }
 
   /** Offers again what was typed and not saved. */
   private unsaved(key: Key): Child {
     const { page } = this;
-    const draft = draftOf(page, key);
+    const draft = valueDrafts.find(page, key);
     const throwAway = (): void => {
-      dropDraft(page, key);
+      valueDrafts.drop(page, key);
       page.redraw();
     };
     return draft && h('div.inset.warn', icon('edit'),

@@ -1,4 +1,5 @@
 // Keys: find them by prefix, read them, and change them on purpose.
+import { nameOf } from '../../api/databases.js';
 import type { Key } from '../../api/key.js';
 import { replaceAddress } from '../../frame/address.js';
 import type { Page, Screen } from '../../frame/page.js';
@@ -8,6 +9,7 @@ import { h } from '../../view/elements.js';
 import { below } from './below.js';
 import { Detail } from './detail.js';
 import { createKey } from './dialogs/create.js';
+import { Databases } from './list/databases.js';
 import { KeyList } from './list/list.js';
 import { mayWriteBelow } from './rights.js';
 
@@ -16,16 +18,18 @@ export function keys(page: Page): Screen {
   /** On narrow pages the list and the right side take turns. */
   let isRight = false;
 
-  const create = (beside: Key): void => createKey(beside, (key) => {
+  const create = (beside: Key): void => createKey(page.session, beside, (key) => {
     changed();
     location.hash = keysLink({ prefix: list.prefix, key });
   });
   const changed = (): void => {
     list.refresh();
     all.refresh();
+    void databases.refresh();
   };
-  const list = new KeyList(page, create);
-  const all = below(page, () => list.refresh());
+  const databases = new Databases(page);
+  const list = new KeyList(page, databases, create);
+  const all = below(page, databases, () => list.refresh());
   const one = new Detail(page, { create, changed });
 
   function show(): void {
@@ -57,7 +61,7 @@ export function keys(page: Page): Screen {
       if (one.leave()) return true;
       if (isWriting) return false;
       if (isRight) location.hash = keysLink({ prefix: list.prefix });
-      else if (list.prefix) location.hash = keysLink({ prefix: folderOf(list.prefix) });
+      else if (nameOf(list.prefix)) location.hash = keysLink({ prefix: folderOf(list.prefix) });
       return true;
     },
     render: () => h('div.keys', { 'data-open': isRight }, list.render(open),

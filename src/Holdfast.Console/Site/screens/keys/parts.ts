@@ -1,6 +1,13 @@
+import type { Key } from '../../api/key.js';
 import { explain, inset, isUnsure, refusal } from '../../parts/failures.js';
 import { h, type Child } from '../../view/elements.js';
 import { clock, rich } from '../../view/text.js';
+
+export interface KeyActions {
+  /** The open key was written. */
+  changed(): void;
+  deleted(key: Key): void;
+}
 
 /** One of the facts on top of the right side. */
 export const fact = (name: string, what: Child): HTMLElement => h('div', h('dt', name), h('dd.num', what));

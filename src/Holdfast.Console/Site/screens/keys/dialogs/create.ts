@@ -1,75 +1,122 @@
-import { NO_KEY, type Key } from '../../../api/key.js';
+import { named } from '../../../api/commands.js';
+import { databaseOf } from '../../../api/databases.js';
+import { commandsToCreate, createCollection } from '../../../api/edits.js';
+import type { KeyType } from '../../../api/elements.js';
+import type { Key } from '../../../api/key.js';
 import { isOutdated, readValue, writeValue } from '../../../api/keys.js';
+import type { Session } from '../../../api/session.js';
 import { button } from '../../../parts/buttons.js';
 import { acts, liveDialog, type Live } from '../../../parts/dialogs.js';
 import { refusal } from '../../../parts/failures.js';
-import { AS_TYPED, field, plainInput } from '../../../parts/fields.js';
-import { brief, spell, typedKey } from '../../../parts/keynames.js';
+import { field, plainInput } from '../../../parts/fields.js';
+import { brief, spellName, typedName } from '../../../parts/keynames.js';
 import { toast } from '../../../parts/toasts.js';
 import { h, type Child } from '../../../view/elements.js';
+import { bytesField, elementFields } from '../collections/fields.js';
+import { EMPTY_INPUT, parseInput, type ElementInput } from '../collections/input.js';
 import { expiryFields, expiryOf, NEVER, type ExpiryChoice } from '../editing/expiry.js';
-import { areSame } from '../editing/shape.js';
+import { areSame, bytesOfEdited } from '../editing/shape.js';
 import { unwritten } from '../parts.js';
+import { mayRun } from '../rights.js';
+import { nounOf, TYPE_NAMES } from '../types.js';
 
 /** What was typed for a key that isn't there yet. It is kept until that is created. */
 interface Unfinished {
   readonly name: string;
-  readonly value: string;
+  readonly type: KeyType | 'string';
+  /** The first element. A string uses only its value. */
+  readonly input: ElementInput;
   readonly expiry: ExpiryChoice;
 }
 
 let unfinished: Unfinished | null = null;
 
-/** Asks for a new key. `beside` is the prefix or key that its name begins with. */
-export function createKey(beside: Key, created: (key: Key) => void): void {
-  let { name, value, expiry } = unfinished ?? { name: spell(beside), value: '', expiry: NEVER };
+/** Asks for a new key. `beside` is the prefix or key that its name begins with, and gives its database. */
+export function createKey(session: Session, beside: Key, created: (key: Key) => void): void {
+  const fresh: Unfinished = { name: spellName(beside), type: 'string', input: EMPTY_INPUT, expiry: NEVER };
+  let { name, type, input, expiry } = unfinished ?? fresh;
   let nameFault: string | null = null;
   let fault: Child = null;
-  let isDone = false;
+  let state: 'typing' | 'sent' | 'done' = 'typing';
 
-  const create = async (live: Live): Promise<void> => {
-    const key = typedKey(name, beside);
-    const expires = expiryOf(expiry, null);
-    nameFault = key === NO_KEY ? 'The key must not be empty.' : null;
-    fault = typeof expires === 'string' ? refusal('The key can’t be created yet.', expires) : null;
-    if (nameFault === null && typeof expires !== 'string') await write(key, expires, live);
-    if (!isDone) live.draw();
-  };
-
-  async function write(key: Key, expires: number | null, live: Live): Promise<void> {
-    const bytes = new TextEncoder().encode(value);
-    try {
-      await writeValue(key, bytes, expires, 'absent').catch(async (failure: unknown) => {
-        // An answer may have got lost, and this be the key that was created before.
-        const there = isOutdated(failure) ? await readValue(key) : null;
-        if (!there || !areSame(there.bytes, bytes)) throw failure;
-      });
-      isDone = true;
-      unfinished = null;
-      live.close();
-      toast(`Created ${brief(key)}`);
-      created(key);
-    } catch (failure) {
-      if (isOutdated(failure)) nameFault = 'This key already exists. Open it to edit it.';
-      else fault = unwritten(failure, 'created');
-    }
+  async function create(): Promise<void> {
+    if (state !== 'typing') return;
+    const key = typedName(name, beside);
+    nameFault = name === '' ? 'The key must not be empty.' : null;
+    fault = null;
+    if (nameFault !== null) return live.draw();
+    state = 'sent';
+    live.draw();
+    const result = await write(key).catch((failure: unknown) => unwritten(failure, 'created'));
+    state = result === true ? 'done' : 'typing';
+    if (result === true) return finish(key);
+    if (result === false) nameFault = 'This key already exists. Open it to edit it.';
+    else fault = typeof result === 'string' ? refusal('The key can’t be created yet.', result) : result;
+    live.draw();
   }
 
-  const typeValue = (event: Event): void => { value = (event.target as HTMLTextAreaElement).value; };
-  const press = (event: KeyboardEvent): void => { if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) void create(live); };
+  /** Returns whether the key was created, or a text that says what is wrong with the input. */
+  async function write(key: Key): Promise<boolean | string> {
+    const expires = expiryOf(expiry, null);
+    if (typeof expires === 'string') return expires;
+    if (type === 'string') {
+      const bytes = bytesOfEdited(input.value.text, input.value.shape);
+      return typeof bytes === 'string' ? bytes : await createString(key, bytes, expires);
+    }
+
+    const first = parseInput(type, input);
+    return typeof first === 'string' ? first : await createCollection(named(key), type, first, expires);
+  }
+
+  function finish(key: Key): void {
+    unfinished = null;
+    live.close();
+    toast(`Created ${brief(key)}`);
+    created(key);
+  }
+
+  const change = (next: ElementInput): void => {
+    input = next;
+    live.draw();
+  };
+  const chooseType = (event: Event): void => {
+    type = (event.target as HTMLSelectElement).value as Unfinished['type'];
+    live.draw();
+  };
+  const types = (Object.keys(TYPE_NAMES) as KeyType[]).filter((one) => mayRun(session, commandsToCreate(one)));
   const content = ({ draw, close }: Live): Child => [
-    fault,
+    h('div.drawn', fault),
     field('Key', plainInput('new-key', name, (text) => { name = text; }, { autofocus: true }), { fault: nameFault }),
-    field('Value', h('textarea.mono', { ...AS_TYPED, id: 'new-value', rows: 6, value, oninput: typeValue, onkeydown: press })),
+    types.length > 0 && field('Type', h('select', { id: 'new-type', value: type, onchange: chooseType },
+      h('option', { value: 'string' }, 'string'), types.map((one) => h('option', { value: one }, TYPE_NAMES[one]))),
+      { hint: type !== 'string' && `Enter the first ${type === 'stream' ? 'entry' : nounOf(type)}. You can add more afterwards.` }),
+    h('div.drawn', { key: type }, type === 'string'
+      ? bytesField('Value', input.value, (value) => change({ ...input, value }), { rows: 6 })
+      : elementFields(type, input, change)),
     h('div.field', h('label', { for: 'new-expiry' }, 'Expires'), h('div.row', expiryFields('new-expiry', expiry, null, (next) => { expiry = next; draw(); }))),
-    acts(button('Cancel', { onclick: close }), button('Create', { kind: 'primary', type: 'submit' })),
+    acts(button('Cancel', { onclick: close }),
+      button('Create', { kind: 'primary', type: 'submit', 'aria-busy': state === 'sent' && 'true' })),
   ];
-  const live = liveDialog('New key', (opened) => () => content(opened), {
-    submit: () => void create(live),
+  const title = databaseOf(beside) === 0 ? 'New key' : `New key in database ${databaseOf(beside)}`;
+  const live = liveDialog(title, (opened) => () => content(opened), {
+    submit: () => void create(),
     closed: () => {
-      if (isDone) return;
-      unfinished = value === '' ? null : { name, value, expiry };
-      if (unfinished) toast('Not created. Your input was kept.', ['Continue', () => createKey(beside, created)]);
+      if (state === 'done') return;
+      unfinished = input.name.text === '' && input.value.text === '' ? null : { name, type, input, expiry };
+      if (unfinished) toast('Not created. Your input was kept.', ['Continue', () => createKey(session, beside, created)]);
     },
   });
+}
+
+/** Returns false if the key exists. */
+async function createString(key: Key, bytes: Uint8Array<ArrayBuffer>, expires: number | null): Promise<boolean> {
+  try {
+    await writeValue(key, bytes, expires, 'absent');
+    return true;
+  } catch (failure) {
+    if (!isOutdated(failure)) throw failure;
+    // An answer may have got lost, and this be the key that was created before. A key of another type can't be read.
+    const there = await readValue(key).catch(() => null);
+    return there !== null && areSame(there.bytes, bytes);
+  }
 }

@@ -8,7 +8,7 @@ import { h, type Child } from '../../../view/elements.js';
 import { num } from '../../../view/text.js';
 import { unwritten } from '../parts.js';
 import { clashOf, conflict, type Clash } from './conflict.js';
-import { draftOf, dropDraft, keepDraft } from './drafts.js';
+import { valueDrafts } from './drafts.js';
 import { expiryOf, KEPT, type ExpiryChoice } from './expiry.js';
 import { focusField, form } from './form.js';
 import { areSame, bytesOfEdited, editableOf, type Shape } from './shape.js';
@@ -43,7 +43,7 @@ export class Editor {
   constructor(private readonly page: Page, private readonly stored: Stored, private readonly actions: EditorActions) {
     this.key = stored.key;
     const { text, shape } = editableOf(stored.bytes);
-    const draft = draftOf(page, stored.key);
+    const draft = valueDrafts.find(page, stored.key);
     this.original = { text, expiry: KEPT };
     this.typed = draft ?? this.original;
     this.shape = draft?.shape ?? shape;
@@ -89,8 +89,9 @@ export class Editor {
 
   private keep(): void {
     const { page, key, shape, basis, expires } = this;
-    if (this.hasTyped) keepDraft(page, { ...this.typed, key, shape, expires, revision: basis === 'absent' ? null : basis, typed: Date.now() });
-    else dropDraft(page, key);
+    const revision = basis === 'absent' ? null : basis;
+    if (this.hasTyped) valueDrafts.keep(page, { ...this.typed, key, shape, expires, revision, typed: Date.now() });
+    else valueDrafts.drop(page, key);
   }
 
   private press(event: KeyboardEvent): void {
@@ -123,7 +124,7 @@ export class Editor {
     this.isSaving = false;
     this.actions.saved(now);
     if (this.typed === sent) {
-      dropDraft(this.page, this.key);
+      valueDrafts.drop(this.page, this.key);
       if (!this.isOver) this.actions.closed();
       this.isOver = true;
     } else this.rebase({ theirs: now });
@@ -173,13 +174,13 @@ export class Editor {
 
   private keepTheirs({ theirs }: Clash): void {
     const { page, key, actions } = this;
-    const mine = draftOf(page, key);
+    const mine = valueDrafts.find(page, key);
     const takeBack = (): void => {
-      if (mine) keepDraft(page, mine);
+      if (mine) valueDrafts.keep(page, mine);
       actions.goOn(key);
     };
     this.isOver = true;
-    dropDraft(page, key);
+    valueDrafts.drop(page, key);
     if (theirs) actions.saved(theirs);
     actions.closed();
     toast('Kept the cluster’s version', ['Restore your draft', takeBack]);

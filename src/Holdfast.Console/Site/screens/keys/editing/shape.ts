@@ -14,13 +14,16 @@ export interface Shape {
   readonly endsInLine: boolean;
 }
 
+/** A text field stays quick up to here. */
+export const MOST_EDITED_BYTES = 1024 * 1024;
+
 export interface Editable {
   readonly text: string;
   readonly shape: Shape;
 }
 
 const MARK = '\ufeff';
-const HEX: Shape = { form: 'hex', hasMark: false, hasCarriageReturns: false, isCompactJson: false, endsInLine: false };
+export const HEX: Shape = { form: 'hex', hasMark: false, hasCarriageReturns: false, isCompactJson: false, endsInLine: false };
 export const PLAIN: Shape = { ...HEX, form: 'text' };
 
 /** A value that is no text, or a text that no field can hold, is edited as bytes. */

@@ -1,16 +1,18 @@
 // The left side: seeks a prefix as one types, and lists what begins with it.
-import { keyParameters, NO_KEY, type Key } from '../../../api/key.js';
+import { databaseOf, nameOf } from '../../../api/databases.js';
+import { NO_KEY, type Key } from '../../../api/key.js';
 import { replaceAddress } from '../../../frame/address.js';
 import { link, type Page } from '../../../frame/page.js';
 import { button, go } from '../../../parts/buttons.js';
 import { unread } from '../../../parts/failures.js';
-import { brief, folderOf, keysLink } from '../../../parts/keynames.js';
+import { brief, folderOf, keysLink, prefixParameters } from '../../../parts/keynames.js';
 import { bones } from '../../../parts/panels.js';
 import { h, type Child } from '../../../view/elements.js';
 import { icon } from '../../../view/icons.js';
 import { render } from '../../../view/render.js';
 import { num } from '../../../view/text.js';
 import { mayWriteBelow } from '../rights.js';
+import type { Databases } from './databases.js';
 import { Listing } from './listing.js';
 import { nothing } from './nothing.js';
 import { row, rowBeingRead } from './rows.js';
@@ -31,7 +33,7 @@ export class KeyList {
   /** What to do once the first rows are there. */
   private waiting: (() => void) | null = null;
 
-  constructor(private readonly page: Page, private readonly create: (beginning: Key) => void) {
+  constructor(private readonly page: Page, private readonly databases: Databases, private readonly create: (beginning: Key) => void) {
     page.every(TICK_MS, () => this.tick());
     // What somebody points at must not change under the pointer.
     page.every(REFRESH_MS, () => { if (!place()?.matches(':hover')) this.refresh(); });
@@ -59,15 +61,17 @@ export class KeyList {
     this.open = open;
     const { listing, prefix, create } = this;
     return h('section.list', { 'aria-label': 'Keys', 'aria-busy': listing.isBeginning && 'true' },
-      h('div.tools', this.search.render(), mayWriteBelow(this.page.session, prefix) && button('New key', { mark: 'plus', onclick: () => create(prefix) })),
+      h('div.tools', this.databases.render(databaseOf(prefix)),
+        mayWriteBelow(this.page.session, prefix) && button('New key', { mark: 'plus', onclick: () => create(prefix) }),
+        this.search.render()),
       // Where there is room, the right side has the heading.
       h('h1.hush.narrow-only', 'Keys'),
       listing.length > 0 && h('div.names', { 'aria-hidden': 'true' }, h('span'), h('span', 'Key'), h('span', 'Type'), h('span', 'Expires in')),
-      prefix !== NO_KEY && h('a.key.above', { href: keysLink({ prefix: folderOf(prefix) }), 'data-row': true },
+      nameOf(prefix) !== NO_KEY && h('a.key.above', { href: keysLink({ prefix: folderOf(prefix) }), 'data-row': true },
         icon('up'), h('span.name.dim.clip', h('span.hush', 'Up to '), brief(folderOf(prefix)) || 'all keys')),
       h('div.rows', { key: `rows-${prefix}`, onscroll: () => this.scrolled(), onkeydown: walk }, this.content()),
       h('div.foot', summary(listing), go('Summary…',
-        link('keys', { ...keyParameters({ prefix }), about: 1 }), { kind: 'quiet small push narrow-only' })));
+        link('keys', { ...prefixParameters(prefix), about: 1 }), { kind: 'quiet small push narrow-only' })));
   }
 
   private list(prefix: Key): void {

@@ -1,6 +1,6 @@
 import { NO_KEY, type Key } from '../../../api/key.js';
 import { plainInput } from '../../../parts/fields.js';
-import { spell, typedKey } from '../../../parts/keynames.js';
+import { spellName, typedName } from '../../../parts/keynames.js';
 import { h } from '../../../view/elements.js';
 import { icon } from '../../../view/icons.js';
 
@@ -26,12 +26,12 @@ export class Search {
   /** Shows a prefix that was chosen elsewhere. */
   show(prefix: Key): void {
     clearTimeout(this.timer);
-    this.typed = spell(prefix);
+    this.typed = spellName(prefix);
     this.before = prefix;
   }
 
   render(): HTMLElement {
-    return h('div.seek', icon('search'), plainInput('keys-prefix', this.typed, (text) => this.type(text), {
+    return h('div.seek', { key: 'search' }, icon('search'), plainInput('keys-prefix', this.typed, (text) => this.type(text), {
       type: 'search',
       placeholder: 'Prefix or key, such as users/42/',
       'aria-label': 'Prefix or key',
@@ -58,6 +58,6 @@ export class Search {
 
   private seek(): void {
     clearTimeout(this.timer);
-    this.actions.seek(typedKey(this.typed, this.before));
+    this.actions.seek(typedName(this.typed, this.before));
   }
 }

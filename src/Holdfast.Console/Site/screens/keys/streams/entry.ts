@@ -50,7 +50,7 @@ export async function showEntry(of: Named, id: string, known?: Entry): Promise<v
 }
 
 /** A value is shown as that of a key is. */
-async function fieldOf(name: Key, value: Uint8Array<ArrayBuffer>): Promise<() => HTMLElement> {
+export async function fieldOf(name: Key, value: Uint8Array<ArrayBuffer>): Promise<() => HTMLElement> {
   const line = (...what: readonly Child[]): HTMLElement => h('div', h('dt.mono', spelled(name)), h('dd', what));
   const short = value.length <= SHORT_BYTES ? readText(value) : null;
   if (short !== null) return () => line(short === '' ? h('span.dim', 'empty') : h('bdi.mono', short));

@@ -1,6 +1,6 @@
 // A stream's groups, and the consumers and pending entries of one of them.
 import { acknowledge, type Consumer, type Group, type Members, type Pending } from '../../../api/groups.js';
-import { textOf, type Key } from '../../../api/key.js';
+import type { Key } from '../../../api/key.js';
 import { button } from '../../../parts/buttons.js';
 import { ACTIONS, blank, bones, table, unknown } from '../../../parts/panels.js';
 import { h, type Child } from '../../../view/elements.js';
@@ -26,14 +26,11 @@ export function groupsPanels(stream: OpenStream, mayWrite: boolean): Child {
       more(shown.length, groups.length, 'group', () => stream.showMore('groups')),
       h('footer', 'Pending entries were delivered and not yet acknowledged. Lag is the number of entries not yet delivered',
         shown.some(({ lag }) => lag === null) ? '; it can be unknown after entries are deleted or the group’s position is changed.' : '.')),
-    members ? [consumersPanel(stream, members), pendingPanel(stream, members, mayWrite)] : groups.some(({ name }) => textOf(name) !== null) && bones(3),
+    members ? [consumersPanel(stream, members), pendingPanel(stream, members, mayWrite)] : bones(3),
   ];
 }
 
-/** Commands over HTTP can't say a name that is no text. */
-const nameCell = (name: Key, isChosen: boolean, choose: () => void): HTMLElement => h('td.name', textOf(name) === null
-  ? [h('span.mono', spelled(name)), h('small', 'The console can’t open this because its name is not text')]
-  : pick(spelled(name), choose, isChosen));
+const nameCell = (name: Key, isChosen: boolean, choose: () => void): HTMLElement => h('td.name', pick(spelled(name), choose, isChosen));
 
 const more = (shown: number, count: number, what: string, showMore: () => void): Child =>
   shown < count && h('footer.row', `${plural(shown, what)} of ${num(count)}. `, button('Show more', { kind: 'small', onclick: showMore }));

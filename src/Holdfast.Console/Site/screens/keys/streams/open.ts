@@ -1,7 +1,6 @@
 import type { Named } from '../../../api/commands.js';
 import { NEWEST, rangeOf, readPage, type EntryPage, type Place } from '../../../api/entries.js';
 import { readMembers, readSummary, type Group, type Members, type PendingPlace } from '../../../api/groups.js';
-import { textOf } from '../../../api/key.js';
 
 export type Part = 'entries' | 'groups';
 
@@ -70,7 +69,7 @@ export class OpenStream {
   /** Until one is chosen, the group with the most pending entries is shown. */
   private async readGroup(groups: readonly Group[], signal: AbortSignal): Promise<void> {
     if (!groups.some(({ name }) => name === this.pendingPlace?.group)) {
-      const [first] = groups.filter(({ name }) => textOf(name) !== null).sort((a, b) => b.pending - a.pending);
+      const [first] = groups.toSorted((a, b) => b.pending - a.pending);
       this.pendingPlace = first ? { group: first.name, consumer: null, after: null } : null;
     }
 

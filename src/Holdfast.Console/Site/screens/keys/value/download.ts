@@ -4,7 +4,7 @@ import { explain } from '../../../parts/failures.js';
 import { save, saveFrom } from '../../../parts/saving.js';
 import { toast } from '../../../parts/toasts.js';
 import type { Key } from '../../../api/key.js';
-import { spell } from '../../../parts/keynames.js';
+import { spellName } from '../../../parts/keynames.js';
 import { describe, type Content } from './content.js';
 
 const ENDINGS: Readonly<Record<string, string>> = {
@@ -23,7 +23,7 @@ export async function download(query: NonNullable<Question['query']>, name: stri
 
 /** The last part of the key, with an ending that other programs know. */
 export function fileName(key: Key, content: Content): string {
-  const name = spell(key).split(/[/:]/).filter(Boolean).at(-1)?.replace(/[^\p{L}\p{N}._ -]+/gu, '_').slice(-100) ?? 'value';
+  const name = spellName(key).split(/[/:]/).filter(Boolean).at(-1)?.replace(/[^\p{L}\p{N}._ -]+/gu, '_').slice(-100) ?? 'value';
   const ending = content.packing === 'gzip' ? 'gz' : content.packing ? 'zz' : ENDINGS[describe(content)] ?? 'bin';
   return name.toLowerCase().endsWith(`.${ending}`) ? name : `${name}.${ending}`;
 }

@@ -1,8 +1,9 @@
 import { named } from '../../../api/commands.js';
-import { readCollection, readKind, type Collection } from '../../../api/elements.js';
+import { readKind, type Collection } from '../../../api/elements.js';
 import type { Key } from '../../../api/key.js';
 import { readNewer, readValue, type Stored } from '../../../api/keys.js';
 import { Problem } from '../../../api/problem.js';
+import { OpenCollection } from '../collections/open.js';
 import { OpenStream } from '../streams/open.js';
 import { contentOf, type Content } from './content.js';
 
@@ -10,8 +11,6 @@ import { contentOf, type Content } from './content.js';
 export const FIRST_BYTES = 64 * 1024;
 /** Up to here a value can be shown as a whole. Larger ones are for other programs. */
 export const MOST_BYTES = 4 * 1024 * 1024;
-/** As many elements of a collection are read at first. */
-const FIRST_ELEMENTS = 200;
 /** Images say nothing by their beginning, so small ones are read at once. */
 const SMALL_IMAGE_BYTES = 1024 * 1024;
 
@@ -19,12 +18,10 @@ const SMALL_IMAGE_BYTES = 1024 * 1024;
 export class OpenKey {
   content: Content | null = null;
   /** What it holds where that is no string. */
-  collection: Collection | null = null;
+  collection: OpenCollection | null = null;
   stream: OpenStream | null = null;
   /** When either of these expires; null: never. */
   expires: number | null = null;
-  /** Whether it holds something that can't be read here. */
-  isUnnamed = false;
   /** Whether there is no such key. */
   isAbsent = false;
   /** Why it could not be read the last time, and when it could. */
@@ -33,7 +30,6 @@ export class OpenKey {
   isReading = false;
   private isWantedAgain = false;
   private most = FIRST_BYTES;
-  private mostElements = FIRST_ELEMENTS;
   private readonly end = new AbortController();
 
   constructor(readonly key: Key, private readonly changed: () => void) { }
@@ -77,12 +73,6 @@ export class OpenKey {
     await this.read();
   }
 
-  /** Reads four times as many elements. */
-  async readMore(): Promise<void> {
-    this.mostElements *= 4;
-    await this.readAgain();
-  }
-
   /** Shows what the key holds now, unless something newer is shown already: answers may overtake each other. */
   async take(now: Stored | null): Promise<void> {
     const shown = this.content;
@@ -90,11 +80,13 @@ export class OpenKey {
       && (shown.stored.revision > now.revision || (shown.stored.revision === now.revision && shown.stored.bytes.length === now.bytes.length));
     this.content = isKnown ? { ...shown, stored: { ...shown.stored, isOld: now.isOld } } : now && await contentOf(now);
     this.isAbsent = now === null;
-    [this.collection, this.stream, this.isUnnamed] = [null, null, false];
+    this.collection?.stop();
+    [this.collection, this.stream] = [null, null];
   }
 
   close(): void {
     this.end.abort();
+    this.collection?.stop();
   }
 
   private chosen(): void {
@@ -111,16 +103,22 @@ export class OpenKey {
     try {
       const { signal } = this.end;
       const of = named(this.key);
-      const kind = of && await readKind(of, signal);
-      const stream = of && kind?.type === 'stream' ? this.stream ?? new OpenStream(of, () => this.chosen()) : null;
+      const kind = await readKind(of, signal);
+      const stream = kind?.type === 'stream' ? this.stream ?? new OpenStream(of, () => this.chosen()) : null;
       await stream?.read(signal);
-      this.collection = of && kind && kind.type !== 'stream' ? await readCollection(of, kind.type, this.mostElements, signal) : null;
-      [this.stream, this.expires] = [stream, kind?.expires ?? null];
-      [this.content, this.isAbsent, this.isUnnamed] = [null, of !== null && kind === null, of === null];
+      const collection = kind && kind.type !== 'stream' ? this.collectionOf({ ...of, type: kind.type }) : null;
+      await collection?.refresh(signal);
+      if (collection !== this.collection) this.collection?.stop();
+      [this.collection, this.stream, this.expires] = [collection, stream, kind?.expires ?? null];
+      [this.content, this.isAbsent] = [null, kind === null];
       this.said();
     } catch (failure) {
       this.failure = failure;
     }
+  }
+
+  private collectionOf(of: Collection): OpenCollection {
+    return this.collection?.of.type === of.type ? this.collection : new OpenCollection(of, this.changed);
   }
 
   private get wantsAll(): boolean {

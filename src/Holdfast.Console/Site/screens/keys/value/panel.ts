@@ -10,6 +10,7 @@ import { h, type Child } from '../../../view/elements.js';
 import { bytes as size, num } from '../../../view/text.js';
 import { changeExpiry } from '../dialogs/lifetime.js';
 import { removeKey } from '../dialogs/remove.js';
+import { MOST_EDITED_BYTES } from '../editing/shape.js';
 import { remaining } from '../list/rows.js';
 import { fact, outdated, textButton } from '../parts.js';
 import { mayChange } from '../rights.js';
@@ -17,9 +18,6 @@ import { describe, type Content, type View } from './content.js';
 import { download, fileName } from './download.js';
 import { MOST_BYTES, type OpenKey } from './open.js';
 import { textOfView, valueView } from './view.js';
-
-/** A text field stays quick up to here. */
-const MOST_EDITED_BYTES = 1024 * 1024;
 
 export interface PanelActions {
   choose(view: View): void;
