@@ -1,4 +1,5 @@
 using Holdfast.Access;
+using Holdfast.Redis;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Commands;

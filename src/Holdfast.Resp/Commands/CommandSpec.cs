@@ -174,7 +174,7 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
     /// <summary>What Redis does with it and this doesn't, for who comes from there; empty when no program will notice.</summary>
     public string Limits { get; init; } = "";
 
-    /// <summary>Its arguments in the notation of <see cref="CommandArgument"/>.</summary>
+    /// <summary>Its arguments in the notation of <see cref="Redis.CommandArgument"/>.</summary>
     public string Arguments { get; init; } = "";
 
     /// <summary>How its time grows.</summary>

@@ -5,6 +5,10 @@ namespace Holdfast.Resp.Commands;
 /// <summary>What the command table says to those outside who come from a Redis.</summary>
 public static class OfferedCommands
 {
+    /// <summary>All commands and subcommands, with names such as <c>get</c> and <c>client|id</c>.</summary>
+    public static IEnumerable<(string Name, string Group, string Summary, string Arguments, bool MayBlock)> All =>
+        CommandTable.Rows.Select(row => (row.FullName, row.Group, row.Summary, row.Arguments, row.MayBlock));
+
     /// <summary>Whether there is a command.</summary>
     /// <param name="name">Its name as INFO has it: <c>get</c>, <c>client|id</c>.</param>
     /// <param name="limits">What Redis does with it and this doesn't; empty when no program will notice.</param>

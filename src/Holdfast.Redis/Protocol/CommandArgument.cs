@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace Holdfast.Resp.Commands;
+namespace Holdfast.Redis;
 
 /// <summary>
 /// An argument as COMMAND DOCS describes it, from which redis-cli makes its hints. Rows write their arguments as Redis' manual does:
@@ -14,7 +14,7 @@ namespace Holdfast.Resp.Commands;
 /// <param name="IsOptional">Whether it may be left out.</param>
 /// <param name="IsMultiple">Whether it may come again.</param>
 /// <param name="Arguments">What it consists of, or is one of.</param>
-internal sealed record CommandArgument(
+public sealed record CommandArgument(
     string Name, string Type, string? Token, bool IsOptional, bool IsMultiple, IReadOnlyList<CommandArgument> Arguments)
 {
     private const string Key = "key";
