@@ -54,7 +54,7 @@ internal static class FailureText
         { Code: FaultCode.LoginRequired } => "set HOLDFAST_SECRET to a user's secret, or use --secret-file",
         { Code: FaultCode.Forbidden } => $"an administrator can grant the permission: see '{ProgramName.Typed} user set --help'",
 
-        { Cause: FailureCause.WrongType } => "use a Redis client for this key",
+        { Cause: FailureCause.WrongType } => $"use a Redis command for this key, for example in '{ProgramName.Typed} shell'",
         { Code: FaultCode.Unsupported } => "the node runs another version of Holdfast: upgrade this client or the node, whichever is older",
         { Code: FaultCode.Overloaded or FaultCode.TooManyRequests or FaultCode.Starting or FaultCode.Stopping or FaultCode.Timeout } =>
             "nothing was changed: try again, or increase --timeout",

@@ -126,7 +126,8 @@ internal static class JsonText
         }
     }
 
-    private static void WriteTimeToLive(Utf8JsonWriter writer, TimeSpan? timeToLive)
+    /// <summary>Writes the <c>ttl</c> field.</summary>
+    public static void WriteTimeToLive(Utf8JsonWriter writer, TimeSpan? timeToLive)
     {
         if (timeToLive is { } left)
         {

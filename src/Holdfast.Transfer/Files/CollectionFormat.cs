@@ -188,7 +188,8 @@ internal static class CollectionFormat
         }
     }
 
-    private static void WriteScore(Utf8JsonWriter writer, double score)
+    /// <summary>Writes a score as a number, or as a string if it is infinite.</summary>
+    public static void WriteScore(Utf8JsonWriter writer, double score)
     {
         if (double.IsFinite(score))
         {

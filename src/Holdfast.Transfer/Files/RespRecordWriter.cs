@@ -125,7 +125,8 @@ internal sealed class RespRecordWriter(TimeProvider clock) : IRecordWriter
         }
     }
 
-    private static string ScoreOf(ReadOnlySpan<byte> value) => BinaryPrimitives.ReadDoubleLittleEndian(value) switch
+    /// <summary>The score of an <see cref="EditLog"/> step, in the form that ZADD reads.</summary>
+    public static string ScoreOf(ReadOnlySpan<byte> value) => BinaryPrimitives.ReadDoubleLittleEndian(value) switch
     {
         double.PositiveInfinity => "inf",
         double.NegativeInfinity => "-inf",

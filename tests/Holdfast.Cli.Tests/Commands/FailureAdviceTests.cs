@@ -4,17 +4,15 @@ namespace Holdfast.Cli.Tests.Commands;
 
 public sealed class FailureAdviceTests(ServedNode node) : IClassFixture<ServedNode>
 {
-    [Theory]
-    [InlineData("get", "list")]
-    [InlineData("append", "list", "x")]
-    public async Task A_key_of_another_type_gets_the_advice_to_use_a_Redis_client(params string[] command)
+    [Fact]
+    public async Task A_key_of_another_type_gets_the_advice_to_use_a_Redis_command()
     {
         var cli = new CliRun { HasNodes = true };
         await node.AskAsync("RPUSH list a");
 
-        Assert.Equal(3, await cli.RunAsync([.. command, .. node.Flags]));
+        Assert.Equal(3, await cli.RunAsync(["append", "list", "x", .. node.Flags]));
         Assert.StartsWith("holdfast: unsupported: ", cli.Error, StringComparison.Ordinal);
-        Assert.EndsWith("; use a Redis client for this key\n", cli.Error, StringComparison.Ordinal);
+        Assert.EndsWith("; use a Redis command for this key, for example in 'holdfast shell'\n", cli.Error, StringComparison.Ordinal);
     }
 
     [Theory]

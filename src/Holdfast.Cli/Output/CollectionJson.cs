@@ -1,0 +1,126 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using Holdfast.Api;
+using Holdfast.Client;
+using Holdfast.Transfer.Files;
+using Holdfast.Transfer.Formatting;
+
+namespace Holdfast.Cli.Output;
+
+/// <summary>A collection as one JSON object, which is produced page by page.</summary>
+internal sealed class CollectionJson : IDisposable
+{
+    private readonly ArrayBufferWriter<byte> _buffer = new();
+    private readonly Utf8JsonWriter _json;
+
+    public CollectionJson(ListItem firstPage)
+    {
+        _json = new Utf8JsonWriter(_buffer, JsonOutput.Readable);
+        _json.WriteStartObject();
+        if (!JsonOutput.WriteBytes(_json, "key", firstPage.Key))
+        {
+            _json.WriteString("key_encoding", "base64");
+        }
+
+        _json.WriteString("type", firstPage.Type.Name());
+        _json.WriteNumber("elements", firstPage.Elements);
+        _json.WriteNumber("revision", firstPage.Revision.Value);
+        JsonText.WriteTimeToLive(_json, firstPage.TimeToLive);
+        _json.WriteStartArray("value");
+    }
+
+    /// <summary>The text up to the end of a page.</summary>
+    public string Continue(ListItem page)
+    {
+        for (var reader = new EditReader(page.Value); reader.TryRead(out EditItem step);)
+        {
+            if (page.Type == KeyType.Stream)
+            {
+                WriteEntry(step);
+            }
+            else if (step.Step is EditStep.Insert or EditStep.Put)
+            {
+                WriteElement(page.Type, step);
+            }
+        }
+
+        return Take();
+    }
+
+    /// <summary>The rest of the text.</summary>
+    public string End()
+    {
+        _json.WriteEndArray();
+        _json.WriteEndObject();
+        return Take();
+    }
+
+    public void Dispose() => _json.Dispose();
+
+    private string Take()
+    {
+        _json.Flush();
+        string text = Encoding.UTF8.GetString(_buffer.WrittenSpan);
+        _buffer.ResetWrittenCount();
+        return text;
+    }
+
+    private void WriteElement(KeyType type, scoped in EditItem step)
+    {
+        if (type is KeyType.List or KeyType.Set)
+        {
+            WriteBytes(type == KeyType.List ? step.Value : step.Name);
+            return;
+        }
+
+        _json.WriteStartObject();
+        _json.WritePropertyName(type == KeyType.Hash ? "field" : "member");
+        WriteBytes(step.Name);
+        if (type == KeyType.Hash)
+        {
+            _json.WritePropertyName("value");
+            WriteBytes(step.Value);
+        }
+        else
+        {
+            _json.WritePropertyName("score");
+            CollectionFormat.WriteScore(_json, BinaryPrimitives.ReadDoubleLittleEndian(step.Value));
+        }
+
+        _json.WriteEndObject();
+    }
+
+    private void WriteEntry(scoped in EditItem step)
+    {
+        if (StreamItem.TryRead(step, out StreamItem item) && item.Part == StreamPart.Entry)
+        {
+            _json.WriteStartObject();
+            _json.WriteString("id", item.Id.ToString());
+            _json.WriteStartArray("fields");
+            for (var fields = new StreamFields(item.Fields); fields.TryRead(out ReadOnlySpan<byte> field);)
+            {
+                WriteBytes(field);
+            }
+
+            _json.WriteEndArray();
+            _json.WriteEndObject();
+        }
+    }
+
+    // Each string has its own encoding, because later pages are not known yet.
+    private void WriteBytes(ReadOnlySpan<byte> bytes)
+    {
+        if (Utf8.IsValid(bytes))
+        {
+            _json.WriteStringValue(bytes);
+            return;
+        }
+
+        _json.WriteStartObject();
+        _json.WriteBase64String("base64", bytes);
+        _json.WriteEndObject();
+    }
+}
