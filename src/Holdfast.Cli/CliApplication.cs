@@ -21,33 +21,16 @@ internal static class CliApplication
         RunAsync(CommandTree.OfProgram(host), arguments, host, Voice.OfProgram, cancellationToken);
 
     /// <summary>Runs a command of <paramref name="root"/>.</summary>
-    public static async Task<int> RunAsync(
-        RootCommand root, IReadOnlyList<string> arguments, CliHost host, Voice voice, CancellationToken cancellationToken)
+    public static Task<int> RunAsync(
+        RootCommand root, IReadOnlyList<string> arguments, CliHost host, Voice voice, CancellationToken cancellationToken) =>
+        ReportAsync(() => InvokeAsync(root, arguments, host, voice, cancellationToken), host, voice, cancellationToken);
+
+    /// <summary>Runs a command, and reports its failure.</summary>
+    public static async Task<int> ReportAsync(Func<Task<int>> command, CliHost host, Voice voice, CancellationToken cancellationToken)
     {
         try
         {
-            ParseResult parsed = Parse(root, arguments is ["help", ..] ? [.. arguments.Skip(1), "--help"] : RedisFlags.Pack(arguments));
-            if (MistypedFlag(parsed) is { } flag)
-            {
-                string? meant = Suggestions.For(flag, [.. parsed.CommandResult.Command.Options.Where(known => !known.Hidden).Select(known => known.Name)]);
-                throw new UsageException(
-                    $"unknown flag '{flag}'; {(meant is null ? "to" : $"did you mean '{meant}'? To")} pass an argument that "
-                    + $"starts with dashes, put it after --; see '{voice.HelpOn(CommandTree.PathOf(parsed.CommandResult.Command))}'");
-            }
-
-            if (parsed.Errors.Count > 0)
-            {
-                throw new UsageException(Describe(parsed, voice));
-            }
-
-            var invocation = new InvocationConfiguration
-            {
-                Output = SafeWriter.Unwrap(host.Out), // The help has no user text, but several lines in one write.
-                Error = host.Error,
-                EnableDefaultExceptionHandler = false,
-                ProcessTerminationTimeout = null,
-            };
-            int status = await parsed.InvokeAsync(invocation, cancellationToken);
+            int status = await command();
             await host.Out.FlushAsync(CancellationToken.None);
             return status;
         }
@@ -83,6 +66,34 @@ internal static class CliApplication
         {
             return Fail(host, voice, "interrupted; requests in flight may still take effect", ExitStatus.Failed);
         }
+    }
+
+    private static Task<int> InvokeAsync(
+        RootCommand root, IReadOnlyList<string> arguments, CliHost host, Voice voice, CancellationToken cancellationToken)
+    {
+        ParseResult parsed = Parse(root, arguments is ["help", ..] ? [.. arguments.Skip(1), "--help"] : RedisFlags.Pack(arguments));
+        if (MistypedFlag(parsed) is { } flag)
+        {
+            string? meant = Suggestions.For(
+                flag, [.. parsed.CommandResult.Command.Options.Where(known => !known.Hidden).Select(known => known.Name)]);
+            throw new UsageException(
+                $"unknown flag '{flag}'; {(meant is null ? "to" : $"did you mean '{meant}'? To")} pass an argument that "
+                + $"starts with dashes, put it after --; see '{voice.HelpOn(CommandTree.PathOf(parsed.CommandResult.Command))}'");
+        }
+
+        if (parsed.Errors.Count > 0)
+        {
+            throw new UsageException(Describe(parsed, voice));
+        }
+
+        var invocation = new InvocationConfiguration
+        {
+            Output = SafeWriter.Unwrap(host.Out), // The help has no user text, but several lines in one write.
+            Error = host.Error,
+            EnableDefaultExceptionHandler = false,
+            ProcessTerminationTimeout = null,
+        };
+        return parsed.InvokeAsync(invocation, cancellationToken);
     }
 
     private static ParseResult Parse(RootCommand root, List<string> arguments)

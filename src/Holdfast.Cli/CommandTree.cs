@@ -52,9 +52,9 @@ internal static class CommandTree
     /// <summary>The commands that a shell has.</summary>
     public static RootCommand OfShell(CliHost host)
     {
-        var root = new RootCommand("Holdfast shell. Type 'help COMMAND' for details, or 'exit' to quit.");
-        AddStoreCommands(root, host);
-        root.Options.Add(SettingSources.ConfigFlag);
+        RootCommand root = OfProgram(host);
+        root.Description = "Holdfast shell. Type 'help COMMAND' for details, or 'exit' to quit.";
+        root.Subcommands.Remove(root.Subcommands.OfType<ShellCommand>().Single());
         new HelpPage("", () => host.Terminal?.Width).Install(root);
         return root;
     }

@@ -16,6 +16,9 @@ public sealed class RedisReader(Stream stream, TimeSpan silence)
     private int _end;
     private long _read;
 
+    /// <summary>How long the server may send nothing while a reply is waited for.</summary>
+    public TimeSpan Silence { get; set; } = silence;
+
     /// <summary>How many bytes were taken since the beginning.</summary>
     public long Taken => _read - (_end - _start);
 
@@ -93,7 +96,7 @@ public sealed class RedisReader(Stream stream, TimeSpan silence)
     private async ValueTask FillAsync(CancellationToken cancellationToken)
     {
         using var bound = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        bound.CancelAfter(silence);
+        bound.CancelAfter(Silence);
         try
         {
             int read = await stream.ReadAsync(_buffer, bound.Token);
@@ -102,7 +105,7 @@ public sealed class RedisReader(Stream stream, TimeSpan silence)
         }
         catch (OperationCanceledException late) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IOException($"no data was received for {silence.TotalSeconds:0.#} s", late);
+            throw new IOException($"no data was received for {Silence.TotalSeconds:0.#} s", late);
         }
     }
 }

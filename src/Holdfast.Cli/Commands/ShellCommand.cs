@@ -1,63 +1,54 @@
 using System.CommandLine;
+using System.Text;
 using Holdfast.Cli.Hosting;
-using Holdfast.Cli.Settings;
 using Holdfast.Cli.Shell;
-using Holdfast.Client;
+using Holdfast.Cli.Shell.RedisMode;
+using Holdfast.Cli.Shell.Syntax;
 
 namespace Holdfast.Cli.Commands;
 
-/// <summary><c>shell</c>: the commands of the store, one after another, over one client.</summary>
+/// <summary><c>shell</c>: runs Redis commands and Holdfast commands from a terminal or a pipe.</summary>
 internal sealed class ShellCommand : ClientCommand
 {
-    private const string Prompt = "holdfast> ";
-
-    private static readonly HashSet<string> Keyed = new(StringComparer.Ordinal)
+    private static readonly Option<bool> Raw = new("--raw")
     {
-        "put", "append", "get", "delete", "list", "clear", "incr",
+        Description = "Print Redis replies without quotes and numbering (the default if the output is not a terminal)",
     };
 
+    private static readonly Option<bool> NoRaw = new("--no-raw") { Description = "Format Redis replies as on a terminal" };
+
     public ShellCommand(CliHost host)
-        : base(host, "shell", "Start an interactive shell with history and tab completion")
+        : base(host, "shell", "Run Redis commands and holdfast commands, with history, completion and syntax hints")
     {
+        Options.Add(Raw);
+        Options.Add(NoRaw);
     }
 
     protected override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
     {
-        CliHost inner = Inner(call);
-        RootCommand commands = CommandTree.OfShell(inner);
-        return call.Host.Terminal is { } terminal
-            ? await TalkAsync(terminal, call, commands, inner, cancellationToken)
-            : await ReadScriptAsync(commands, inner, cancellationToken);
-    }
+        if (call.Flags.GetValue(Raw) && call.Flags.GetValue(NoRaw))
+        {
+            throw new UsageException("--raw and --no-raw cannot be used together");
+        }
 
-    /// <summary>The shell's endpoint, timeout and user hold for its commands, which share its client unless they name others.</summary>
-    private static CliHost Inner(Invocation call)
-    {
-        HoldfastClientOptions own = ClientSettings.Options(call.Settings, patient: false);
-        var variables = new Dictionary<string, string?>(ClientLogin.VariablesOf(own))
-        {
-            [ClientSettings.Endpoint.VariableName] = string.Join(',', own.Endpoints),
-            [ClientSettings.Timeout.VariableName] = $"{own.Timeout.TotalMilliseconds:0}ms",
-        };
-        return call.Host with
-        {
-            Variable = name => variables.TryGetValue(name, out string? value) ? value : call.Host.Variable(name),
-            Connect = options => options.Endpoints.SequenceEqual(own.Endpoints) && (options.Timeout, options.User, options.Secret) == (own.Timeout, own.User, own.Secret)
-                ? new ClientLease(call.Client, Owned: false)
-                : call.Host.Connect(options),
-        };
+        bool isRaw = call.Flags.GetValue(Raw) || !(call.Flags.GetValue(NoRaw) || call.Host.OutputIsTerminal);
+        var state = new ConnectionState();
+        var commands = new HoldfastCommands(call, state);
+        await using var redis = new RedisSession(call.Host, () => commands.Options, state, new ReplyPrinter(call.Host, isRaw));
+        var runner = new LineRunner(call.Host, commands, redis, state);
+        return call.Host.Terminal is { } terminal
+            ? await TalkAsync(terminal, call.Host, runner, new LineAssistant(commands, state), cancellationToken)
+            : await ReadScriptAsync(call.Host, runner, cancellationToken);
     }
 
     private static async Task<int> TalkAsync(
-        ITerminal terminal, Invocation call, RootCommand commands, CliHost inner, CancellationToken cancellationToken)
+        ITerminal terminal, CliHost host, LineRunner runner, LineAssistant assistant, CancellationToken cancellationToken)
     {
-        LineHistory history = LineHistory.DefaultPath(call.Host.Variable) is { } path ? LineHistory.InFile(path) : LineHistory.InMemory();
-        string[] names = [.. commands.Subcommands.Select(c => c.Name), "help", "exit"];
-        var completer = new StoreCompleter(call.Client, names, Keyed);
-        var editor = new LineEditor(terminal, history, completer.CompleteAsync);
-        while (await editor.ReadAsync(Prompt, cancellationToken) is { } line)
+        LineHistory history = LineHistory.DefaultPath(host.Variable) is { } path ? LineHistory.InFile(path) : LineHistory.InMemory();
+        var editor = new LineEditor(terminal, history, assistant.CompleteAsync, assistant.Hint);
+        while (await editor.ReadAsync(runner.Prompt, cancellationToken) is { } line)
         {
-            if (await RunLineAsync(line, commands, inner, cancellationToken) is null)
+            if (await runner.RunAsync(Encoding.UTF8.GetBytes(line), cancellationToken) is null)
             {
                 break;
             }
@@ -66,14 +57,17 @@ internal sealed class ShellCommand : ClientCommand
         return ExitStatus.Done;
     }
 
-    /// <summary>Lines from a pipe: all are run, and one that failed makes the whole fail.</summary>
-    private static async Task<int> ReadScriptAsync(RootCommand commands, CliHost inner, CancellationToken cancellationToken)
+    /// <summary>Runs all lines, even after a failure, and returns the worst status.</summary>
+    private static async Task<int> ReadScriptAsync(CliHost host, LineRunner runner, CancellationToken cancellationToken)
     {
         int worst = ExitStatus.Done;
-        using var reader = new StreamReader(inner.Input, leaveOpen: true);
+
+        // Latin-1 preserves bytes that are not UTF-8. A byte order mark still selects its encoding.
+        using var reader = new StreamReader(host.Input, Encoding.Latin1, detectEncodingFromByteOrderMarks: true, leaveOpen: true);
         while (await reader.ReadLineAsync(cancellationToken) is { } line)
         {
-            if (await RunLineAsync(line, commands, inner, cancellationToken) is not { } status)
+            Encoding encoding = reader.CurrentEncoding.Equals(Encoding.Latin1) ? Encoding.Latin1 : Encoding.UTF8;
+            if (await runner.RunAsync(encoding.GetBytes(line), cancellationToken) is not { } status)
             {
                 break;
             }
@@ -82,31 +76,5 @@ internal sealed class ShellCommand : ClientCommand
         }
 
         return worst == ExitStatus.Usage ? ExitStatus.Failed : worst;
-    }
-
-    /// <summary>The exit status of one line; null when it ends the shell.</summary>
-    private static async Task<int?> RunLineAsync(string line, RootCommand commands, CliHost inner, CancellationToken cancellationToken)
-    {
-        List<string> words;
-        try
-        {
-            words = ShellWords.Split(line);
-        }
-        catch (FormatException exception)
-        {
-            await inner.Error.WriteLineAsync(exception.Message);
-            await inner.Error.FlushAsync(cancellationToken);
-            return ExitStatus.Usage;
-        }
-
-        switch (words)
-        {
-            case [] or [['#', ..], ..]: return ExitStatus.Done;
-            case ["exit" or "quit"]: return null;
-            default: break;
-        }
-
-        return await inner.Interrupts.RunAsync(
-            token => CliApplication.RunAsync(commands, words, inner, Voice.OfShell, token), cancellationToken);
     }
 }

@@ -20,13 +20,13 @@ internal static class Examples
         ["proxy"] = ["--port 8100 --join localhost:8000,localhost:8001"],
         ["put"] = ["greeting hello", "session/42 active --ttl 30m --if-absent", "logo --file logo.png"],
         ["append"] = ["greeting ', world'"],
-        ["get"] = ["greeting", "logo --file logo.png"],
+        ["get"] = ["greeting", "logo --file logo.png", "cart:17 --json"],
         ["delete"] = ["greeting", "greeting --if-revision 7"],
         ["list"] = ["", "session/ --keys-only --limit 100"],
         ["clear"] = ["session/", "--all"],
         ["incr"] = ["visits", "stock -5"],
         ["status"] = ["", "--watch"],
-        ["shell"] = ["--endpoint db1:8000"],
+        ["shell"] = ["--endpoint db1:8000", "--no-raw"],
         ["import"] = ["keys.jsonl", "dump.rdb", "keys.csv --columns key,value,ttl"],
         ["export"] = ["keys.jsonl.gz", "sessions.csv --prefix session/"],
         ["watch"] = ["config/", "--json --limit 10"],
@@ -78,8 +78,7 @@ internal static class Examples
     {
         if (command is RootCommand)
         {
-            // The shell has only some of the commands.
-            return QuickStart.Where(example => command.Subcommands.Any(known => known.Name == example.Split(' ')[0]));
+            return QuickStart;
         }
 
         string path = CommandTree.PathOf(command);

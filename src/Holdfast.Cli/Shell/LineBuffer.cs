@@ -70,7 +70,8 @@ internal sealed class LineBuffer
     /// <summary>Removes the word before the cursor, and the blanks between.</summary>
     public void KillWord() => RemoveBackTo(WordStart());
 
-    private void RemoveBackTo(int start)
+    /// <summary>Removes the text between an index and the cursor.</summary>
+    public void RemoveBackTo(int start)
     {
         _text.Remove(start, Cursor - start);
         Cursor = start;

@@ -1,3 +1,5 @@
+using Holdfast.Primitives;
+
 namespace Holdfast.Cli.Shell;
 
 /// <summary>What Tab offers.</summary>
@@ -9,10 +11,15 @@ internal readonly record struct Completion(int Start, IReadOnlyList<string> Word
 internal delegate Task<Completion> Completer(string textToCursor, CancellationToken cancellationToken);
 
 /// <summary>Reads lines from a terminal, with the keys that people know from readline. Not thread-safe.</summary>
-internal sealed class LineEditor(ITerminal terminal, LineHistory history, Completer completer)
+/// <param name="terminal">The terminal.</param>
+/// <param name="history">The earlier lines.</param>
+/// <param name="completer">Serves the Tab key.</param>
+/// <param name="hinter">Returns the dimmed text that is shown after a line.</param>
+internal sealed class LineEditor(ITerminal terminal, LineHistory history, Completer completer, Func<string, string>? hinter = null)
 {
     private readonly LineBuffer _line = new();
     private string _prompt = string.Empty;
+    private bool _showsHint;
 
     /// <summary>The next line; null at its end (Ctrl-D on an empty line). Ctrl-C drops the line and gives an empty one.</summary>
     public async Task<string?> ReadAsync(string prompt, CancellationToken cancellationToken)
@@ -28,11 +35,11 @@ internal sealed class LineEditor(ITerminal terminal, LineHistory history, Comple
             switch (key.Key)
             {
                 case ConsoleKey.Enter:
-                    terminal.Write("\r\n");
+                    EndLine("\r\n");
                     history.Add(_line.Text);
                     return _line.Text;
                 case ConsoleKey.C when control:
-                    terminal.Write("^C\r\n");
+                    EndLine("^C\r\n");
                     return string.Empty;
                 case ConsoleKey.D when control && _line.IsEmpty:
                     terminal.Write("\r\n");
@@ -122,25 +129,45 @@ internal sealed class LineEditor(ITerminal terminal, LineHistory history, Comple
             common += " ";
         }
 
-        if (common.Length > typed.Length && common.StartsWith(typed, StringComparison.Ordinal))
+        // The word is replaced, because a completion may add quotes or change the case.
+        if (common.Length > typed.Length)
         {
-            _line.Insert(common[typed.Length..]);
+            _line.RemoveBackTo(completion.Start);
+            _line.Insert(common);
         }
         else
         {
-            terminal.Write("\r\n" + string.Join("  ", completion.Words) + "\r\n");
+            EndLine("\r\n" + string.Join("  ", completion.Words) + "\r\n");
         }
     }
 
     private static string CommonStart(string left, string right) => left[..left.AsSpan().CommonPrefixLength(right)];
 
-    /// <summary>Writes the line anew: of one that is longer than the terminal the part around the cursor.</summary>
-    private void Render()
+    private void EndLine(string text)
+    {
+        if (_showsHint)
+        {
+            Render(withHint: false);
+        }
+
+        terminal.Write(text);
+    }
+
+    /// <summary>Redraws the line, or the part around the cursor if the line is wider than the terminal.</summary>
+    private void Render(bool withHint = true)
     {
         string text = _line.Text;
         int room = Math.Max(1, terminal.Width - _prompt.Length - 1);
         int first = Math.Max(0, _line.Cursor - room);
-        string shown = text.Substring(first, Math.Min(room, text.Length - first));
+        string shown = string.Concat(text[first..Math.Min(first + room, text.Length)]
+            .Select(letter => SafeText.IsUnsafe(letter) ? '\ufffd' : letter));
+        string hint = withHint && hinter is not null && text.Length < room ? hinter(text) : "";
+        _showsHint = hint.Length > 0;
+        if (_showsHint)
+        {
+            shown += $"\u001b[2m{hint[..Math.Min(hint.Length, room - text.Length)]}\u001b[0m";
+        }
+
         int column = _prompt.Length + _line.Cursor - first;
         terminal.Write($"\r{_prompt}{shown}\u001b[K\r\u001b[{column}C");
     }

@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace Holdfast.Cli.Shell;
 
 /// <summary>The lines entered before, oldest first, and where in them the reader is. Not thread-safe.</summary>
-internal sealed class LineHistory
+internal sealed partial class LineHistory
 {
     private const int MaxLines = 1000;
 
@@ -44,7 +46,7 @@ internal sealed class LineHistory
         return variable("HOME") is { Length: > 0 } home ? Path.Combine(home, ".holdfast_history") : null;
     }
 
-    /// <summary>Adds a line, unless it repeats the one before.</summary>
+    /// <summary>Adds a line, unless it repeats the one before. A line with a password is kept only in memory.</summary>
     public void Add(string line)
     {
         if (line.Length > 0 && (_lines.Count == 0 || _lines[^1] != line))
@@ -83,12 +85,18 @@ internal sealed class LineHistory
         return ++_position == _lines.Count ? _draft : _lines[_position];
     }
 
+    [GeneratedRegex(
+        @"^\W*auth\b|\b(hello|migrate)\b.*\bauth2?\b|\bacl\W+setuser\b|requirepass|masterauth"
+        + @"|://[^/\s]*@|--(rule|user)\b.*[><#]|--secret([\s=:]|$)",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: Timeout.Infinite)]
+    private static partial Regex MayHavePassword();
+
     /// <summary>
     /// The lines may hold values, so the file is its owner's alone. A disk that takes none costs the history, not the shell.
     /// </summary>
     private void Save(string line)
     {
-        if (_path is null)
+        if (_path is null || MayHavePassword().IsMatch(line))
         {
             return;
         }

@@ -3,6 +3,9 @@ using System.Text;
 
 namespace Holdfast.Cli.Shell;
 
+/// <summary>A word without its quotes, its place in the line, and the quote that the line leaves open, if any.</summary>
+internal readonly record struct ShellWord(string Text, int Start, int End, char OpenQuote);
+
 /// <summary>
 /// The words of a shell's line. Blanks part them; <c>"..."</c> and <c>'...'</c> hold blanks; a backslash outside of single quotes
 /// takes the next character as it is, and <c>\n</c>, <c>\t</c> within double quotes are a newline and a tab.
@@ -13,9 +16,16 @@ internal static class ShellWords
 
     /// <summary>Splits a line.</summary>
     /// <exception cref="FormatException">A quote is not closed.</exception>
-    public static List<string> Split(string line)
+    public static List<string> Split(string line) =>
+    [
+        .. Scan(line).Select(word => word.OpenQuote == '\0'
+            ? word.Text
+            : throw new FormatException($"the quote {word.OpenQuote} is not closed")),
+    ];
+
+    /// <summary>Splits a line that may be incomplete.</summary>
+    public static IEnumerable<ShellWord> Scan(string line)
     {
-        var words = new List<string>();
         int position = 0;
         while (true)
         {
@@ -26,10 +36,10 @@ internal static class ShellWords
 
             if (position == line.Length)
             {
-                return words;
+                yield break;
             }
 
-            words.Add(Word(line, ref position));
+            yield return Word(line, ref position);
         }
     }
 
@@ -40,8 +50,9 @@ internal static class ShellWords
         return plain ? word : "\"" + word.Replace("\\", "\\\\").Replace("\"", "\\\"").Replace("\n", "\\n").Replace("\t", "\\t") + "\"";
     }
 
-    private static string Word(string line, ref int position)
+    private static ShellWord Word(string line, ref int position)
     {
+        int start = position;
         var word = new StringBuilder();
         char quote = '\0';
         for (; position < line.Length && (quote != '\0' || !char.IsWhiteSpace(line[position])); position++)
@@ -65,7 +76,7 @@ internal static class ShellWords
             }
         }
 
-        return quote == '\0' ? word.ToString() : throw new FormatException($"the quote {quote} is not closed");
+        return new ShellWord(word.ToString(), start, position, quote);
     }
 
     private static char Escaped(char c, bool quoted) => (c, quoted) switch

@@ -1,6 +1,8 @@
 using Holdfast.Api;
+using Holdfast.Cli.Shell;
 using Holdfast.Cli.Tests.Support;
 using Holdfast.Client;
+using Holdfast.Primitives;
 
 namespace Holdfast.Cli.Tests.Shell;
 
@@ -50,6 +52,87 @@ public sealed class ShellTests
         Assert.Equal(0, await cli.RunAsync("shell"));
         Assert.Contains("append", cli.Output, StringComparison.Ordinal);
         Assert.Contains("Amount to add", cli.Output, StringComparison.Ordinal);
+        Assert.Contains("Upper case always means the Redis command", cli.Output, StringComparison.Ordinal);
+        Assert.Contains("For the Redis command, type INCR", cli.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("help hset", "HSET key field value [field value ...]\n")]
+    [InlineData("help INCR", "INCR key\n")]
+    [InlineData("HELP client unblock", "CLIENT UNBLOCK client-id [TIMEOUT|ERROR]\n")]
+    [InlineData("help @hyperloglog", "PFADD key")]
+    public async Task Help_explains_Redis_commands(string line, string start)
+    {
+        var cli = new CliRun { Input = line };
+
+        Assert.Equal(0, await cli.RunAsync("shell"));
+        Assert.StartsWith(start, cli.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("hset", " key field value [field value ...]")]
+    [InlineData("HSET k f ", "value [field value ...]")]
+    [InlineData("ZADD k CH ", "[NX|XX] [GT|LT] [INCR] score member [score member ...]")]
+    [InlineData("ZADD k 1 ", "member [score member ...]")]
+    [InlineData("GETEX 'a b' ex ", "seconds")]
+    [InlineData("XADD s MAXLEN 5 * ", "field value [field value ...]")]
+    [InlineData("client unblock 7 ", "[TIMEOUT|ERROR]")]
+    [InlineData("GET ", "key")]
+    [InlineData("get ", "<key> [--options]")]
+    [InlineData("put k --ttl ", "<time>")]
+    [InlineData("user secret ", "add|remove")]
+    public async Task The_hint_shows_the_arguments_that_remain(string typed, string hint)
+    {
+        var terminal = new FakeTerminal(typed, "\u0003\u0004") { Width = 200 };
+
+        Assert.Equal(0, await new CliRun { Terminal = terminal }.RunAsync("shell"));
+        Assert.Contains($"holdfast> {typed}\u001b[2m{hint}\u001b[0m", terminal.Written, StringComparison.Ordinal);
+        Assert.Contains($"holdfast> {typed}\u001b[K", terminal.Written, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("hgeta\t", "hgetall ")]
+    [InlineData("HgetA\t", "HGETALL ")]
+    [InlineData("CLIENT UNB\t", "CLIENT UNBLOCK ")]
+    [InlineData("cluster keys\t", "cluster keyslot ")]
+    [InlineData("SET k v KE\t", "SET k v KEEPTTL ")]
+    [InlineData("MGET a my\t", "MGET a \"my key\" ")]
+    [InlineData("node dr\t", "node drain ")]
+    [InlineData("list --keys\t", "list --keys-only ")]
+    [InlineData("export f --format cs\t", "export f --format csv ")]
+    public async Task Tab_completes_commands_subcommands_options_and_keys(string typed, string completed)
+    {
+        var terminal = new FakeTerminal(typed, "\u0003\u0004") { Width = 200 };
+        var cli = new CliRun { Terminal = terminal };
+        await cli.Client.PutAsync("my key"u8.ToArray(), "v"u8.ToArray());
+
+        Assert.Equal(0, await cli.RunAsync("shell"));
+        Assert.Contains($"holdfast> {completed}\u001b[K", terminal.Written, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_history_file_gets_no_passwords()
+    {
+        using var directory = new TemporaryDirectory();
+        string path = directory.PathOf("history");
+        string[] lines =
+        [
+            "auth pw", " \"AUTH\" ada 'pw", "HELLO 3 AUTH ada pw", "acl setuser ada >pw", "CONFIG SET timeout 1 requirepass pw",
+            "migrate check redis://:pw@old", "user set ada --rule '>pw'", "GET author",
+        ];
+
+        Array.ForEach(lines, LineHistory.InFile(path).Add);
+
+        Assert.Equal(["GET author"], File.ReadAllLines(path));
+    }
+
+    [Fact]
+    public async Task A_server_does_not_inherit_the_connection_settings()
+    {
+        var cli = new CliRun { Input = "server\n" };
+
+        Assert.Equal(0, await cli.RunAsync("shell", "--tls"));
+        Assert.Equal(TlsMode.Off, cli.Server!.Tls.Mode);
     }
 
     [Fact]

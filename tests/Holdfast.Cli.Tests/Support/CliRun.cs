@@ -15,6 +15,12 @@ internal sealed class CliRun : IServerPrograms
 
     public string Input { get; init; } = string.Empty;
 
+    /// <summary>Replaces <see cref="Input"/>.</summary>
+    public Stream? InputStream { get; init; }
+
+    /// <summary>Ctrl-C during a command of a shell.</summary>
+    public Interrupts Interrupts { get; } = new();
+
     /// <summary>Where text goes in the place of <see cref="Output"/>.</summary>
     public Stream? Pipe { get; init; }
 
@@ -63,7 +69,7 @@ internal sealed class CliRun : IServerPrograms
 
     public CliHost CreateHost(Stream output, TextWriter text, TextWriter error) => new()
     {
-        Input = new MemoryStream(Encoding.UTF8.GetBytes(Input)),
+        Input = InputStream ?? new MemoryStream(Encoding.UTF8.GetBytes(Input)),
         Output = output,
         Out = text,
         Error = error,
@@ -77,6 +83,7 @@ internal sealed class CliRun : IServerPrograms
         Servers = this,
         RunsNodes = RunsNodes,
         Clock = Clock,
+        Interrupts = Interrupts,
         Terminal = Terminal,
         OutputIsTerminal = OutputIsTerminal,
     };

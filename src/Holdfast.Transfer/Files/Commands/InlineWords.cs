@@ -15,15 +15,22 @@ internal static class InlineWords
             throw new BadLineException(line, $"{RawRecord.NotUtf8}; write non-text bytes as escapes inside quotes, as in \\xff");
         }
 
+        return TrySplit(text, out byte[][] words) is { } error ? throw new BadLineException(line, error) : words;
+    }
+
+    /// <summary>Returns why the line can't be split, or null.</summary>
+    public static string? TrySplit(ReadOnlySpan<byte> text, out byte[][] words)
+    {
         byte[] output = new byte[text.Length];
         var splitter = new InlineSplitter(text, output, isTextFile: true);
-        var words = new List<byte[]>();
+        var found = new List<byte[]>();
         while (splitter.TryNext(out int offset, out int length))
         {
-            words.Add(output[offset..(offset + length)]);
+            found.Add(output[offset..(offset + length)]);
         }
 
-        return splitter.Error == InlineError.None ? [.. words] : throw new BadLineException(line, Describe(splitter.Error));
+        words = [.. found];
+        return splitter.Error == InlineError.None ? null : Describe(splitter.Error);
     }
 
     private static string Describe(InlineError error) => error switch
