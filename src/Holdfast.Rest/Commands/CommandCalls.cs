@@ -12,6 +12,9 @@ namespace Holdfast.Rest.Commands;
 /// <summary>Commands of the Redis protocol over HTTP, in the shapes of <c>@upstash/redis</c>. Thread-safe.</summary>
 internal sealed class CommandCalls(CommandPort? port)
 {
+    /// <summary>The media type of replies in RESP2, which keeps the types that JSON loses.</summary>
+    public const string RespMediaType = "application/x-resp";
+
     /// <summary><c>POST /v1/command</c>: one command. Answers and returns null, or returns why not.</summary>
     public async ValueTask<Problem?> CommandAsync(RestCall call)
     {
@@ -24,6 +27,11 @@ internal sealed class CommandCalls(CommandPort? port)
         if (CommandProblem.Of(replies.Span) is { } failure)
         {
             return failure;
+        }
+
+        if (await TryWriteRespAsync(call, replies))
+        {
+            return null;
         }
 
         var buffer = new ArrayBufferWriter<byte>();
@@ -41,7 +49,7 @@ internal sealed class CommandCalls(CommandPort? port)
     public async ValueTask<Problem?> PipelineAsync(RestCall call)
     {
         (Problem? refusal, int count, ReadOnlyMemory<byte> replies) = await CarryOutAsync(call, isList: true, isTransaction: false);
-        if (refusal is null && !replies.IsEmpty)
+        if (refusal is null && !replies.IsEmpty && !await TryWriteRespAsync(call, replies))
         {
             await AnswerAsync(call, new ReplyCursor(replies), count, replies.Length);
         }
@@ -78,8 +86,25 @@ internal sealed class CommandCalls(CommandPort? port)
             return discarded;
         }
 
-        await AnswerAsync(call, reader, reader.Enter(), replies.Length);
+        if (!await TryWriteRespAsync(call, replies[^reader.Rest.Length..]))
+        {
+            await AnswerAsync(call, reader, reader.Enter(), replies.Length);
+        }
+
         return null;
+    }
+
+    /// <summary>Sends the replies unchanged if the caller prefers RESP to JSON.</summary>
+    private static async ValueTask<bool> TryWriteRespAsync(RestCall call, ReadOnlyMemory<byte> replies)
+    {
+        if (!Accepted.Prefers(call.Http.Request.Headers.Accept, RespMediaType, over: Answers.Json))
+        {
+            return false;
+        }
+
+        call.Response.ContentType = RespMediaType;
+        await call.Response.WriteBytesAsync(replies);
+        return true;
     }
 
     private static bool IsForBase64(RestCall call) =>

@@ -36,11 +36,11 @@ internal static class CommandDocs
 
     private static CallDoc Of(string summary, Shape body, string what, Shape answer, string details) => new(summary)
     {
-        Details = details,
+        Details = $"{details} With `Accept: {CommandCalls.RespMediaType}`, the response is in RESP2.",
         Parameters = [Parameters.Timeout, ParameterDoc.Header("Upstash-Encoding",
             "With `base64`, all strings in `result` except `OK` are base64-encoded")],
         Body = [ContentDoc.Json(body)],
-        Answers = [AnswerDoc.Json(200, what, answer)],
+        Answers = [new AnswerDoc(200, what, ContentDoc.Json(answer), new ContentDoc(CommandCalls.RespMediaType, Shape.Any))],
         Refusals = [.. Refusals.OfWrites, .. Refusals.OfBodies, 404, 412, 501],
     };
 }

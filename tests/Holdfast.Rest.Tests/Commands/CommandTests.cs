@@ -51,6 +51,16 @@ public sealed class CommandTests : HostedTest
         Assert.Equal((200, "application/json", answer), (given.Status, given.ContentType, given.Text));
     }
 
+    [Theory]
+    [InlineData(One, """["PING"]""", "+PONG\r\n")]
+    [InlineData(Pipeline, """[["ECHO","OK"],["GET"]]""", "$2\r\nOK\r\n-ERR wrong number of arguments for 'get' command\r\n")]
+    [InlineData(Transaction, """[["SET","a","1"],["INCR","a"]]""", "*2\r\n+OK\r\n:2\r\n")]
+    public async Task Clients_that_accept_RESP_get_the_replies_unchanged(string route, string body, string replies)
+    {
+        Answer answer = await PostAsync(route, body, "Accept: application/x-resp");
+        Assert.Equal((200, "application/x-resp", replies), (answer.Status, answer.ContentType, answer.Text));
+    }
+
     [Fact]
     public async Task Clients_that_ask_for_base64_get_all_strings_in_it_but_ok()
     {
