@@ -17,6 +17,7 @@ public sealed class ScreensTests(SteadyCluster steady, Browser browser)
         ("o", "Overview", "16 of 16 partitions have 3 replicas"),
         ("k", "Keys", "settled/"),
         ("c", "Changes", "Live, showing the last 500"),
+        ("t", "Command line", "Run any Redis command"),
         ("s", "Performance", "Includes all 3 nodes."),
         ("p", "Partitions", "16 partitions with 3 replicas each, over 3 nodes."),
         ("n", "Nodes", "3 of 3 are up."),

@@ -20,6 +20,7 @@ export const SCREENS: readonly ScreenRow[] = [
   { id: 'overview', title: 'Overview', letter: 'o', load: () => Promise.resolve(overview) },
   { id: 'keys', title: 'Keys', letter: 'k', load: async () => (await import('../screens/keys/keys.js')).keys, needs: ['read', '+@read'] },
   { id: 'changes', title: 'Changes', letter: 'c', load: async () => (await import('../screens/changes/changes.js')).changes, needs: ['watch', '+@read'] },
+  { id: 'commands', title: 'Command line', letter: 't', load: async () => (await import('../screens/commands/commands.js')).commands },
   {
     id: 'channels', title: 'Channels', letter: 'h', needs: ['subscribe', '+@pubsub'],
     load: async () => (await import('../screens/channels/channels.js')).channels,
