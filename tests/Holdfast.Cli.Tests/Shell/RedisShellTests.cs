@@ -200,7 +200,7 @@ public sealed class RedisShellTests(ServedNode node) : IClassFixture<ServedNode>
         {
             HasNodes = true,
             Variables = { ["HOLDFAST_SECRET"] = Admin },
-            Input = $"ACL WHOAMI\nput a 1\nACL SETUSER ada on >{Ada} ~a* +@read +@connection +acl|whoami\nuser show ada\n"
+            Input = $"ACL WHOAMI\nput a 1\nACL SETUSER ada on >{Ada} ~a* +@read +@connection +info\nuser show ada\n"
                 + "EVAL \"for i = 1, 4 do redis.call('RPUSH', KEYS[1], string.rep('x', 1e6)) end\" 1 all\n"
                 + $"AUTH ada {Ada}\nget all --file '{directory.PathOf("all")}'\nget a\nput a 2\nSET a 2\nRESET\nACL WHOAMI\n",
         };

@@ -1,4 +1,5 @@
 // The command line: runs Redis commands as the user of the session.
+import { DATABASE_COUNT } from '../../api/databases.js';
 import type { Page, Screen } from '../../frame/page.js';
 import { button } from '../../parts/buttons.js';
 import { inset } from '../../parts/failures.js';
@@ -10,7 +11,6 @@ import { CommandInput } from './input.js';
 import type { Reply } from './reply.js';
 import { CommandSession, type Entry, type Outcome } from './session.js';
 
-const DATABASES = 16;
 const EXAMPLES = ['SCAN 0 COUNT 20', 'INFO keyspace', 'HELP SET'];
 
 /** The output and an open transaction remain while other screens are visited. */
@@ -44,7 +44,7 @@ export function commands(page: Page): Screen {
     };
     return h('header', { key: 'tools' },
       h('label.row', 'Database', h('select', { value: session.database, disabled: session.queued !== null, onchange },
-        Array.from({ length: DATABASES }, (_, at) => h('option', String(at))))),
+        Array.from({ length: DATABASE_COUNT }, (_, at) => h('option', String(at))))),
       session.queued && h('p', rich(`${plural(session.queued.length, 'command')} queued. End with \`EXEC\` or \`DISCARD\`.`)),
       h('span.push', button('Clear', { kind: 'quiet small', disabled: session.entries.length === 0, onclick: clear })));
   }

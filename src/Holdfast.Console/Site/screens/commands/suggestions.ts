@@ -1,4 +1,5 @@
 // What can complete the word at the cursor.
+import { inDatabase, nameOf } from '../../api/databases.js';
 import type { Key } from '../../api/key.js';
 import { listKeys } from '../../api/keys.js';
 import { commandOf, nextOf, type Commands } from './syntax.js';
@@ -44,10 +45,9 @@ export function placeOf(commands: Commands, textToCursor: string): Place {
 
 /** The keys and folders that start with what was typed. The server lists only those that the user may read. */
 export async function suggestKeys(database: number, typed: Key, signal: AbortSignal): Promise<readonly Suggestion[]> {
-  const base = database === 0 ? '' : `\xffdb${database}:`;
-  const { items } = await listKeys(base + typed as Key, { after: null, limit: MAX_KEYS, signal });
-  return items.filter(({ key }) => database !== 0 || !key.startsWith('\xffdb')).map((item) => ({
-    text: written(item.key.slice(base.length) as Key),
+  const { items } = await listKeys(inDatabase(database, typed), { after: null, limit: MAX_KEYS, signal });
+  return items.map((item) => ({
+    text: written(nameOf(item.key)),
     about: item.folder ? 'prefix' : 'type' in item ? item.type : 'string',
     isPartial: item.folder,
   }));
