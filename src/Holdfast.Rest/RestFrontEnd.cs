@@ -10,6 +10,7 @@ using Holdfast.Rest.Calls;
 using Holdfast.Rest.Clearing;
 using Holdfast.Rest.Cluster;
 using Holdfast.Rest.Commands;
+using Holdfast.Rest.Diagnostics;
 using Holdfast.Rest.Gate;
 using Holdfast.Rest.KeyValue;
 using Holdfast.Rest.Listing;
@@ -47,7 +48,7 @@ internal sealed class RestFrontEnd : IDisposable
         IRequestGate gate, AccessControl access, IClusterViewSource cluster, IRouteMap routes, RequestCounts requests, LoginLinks links, BackupService backups, RestOptions options,
         IHostApplicationLifetime lifetime)
     {
-        _calls = new GateCallPool(gate, routes, access);
+        _calls = new GateCallPool(gate, routes, access, options.Traffic);
         var sessions = new BrowserSessions(access);
         var passwords = new PasswordWork();
         _admission = new Admission(gate, access, sessions);
@@ -80,7 +81,9 @@ internal sealed class RestFrontEnd : IDisposable
             new NameCalls(cluster, changes, described),
             new EventCalls(cluster),
             new LoadCalls(cluster),
-            new SlowCalls(requests),
+            new SlowCalls(cluster, requests),
+            new TrafficCalls(cluster, routes, access, requests, options, _isStopping),
+            new MemoryCalls(gate, routes, cluster, _calls, _isStopping),
             new MetricsCalls(Metrics),
             new PlacementCalls(gate, _calls),
             new NodeCalls(changes),
@@ -124,7 +127,7 @@ internal sealed class RestFrontEnd : IDisposable
         }
 
         Problem? problem = _browserRules.Check(http.Request, isOfNode)
-            ?? (_isStopping.IsCancellationRequested ? Problem.Of(FaultCode.Stopping, "The node is stopping.") : null);
+            ?? (_isStopping.IsCancellationRequested ? Problem.Stopping : null);
         if (problem is null && isOfNode && NodePages.TryAnswer(http))
         {
             return;

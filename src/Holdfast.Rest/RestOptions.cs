@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Rest.Cluster;
 using Holdfast.Rest.Commands;
 using Holdfast.Rest.Streaming;
@@ -33,6 +34,12 @@ public sealed record RestOptions
 
     /// <summary>The most subscription and monitor streams at once. One HTTP/2 connection can carry many.</summary>
     public int MaxStreams { get; init; } = 10_000;
+
+    /// <summary>Receives the commands of all front ends while hot keys are measured.</summary>
+    public TrafficTap Traffic { get; init; } = new();
+
+    /// <summary>Reads the counters of the Redis commands. Called on any thread.</summary>
+    public Func<IEnumerable<CommandTotals>> CommandTotals { get; init; } = static () => [];
 
     /// <summary>The bounds of watches.</summary>
     public WatchHubOptions Watch { get; init; } = new();

@@ -79,6 +79,13 @@ internal sealed class CommandStatistics
         where counts.Calls + counts.Rejected > 0
         select counts;
 
+    /// <summary>The calls and latencies of each command that was called.</summary>
+    public IEnumerable<CommandTotals> Totals =>
+        from spec in CommandTable.Rows
+        let calls = _parts.Sum(part => part._counters.Calls[spec.Number])
+        where calls > 0
+        select new CommandTotals(spec.FullName, calls, Latencies(spec), spec.MayBlock);
+
     /// <summary>A part for another engine.</summary>
     public CommandStatistics AddPart() => new(_parts);
 

@@ -37,6 +37,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>What was said in channels.</summary>
     public MessageCounts Messages { get; init; } = new();
 
+    /// <summary>Receives the completed commands while hot keys are measured over HTTP.</summary>
+    public TrafficTap Traffic { get; private init; } = new();
+
     /// <summary>Who may do what.</summary>
     public AccessControl Access { get; init; } = AccessControl.Open;
 
@@ -203,6 +206,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Clients = Clients,
             Pause = Pause,
             HotKeys = HotKeys,
+            Traffic = Traffic,
             Monitors = Monitors,
             MemoryPeak = MemoryPeak,
             StartedUnixMicros = StartedUnixMicros,
@@ -223,6 +227,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
 
     /// <summary>Hears from now on which scripts the other nodes load.</summary>
     public void Start() => new ScriptNews(Gate, Scripts, Incidents).Start();
+
+    /// <summary>The calls and latencies of each command that was called. Thread-safe.</summary>
+    public IEnumerable<CommandTotals> ReadCommandTotals() => Statistics.Totals;
 
     /// <summary>Sets the counters of INFO back.</summary>
     internal void ResetStatistics()

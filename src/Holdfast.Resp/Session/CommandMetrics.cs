@@ -12,15 +12,16 @@ internal sealed class CommandMetrics(SessionContext context, RequestSender reque
     private int _hits;
     private int _misses;
 
-    /// <summary>The commands that HOTKEYS measures; null if there are none.</summary>
+    /// <summary>The commands that are measured for hot keys; null if there are none.</summary>
     public HotKeySamples? Samples { get; private set; }
 
     /// <summary>Notes a command that is about to run or be queued.</summary>
     public void Begin(CommandSpec spec, in RespCommand command)
     {
-        if (context.Server.HotKeys.IsOn)
+        RespServer server = context.Server;
+        if (server.HotKeys.IsOn || server.Traffic.IsOn)
         {
-            (Samples ??= new HotKeySamples(context.Server.HotKeys)).Begin(spec, command);
+            (Samples ??= new HotKeySamples(server.HotKeys, server.Traffic, context.Client.RemoteAddress)).Begin(spec, command);
         }
         else if (Samples is { IsEmpty: true })
         {
@@ -62,7 +63,7 @@ internal sealed class CommandMetrics(SessionContext context, RequestSender reque
         CommandSpec spec = command.Spec!;
         long micros = context.NowMicros - command.TakenMicros;
         server.Statistics.End(spec, micros);
-        Samples?.Complete(number, spec.MayBlock ? 0 : micros);
+        Samples?.Complete(number, command.TakenMicros, context.NowMicros);
         if (server.SlowLog.Keeps(micros))
         {
             server.SlowLog.Add(UnixSeconds, micros, spec, command.Start, context.Client, requests.Gate.FindSlow(lastRequest));

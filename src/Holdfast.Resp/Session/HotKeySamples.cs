@@ -1,31 +1,35 @@
 using System.Text;
+using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp;
 
-/// <summary>Keeps the keys and sizes of a session's pending commands while HOTKEYS measures. A transaction counts as one command.</summary>
-internal sealed class HotKeySamples(HotKeys hotKeys)
+/// <summary>
+/// Keeps the keys and sizes of a session's pending commands while HOTKEYS or the traffic tap measures. A transaction counts as one command.
+/// </summary>
+internal sealed class HotKeySamples(HotKeys hotKeys, TrafficTap tap, string client)
 {
-    // Ranking the keys takes a lock that all engines need.
-    private const int MaxKeys = 1_000;
-
-    private readonly Dictionary<ulong, Sample> _pending = [];
-    private Sample? _open;
+    private readonly Dictionary<ulong, ObservedCommand> _pending = [];
+    private ObservedCommand? _open;
 
     /// <summary>Whether no command is being measured.</summary>
     public bool IsEmpty => _pending.Count == 0 && _open is null;
 
-    /// <summary>Adds a command to the open sample, before it runs.</summary>
+    /// <summary>Adds a command, whose keys have their database prefix, to the open sample, before it runs.</summary>
     public void Begin(CommandSpec spec, in RespCommand command)
     {
-        _open ??= new Sample();
+        _open ??= new ObservedCommand(client);
+        _open.Name = spec.FullName;
+        _open.MayBlock = spec.MayBlock;
+        _open.IsWrite |= spec.IsWrite || (spec.RunsScript && !spec.Name.EndsWith("_ro", StringComparison.Ordinal));
         _open.Bytes += command.Bytes;
         KeyArguments keys = spec.Keys.AreKeys ? spec.Keys.In(command) : default;
-        for (int i = 0; i < keys.Count && _open.Keys.Count < MaxKeys; i++)
+        for (int i = 0; i < keys.Count; i++)
         {
-            _open.Keys.Add(Encoding.Latin1.GetString(command[keys[i]]));
+            _open.AddKey(command[keys[i]]);
         }
     }
 
@@ -44,18 +48,19 @@ internal sealed class HotKeySamples(HotKeys hotKeys)
     public void CountReply(ulong number, int bytes) => _pending.GetValueOrDefault(number)?.Bytes += bytes;
 
     /// <summary>Counts a command that has completed.</summary>
-    public void Complete(ulong number, long micros)
+    public void Complete(ulong number, long startMicros, long endMicros)
     {
-        if (_pending.Remove(number, out Sample? sample))
+        if (!_pending.Remove(number, out ObservedCommand? sample))
         {
-            hotKeys.Add(sample.Keys, micros, sample.Bytes);
+            return;
         }
-    }
 
-    private sealed class Sample
-    {
-        public List<string> Keys { get; } = [];
-
-        public long Bytes { get; set; }
+        (sample.StartMicros, sample.EndMicros) = (startMicros, endMicros);
+        tap.Publish(sample);
+        if (hotKeys.IsOn)
+        {
+            List<string> names = [.. sample.Keys.Select(static key => Encoding.Latin1.GetString(KeyDatabase.NameOf(key)))];
+            hotKeys.Add(names, sample.MayBlock ? 0 : endMicros - startMicros, sample.Bytes);
+        }
     }
 }

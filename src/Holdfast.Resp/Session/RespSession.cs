@@ -334,7 +334,7 @@ public sealed partial class RespSession : IClientSink, IDisposable
         Replies.Spec = spec;
         int errors = Replies.Errors;
         ulong next = Replies.Next;
-        _metrics.Begin(spec, given);
+        _metrics.Begin(spec, command);
         if (!InTransaction)
         {
             ExecuteDirectly(spec, command);

@@ -12,7 +12,8 @@ internal static class BackupDocs
 
     private static readonly Shape OfSchedule = Shape.Written(RestJson.Default.BackupScheduleBody);
 
-    private static readonly Shape OfFailure = Shape.Streamed("WorkFailure", """
+    /// <summary>The last line of long work that failed.</summary>
+    public static readonly Shape OfFailure = Shape.Streamed("WorkFailure", """
         {"type":"object","required":["error"],"properties":{"error":{"$ref":"#/components/schemas/Problem"}}}
         """);
 

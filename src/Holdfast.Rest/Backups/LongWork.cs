@@ -57,7 +57,7 @@ internal static class LongWork
                 return problem;
             }
 
-            await WriteAsync(call, DescribeLate(problem));
+            await WriteAsync(call, DescribeLate(problem, isWrite: true));
             return null;
         }
     }
@@ -73,27 +73,30 @@ internal static class LongWork
         _ => null,
     };
 
-    private static void Begin(RestCall call)
+    /// <summary>Starts a response of JSON lines.</summary>
+    public static void Begin(RestCall call)
     {
         call.Response.StatusCode = 200;
         call.Response.ContentType = ListingOutput.LinesType;
     }
 
-    private static async Task WriteAsync(RestCall call, byte[] line)
+    /// <summary>Sends a line.</summary>
+    public static async Task WriteAsync(RestCall call, byte[] line)
     {
         call.Response.BodyWriter.Write(line);
         call.Response.BodyWriter.Write("\n"u8);
         await call.Response.BodyWriter.FlushAsync(call.Aborted);
     }
 
-    private static byte[] DescribeLate(Problem problem)
+    /// <summary>The line for a problem that arose after the response began.</summary>
+    public static byte[] DescribeLate(Problem problem, bool isWrite)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(buffer, Answers.JsonOptions))
         {
             json.WriteStartObject();
             json.WritePropertyName("error"u8);
-            problem.Write(json, isWrite: true);
+            problem.Write(json, isWrite);
             json.WriteEndObject();
         }
 

@@ -6,8 +6,11 @@ using Holdfast.Rest.Problems;
 namespace Holdfast.Rest.Cluster;
 
 /// <summary>Shows which requests of this node took long, and where their time went. Thread-safe.</summary>
-internal sealed class SlowCalls(RequestCounts requests)
+internal sealed class SlowCalls(IClusterViewSource cluster, RequestCounts requests)
 {
+    /// <summary>The ID of the node that made a view; null on a proxy.</summary>
+    public static uint? NodeOf(ClusterView view) => view.Nodes.Any(node => node.Id == view.Self) ? view.Self : null;
+
     /// <summary><c>GET /v1/slow</c>: the newest first. They say nothing of keys, which whoever may see this need not see.</summary>
     public async ValueTask<Problem?> ListAsync(RestCall call)
     {
@@ -16,7 +19,7 @@ internal sealed class SlowCalls(RequestCounts requests)
             return unknown;
         }
 
-        var body = new SlowBody(requests.Slow.ThresholdMicros, [.. requests.Slow.ToArray().Select(Describe)]);
+        var body = new SlowBody(requests.Slow.ThresholdMicros, [.. requests.Slow.ToArray().Select(Describe)], NodeOf(cluster.Current));
         await call.Response.WriteJsonAsync(200, body, RestJson.Default.SlowBody);
         return null;
     }
@@ -33,7 +36,7 @@ internal sealed class SlowCalls(RequestCounts requests)
 }
 
 /// <summary>The answer of <c>GET /v1/slow</c>.</summary>
-internal sealed record SlowBody(long ThresholdUs, IReadOnlyList<SlowRequestBody> Requests);
+internal sealed record SlowBody(long ThresholdUs, IReadOnlyList<SlowRequestBody> Requests, uint? ReceivedBy);
 
 /// <summary>One request of <see cref="SlowBody"/>.</summary>
 internal sealed record SlowRequestBody(

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using System.Text;
 using System.Threading.Tasks.Sources;
 using Holdfast.Access;
@@ -27,6 +28,7 @@ internal sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
     private ulong _id;
     private int _state = State.Idle;
     private Deed? _audited;
+    private ObservedCommand? _observed;
     private CancellationTokenRegistration _cancellation;
     private ManualResetValueTaskSourceCore<bool> _completion;
 
@@ -70,6 +72,8 @@ internal sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
     /// <summary>The payload of <see cref="Reply"/>, as memory that can be kept over an await.</summary>
     public ReadOnlyMemory<byte> Payload => _reply.AsMemory(Reply.HeaderBytes, _replyLength - Reply.HeaderBytes);
 
+    private static long NowMicros => (long)Stopwatch.GetElapsedTime(0).TotalMicroseconds;
+
     /// <summary>Whether whom it asks for may read a key.</summary>
     public bool MayRead(ReadOnlySpan<byte> key) =>
         Login is null or { IsUnchecked: true } || Login.User.MayUseStoredKey(key, KeyAccess.Read);
@@ -91,6 +95,7 @@ internal sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
         request.Id = ++_id;
         _request.Clear();
         _state = State.Waiting;
+        _observed = null;
         if (Refuse(request) is { } refusal)
         {
             Answer(refusal);
@@ -98,6 +103,11 @@ internal sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
         }
 
         _audited = Login is null || IsPart ? null : RequestAudit.Describe(request);
+        if (_pool.Traffic.IsOn && Login is { } login)
+        {
+            _observed = ObservedCommand.Of(request, login.Caller.Address, NowMicros);
+        }
+
         request.Write(_request);
         Count(_request.Written.Length);
         if (Loop is { } loop)
@@ -127,6 +137,12 @@ internal sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
         replies.CopyTo(_reply);
         _replyLength = replies.Length;
         Count(replies.Length);
+        if (_observed is { } observed)
+        {
+            (observed.Bytes, observed.EndMicros, _observed) = (observed.Bytes + replies.Length, NowMicros, null);
+            _pool.Traffic.Publish(observed);
+        }
+
         if (Interlocked.CompareExchange(ref _state, State.Replied, State.Waiting) == State.Waiting)
         {
             Note(Reply.Fault == FaultCode.None ? Outcome.Done.Name() : Reply.Fault.Name());

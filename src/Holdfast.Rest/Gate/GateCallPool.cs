@@ -9,7 +9,7 @@ namespace Holdfast.Rest.Gate;
 /// Keeps calls, and so their sessions, between HTTP requests: requests of different HTTP calls have no order among each
 /// other, so any of them can use any session. Thread-safe.
 /// </summary>
-internal sealed class GateCallPool(IRequestGate gate, IRouteMap routes, AccessControl access) : IDisposable
+internal sealed class GateCallPool(IRequestGate gate, IRouteMap routes, AccessControl access, TrafficTap traffic) : IDisposable
 {
     /// <summary>As many as a busy engine has calls open at once; more are made when needed and closed after use.</summary>
     private const int MaxIdle = 256;
@@ -19,6 +19,9 @@ internal sealed class GateCallPool(IRequestGate gate, IRouteMap routes, AccessCo
 
     /// <summary>Who may do what.</summary>
     public AccessControl Access => access;
+
+    /// <summary>Receives the completed requests while hot keys are measured.</summary>
+    public TrafficTap Traffic => traffic;
 
     /// <summary>A call for one caller, which disposes it. What it asks is judged by the rights of the login's user.</summary>
     /// <param name="login">For whom it asks.</param>

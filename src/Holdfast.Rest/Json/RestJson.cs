@@ -8,6 +8,7 @@ using Holdfast.Rest.Batches;
 using Holdfast.Rest.Bulk;
 using Holdfast.Rest.Cluster;
 using Holdfast.Rest.Commands;
+using Holdfast.Rest.Diagnostics;
 using Holdfast.Rest.KeyValue;
 using Holdfast.Rest.Listing;
 using Holdfast.Rest.Locks;
@@ -48,6 +49,9 @@ namespace Holdfast.Rest.Json;
 [JsonSerializable(typeof(ClusterNameBody))]
 [JsonSerializable(typeof(EventsBody))]
 [JsonSerializable(typeof(SlowBody))]
+[JsonSerializable(typeof(TrafficBody))]
+[JsonSerializable(typeof(HotKeysBody))]
+[JsonSerializable(typeof(MemoryReportBody))]
 [JsonSerializable(typeof(NodesBody))]
 [JsonSerializable(typeof(LoadBody))]
 [JsonSerializable(typeof(PartitionsBody))]

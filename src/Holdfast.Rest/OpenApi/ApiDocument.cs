@@ -200,7 +200,7 @@ internal sealed class ApiDocument
     private static string TagOf(string path) => path.Split('/', StringSplitOptions.RemoveEmptyEntries) switch
     {
         ["v1", "kv" or "locks" or "batch" or "watch" or "command", ..] => "keys",
-        ["v1", "cluster" or "events" or "slow", ..] => "cluster",
+        ["v1", "cluster" or "events" or "slow" or "traffic" or "hotkeys" or "memory", ..] => "cluster",
         ["v1", "users" or "session", ..] => "users",
         ["v1", ..] or ["health" or "metrics" or "openapi", ..] => "operation",
         _ => "short forms",

@@ -77,6 +77,9 @@ internal sealed record Problem(int Status, string Code, string Detail)
     /// <summary>The call goes against the rules for browsers.</summary>
     public static Problem Forbidden(string detail) => new(403, "forbidden", detail);
 
+    /// <summary>The node takes no more requests.</summary>
+    public static Problem Stopping => Of(FaultCode.Stopping, "The node is stopping.");
+
     /// <summary>The body is in a form that is not read.</summary>
     public static Problem UnsupportedMedia(string detail) => new(415, "unsupported-media-type", detail);
 

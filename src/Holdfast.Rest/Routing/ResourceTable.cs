@@ -6,6 +6,7 @@ using Holdfast.Rest.Bulk;
 using Holdfast.Rest.Clearing;
 using Holdfast.Rest.Cluster;
 using Holdfast.Rest.Commands;
+using Holdfast.Rest.Diagnostics;
 using Holdfast.Rest.KeyValue;
 using Holdfast.Rest.Listing;
 using Holdfast.Rest.Locks;
@@ -56,6 +57,8 @@ internal sealed partial class ResourceTable
         EventCalls events,
         LoadCalls load,
         SlowCalls slow,
+        TrafficCalls traffic,
+        MemoryCalls memory,
         MetricsCalls metrics,
         PlacementCalls placement,
         NodeCalls nodes,
@@ -87,6 +90,7 @@ internal sealed partial class ResourceTable
         AddCluster(cluster, names, events);
         _fixed["/v1/cluster/load"] = Readable(Right.Info, load.LoadAsync, ClusterDocs.Load);
         _fixed["/v1/slow"] = Readable(Right.Info, slow.ListAsync, ClusterDocs.Slow);
+        AddDiagnostics(traffic, memory);
         _fixed["/metrics"] = Readable(Right.Info, metrics.NodeAsync, MetricsDocs.Node);
         _fixed["/metrics/partitions"] = Readable(Right.Info, metrics.PartitionsAsync, MetricsDocs.Partitions);
         AddPattern("/v1/cluster/partitions/{partition}/leader", new Verb(Post, Right.To(Operation.Move), Serving(placement.LeadAsync), ClusterDocs.Lead, IsWrite: true));
@@ -170,6 +174,14 @@ internal sealed partial class ResourceTable
         _fixed["/v1/cluster/partitions"] = Readable(Right.Info, cluster.PartitionsAsync, ClusterDocs.Partitions);
         _fixed["/health/live"] = Readable(Right.OfAnybody, cluster.LiveAsync, ClusterDocs.Live);
         _fixed["/health/ready"] = Readable(Right.OfAnybody, cluster.ReadyAsync, ClusterDocs.Ready);
+    }
+
+    private void AddDiagnostics(TrafficCalls traffic, MemoryCalls memory)
+    {
+        _fixed["/v1/traffic"] = new Resource(new Verb(Get, Right.Info, traffic.TrafficAsync, DiagnosticDocs.Traffic));
+        _fixed["/v1/hotkeys"] = new Resource(new Verb(Get, Right.HotKeys, Serving(traffic.HotKeysAsync), DiagnosticDocs.HotKeys));
+        _fixed["/v1/memory"] = new Resource(
+            new Verb(Get, Right.To(Function.MemoryUsage), Serving(memory.AnalyzeAsync), DiagnosticDocs.Memory));
     }
 
     private void AddNodes(ClusterCalls cluster, NodeCalls nodes)

@@ -48,6 +48,15 @@ internal sealed class Right
     /// <summary>To publish to channels or shard channels.</summary>
     public static Right Publish { get; } = OfChannels(CommandCategories.Fast, "publish", "spublish");
 
+    /// <summary>To see hot keys, as by HOTKEYS GET.</summary>
+    public static Right HotKeys { get; } = new(new CommandWord("hotkeys|get", OfOperators));
+
+    /// <summary>To measure hot keys, as by HOTKEYS START.</summary>
+    public static Right StartHotKeys { get; } = new(new CommandWord("hotkeys|start", OfOperators));
+
+    /// <summary>To see the names of keys, as by SCAN.</summary>
+    public static Right Scan { get; } = To(Operation.Scan);
+
     /// <summary>Whether it has to be known who asks.</summary>
     public bool AsksForUser => this != OfAnybody;
 

@@ -13,6 +13,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
     private LoopConnection? _connection;
     private IRequestSession? _session;
     private NativeUser? _user;
+    private NativeSamples? _samples;
     private bool _hasPreamble;
     private bool _inputEnded;
     private long _unanswered;
@@ -98,12 +99,16 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
             {
                 // What came before was asked for by who the client was then.
                 Submit(data[passed..end]);
-                _unanswered += _user.TrySubmit(request, data.Slice(end, consumed), connection.Output) ? 1 : 0;
+                if (_user.TrySubmit(request, data.Slice(end, consumed), connection.Output))
+                {
+                    ExpectReply(request);
+                }
+
                 passed = end + consumed;
             }
             else
             {
-                _unanswered++;
+                ExpectReply(request);
             }
 
             end += consumed;
@@ -154,6 +159,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
         while (Reply.TryRead(replies[end..], out Reply reply, out int consumed) == OperationStatus.Done)
         {
             end += consumed;
+            _samples?.Complete(reply, AnsweredMicros);
             if (letsAll && reply.Fault != FaultCode.WrongType)
             {
                 _unanswered--;
@@ -166,12 +172,21 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
         }
 
         Connection.Output.Write(replies[passed..]);
-
+        _samples = _samples is { IsDone: false } ? _samples : null;
         CloseWhenAnswered();
     }
 
     /// <inheritdoc/>
     public void OnFailed(Exception failure) => Connection.Fail(failure);
+
+    private void ExpectReply(in Request request)
+    {
+        _unanswered++;
+        if (loop.Resp.Traffic.IsOn)
+        {
+            (_samples ??= new NativeSamples(loop.Resp.Traffic, Connection.RemoteEndPoint?.ToString() ?? "?")).Begin(request, AskedMicros);
+        }
+    }
 
     private void Submit(ReadOnlySpan<byte> requests)
     {

@@ -130,6 +130,8 @@ internal sealed class FrontEnds : IAsyncDisposable
         {
             AllowedHosts = [.. options.AllowedHosts, address.Host],
             Joining = () => new JoiningNeeds(options.Tls.Mode, options.Tls.AuthorityFile is not null, options.Tls.PeerCertificate, secret is { IsOptional: false }),
+            Traffic = resp.Traffic,
+            CommandTotals = resp.ReadCommandTotals,
             Clients = () => (clients.Count, clients.Most),
             CertificateEnd = () => tls is null ? null : new DateTimeOffset(tls.Identity.Certificate.NotAfter),
             Commands = calls.CarryOutAsync,

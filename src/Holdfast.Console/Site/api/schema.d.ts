@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: 613b6a056f71e9abb0571077818174238d5386b56a2c8534652f88d9260a2729
+// Checksum: 1aeb2f2a06e7df4174ead4e893d065426ce533a0c6403341683b492d097973a5
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -449,6 +449,37 @@ export interface components {
             }[];
             readonly next: string | null;
         };
+        readonly HotKeys: {
+            readonly received_by: number | null;
+            readonly duration_ms: number;
+            readonly commands: number;
+            readonly exact: boolean;
+            readonly keys: readonly {
+                readonly key: {
+                    readonly database: number;
+                    readonly name: string;
+                    /** @default null */
+                    readonly encoding?: string;
+                };
+                readonly partition: number;
+                readonly commands: number;
+                readonly writes: number;
+                readonly bytes: number;
+                readonly time_us: number;
+            }[];
+            readonly hints: readonly {
+                readonly code: string;
+                readonly title: string;
+                readonly observed: string;
+                readonly advice: string;
+                readonly keys: readonly {
+                    readonly database: number;
+                    readonly name: string;
+                    /** @default null */
+                    readonly encoding?: string;
+                }[];
+            }[];
+        };
         readonly Listing: {
             /** @description Pass this as `after` to get the next page; null on the last page */
             readonly next: string | null;
@@ -510,6 +541,54 @@ export interface components {
         };
         readonly ReleasedLock: {
             readonly released: boolean;
+        };
+        readonly MemoryReport: {
+            readonly complete: boolean;
+            readonly exact: boolean;
+            readonly progress: number;
+            readonly measured_keys: number;
+            readonly total_keys: number | null;
+            readonly total_bytes: number | null;
+            readonly prefixes: readonly {
+                readonly prefix: {
+                    readonly database: number;
+                    readonly name: string;
+                    /** @default null */
+                    readonly encoding?: string;
+                };
+                readonly depth: number;
+                readonly wildcard: boolean;
+                readonly types: readonly string[];
+                readonly usage: {
+                    readonly keys: number;
+                    readonly bytes: number;
+                    readonly margin_bytes: number | null;
+                    readonly keys_without_ttl: number;
+                    readonly bytes_without_ttl: number;
+                };
+            }[];
+            readonly types: readonly {
+                readonly type: string;
+                readonly usage: {
+                    readonly keys: number;
+                    readonly bytes: number;
+                    readonly margin_bytes: number | null;
+                    readonly keys_without_ttl: number;
+                    readonly bytes_without_ttl: number;
+                };
+            }[];
+            readonly largest: readonly {
+                readonly key: {
+                    readonly database: number;
+                    readonly name: string;
+                    /** @default null */
+                    readonly encoding?: string;
+                };
+                readonly type: string;
+                readonly bytes: number;
+                readonly elements: number | null;
+                readonly ttl_ms: number | null;
+            }[];
         };
         /** @description The data of a `ready` event */
         readonly StreamReady: Record<string, never>;
@@ -594,6 +673,7 @@ export interface components {
                     readonly us: number;
                 }[];
             }[];
+            readonly received_by: number | null;
         };
         /** @description The data of a `message` event */
         readonly ChannelMessage: {
@@ -608,6 +688,35 @@ export interface components {
             readonly value: string;
             /** @enum {unknown} */
             readonly encoding: "utf8" | "base64";
+        };
+        readonly Traffic: {
+            readonly received_by: number | null;
+            readonly duration_ms: number;
+            readonly requests: readonly {
+                readonly name: string;
+                readonly calls: number;
+                readonly mean_us: number | null;
+                readonly p99_us: number | null;
+            }[];
+            readonly commands: readonly {
+                readonly name: string;
+                readonly calls: number;
+                readonly mean_us: number | null;
+                readonly p99_us: number | null;
+                readonly blocking: boolean;
+            }[];
+            readonly hints: readonly {
+                readonly code: string;
+                readonly title: string;
+                readonly observed: string;
+                readonly advice: string;
+                readonly keys: readonly {
+                    readonly database: number;
+                    readonly name: string;
+                    /** @default null */
+                    readonly encoding?: string;
+                }[];
+            }[];
         };
         readonly Users: {
             readonly users: readonly {

@@ -1,0 +1,72 @@
+using Holdfast.Api;
+
+namespace Holdfast.Rest.Diagnostics;
+
+/// <summary>Turns measured keys into a report, in bounded memory.</summary>
+/// <param name="totalKeys">The exact number of keys in the cluster.</param>
+/// <param name="totalBytes">Their size; null if the user may not know the totals.</param>
+internal sealed class MemoryAnalysis(long totalKeys, long? totalBytes)
+{
+    private const int MaxLargest = 20;
+
+    private readonly PrefixTree _prefixes = new();
+    private readonly Dictionary<KeyType, Usage> _types = [];
+
+    // Two heaps, because the largest keys without a TTL need not be among the largest of all.
+    private readonly PriorityQueue<SampledKey, long> _largestWithTtl = new();
+    private readonly PriorityQueue<SampledKey, long> _largestWithoutTtl = new();
+    private double _coveredKeys;
+    private long _measuredKeys;
+    private bool _isSampled;
+
+    /// <summary>Counts a key toward the progress, even if it is hidden from the user or has been deleted.</summary>
+    public void Cover(in SampledKey key)
+    {
+        _coveredKeys += key.Weight;
+        _isSampled |= Math.Abs(key.Weight - 1) > 1e-9;
+    }
+
+    /// <summary>Adds a key with its size.</summary>
+    public void Add(in SampledKey key, long bytes)
+    {
+        var usage = Usage.Of(key, bytes);
+        _measuredKeys++;
+        _prefixes.Add(key.Key, usage);
+        _types[key.Type] = _types.GetValueOrDefault(key.Type).Plus(usage);
+        PriorityQueue<SampledKey, long> largest = key.TimeToLiveMs == 0 ? _largestWithoutTtl : _largestWithTtl;
+        largest.Enqueue(key, bytes);
+        if (largest.Count > MaxLargest)
+        {
+            largest.Dequeue();
+        }
+    }
+
+    /// <summary>The report so far. Estimates are scaled to the exact number of keys.</summary>
+    public MemoryReportBody Report(bool isComplete)
+    {
+        bool isExact = isComplete && !_isSampled;
+        double scale = isExact || _coveredKeys == 0 || totalKeys == 0 ? 1 : totalKeys / _coveredKeys;
+        UsageBody Describe(Usage usage) => usage.Describe(scale, hasMargin: isComplete);
+        return new MemoryReportBody(
+            isComplete,
+            isExact,
+            isComplete ? 1 : Math.Round(Math.Min(0.99, _coveredKeys / Math.Max(1, totalKeys)), 3),
+            _measuredKeys,
+            totalBytes is null ? null : totalKeys,
+            totalBytes,
+            _prefixes.List(Describe, isExact),
+            [
+                .. _types.OrderByDescending(static entry => entry.Value.Bytes)
+                    .Select(entry => new TypeUsageBody(entry.Key.Name(), Describe(entry.Value))),
+            ],
+            [
+                .. _largestWithTtl.UnorderedItems.Concat(_largestWithoutTtl.UnorderedItems)
+                    .OrderByDescending(static item => item.Priority).Select(static item => DescribeKey(item.Element, item.Priority)),
+            ]);
+    }
+
+    private static LargeKeyBody DescribeKey(SampledKey key, long bytes) => new(
+        KeyNameBody.Of(key.Key), key.Type.Name(), bytes,
+        key.Type == KeyType.String ? null : key.Elements,
+        key.TimeToLiveMs == 0 ? null : (long)key.TimeToLiveMs);
+}

@@ -1,0 +1,124 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Rest.Backups;
+using Holdfast.Rest.Calls;
+using Holdfast.Rest.Gate;
+using Holdfast.Rest.Json;
+using Holdfast.Rest.Problems;
+using Holdfast.Rest.Routing;
+
+namespace Holdfast.Rest.Diagnostics;
+
+/// <summary>Analyzes which keys use the memory. The analysis lasts as long as its request. Thread-safe.</summary>
+internal sealed class MemoryCalls(
+    IRequestGate gate, IRouteMap routes, IClusterViewSource cluster, GateCallPool calls, CancellationToken stopping)
+{
+    private const long DefaultSample = 100_000;
+    private const long MinSample = 1_000;
+
+    // What MEMORY USAGE adds to the name and value of each key. The partitions' counters leave it out.
+    private const int KeyOverheadBytes = 62;
+
+    // The analysis alternates between working and resting for this long.
+    private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrencyLimit _analyses = new(max: 2, "memory analyses");
+
+    /// <summary><c>GET /v1/memory</c>.</summary>
+    public async ValueTask<Problem?> AnalyzeAsync(RestCall call)
+    {
+        if (!Right.Scan.IsOf(call.Login.User))
+        {
+            return Problem.Forbidden($"User '{call.Login.User.Name}' may not use '{Right.Scan.Name}'.");
+        }
+
+        bool streams = false;
+        if ((call.Query.Check("sample", "progress") ?? call.Query.ReadFlag("progress", out streams)) is { } invalid)
+        {
+            return invalid;
+        }
+
+        if (ReadSample(call.Query.Text("sample")) is not { } sample)
+        {
+            return Problem.Of(FaultCode.BadRequest, $"'sample' must be 'all' or a number of keys, at least {MinSample}.");
+        }
+
+        Problem? problem = await _analyses.RunAsync(() => RunAsync(call, sample, streams));
+        if (problem is not null && call.Response.HasStarted)
+        {
+            await LongWork.WriteAsync(call, LongWork.DescribeLate(problem, isWrite: false));
+            return null;
+        }
+
+        return problem;
+    }
+
+    private static long? ReadSample(string? text) => text switch
+    {
+        null => DefaultSample,
+        "all" => long.MaxValue,
+        _ => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long keys) && keys >= MinSample ? keys : null,
+    };
+
+    private static Task WriteLineAsync(RestCall call, MemoryReportBody report)
+    {
+        if (!call.Response.HasStarted)
+        {
+            LongWork.Begin(call);
+        }
+
+        return LongWork.WriteAsync(call, JsonSerializer.SerializeToUtf8Bytes(report, RestJson.Default.MemoryReportBody));
+    }
+
+    private async ValueTask<Problem?> RunAsync(RestCall call, long sample, bool streams)
+    {
+        // These requests are the node's own, so they don't show up as hot keys. The viewer enforces the user's rights.
+        var viewer = new Viewer(call.Login, calls.Access);
+        using GateCall gateCall = calls.RentForFrontEnd();
+        long keys = 0;
+        for (uint partition = 0; partition < gate.PartitionCount; partition++)
+        {
+            await gateCall.SendAsync(new Request { Operation = Operation.Count, Partition = new PartitionId(partition) }, call.Aborted);
+            if (gateCall.Reply.Fault != FaultCode.None)
+            {
+                return Problem.Of(gateCall.Reply.ToFault());
+            }
+
+            keys += gateCall.Reply.Number;
+        }
+
+        long bytes = cluster.Current.Partitions.Sum(static partition => partition.Bytes) + (keys * KeyOverheadBytes);
+        var analysis = new MemoryAnalysis(keys, viewer.ReadsAll ? bytes : null);
+        var sampler = new KeySampler(routes, keys, sample);
+        var scan = new MemoryScan(gateCall, sampler, analysis, viewer);
+        (Stopwatch working, Stopwatch reported) = (Stopwatch.StartNew(), Stopwatch.StartNew());
+        while (sampler.Partition < gate.PartitionCount)
+        {
+            Problem? problem = stopping.IsCancellationRequested ? Problem.Stopping : await scan.StepAsync(call.Aborted);
+            if ((problem ?? viewer.CheckRights()) is { } failure)
+            {
+                return failure;
+            }
+
+            if (streams && reported.Elapsed >= ReportInterval)
+            {
+                await WriteLineAsync(call, analysis.Report(isComplete: false));
+                reported.Restart();
+            }
+
+            if (working.Elapsed >= Slice)
+            {
+                await Task.Delay(Slice, call.Aborted);
+                working.Restart();
+            }
+        }
+
+        MemoryReportBody report = analysis.Report(isComplete: true);
+        await (streams ? WriteLineAsync(call, report) : call.Response.WriteJsonAsync(200, report, RestJson.Default.MemoryReportBody));
+        return null;
+    }
+}

@@ -1,0 +1,87 @@
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Rest.Gate;
+using Holdfast.Rest.Problems;
+
+namespace Holdfast.Rest.Diagnostics;
+
+/// <summary>Reads the sample and measures its keys with MEMORY USAGE. It has one small request in flight at a time.</summary>
+internal sealed class MemoryScan(GateCall call, KeySampler sampler, MemoryAnalysis analysis, Viewer viewer)
+{
+    private readonly List<SampledKey> _sample = [];
+    private readonly List<SampledKey> _unmeasured = [];
+    private readonly BatchBuilder _batch = new();
+
+    /// <summary>Reads one page. Its keys are measured once they fill a batch, or at the end of their partition.</summary>
+    public async ValueTask<Problem?> StepAsync(CancellationToken cancellation)
+    {
+        int partition = sampler.Partition;
+        await call.SendAsync(Scan(), cancellation);
+        if (call.Reply.Fault != FaultCode.None)
+        {
+            return Problem.Of(call.Reply.ToFault());
+        }
+
+        _sample.Clear();
+        sampler.Take(call.Payload.Span, call.Reply.Number, _sample);
+        foreach (SampledKey key in _sample)
+        {
+            if (!viewer.MayRead(key.Key))
+            {
+                analysis.Cover(key);
+                continue;
+            }
+
+            Queue(key);
+            if ((_batch.Count == KeySampler.MaxPageKeys || _batch.Bytes >= Limits.PageBytes) && await MeasureAsync(cancellation) is { } bad)
+            {
+                return bad;
+            }
+        }
+
+        return sampler.Partition != partition && _batch.Count > 0 ? await MeasureAsync(cancellation) : null;
+    }
+
+    // A stale read needs no round of heartbeats, and the local replica can serve it.
+    private Request Scan() => new()
+    {
+        Operation = Operation.Scan,
+        Flags = RequestFlags.Stale,
+        Partition = new PartitionId((uint)sampler.Partition),
+        Argument = sampler.Cursor,
+        Revision = new Revision((ulong)sampler.PageKeys),
+        Collections = default(CollectionsAsked),
+    };
+
+    private void Queue(in SampledKey key)
+    {
+        byte[] body = new byte[CallBody.HeaderBytes + CallBodyWriter.SizeOf(key.Key)];
+        new CallBodyWriter(body, Function.MemoryUsage, keys: 1, arguments: 1).Add(key.Key);
+        _batch.Add(new Request { Operation = Operation.Query, Key = key.Key, Value = body });
+        _unmeasured.Add(key);
+    }
+
+    private async ValueTask<Problem?> MeasureAsync(CancellationToken cancellation)
+    {
+        await call.SendAsync(_batch.ToRequest(_unmeasured[0].Key, anySlot: true), cancellation);
+        if (call.Reply.Fault != FaultCode.None)
+        {
+            return Problem.Of(call.Reply.ToFault());
+        }
+
+        ReadOnlySpan<byte> items = call.Payload.Span;
+        foreach (SampledKey key in _unmeasured)
+        {
+            analysis.Cover(key);
+            if (BatchItem.TryRead(ref items, out BatchItem item) && new ResultReader(item.Payload).TryRead(out ResultNode size)
+                && size.Kind == ResultKind.Integer)
+            {
+                analysis.Add(key, size.Number);
+            }
+        }
+
+        _unmeasured.Clear();
+        _batch.Reset();
+        return null;
+    }
+}
