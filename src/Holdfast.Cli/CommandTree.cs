@@ -29,6 +29,8 @@ internal static class CommandTree
         root.Add(new VerifyCommand(host));
         root.Add(new EventsCommand(host));
         root.Add(new SlowCommand(host));
+        root.Add(new HotKeysCommand(host));
+        root.Add(new MemoryCommand(host));
         root.Add(new HealthCommand(host));
         root.Add(new Command("cluster", "Change cluster-wide settings") { new ClusterUpdateCommand(host) });
         root.Add(NodeCommands.Of(host));

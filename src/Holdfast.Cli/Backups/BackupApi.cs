@@ -1,13 +1,11 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Holdfast.Api;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Http;
 using Holdfast.Client;
 using Holdfast.Client.Calls;
 using Holdfast.Client.Cluster;
-using Holdfast.Client.Connections;
 using Holdfast.Rest.Backups;
 
 namespace Holdfast.Cli.Backups;
@@ -44,7 +42,7 @@ internal sealed class BackupApi(HoldfastClientOptions options) : IDisposable
 
     private async Task<T> CallAsync<T>(HttpMethod method, byte[] body, JsonTypeInfo<T> type, CancellationToken cancellationToken)
     {
-        using HttpResponseMessage response = await SendAsync(method, Path, body, cancellationToken);
+        using HttpResponseMessage response = await FirstNode.CallAsync(_http, options, method, Path, body, cancellationToken);
         return (await response.Content.ReadFromJsonAsync(type, cancellationToken))!;
     }
 
@@ -52,7 +50,7 @@ internal sealed class BackupApi(HoldfastClientOptions options) : IDisposable
     {
         try
         {
-            using HttpResponseMessage response = await SendAsync(HttpMethod.Post, path, body, cancellationToken);
+            using HttpResponseMessage response = await FirstNode.CallAsync(_http, options, HttpMethod.Post, path, body, cancellationToken);
             using var reader = new StreamReader(await response.Content.ReadAsStreamAsync(cancellationToken));
             string? last = null;
             while (await reader.ReadLineAsync(cancellationToken).AsTask().WaitAsync(Silence, options.Clock, cancellationToken) is { } line)
@@ -78,26 +76,5 @@ internal sealed class BackupApi(HoldfastClientOptions options) : IDisposable
             throw new CommandFailedException(
                 $"lost the connection to the node that was doing the work: {cut.Message}; run the command again", ExitStatus.Refused);
         }
-    }
-
-    private async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, byte[] body, CancellationToken cancellationToken)
-    {
-        var failures = new FailureLog();
-        HttpResponseMessage? response = await FirstNode.SendAsync(_http, options, method, path, body, failures, cancellationToken);
-        if (response is null)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            throw failures.ToException(new Fault(FaultCode.Timeout, Outcome.NotApplied, ""), unreachable: true);
-        }
-
-        if (!response.IsSuccessStatusCode)
-        {
-            using (response)
-            {
-                throw new HoldfastException(await NodeHttp.FaultOfAsync(response, cancellationToken));
-            }
-        }
-
-        return response;
     }
 }

@@ -37,6 +37,8 @@ internal static class Examples
         ["verify locks"] = ["--for 5m"],
         ["events"] = ["--kind access --limit 50"],
         ["slow"] = ["--endpoint db1:8000"],
+        ["hotkeys"] = ["--for 30s --limit 10"],
+        ["memory"] = ["--depth 3", "--all --json"],
         ["health"] = ["--ready"],
         ["cluster update"] = ["--name orders --label production", "--leaders spread"],
         ["node list"] = [""],

@@ -1,6 +1,8 @@
 using System.Net.Http.Headers;
 using System.Net.Mime;
+using Holdfast.Api;
 using Holdfast.Client;
+using Holdfast.Client.Cluster;
 using Holdfast.Client.Connections;
 
 namespace Holdfast.Cli.Http;
@@ -35,6 +37,29 @@ internal static class FirstNode
             failures.Note(endpoint, failure.InnerException ?? failure);
             return null;
         }
+    }
+
+    /// <summary>As <see cref="SendAsync"/>, but throws a <see cref="HoldfastException"/> unless the response is a success.</summary>
+    public static async Task<HttpResponseMessage> CallAsync(
+        HttpClient http, HoldfastClientOptions options, HttpMethod method, string path, byte[] body, CancellationToken cancellationToken)
+    {
+        var failures = new FailureLog();
+        HttpResponseMessage? response = await SendAsync(http, options, method, path, body, failures, cancellationToken);
+        if (response is null)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw failures.ToException(new Fault(FaultCode.Timeout, Outcome.NotApplied, ""), unreachable: true);
+        }
+
+        if (!response.IsSuccessStatusCode)
+        {
+            using (response)
+            {
+                throw new HoldfastException(await NodeHttp.FaultOfAsync(response, cancellationToken));
+            }
+        }
+
+        return response;
     }
 
     private static async Task<Endpoint?> FindAsync(
