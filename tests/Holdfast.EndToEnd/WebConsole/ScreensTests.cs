@@ -19,6 +19,7 @@ public sealed class ScreensTests(SteadyCluster steady, Browser browser)
         ("c", "Changes", "Live, showing the last 500"),
         ("t", "Command line", "Run any Redis command"),
         ("s", "Performance", "Includes all 3 nodes."),
+        ("m", "Memory", "No analysis yet"),
         ("p", "Partitions", "16 partitions with 3 replicas each, over 3 nodes."),
         ("n", "Nodes", "3 of 3 are up."),
         ("b", "Backups", "This cluster is not backed up"),

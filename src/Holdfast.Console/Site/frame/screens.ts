@@ -30,6 +30,10 @@ export const SCREENS: readonly ScreenRow[] = [
     load: async () => (await import('../screens/slow/slow.js')).slow,
   },
   {
+    id: 'memory', title: 'Memory', letter: 'm', needs: ['read', '+@read'],
+    load: async () => (await import('../screens/memory/memory.js')).memory,
+  },
+  {
     id: 'clients', title: 'Clients', letter: 'l', needs: ['clients', '+client|list'],
     load: async () => (await import('../screens/clients/clients.js')).clients,
   },
