@@ -190,10 +190,11 @@ public sealed class RedisShellTests(ServedNode node) : IClassFixture<ServedNode>
         await using var secure = new HostedNode(
             options => options with { Tls = tls, AdminSecret = Admin, ClusterSecretFile = directory.Write("secret", new string('s', 64)) });
         string[] flags = ["--endpoint", $"localhost:{secure.Endpoint.Port}", "--tls-ca", directory.Write("ca", authority.Pem)];
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         using var timeout = new CancellationTokenSource(ServedNode.Patience);
         while (await new CliRun { HasNodes = true, Variables = { ["HOLDFAST_SECRET"] = Admin } }.RunAsync(["user", "list", .. flags]) != 0)
         {
-            await Task.Delay(20, timeout.Token);
+            await poll.WaitForNextTickAsync(timeout.Token);
         }
 
         var cli = new CliRun
@@ -220,6 +221,7 @@ public sealed class RedisShellTests(ServedNode node) : IClassFixture<ServedNode>
 
     private async Task<string> WaitForClientAsync(params string[] fields)
     {
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         using var timeout = new CancellationTokenSource(ServedNode.Patience);
         while (true)
         {
@@ -229,7 +231,7 @@ public sealed class RedisShellTests(ServedNode node) : IClassFixture<ServedNode>
                 return client;
             }
 
-            await Task.Delay(10, timeout.Token);
+            await poll.WaitForNextTickAsync(timeout.Token);
         }
     }
 }
