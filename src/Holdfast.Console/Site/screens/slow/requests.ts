@@ -65,7 +65,7 @@ function totals(requests: readonly SlowRequest[]): Child {
 }
 
 function row({ id, receiver, time, operation, duration_us, stages, asked_by, partition }: SlowRequest): HTMLElement {
-  const spent = [...stages].sort((a, b) => b.us - a.us).map(({ stage, us }) => `${stage} ${micros(us)}`).join(', ');
+  const spent = [...stages].sort((a, b) => b.us - a.us).map(({ stage, us }) => `${stage} ${micros(us)}`).join(', ') || 'no stages recorded';
   return h('tr', { key: `${receiver}/${id}` },
     h('td.num', h('time', { datetime: time }, clock(new Date(time)))),
     h('td', h('code', operation), h('div.dim.narrow-only', `${nameOf(receiver)}: ${spent}`)),
