@@ -17,7 +17,7 @@ namespace Holdfast.Backup;
 /// <param name="log">The node's log.</param>
 /// <param name="publish">Receives the status of the backups each second; null when this node has nothing to report.</param>
 public sealed class BackupService(
-    IBackupCluster cluster, IBackupStore? store, TimeProvider clock, Action<string> log, Action<BackupView?> publish)
+    IBackupCluster cluster, IBackupStore? store, TimeProvider clock, Action<BackupNotice> log, Action<BackupView?> publish)
     : IAsyncDisposable
 {
     private static readonly TimeSpan CatchUpPoll = TimeSpan.FromMilliseconds(200);
@@ -91,7 +91,7 @@ public sealed class BackupService(
             BeforeChange = async expected =>
             {
                 started = await SaveUndoPointAsync(expected, progress, ending.Token);
-                log($"restore started: {started.Describe(options)}");
+                log(new BackupNotice(BackupNoticeKind.RestoreStarted, started.Describe(options)));
                 onStart(started);
                 return started;
             },
@@ -101,14 +101,14 @@ public sealed class BackupService(
             RestoreResult result = await restorer.RunAsync(options, ending.Token);
             if (started is not null)
             {
-                log($"restore finished: {result.Describe(options)}");
+                log(new BackupNotice(BackupNoticeKind.RestoreFinished, result.Describe(options)));
             }
 
             return result;
         }
         catch (Exception failure) when (started is not null)
         {
-            log($"restore failed, and may be incomplete: {failure.Message}");
+            log(new BackupNotice(BackupNoticeKind.RestoreFailed, failure.Message));
             throw;
         }
     }

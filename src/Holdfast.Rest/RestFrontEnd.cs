@@ -80,6 +80,7 @@ internal sealed class RestFrontEnd : IDisposable
             described,
             new NameCalls(cluster, changes, described),
             new EventCalls(cluster),
+            new SettingsCalls(options.Settings),
             new LoadCalls(cluster),
             new SlowCalls(cluster, requests),
             new TrafficCalls(cluster, routes, access, requests, options, _isStopping),

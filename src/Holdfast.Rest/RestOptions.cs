@@ -26,6 +26,12 @@ public sealed record RestOptions
     /// <summary>When the certificate of the node's TLS ends; null where it has none. Any thread asks.</summary>
     public Func<DateTimeOffset?> CertificateEnd { get; init; } = static () => null;
 
+    /// <summary>Gives the number of log lines that the process has dropped. Thread-safe.</summary>
+    public Func<long> DroppedLogLines { get; init; } = static () => 0;
+
+    /// <summary>Reads the settings of the process. Thread-safe.</summary>
+    public Func<Task<SettingsBody>> Settings { get; init; } = static () => Task.FromResult(SettingsBody.Empty);
+
     /// <summary>Carries out the commands of the Redis protocol; null where nobody does.</summary>
     public CommandPort? Commands { get; init; }
 

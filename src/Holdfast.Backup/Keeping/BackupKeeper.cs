@@ -48,13 +48,14 @@ internal sealed class BackupKeeper : IAsyncDisposable
     /// <param name="schedule">The schedule as it is now.</param>
     /// <param name="clock">The time.</param>
     /// <param name="log">The node's log.</param>
-    public BackupKeeper(IBackupCluster cluster, IBackupStore store, Func<BackupSchedule> schedule, TimeProvider clock, Action<string> log)
+    public BackupKeeper(
+        IBackupCluster cluster, IBackupStore store, Func<BackupSchedule> schedule, TimeProvider clock, Action<BackupNotice> log)
     {
         (_cluster, _store, _schedule, _clock) = (cluster, store, schedule, clock);
         _sampler = new MomentSampler(new ClusterCalls(cluster, clock), clock);
         _work = new BackupWork(cluster, store, clock) { Sampler = _sampler };
         _steps = new FailureStreak("the backup", log);
-        _losses = new FailureStreak("backing up the changes", cause => log($"{cause}; taking a new full backup"));
+        _losses = new FailureStreak("backing up the changes", notice => log(notice with { Kind = BackupNoticeKind.ChangesLost }));
         _copies = new FailureStreak("the full backup", log);
         _checks = new FailureStreak("verifying the backup", log);
         _cleanups = new FailureStreak("deleting old backups", log);

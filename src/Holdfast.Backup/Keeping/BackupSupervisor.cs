@@ -14,7 +14,7 @@ namespace Holdfast.Backup.Keeping;
 /// <param name="log">The node's log.</param>
 /// <param name="publish">Receives the status each second; null when this node has nothing to report.</param>
 internal sealed class BackupSupervisor(
-    IBackupCluster cluster, IBackupStore store, TimeProvider clock, Action<string> log, Action<BackupView?> publish)
+    IBackupCluster cluster, IBackupStore store, TimeProvider clock, Action<BackupNotice> log, Action<BackupView?> publish)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 

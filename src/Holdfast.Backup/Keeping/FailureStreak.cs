@@ -11,7 +11,7 @@ namespace Holdfast.Backup.Keeping;
 /// </summary>
 /// <param name="activity">What fails, for the log.</param>
 /// <param name="log">The node's log.</param>
-internal sealed class FailureStreak(string activity, Action<string> log)
+internal sealed class FailureStreak(string activity, Action<BackupNotice> log)
 {
     /// <summary>The number of failures since the last success.</summary>
     public int Count { get; private set; }
@@ -30,7 +30,7 @@ internal sealed class FailureStreak(string activity, Action<string> log)
         string cause = isExpected ? failure.Message : $"unexpected {failure.GetType().Name}: {failure.Message}";
         if (cause != Cause)
         {
-            log($"{activity} failed, and will be retried: {(isExpected ? cause : failure)}");
+            log(new BackupNotice(BackupNoticeKind.Failed, cause) { Activity = activity, Unexpected = isExpected ? null : failure });
         }
 
         (Count, Cause) = (Count + 1, cause);

@@ -29,13 +29,8 @@ internal sealed class ServerCommand : Command
         {
             host.RequireLinux("server");
             SettingSources sources = await SettingSources.OfAsync(flags, host.Variable, cancellationToken);
-            (ServerOptions options, IReadOnlyList<string> warnings) = await RedisConfiguration.ReadAsync(
+            ServerOptions options = await RedisConfiguration.ReadAsync(
                 flags.GetValue(redisFile), (flags.GetValue(redisFlags) ?? []).Select(RedisFlags.Unpack), sources, cancellationToken);
-            foreach (string warning in warnings)
-            {
-                await host.Error.WriteLineAsync($"holdfast server: warning: {warning}");
-            }
-
             return await host.Servers.RunServerAsync(options, cancellationToken);
         });
     }

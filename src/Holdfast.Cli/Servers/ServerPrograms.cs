@@ -23,7 +23,7 @@ internal sealed class ServerPrograms : IServerPrograms
     /// <summary>Nodes also stop cleanly when their terminal is closed; other commands have nothing to hand over, and just end.</summary>
     private static async Task<int> UntilClosedAsync(Func<CancellationToken, Task<int>> run, CancellationToken cancellationToken)
     {
-        // Nodes, and the libraries in them, log to the console.
+        // Nodes print their addresses and paths, and libraries may write to the console.
         Console.SetOut(SafeWriter.Wrap(Console.Out));
         Console.SetError(SafeWriter.Wrap(Console.Error));
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -107,13 +107,6 @@ internal static class ServerSettings
         "insecure", new(Subject.Security, null, "Allow --bind to a non-loopback address without TLS or authentication"),
         false, Parsers.Switch, "true or false", isSwitch: true);
 
-    private static readonly Setting<string?> AuditLog = new(
-        "audit-log",
-        new(
-            Subject.Monitoring, "file",
-            "JSON Lines file that records logins, denied requests, and changes to users or the cluster; - means standard output"),
-        null, Parsers.Text!, "a file");
-
     /// <summary>Where backups go, and come from.</summary>
     public static readonly Setting<string?> Backups = new(
         "backups",
@@ -121,10 +114,6 @@ internal static class ServerSettings
             Subject.Storage, "location",
             "Backup location, the same for all nodes: a shared folder or s3://BUCKET/FOLDER. Without it, no backups are taken."),
         null, Parsers.BackupPlace!, "a folder or s3://BUCKET/FOLDER");
-
-    private static readonly Setting<Uri?> OtlpEndpoint = new(
-        "otlp-endpoint", new(Subject.Monitoring, "url", "OpenTelemetry collector to send metrics to, such as http://localhost:4318"),
-        null, Parsers.HttpAddress, "an address such as http://localhost:4318");
 
     private static readonly Setting<string?> SecretFile = new(
         "cluster-secret-file",
@@ -250,17 +239,25 @@ internal static class ServerSettings
     /// <summary>What <c>server</c> takes.</summary>
     public static IReadOnlyList<Setting> OfServer { get; } =
     [
-        Id, Port, Peers, Join, Zone, Weight, DeadAfter, Data, Partitions, Replicas, PartitionKey, Bind, Advertise, Insecure, SecretFile, SecretOptional, AuditLog, OtlpEndpoint, Backups, Engines, Reads, MaxClockDrift, Fsync,
+        Id, Port, Peers, Join, Zone, Weight, DeadAfter, Data, Partitions, Replicas, PartitionKey, Bind, Advertise, Insecure,
+        SecretFile, SecretOptional, Backups, Engines, Reads, MaxClockDrift, Fsync,
         DiskFaults, IdlePoll, MaxMemory, Eviction, EvictionSamples, MaxValueBytes, History, MaxFeatureLevel, HttpPort, RespPort, RespClusterPort, PeerPort, AllowedHosts, MaxKeysReply,
-        .. TlsSettings.All, .. RedisSettings.All,
+        .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All,
     ];
 
     /// <summary>What <c>proxy</c> takes.</summary>
-    public static IReadOnlyList<Setting> OfProxy { get; } = [Port, Cluster, Bind, Advertise, Insecure, SecretFile, SecretOptional, AuditLog, OtlpEndpoint, Backups, IdlePoll, HttpPort, RespPort, PeerPort, AllowedHosts, MaxKeysReply, .. TlsSettings.All, .. RedisSettings.All];
+    public static IReadOnlyList<Setting> OfProxy { get; } =
+    [
+        Port, Cluster, Bind, Advertise, Insecure, SecretFile, SecretOptional, Backups, IdlePoll, HttpPort, RespPort, PeerPort, AllowedHosts,
+        MaxKeysReply, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All,
+    ];
 
     /// <summary>What <c>dev</c> takes.</summary>
     public static IReadOnlyList<Setting> OfDev { get; } =
-        [Nodes, Port, RespClusterPort, DevData, Backups, SecretFile, Partitions, PartitionKey, .. TlsSettings.All];
+    [
+        Nodes, Port, RespClusterPort, DevData, Backups, SecretFile, Partitions, PartitionKey,
+        .. MonitoringSettings.OfLog, .. TlsSettings.All,
+    ];
 
     /// <summary>Where a node with these settings is reached on its own machine.</summary>
     /// <exception cref="UsageException">A setting can't be read.</exception>
@@ -301,9 +298,10 @@ internal static class ServerSettings
             ClusterSecretFile = SecretFile.In(sources),
             ClusterSecretOptional = SecretOptional.In(sources),
             Tls = TlsSettings.Options(sources),
-            AuditLog = AuditLog.In(sources),
-            OtlpEndpoint = OtlpEndpoint.In(sources),
+            AuditLog = MonitoringSettings.AuditLog.In(sources),
+            OtlpEndpoint = MonitoringSettings.OtlpEndpoint.In(sources),
             Backups = Backups.In(sources),
+            Log = MonitoringSettings.Log(sources),
             AdminSecret = SecurityChecks.AdminSecret,
             Engines = Engines.In(sources),
             ReadMode = Reads.In(sources),
@@ -349,9 +347,10 @@ internal static class ServerSettings
             ClusterSecretFile = SecretFile.In(sources),
             ClusterSecretOptional = SecretOptional.In(sources),
             Tls = TlsSettings.Options(sources),
-            AuditLog = AuditLog.In(sources),
-            OtlpEndpoint = OtlpEndpoint.In(sources),
+            AuditLog = MonitoringSettings.AuditLog.In(sources),
+            OtlpEndpoint = MonitoringSettings.OtlpEndpoint.In(sources),
             Backups = Backups.In(sources),
+            Log = MonitoringSettings.Log(sources),
             AdminSecret = SecurityChecks.AdminSecret,
             IdlePoll = IdlePoll.In(sources),
             HttpPort = HttpPort.In(sources),
@@ -375,6 +374,7 @@ internal static class ServerSettings
             RespClusterPort = RespClusterPort.In(sources),
             Data = DevData.In(sources),
             Backups = Backups.In(sources),
+            Log = MonitoringSettings.Log(sources),
             ClusterSecretFile = SecretFile.In(sources),
             Tls = TlsSettings.Options(sources, makesOwn: true),
             Partitions = Partitions.In(sources),

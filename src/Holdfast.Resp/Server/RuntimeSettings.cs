@@ -27,10 +27,13 @@ public sealed class RuntimeSettings(RespServer server, Action<IReadOnlyList<Save
         (var refusal, _) => throw new FormatException($"{name} can't be '{value}': {refusal ?? "it can't be changed"}"),
     };
 
+    /// <summary>The current values. Called on the first engine's thread.</summary>
+    public Dictionary<string, string> Read() => ConfigValues.Changeables(server).ToDictionary();
+
     /// <summary>Applies the saved settings on top of the configured ones, and returns those that still apply.</summary>
     public IReadOnlyList<SavedSetting> Restore(IEnumerable<SavedSetting> saved)
     {
-        _configured = ConfigValues.Changeables(server).ToDictionary();
+        _configured = Read();
         List<SavedSetting> applied = [];
         foreach (SavedSetting setting in saved.Where(setting => _configured.GetValueOrDefault(setting.Name) == setting.Replaces))
         {

@@ -55,6 +55,10 @@ internal static class ClusterDocs
         Shape.Written(RestJson.Default.StatusBody), ParameterDoc.Flag("writes",
         "With `false`, the node counts as ready even if it has no memory or disk space left for writes"));
 
+    /// <summary><c>GET /v1/settings</c>.</summary>
+    public static readonly CallDoc Settings = CallDoc.OfView(
+        "Returns this node's settings, without secrets, paths and URLs", Shape.Written(RestJson.Default.SettingsBody).Inline());
+
     /// <summary><c>GET /v1/cluster/operations</c>.</summary>
     public static readonly CallDoc Operations = CallDoc.OfView("Lists the node operations requested in the last day",
         Shape.Written(RestJson.Default.OperationsBody));

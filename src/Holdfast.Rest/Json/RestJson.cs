@@ -47,6 +47,7 @@ namespace Holdfast.Rest.Json;
 [JsonSerializable(typeof(ReleasedLockBody))]
 [JsonSerializable(typeof(ClusterBody))]
 [JsonSerializable(typeof(ClusterNameBody))]
+[JsonSerializable(typeof(SettingsBody))]
 [JsonSerializable(typeof(EventsBody))]
 [JsonSerializable(typeof(SlowBody))]
 [JsonSerializable(typeof(TrafficBody))]

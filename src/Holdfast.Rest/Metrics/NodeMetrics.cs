@@ -24,6 +24,10 @@ public sealed class NodeMetrics
         ClusterView view = _source.Current;
         var text = new MetricsList();
         WriteProcess(text, view);
+        text.Counter(
+            "holdfast_log_lines_dropped_total",
+            "Number of log lines dropped because standard error was not read fast enough or could not be written.",
+            _options.DroppedLogLines());
         WriteRequests(text);
         WriteClients(text);
         if (view.Nodes.FirstOrDefault(node => node.Id == view.Self) is { } self)

@@ -51,6 +51,9 @@ internal sealed class Shape
     /// <summary>The shape of a body that is written piece by piece, without a type.</summary>
     public static Shape Streamed(string name, string schema) => new(name, () => JsonNode.Parse(schema)!);
 
+    /// <summary>The same shape, described at its only route instead of among the document's schemas.</summary>
+    public Shape Inline() => new(null, _make);
+
     /// <summary>A new copy of its schema.</summary>
     public JsonNode ToSchema() => _make();
 

@@ -55,6 +55,7 @@ internal sealed partial class ResourceTable
         ClusterCalls cluster,
         NameCalls names,
         EventCalls events,
+        SettingsCalls settings,
         LoadCalls load,
         SlowCalls slow,
         TrafficCalls traffic,
@@ -88,6 +89,7 @@ internal sealed partial class ResourceTable
         _fixed["/v1/subscribe"] = new Resource(new Verb(Get, Right.Subscribe, Serving(streams.SubscribeAsync), StreamDocs.Subscribe));
         _fixed["/v1/monitor"] = new Resource(new Verb(Get, Right.Monitor, Serving(streams.MonitorAsync), StreamDocs.Monitor));
         AddCluster(cluster, names, events);
+        _fixed["/v1/settings"] = Readable(Right.Info, settings.ShowAsync, ClusterDocs.Settings);
         _fixed["/v1/cluster/load"] = Readable(Right.Info, load.LoadAsync, ClusterDocs.Load);
         _fixed["/v1/slow"] = Readable(Right.Info, slow.ListAsync, ClusterDocs.Slow);
         AddDiagnostics(traffic, memory);

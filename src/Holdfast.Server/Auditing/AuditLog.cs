@@ -6,6 +6,8 @@ using System.Text.Json;
 using Holdfast.Access;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Auditing;
 
@@ -29,15 +31,15 @@ internal sealed class AuditLog : IAccessLog, IDisposable
     private readonly string _path;
     private readonly BlockingCollection<(DateTimeOffset Time, AccessEvent Event)> _events = new(MostWaiting);
     private readonly Thread _thread;
-    private readonly Action<string> _say;
+    private readonly ILogger _log;
     private Stream _file;
     private int _missing;
     private bool _hasFailed;
 
-    private AuditLog(string path, Action<string> say)
+    private AuditLog(string path, ILogger log)
     {
         _path = path;
-        _say = say;
+        _log = log;
         _file = OpenFile();
         _thread = new Thread(Run) { Name = "audit log", IsBackground = true };
         _thread.Start();
@@ -45,13 +47,13 @@ internal sealed class AuditLog : IAccessLog, IDisposable
 
     /// <summary>Opens a file, to which it adds; null when no file is named.</summary>
     /// <param name="path">Its name, or <see cref="StandardOutput"/>.</param>
-    /// <param name="say">Is told when it can't be written.</param>
+    /// <param name="log">Is told when it can't be written.</param>
     /// <exception cref="NodeStoppedException">It can't be opened.</exception>
-    public static AuditLog? Open(string? path, Action<string> say)
+    public static AuditLog? Open(string? path, ILogger log)
     {
         try
         {
-            return path is null ? null : new AuditLog(path, say);
+            return path is null ? null : new AuditLog(path, log);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -108,7 +110,7 @@ internal sealed class AuditLog : IAccessLog, IDisposable
                 Interlocked.Increment(ref _missing);
                 if (!_hasFailed)
                 {
-                    _say($"can't write the audit log: {failure.Message}");
+                    _log.AuditLogFailed(failure.Message);
                 }
 
                 _hasFailed = true;

@@ -4,7 +4,10 @@ using Holdfast.Net.Listening;
 using Holdfast.Net.Peers;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
+using Holdfast.Server.Logging;
 using Holdfast.Server.Tls;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Endpoint = Holdfast.Client.Endpoint;
 
 namespace Holdfast.Server.Hosting;
@@ -24,7 +27,7 @@ internal sealed class Applicant : IDisposable
 
     private readonly ServerOptions _options;
     private readonly Endpoint _address;
-    private readonly NodeLog _log;
+    private readonly ILogger _log;
     private readonly TlsKeeper? _tls;
     private readonly ProxyLink _link;
     private readonly PortListener _listener;
@@ -34,7 +37,7 @@ internal sealed class Applicant : IDisposable
     /// <summary>Binds the port of the node that is to be, for the nodes' answers alone.</summary>
     /// <exception cref="NodeStoppedException">The secret or the certificate can't be used.</exception>
     /// <exception cref="System.Net.Sockets.SocketException">The port can't be bound.</exception>
-    public Applicant(ServerOptions options, Endpoint address, NodeLog log)
+    public Applicant(ServerOptions options, Endpoint address, ILogger log)
     {
         _options = options;
         _address = address;
@@ -42,8 +45,8 @@ internal sealed class Applicant : IDisposable
         _nodes = string.Join(", ", options.Peers);
 
         // The node says all this again as it starts.
-        ClusterSecret? secret = SecretFile.Read(options, makes: false, static _ => { });
-        _tls = TlsKeeper.Start(options.Tls, static _ => { });
+        ClusterSecret? secret = SecretFile.Read(options, makes: false, NullLogger.Instance);
+        _tls = TlsKeeper.Start(options.Tls, NullLogger.Instance);
         _link = new ProxyLink(options, address, secret, _tls?.Settings, log);
         _listener = PortListener.Open(_link.Loop, new ListenerOptions
         {
@@ -125,7 +128,7 @@ internal sealed class Applicant : IDisposable
         if (Environment.TickCount64 >= _sayMs)
         {
             _sayMs = Environment.TickCount64 + (long)SayPeriod.TotalMilliseconds;
-            _log.Say($"waiting to join the cluster through {_nodes} ({why})");
+            _log.WaitingToJoin(_nodes, why);
         }
     }
 }

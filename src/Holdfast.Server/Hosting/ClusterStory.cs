@@ -1,15 +1,19 @@
 using Holdfast.Api;
+using Holdfast.Runtime.Control.Events;
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Hosting;
 
-/// <summary>Says in plain words what changed in the cluster since the last look: once, when it changes.</summary>
-internal sealed class ClusterStory(Action<string> say)
+/// <summary>Logs what changed in the cluster since the last look: once, when it changes.</summary>
+internal sealed class ClusterStory(ILogger log)
 {
     /// <summary>What is over sooner, as an election is, is no news.</summary>
     private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<uint, bool> _isUp = [];
-    private readonly Dictionary<string, string> _problems = [];
+    private readonly Dictionary<string, ProblemView> _problems = [];
+    private readonly Dictionary<uint, (uint Leader, ulong Term)> _leaders = [];
     private string? _waitingFor;
     private string? _saidWaitingFor;
     private bool _isReady;
@@ -32,26 +36,40 @@ internal sealed class ClusterStory(Action<string> say)
         foreach (uint gone in _isUp.Keys.Except(others.Select(node => node.Id)).ToArray())
         {
             _isUp.Remove(gone);
-            say($"node {gone} has left the cluster");
+            log.NodeLeft(gone);
         }
 
         if (view.WaitingFor is null && !_isReady)
         {
-            say("ready");
+            log.Ready();
         }
         else if (view.WaitingFor is not null && view.WaitingFor == _waitingFor && view.WaitingFor != _saidWaitingFor)
         {
             // It was so at the last look too: what passes by itself is no news.
             _saidWaitingFor = view.WaitingFor;
-            say($"waiting for {view.WaitingFor}");
+            log.Waiting(view.WaitingFor);
         }
 
         _isReady = view.WaitingFor is null;
         _waitingFor = view.WaitingFor;
         LookAtProblems(view, now);
+        if (log.IsEnabled(LogLevel.Debug))
+        {
+            LogLeaderChanges(view);
+        }
     }
 
-    private static string Name(NodeView node) => $"node {node.Id} ({node.Address})";
+    private void LogLeaderChanges(ClusterView view)
+    {
+        foreach (PartitionView partition in view.Partitions)
+        {
+            if (partition.Leader is { } leader && _leaders.GetValueOrDefault(partition.Id) != (leader, partition.Term))
+            {
+                _leaders[partition.Id] = (leader, partition.Term);
+                log.LeaderChanged(partition.Id, leader, partition.Term);
+            }
+        }
+    }
 
     private void LookAt(NodeView node, bool isReady)
     {
@@ -64,9 +82,30 @@ internal sealed class ClusterStory(Action<string> say)
         }
 
         _isUp[node.Id] = isUp;
-        say(isUp
-            ? $"{Name(node)} {(isKnown ? "is back" : "is up")}"
-            : $"{Name(node)} is unreachable: check its process, its log and the network");
+        if (!isUp)
+        {
+            log.NodeUnreachable(node.Id, node.Address);
+        }
+        else if (isKnown)
+        {
+            log.NodeBack(node.Id, node.Address);
+        }
+        else
+        {
+            log.NodeUp(node.Id, node.Address);
+        }
+    }
+
+    private void LogProblem(ProblemView problem)
+    {
+        if (ProblemText.LevelOf(problem.Code) == EventLevel.Bad)
+        {
+            log.SeriousProblem(problem.What, problem.Do, problem.Code);
+        }
+        else
+        {
+            log.Problem(problem.What, problem.Do, problem.Code);
+        }
     }
 
     private void LookAtProblems(ClusterView view, DateTimeOffset now)
@@ -79,17 +118,18 @@ internal sealed class ClusterStory(Action<string> say)
             if (_problems.ContainsKey(subject) || now - problem.Since >= Lasting)
             {
                 lasting.Add(subject);
-                if (_problems.TryAdd(subject, problem.What))
+                if (_problems.TryAdd(subject, problem))
                 {
-                    say($"problem: {problem.What}; {problem.Do}");
+                    LogProblem(problem);
                 }
             }
         }
 
         foreach (string over in _problems.Keys.Except(lasting).ToArray())
         {
-            say($"resolved: {_problems[over]}");
+            ProblemView resolved = _problems[over];
             _problems.Remove(over);
+            log.ProblemResolved(resolved.What, resolved.Code);
         }
     }
 }

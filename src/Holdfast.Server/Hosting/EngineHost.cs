@@ -5,6 +5,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime;
 using Holdfast.Runtime.Durability.Recovery;
 using Holdfast.Runtime.Durability.Startup;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Hosting;
 
@@ -17,7 +18,8 @@ namespace Holdfast.Server.Hosting;
 /// <param name="Log">Is told of connections that fail.</param>
 /// <param name="Fail">Ends the node.</param>
 internal sealed record NodeParts(
-    ServerOptions Options, EngineOptions Engine, IDisk Disk, Func<long> DiskBytes, PeerTransportOptions Transport, NodeLog Log, Action<Exception> Fail);
+    ServerOptions Options, EngineOptions Engine, IDisk Disk, Func<long> DiskBytes, PeerTransportOptions Transport, ILogger Log,
+    Action<Exception> Fail);
 
 /// <summary>One engine of a node with all that it has to itself: a loop's thread, connections to the other nodes, and threads for its log and snapshots.</summary>
 internal sealed class EngineHost : IDisposable

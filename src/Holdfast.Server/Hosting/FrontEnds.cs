@@ -18,6 +18,7 @@ using Holdfast.Server.Auditing;
 using Holdfast.Server.Backups;
 using Holdfast.Server.Connections;
 using Holdfast.Server.Http;
+using Holdfast.Server.Logging;
 using Holdfast.Server.Telemetry;
 using Holdfast.Server.Users;
 using Microsoft.AspNetCore.Builder;
@@ -46,7 +47,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     private readonly List<PortListener> _listeners = [];
     private readonly UserKeeper _users;
     private readonly ConfiguredUsers _configuredUsers;
-    private readonly Action<string> _say;
+    private readonly NodeLog _log;
     private readonly AccessControl _access;
     private readonly BackupService _backups;
     private readonly Endpoint _address;
@@ -62,7 +63,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     /// <param name="clients">How many clients there may be.</param>
     /// <param name="audit">Takes what operators may have to account for; null where nobody asked for it.</param>
     /// <param name="files">The node's data directory; null where it has none.</param>
-    /// <param name="say">Is told what an operator should know.</param>
+    /// <param name="log">Is told what an operator should know.</param>
     public FrontEnds(
         FrontOptions options,
         Endpoint address,
@@ -72,7 +73,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         ClientLimit clients,
         IAccessLog? audit,
         DataFiles? files,
-        Action<string> say)
+        NodeLog log)
     {
         _options = options;
         _address = address;
@@ -82,7 +83,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         _clientLimit = clients;
         _tls = tls;
         _respOptions = new RespOptions { MaxKeysReply = options.MaxKeysReply };
-        ConfiguredUsers configured = _configuredUsers = new(options.Users, files, () => engine.Users, say);
+        ConfiguredUsers configured = _configuredUsers = new(options.Users, files, () => engine.Users, log);
         engine.View.FindOtherWait = () => configured.IsPending ? "the configured users to be stored" : null;
         var gate = new LoopGate(engines, heldBy: configured);
         var clock = new SystemClock();
@@ -113,7 +114,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             Incidents = engine.Requests.Incidents,
             RefusedConnections = () => clients.Refused,
         };
-        RespUpkeep.Start(options, files, loop, resp, say);
+        RespUpkeep.Start(options, files, loop, resp, log);
         _loops =
         [
             .. engines.Select((running, number) =>
@@ -133,15 +134,19 @@ internal sealed class FrontEnds : IAsyncDisposable
             Traffic = resp.Traffic,
             CommandTotals = resp.ReadCommandTotals,
             Clients = () => (clients.Count, clients.Most),
+            DroppedLogLines = log.DroppedLines,
+            Settings = () => ReadSettingsAsync(loop, resp, engine.View),
             CertificateEnd = () => tls is null ? null : new DateTimeOffset(tls.Identity.Certificate.NotAfter),
             Commands = calls.CarryOutAsync,
             Streams = calls.StreamAsync,
         };
         _backups = new BackupService(
-            new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries), options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, say, shown => engine.Backup = shown);
-        _app = HttpHost.Create(_http, gate, _access, engine.View, engine.Routes, engine.Requests, _backups, restOptions);
-        _say = say;
-        _users = new UserKeeper(options, files?.Directory, gate, engine.View, _access, secret, say);
+            new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries),
+            options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, log.Report,
+            shown => engine.Backup = shown);
+        _app = HttpHost.Create(_http, gate, _access, engine.View, engine.Routes, engine.Requests, _backups, restOptions, log);
+        _log = log;
+        _users = new UserKeeper(options, files?.Directory, gate, engine.View, _access, secret, log);
         IConnectionHandler? Handle(Protocol protocol) => protocol switch
         {
             Protocol.Resp => new RespConnection(_respOptions, _loops, NextEngine(), address.ToString()),
@@ -195,7 +200,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     {
         _users.Start(stop => _configuredUsers.ApplyAsync(new LoopGate(_engines), stop));
         _loops[0].Resp.Start();
-        _push = MetricsPush.Start(_options.OtlpEndpoint, _address.ToString(), _app.Services.GetRequiredService<NodeMetrics>(), _say);
+        _push = MetricsPush.Start(_options.OtlpEndpoint, _address.ToString(), _app.Services.GetRequiredService<NodeMetrics>(), _log);
         _backups.Start();
         return _app.StartAsync();
     }
@@ -238,6 +243,14 @@ internal sealed class FrontEnds : IAsyncDisposable
             await Task.Delay(StopPoll, CancellationToken.None);
             Array.ForEach(stopping, static one => one.Post());
         }
+    }
+
+    /// <summary>The runtime settings belong to the first loop's thread.</summary>
+    private async Task<SettingsBody> ReadSettingsAsync(EventLoop loop, RespServer resp, IClusterViewSource view)
+    {
+        var runtime = new TaskCompletionSource<Dictionary<string, string>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        loop.Post(new LoopWork(() => runtime.SetResult(resp.RuntimeSettings!.Read())));
+        return new SettingsBody(_options is ServerOptions ? view.Current.Self : null, SettingsReport.Of(_options), await runtime.Task);
     }
 
     /// <summary>The engines take turns with new clients.</summary>

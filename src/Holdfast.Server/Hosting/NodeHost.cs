@@ -10,6 +10,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime;
 using Holdfast.Runtime.Durability.Recovery;
 using Holdfast.Server.Auditing;
+using Holdfast.Server.Logging;
 using Holdfast.Server.Tls;
 using Endpoint = Holdfast.Client.Endpoint;
 
@@ -40,7 +41,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
         _address = address;
         _log = log;
         _disk = new RealDisk(options.Data, options.Fsync);
-        _faulty = options.DiskFaults is { } faults ? new FaultyDisk(_disk, options.Fsync, faults, log.Say) : null;
+        _faulty = options.DiskFaults is { } faults ? new FaultyDisk(_disk, options.Fsync, faults, log.DiskFaultsInjected) : null;
         IDisk disk = _faulty ?? (IDisk)_disk;
         var random = new SeededRandom(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
         var arena = new KeyspaceArena();
@@ -53,10 +54,10 @@ internal sealed class NodeHost : IHost, IEngineChannel
         InterEnginePorts? PortsOf(EngineIndex seat) => seat.Count == 1 ? null : new InterEnginePorts(this, seat.IsFirst ? counts : counts.AddPart());
         _engines = [.. recovered.Others.Prepend(recovered).Select(part => new EngineHost(parts, part, random.Fork(), PortsOf(part.EngineIndex)))];
         RecoveryGarbage.Release();
-        _audit = AuditLog.Open(options.AuditLog, log.Say);
+        _audit = AuditLog.Open(options.AuditLog, log);
         RunningEngine[] running = [.. _engines.Select(static engine => engine.Running)];
         var files = new DataFiles(options.Data, _disk);
-        _front = new FrontEnds(options, address, running, secret, tls?.Settings, clients, _audit, files, log.Say);
+        _front = new FrontEnds(options, address, running, secret, tls?.Settings, clients, _audit, files, log);
         ListenToClusterClients();
         _loads = new LoadThreads(recovered.Loads, load => _engines[load.EngineIndex.Number].Loaded.Add(load));
     }
@@ -87,8 +88,8 @@ internal sealed class NodeHost : IHost, IEngineChannel
     /// <exception cref="SocketException">Its port can't be bound.</exception>
     public static async Task<NodeHost> StartAsync(NodeId self, ServerOptions options, ClientLimit clients, NodeLog log)
     {
-        ClusterSecret? secret = SecretFile.Read(options, makes: !options.Joins, log.Say);
-        TlsKeeper? tls = TlsKeeper.Start(options.Tls, log.Say);
+        ClusterSecret? secret = SecretFile.Read(options, makes: !options.Joins, log);
+        TlsKeeper? tls = TlsKeeper.Start(options.Tls, log);
         var host = new NodeHost(self, options, await OwnAddress.OfAsync(options), secret, tls, clients, log);
         await host._front.StartAsync();
         Array.ForEach(host._engines, static engine => engine.Start());
@@ -130,9 +131,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
         catch (SocketException failure) when (_options.RespClusterPort is null)
         {
             // Nobody asked for this port: a node must not fail to start because something else has it.
-            _log.Say(
-                $"can't open the port for cluster-aware Redis clients: {failure.Message}; set --resp-cluster-port to another port, or to "
-                + $"off");
+            _log.ClusterPortUnavailable(failure.Message);
             return;
         }
 

@@ -2,6 +2,7 @@ using Holdfast.Disk;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
 using Holdfast.Runtime.Durability.Recovery;
+using Microsoft.Extensions.Logging;
 using Endpoint = Holdfast.Client.Endpoint;
 
 namespace Holdfast.Server.Hosting;
@@ -12,7 +13,7 @@ internal static class NodeIdentity
     /// <summary>Finds it out. A cluster that doesn't answer is waited for.</summary>
     /// <exception cref="NodeStoppedException">The cluster refuses the node, or could not reach it.</exception>
     /// <exception cref="DiskException">The directory can't be used.</exception>
-    public static async Task<NodeId> FindAsync(ServerOptions options, CancellationToken cancellationToken)
+    public static async Task<NodeId> FindAsync(ServerOptions options, ILogger log, CancellationToken cancellationToken)
     {
         if (options.Id is { } given)
         {
@@ -27,10 +28,10 @@ internal static class NodeIdentity
             }
         }
 
-        return options.Joins ? await AskAsync(options, await OwnAddress.OfJoiningAsync(options), cancellationToken) : default;
+        return options.Joins ? await AskAsync(options, await OwnAddress.OfJoiningAsync(options), log, cancellationToken) : default;
     }
 
-    private static async Task<NodeId> AskAsync(ServerOptions options, Endpoint address, CancellationToken cancellationToken)
+    private static async Task<NodeId> AskAsync(ServerOptions options, Endpoint address, ILogger log, CancellationToken cancellationToken)
     {
         if (options.Peers.All(peer => peer == address))
         {
@@ -38,9 +39,8 @@ internal static class NodeIdentity
                 $"--join {address} is this node's own address: give the address of a node in the running cluster");
         }
 
-        using var log = new NodeLog("new node");
-        var manager = ServiceManager.OfProcess(log.Say);
-        log.Watch(now => manager.Look("a node of the cluster to join", now));
+        var manager = ServiceManager.OfProcess(log);
+        await using var monitor = new StatusMonitor(now => manager.Look("a node of the cluster to join", now));
         using var applicant = new Applicant(options, address, log);
         return await applicant.AskAsync(cancellationToken);
     }

@@ -1,18 +1,20 @@
 using System.Net;
 using Holdfast.Api;
 using Holdfast.Net.Loop;
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Hosting;
 
 /// <summary>Tells the node's log of its connections: of many that go the same way the first, and then how many there were.</summary>
-internal sealed class NodeReporter(NodeLog log, Action<Exception> fatal) : INetworkObserver
+internal sealed class NodeReporter(ILogger log, Action<Exception> fatal) : INetworkObserver
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     /// <summary>What is wrong with TLS differs from client to client, and whoever mends one waits for it.</summary>
     private static readonly TimeSpan TlsInterval = TimeSpan.FromSeconds(5);
 
-    private readonly ThrottledLog _log = new(log.Say, TimeProvider.System);
+    private readonly ThrottledLog _log = new(log, TimeProvider.System);
     private Incidents _incidents = new();
 
     /// <summary>Logs the engine's incidents, and counts those of the loop with them. Called before the loop runs.</summary>
@@ -38,7 +40,7 @@ internal sealed class NodeReporter(NodeLog log, Action<Exception> fatal) : INetw
         }
         else
         {
-            SaySeldom(remote, TextOf(reason));
+            _log.Admit($"refused {reason}", Interval)?.ConnectionRefused(NameOf(remote), TextOf(reason));
         }
     }
 
@@ -46,31 +48,28 @@ internal sealed class NodeReporter(NodeLog log, Action<Exception> fatal) : INetw
     public void OnHttpAborted(EndPoint? remote, string why) => _incidents.Disconnect(DisconnectReason.HttpAborted, remote?.ToString(), why);
 
     /// <inheritdoc/>
-    public void OnTlsFailed(IPEndPoint? remote, string why) => SaySeldom(remote, $"failed the TLS handshake: {why}", "TLS", TlsInterval);
+    public void OnTlsFailed(IPEndPoint? remote, string why) => _log.Admit("TLS", TlsInterval)?.TlsHandshakeFailed(NameOf(remote), why);
 
     /// <inheritdoc/>
-    public void OnAcceptFailed(int errno) => SaySeldom(null, $"can't be accepted yet (errno {errno}) and is waiting in the listen queue");
+    public void OnAcceptFailed(int errno) => _log.Admit($"accept {errno}", Interval)?.AcceptFailed(errno);
 
     private static string TextOf(RefusalReason reason) => reason switch
     {
-        RefusalReason.TlsNotSupported => "was refused: it uses TLS, but this node has no certificate; start this node with --tls-cert",
+        RefusalReason.TlsNotSupported => "it uses TLS, but this node has no certificate; start this node with --tls-cert",
         RefusalReason.TooManyConnections =>
-            "was refused: the node has reached its connection limit; close some connections, or raise the open file limit (ulimit -n)",
-        RefusalReason.TlsRequired => "was refused: it uses plaintext, but this node accepts only TLS (--tls require)",
-        RefusalReason.ProtocolNotServed => "was refused: it uses a protocol that this port does not serve",
+            "the node has reached its connection limit; close some connections, or raise the open file limit (ulimit -n)",
+        RefusalReason.TlsRequired => "it uses plaintext, but this node accepts only TLS (--tls require)",
+        RefusalReason.ProtocolNotServed => "it uses a protocol that this port does not serve",
         RefusalReason.PeerCertificateUnknown =>
-            "was refused: that node or proxy needs a certificate that is signed by a CA in --tls-ca "
+            "that node or proxy needs a certificate that is signed by a CA in --tls-ca "
             + "and has the name given in --peer-certificate",
         RefusalReason.SecretUnknown =>
-            "was refused: that node or proxy doesn't know the cluster's secret; start it with a copy of this node's --cluster-secret-file",
+            "that node or proxy doesn't know the cluster's secret; start it with a copy of this node's --cluster-secret-file",
         RefusalReason.SecretNotSet =>
-            "was refused: that node or proxy has a cluster secret, but this node has none; "
+            "that node or proxy has a cluster secret, but this node has none; "
             + "start both with the same --cluster-secret-file",
-        _ => "was refused: its certificate is not signed by a trusted CA",
+        _ => "its certificate is not signed by a trusted CA",
     };
 
-    private void SaySeldom(IPEndPoint? remote, string what) => SaySeldom(remote, what, what, Interval);
-
-    private void SaySeldom(IPEndPoint? remote, string what, string kind, TimeSpan interval) =>
-        _log.Write(kind, interval, () => $"a connection{(remote is null ? string.Empty : $" from {remote}")} {what}");
+    private static string NameOf(IPEndPoint? remote) => remote?.ToString() ?? "an unknown address";
 }

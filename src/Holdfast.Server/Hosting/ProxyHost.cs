@@ -2,6 +2,7 @@ using Holdfast.Net.Listening;
 using Holdfast.Net.Peers;
 using Holdfast.Runtime;
 using Holdfast.Server.Auditing;
+using Holdfast.Server.Logging;
 using Holdfast.Server.Tls;
 using Endpoint = Holdfast.Client.Endpoint;
 
@@ -21,9 +22,9 @@ internal sealed class ProxyHost : IHost
         _tls = tls;
         _address = address;
         _link = new ProxyLink(options, address, secret, tls?.Settings, log);
-        _audit = AuditLog.Open(options.AuditLog, log.Say);
+        _audit = AuditLog.Open(options.AuditLog, log);
         _front = new FrontEnds(
-            options, address, [_link.Running], secret, tls?.Settings, clients, _audit, files: null, log.Say);
+            options, address, [_link.Running], secret, tls?.Settings, clients, _audit, files: null, log);
     }
 
     /// <inheritdoc/>
@@ -40,8 +41,8 @@ internal sealed class ProxyHost : IHost
     /// <exception cref="System.Net.Sockets.SocketException">Its port can't be bound.</exception>
     public static async Task<ProxyHost> StartAsync(ProxyOptions options, ClientLimit clients, NodeLog log)
     {
-        ClusterSecret? secret = SecretFile.Read(options, makes: false, log.Say);
-        TlsKeeper? tls = TlsKeeper.Start(options.Tls, log.Say);
+        ClusterSecret? secret = SecretFile.Read(options, makes: false, log);
+        TlsKeeper? tls = TlsKeeper.Start(options.Tls, log);
         var host = new ProxyHost(options, await OwnAddress.OfAsync(options), secret, tls, clients, log);
         await host._front.StartAsync();
         host._link.Loop.Start();

@@ -4,6 +4,7 @@ using Holdfast.Net.Peers;
 using Holdfast.Net.Tls;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
+using Microsoft.Extensions.Logging;
 using Endpoint = Holdfast.Client.Endpoint;
 
 namespace Holdfast.Server.Hosting;
@@ -21,7 +22,7 @@ internal sealed class ProxyLink : IDisposable
     /// <param name="secret">The cluster's secret; null where it has none.</param>
     /// <param name="tls">How TLS is spoken; null where it isn't.</param>
     /// <param name="log">Is told of connections that fail.</param>
-    public ProxyLink(FrontOptions options, Endpoint address, ClusterSecret? secret, TlsSettings? tls, NodeLog log)
+    public ProxyLink(FrontOptions options, Endpoint address, ClusterSecret? secret, TlsSettings? tls, ILogger log)
     {
         _task = new EngineTask(new Strangers(hasSecret: secret is not null));
         var reporter = new NodeReporter(log, failure => _failed.TrySetResult(failure));

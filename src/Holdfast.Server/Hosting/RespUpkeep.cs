@@ -4,6 +4,8 @@ using Holdfast.Api;
 using Holdfast.Net.Loop;
 using Holdfast.Resp;
 using Holdfast.Runtime;
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Hosting;
 
@@ -15,15 +17,15 @@ internal sealed class RespUpkeep : ILoopWork
 
     private readonly EventLoop _loop;
     private readonly RespServer _server;
-    private readonly Action<string> _log;
+    private readonly ILogger _log;
     private string? _configuredEvents;
 
-    private RespUpkeep(EventLoop loop, RespServer server, string? configuredEvents, Action<string> log) =>
+    private RespUpkeep(EventLoop loop, RespServer server, string? configuredEvents, ILogger log) =>
         (_loop, _server, _configuredEvents, _log) = (loop, server, configuredEvents, log);
 
     /// <summary>Checks the settings, and applies them when the loop starts.</summary>
     /// <exception cref="NodeStoppedException">A configured value is not valid, or the saved settings can't be read.</exception>
-    public static void Start(FrontOptions options, DataFiles? files, EventLoop loop, RespServer server, Action<string> log)
+    public static void Start(FrontOptions options, DataFiles? files, EventLoop loop, RespServer server, ILogger log)
     {
         string? events = options.RedisSettings.LastOrDefault(setting => setting.Name == SharedSettings.KeyspaceEvents).Value;
         var upkeep = new RespUpkeep(loop, server, events, log);
@@ -39,10 +41,14 @@ internal sealed class RespUpkeep : ILoopWork
             IReadOnlyList<SavedSetting> applied = settings.Restore(saved);
             foreach (SavedSetting setting in saved)
             {
-                log(applied.Contains(setting)
-                    ? $"{setting.Name} is '{setting.Value}', the value saved by CONFIG REWRITE"
-                    : $"dropped the saved value '{setting.Value}' of {setting.Name}, "
-                        + "because the configured value changed after CONFIG REWRITE");
+                if (applied.Contains(setting))
+                {
+                    log.SavedSettingApplied(setting.Name, setting.Value);
+                }
+                else
+                {
+                    log.SavedSettingDropped(setting.Value, setting.Name);
+                }
             }
 
             if (applied.Count < saved.Length)
@@ -62,7 +68,7 @@ internal sealed class RespUpkeep : ILoopWork
         if (_configuredEvents is { Length: > 0 }
             && _server.SharedSettings().Values.TryGetValue(SharedSettings.KeyspaceEvents, out string? set))
         {
-            _log($"the configured notify-keyspace-events is ignored, because CONFIG SET set it to '{set}' for the whole cluster");
+            _log.KeyspaceEventsOverridden(set);
             _configuredEvents = null;
         }
     }

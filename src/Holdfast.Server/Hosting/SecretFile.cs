@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using Holdfast.Net.Peers;
 using Holdfast.Runtime;
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Hosting;
 
@@ -16,9 +18,9 @@ internal static class SecretFile
     /// <summary>Reads the secret; null when the options name no file.</summary>
     /// <param name="options">Where the file is.</param>
     /// <param name="makes">Whether a missing file is made. Who comes to a cluster that has a secret must be given that.</param>
-    /// <param name="say">Is told what is left to do.</param>
+    /// <param name="log">Is told what is left to do.</param>
     /// <exception cref="NodeStoppedException">There is none, or it can't be used.</exception>
-    public static ClusterSecret? Read(FrontOptions options, bool makes, Action<string> say)
+    public static ClusterSecret? Read(FrontOptions options, bool makes, ILogger log)
     {
         if (options.ClusterSecretFile is not { } path)
         {
@@ -29,13 +31,12 @@ internal static class SecretFile
         {
             if (makes && !File.Exists(path) && TryMake(path) && !options.SecretWaitsForUsers)
             {
-                say($"created the cluster secret in {path}: copy this file to the machines of the other nodes and proxies");
+                log.ClusterSecretCreated(path);
             }
 
             if (options.ClusterSecretOptional)
             {
-                say("nodes without the cluster secret are still accepted: once all nodes have the secret, "
-                    + "restart without --cluster-secret-optional");
+                log.ClusterSecretOptional();
             }
 
             string[] lines = [.. File.ReadLines(path).Select(line => line.Trim()).Where(line => line.Length > 0).Take(3)];

@@ -1,12 +1,14 @@
 using System.Net.Sockets;
 using System.Text;
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Hosting;
 
 /// <summary>
 /// Tells systemd that the program has started, and what it waits for, as sd_notify(3) says. Without an address, which <c>NOTIFY_SOCKET</c> has, nobody is told.
 /// </summary>
-internal sealed class ServiceManager(string? address, Action<string> say)
+internal sealed class ServiceManager(string? address, ILogger log)
 {
     /// <summary>
     /// The first nodes of a cluster wait for the others, which may be started only once systemd has these: so a node that has waited for so long has
@@ -19,7 +21,7 @@ internal sealed class ServiceManager(string? address, Action<string> say)
     private bool _hasStarted;
 
     /// <summary>The service manager of this process.</summary>
-    public static ServiceManager OfProcess(Action<string> say) => new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), say);
+    public static ServiceManager OfProcess(ILogger log) => new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), log);
 
     /// <summary>Takes, each second, what the program waits for before it can serve; null is nothing. While it loads its data it waits for no other node.</summary>
     public void Look(string? waitingFor, DateTimeOffset now, bool isLoading = false)
@@ -53,7 +55,7 @@ internal sealed class ServiceManager(string? address, Action<string> say)
         }
         catch (Exception failure) when (failure is SocketException or ArgumentException)
         {
-            say($"can't reach the service manager at {address} (NOTIFY_SOCKET): {failure.Message}");
+            log.ServiceManagerUnreachable(address, failure.Message);
         }
     }
 }

@@ -4,11 +4,11 @@ using Holdfast.Backup;
 using Holdfast.ConsoleSite;
 using Holdfast.Net.Kestrel;
 using Holdfast.Rest;
+using Holdfast.Server.Logging;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Console;
 
 namespace Holdfast.Server.Http;
 
@@ -21,31 +21,20 @@ internal static class HttpHost
     /// <summary>Makes the application; it serves once started.</summary>
     public static WebApplication Create(
         HandoffListenerFactory connections, IRequestGate gate, AccessControl access, IClusterViewSource cluster, IRouteMap routes, RequestCounts requests, BackupService backups,
-        RestOptions options)
+        RestOptions options, NodeLog log)
     {
         // Nothing comes from the folder that the node is started in or from ASP.NET's variables: the defaults would also watch that
         // folder, often the data's, and pay for each write to the log.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
+
+        // Below this level, Kestrel logs parts of requests, which may contain keys and secrets.
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
 
         // Else each request gets an activity and scopes that nobody reads, and every await carries them along.
         builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
         builder.Services.Configure<LoggerFilterOptions>(filter => filter.CaptureScopes = false);
-        builder.Logging.AddSimpleConsole(console =>
-        {
-            console.SingleLine = true;
-            console.ColorBehavior = LoggerColorBehavior.Disabled;
-            console.UseUtcTimestamp = true;
-            console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
-        });
-        builder.Services.Configure<ConsoleLoggerOptions>(console =>
-        {
-            console.LogToStandardErrorThreshold = LogLevel.Trace;
-
-            // An event loop's thread may log, and must not wait for whoever reads the log.
-            console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite;
-        });
+        builder.Logging.AddProvider(log.CreateProvider());
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;

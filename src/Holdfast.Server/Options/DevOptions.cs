@@ -29,6 +29,9 @@ public sealed record DevOptions
     /// <summary>How TLS is spoken. Without a certificate one is made in <see cref="Data"/>.</summary>
     public TlsOptions Tls { get; init; } = new();
 
+    /// <summary>The level and format of the log.</summary>
+    public LogOptions Log { get; init; } = new();
+
     /// <summary>The number of partitions, 1 to 1,024; counts when the cluster is created, and never again.</summary>
     public int Partitions { get; init; } = 16;
 

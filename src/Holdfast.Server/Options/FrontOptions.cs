@@ -43,6 +43,9 @@ public record FrontOptions
     /// <summary>The file that logins, refusals and changes are written to; <c>-</c> is standard output; null is none.</summary>
     public string? AuditLog { get; init; }
 
+    /// <summary>The level and format of the log.</summary>
+    public LogOptions Log { get; init; } = new();
+
     /// <summary>The collector that metrics are sent to over OTLP; null leaves it to OpenTelemetry's variables, without which none are sent.</summary>
     public Uri? OtlpEndpoint { get; init; }
 

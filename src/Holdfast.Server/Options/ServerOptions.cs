@@ -36,6 +36,9 @@ public sealed record ServerOptions : FrontOptions
     /// <summary>Which settings of a new cluster somebody gave, by the names of their flags: a formed one does not take them, and says so.</summary>
     public IReadOnlyCollection<string> Given { get; init; } = [];
 
+    /// <summary>Warnings about the configuration, which the node logs when it starts.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>The number of engines, at least 1; null lets the node choose by its cores.</summary>
     public int? Engines { get; init; }
 

@@ -6,7 +6,9 @@ using Holdfast.Net.Listening;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
 using Holdfast.Server.Hosting;
+using Holdfast.Server.Logging;
 using Holdfast.Server.Tls;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server;
 
@@ -18,6 +20,7 @@ public static class DevProgram
     /// <summary>Runs the nodes until told to stop. Gives the exit status: 0 stopped as asked, 1 failed.</summary>
     public static async Task<int> RunAsync(DevOptions options, CancellationToken cancellationToken)
     {
+        using var output = new ProcessLog("dev", options.Log);
         PrivateFiles.CreateFolder(options.Data);
         string? authority = options.Tls.AuthorityFile;
         if (options.Tls is { Mode: not TlsMode.Off, CertificateFile: null })
@@ -27,7 +30,7 @@ public static class DevProgram
         }
 
         ServerOptions[] nodes = [.. Enumerable.Range(0, options.Nodes).Select(id => OptionsOf(options, id))];
-        NodeLog[] logs = [.. nodes.Select((_, id) => new NodeLog($"node {id}"))];
+        NodeLog[] logs = [.. nodes.Select((_, id) => output.For($"node {id}"))];
         List<NodeHost> hosts = [];
         var logOf = new Dictionary<NodeHost, NodeLog>();
         try
@@ -44,7 +47,7 @@ public static class DevProgram
         }
         catch (Exception failure) when (failure is NodeStoppedException or DiskException or SocketException)
         {
-            await Console.Error.WriteLineAsync($"holdfast dev: {failure.Message}");
+            output.For("dev").StartFailed(failure.Message);
             foreach (NodeHost host in hosts)
             {
                 await host.DisposeAsync();
@@ -54,16 +57,25 @@ public static class DevProgram
         }
 
         SayWhere(options, hosts);
-        Task<int[]> stopped = Task.WhenAll(hosts.Select(host => ServerProgram.RunAsync(host, logOf[host], cancellationToken)));
+
+        // Several nodes that each report the same changes would bury the instructions, so they do so only on request.
+        Dictionary<NodeHost, ClusterStory> stories = hosts.Where(host => logOf[host].IsEnabled(LogLevel.Debug))
+            .ToDictionary(host => host, host => new ClusterStory(logOf[host]));
+        await using var monitor = new StatusMonitor(now =>
+        {
+            foreach ((NodeHost host, ClusterStory story) in stories)
+            {
+                story.Look(host.View.Latest, now);
+            }
+        });
+        Task<int[]> stopped = Task.WhenAll(hosts.Select(host => ServerProgram.RunAsync(host, output, logOf[host], cancellationToken)));
         if (await IsReadyBeforeAsync(stopped, hosts))
         {
             Console.WriteLine($"Console: {hosts[0].MakeConsoleLink()}");
             SayWhatToTry(options, authority);
         }
 
-        int status = (await stopped).Max();
-        Array.ForEach(logs, log => log.Dispose());
-        return status;
+        return (await stopped).Max();
     }
 
     /// <summary>Starts a node, unless it was removed from the cluster.</summary>
@@ -75,7 +87,7 @@ public static class DevProgram
         }
         catch (NodeStoppedException removed) when (removed.IsRemoved)
         {
-            log.Say(removed.Message);
+            log.Removed(removed.Message);
             return null;
         }
     }
@@ -105,6 +117,7 @@ public static class DevProgram
         ClusterSecretFile = options.ClusterSecretFile ?? Path.Combine(options.Data, "cluster-secret"),
         SecretWaitsForUsers = options.ClusterSecretFile is null,
         Tls = options.Tls,
+        Log = options.Log,
         Partitions = options.Partitions,
         PartitionBy = options.PartitionBy,
 

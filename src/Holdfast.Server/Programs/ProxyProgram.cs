@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Holdfast.Runtime;
 using Holdfast.Server.Hosting;
+using Holdfast.Server.Logging;
 
 namespace Holdfast.Server;
 
@@ -10,7 +11,8 @@ public static class ProxyProgram
     /// <summary>Runs a proxy until it is told to stop or can't go on. Gives the exit status: 0 stopped as asked, 1 failed.</summary>
     public static async Task<int> RunAsync(ProxyOptions options, CancellationToken cancellationToken)
     {
-        using var log = new NodeLog("proxy");
+        using var output = new ProcessLog("proxy", options.Log);
+        NodeLog log = output.For("proxy");
         ProxyHost host;
         try
         {
@@ -18,22 +20,12 @@ public static class ProxyProgram
         }
         catch (Exception failure) when (failure is NodeStoppedException or SocketException)
         {
-            log.Dispose();
-            await Console.Error.WriteLineAsync($"holdfast proxy: {failure.Message}");
+            log.StartFailed(failure.Message);
             return 1;
         }
 
-        Console.WriteLine($"holdfast proxy listens on {host.Address} and forwards to the cluster at {string.Join(", ", options.Peers)}");
-        var story = new ClusterStory(log.Say);
-        var manager = ServiceManager.OfProcess(log.Say);
-        log.Watch(now =>
-        {
-            story.Look(host.View.Latest, now);
-            manager.Look(host.View.Latest.WaitingFor, now);
-        });
-        await using CancellationTokenRegistration told = cancellationToken.Register(manager.Stops);
-        int status = await ServerProgram.RunAsync(host, log, cancellationToken);
-        log.Say("stopped");
-        return status;
+        await ServerProgram.PrintAsync(
+            $"holdfast proxy listens on {host.Address} and forwards to the cluster at {string.Join(", ", options.Peers)}");
+        return await ServerProgram.RunMonitoredAsync(host, output, log, onStop: null, cancellationToken);
     }
 }

@@ -4,18 +4,28 @@ using Holdfast.Net.Listening;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
 using Holdfast.Server.Hosting;
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server;
 
 /// <summary>Runs one node as a program.</summary>
 public static class ServerProgram
 {
+    private static readonly TimeSpan PrintTimeout = TimeSpan.FromSeconds(1);
+
     /// <summary>Runs a node until it is told to stop or can't go on. Gives the exit status: 0 stopped as asked, 1 failed.</summary>
     public static async Task<int> RunAsync(ServerOptions options, CancellationToken cancellationToken)
     {
+        using var output = new ProcessLog("server", options.Log);
+        foreach (string warning in options.Warnings)
+        {
+            output.For("server").ConfigurationWarning(warning);
+        }
+
         if (options is { OpenAddress: { } bind, Insecure: false, IsGuarded: false })
         {
-            return Fail(null,
+            return Fail(output, null,
                 $"--bind {bind} would expose the data to the network without encryption or authentication: add --tls-cert and "
                 + $"--cluster-secret-file, or add --insecure to accept the risk");
         }
@@ -23,24 +33,23 @@ public static class ServerProgram
         NodeId self;
         try
         {
-            self = await NodeIdentity.FindAsync(options, cancellationToken);
+            self = await NodeIdentity.FindAsync(options, output.For("new node"), cancellationToken);
         }
         catch (Exception failure) when (failure is NodeStoppedException or DiskException or SocketException)
         {
-            return Fail(options.Id, failure.Message);
+            return Fail(output, options.Id, failure.Message);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             return 0;
         }
 
-        using var log = new NodeLog($"node {self}");
+        NodeLog log = output.For($"node {self}");
         if (options.TakesHalfOfMemory && ContainerMemory.FindLimit() is { } limit)
         {
-            options = options with { MaxMemoryBytes = ContainerMemory.ShareForKeys(limit) };
-            log.Say(
-                $"limiting keys and values to {options.MaxMemoryBytes >> 20} MiB, half of the container's {limit >> 20} MiB; set "
-                + $"--max-memory to change this");
+            long share = ContainerMemory.ShareForKeys(limit).GetValueOrDefault();
+            options = options with { MaxMemoryBytes = share };
+            log.MemoryLimitChosen(share >> 20, limit >> 20);
         }
 
         NodeHost host;
@@ -49,55 +58,76 @@ public static class ServerProgram
             ClientLimit clients = DescriptorBudget.ClientsOf([options]);
             if (clients.Most < options.MaxClients)
             {
-                log.Say($"maxclients was lowered from {options.MaxClients} to {clients.Most} because of the open file limit (ulimit -n)");
+                log.MaxClientsLowered(options.MaxClients.Value, clients.Most);
             }
 
             host = await NodeHost.StartAsync(self, options, clients, log);
         }
         catch (NodeStoppedException removed) when (removed.IsRemoved)
         {
-            log.Say(removed.Message);
+            log.Removed(removed.Message);
             return 0;
         }
         catch (Exception failure) when (failure is NodeStoppedException or DiskException or SocketException)
         {
-            log.Dispose();
-            return Fail(self.Value, failure.Message);
+            return Fail(output, self.Value, failure.Message);
         }
 
         string cluster = host.ClusterAddress is { } address ? $", for cluster-aware Redis clients on {address}" : "";
-        Console.WriteLine($"holdfast node {self} listens on {host.Address}{cluster}; data in {Path.GetFullPath(options.Data)}");
-        log.Say($"started with the data in {Path.GetFullPath(options.Data)}: {host.RecoveryReport}");
-        var story = new ClusterStory(log.Say);
-        var manager = ServiceManager.OfProcess(log.Say);
-        log.Watch(now =>
+        string directory = Path.GetFullPath(options.Data);
+        await PrintAsync($"holdfast node {self} listens on {host.Address}{cluster}; data in {directory}");
+        log.Started(directory, host.RecoveryReport);
+        return await RunMonitoredAsync(host, output, log, log.Stopping, cancellationToken);
+    }
+
+    /// <summary>Prints a line on standard output. If that is a full pipe, the process goes on without waiting for it.</summary>
+    internal static Task PrintAsync(string line) => Task.WhenAny(Task.Run(() => Console.WriteLine(line)), Task.Delay(PrintTimeout));
+
+    /// <summary>Runs a node or a proxy, and reports its status to the log and the service manager.</summary>
+    internal static async Task<int> RunMonitoredAsync(
+        IHost host, ProcessLog output, ILogger log, Action? onStop, CancellationToken cancellationToken)
+    {
+        var story = new ClusterStory(log);
+        var manager = ServiceManager.OfProcess(log);
+        void Check(DateTimeOffset now)
         {
             ClusterView view = host.View.Latest;
             story.Look(view, now);
             manager.Look(view.WaitingFor, now, view.IsLoading);
-        });
-        await using CancellationTokenRegistration told = cancellationToken.Register(() =>
+        }
+
+        await using CancellationTokenRegistration stopping = cancellationToken.Register(() =>
         {
             manager.Stops();
-            log.Say("stopping: finishing requests in flight and transferring leadership");
+            onStop?.Invoke();
         });
-        int status = await RunAsync(host, log, cancellationToken);
-        log.Say("stopped");
+        int status;
+        await using (new StatusMonitor(Check))
+        {
+            status = await RunAsync(host, output, log, cancellationToken);
+        }
+
+        log.Stopped();
         return status;
     }
 
-    internal static async Task<int> RunAsync(IHost host, NodeLog log, CancellationToken cancellationToken)
+    internal static async Task<int> RunAsync(IHost host, ProcessLog output, ILogger log, CancellationToken cancellationToken)
     {
         var stop = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using CancellationTokenRegistration registration = cancellationToken.Register(stop.SetResult);
         if (await Task.WhenAny(stop.Task, host.Failed) == host.Failed)
         {
             Exception failure = await host.Failed;
-            log.Say(Describe(failure));
-            if (failure is not NodeStoppedException { IsRemoved: true })
+            if (failure is NodeStoppedException { IsRemoved: true })
             {
+                log.Removed(failure.Message);
+            }
+            else
+            {
+                LogFailure(log, failure);
+
                 // What is in memory can't be trusted any more, or the disk can't: end at once, as in a crash.
-                log.Dispose();
+                output.Dispose();
                 Environment.Exit(1);
             }
         }
@@ -107,11 +137,21 @@ public static class ServerProgram
         return 0;
     }
 
-    private static string Describe(Exception failure) => failure is NodeStoppedException or DiskException ? failure.Message : failure.ToString();
-
-    private static int Fail(uint? id, string message)
+    private static void LogFailure(ILogger log, Exception failure)
     {
-        Console.Error.WriteLine(id is null ? $"holdfast server: {message}" : $"holdfast node {id}: {message}");
+        if (failure is NodeStoppedException or DiskException)
+        {
+            log.Failed(failure.Message);
+        }
+        else
+        {
+            log.Crashed(failure);
+        }
+    }
+
+    private static int Fail(ProcessLog output, uint? id, string message)
+    {
+        output.For(id is null ? "server" : $"node {id}").StartFailed(message);
         return 1;
     }
 }

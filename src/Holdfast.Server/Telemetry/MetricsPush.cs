@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Rest.Metrics;
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Telemetry;
 
@@ -10,10 +12,10 @@ internal static class MetricsPush
     /// <param name="endpoint">The collector, as <c>--otlp-endpoint</c> names it; null leaves it to the variables.</param>
     /// <param name="instance">The node's address, which tells it from others.</param>
     /// <param name="metrics">What is sent.</param>
-    /// <param name="warn">Is told of settings that can't be used.</param>
-    public static IDisposable? Start(Uri? endpoint, string instance, NodeMetrics metrics, Action<string> warn)
+    /// <param name="log">Is told of settings that can't be used.</param>
+    public static IDisposable? Start(Uri? endpoint, string instance, NodeMetrics metrics, ILogger log)
     {
-        if (OtlpSettings.Read(endpoint, Environment.GetEnvironmentVariable, warn) is not { } settings)
+        if (OtlpSettings.Read(endpoint, Environment.GetEnvironmentVariable, log) is not { } settings)
         {
             return null;
         }
@@ -25,7 +27,7 @@ internal static class MetricsPush
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             // The SDK throws many types of exceptions for malformed headers and unreadable certificates.
-            warn($"metrics are not exported, because an OTEL_EXPORTER_OTLP variable can't be used: {failure.Message}");
+            log.OtlpSettingInvalid(failure.Message);
             return null;
         }
     }

@@ -1,3 +1,6 @@
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
+
 namespace Holdfast.Server.Telemetry;
 
 /// <summary>
@@ -19,8 +22,8 @@ internal sealed record OtlpSettings(Uri Endpoint, IReadOnlyDictionary<string, st
     /// <summary>The settings; null if nothing is to be exported.</summary>
     /// <param name="flag">The value of <c>--otlp-endpoint</c>, which comes before the variables.</param>
     /// <param name="environment">Reads a variable.</param>
-    /// <param name="warn">Is told of values that can't be used.</param>
-    public static OtlpSettings? Read(Uri? flag, Func<string, string?> environment, Action<string> warn)
+    /// <param name="log">Is told of values that can't be used.</param>
+    public static OtlpSettings? Read(Uri? flag, Func<string, string?> environment, ILogger log)
     {
         // An empty variable counts as unset, and enumerated values ignore case.
         string? Get(string name) => environment(name)?.Trim() is { Length: > 0 } value ? value : null;
@@ -36,7 +39,7 @@ internal sealed record OtlpSettings(Uri Endpoint, IReadOnlyDictionary<string, st
         Uri? endpoint = flag;
         if (endpoint is null && !(Uri.TryCreate(Get(source), UriKind.Absolute, out endpoint) && endpoint.Scheme is "http" or "https"))
         {
-            warn($"metrics are not exported: {source} is not a URL such as http://collector:4318");
+            log.OtlpEndpointInvalid(source);
             return null;
         }
 
@@ -44,7 +47,7 @@ internal sealed record OtlpSettings(Uri Endpoint, IReadOnlyDictionary<string, st
         bool isGrpc = Is(protocol, Grpc);
         if (!isGrpc && Get(protocol) is { } unknown && !Is(protocol, Http))
         {
-            warn($"{protocol} is '{unknown}', but only {Http} and {Grpc} are supported: metrics are exported with {Http}");
+            log.OtlpProtocolUnknown(protocol, unknown);
         }
 
         if (!isGrpc && (flag is null ? !source.StartsWith(OfMetrics, StringComparison.Ordinal) : flag.AbsolutePath == "/"))

@@ -3,6 +3,8 @@ using System.Security.Cryptography.X509Certificates;
 using Holdfast.Net.Tls;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Tls;
 
@@ -17,17 +19,17 @@ internal sealed class TlsKeeper : IDisposable
     private static readonly TimeSpan WarningPeriod = TimeSpan.FromDays(1);
 
     private readonly TlsOptions _options;
-    private readonly Action<string> _say;
+    private readonly ILogger _log;
     private readonly Timer _timer;
     private string _current;
     private string? _unfit;
     private string? _saidUnfit;
     private DateTimeOffset _warned;
 
-    private TlsKeeper(TlsOptions options, TlsFiles files, Action<string> say)
+    private TlsKeeper(TlsOptions options, TlsFiles files, ILogger log)
     {
         _options = options;
-        _say = say;
+        _log = log;
         _current = files.Fingerprint;
         Settings = new TlsSettings(options.Mode, files.ToIdentity()) { PeerCertificate = options.PeerCertificate };
         WarnOfEnd();
@@ -44,9 +46,9 @@ internal sealed class TlsKeeper : IDisposable
 
     /// <summary>Reads the files and keeps looking at them; null without TLS.</summary>
     /// <param name="options">The files.</param>
-    /// <param name="say">Is told what an operator should know.</param>
+    /// <param name="log">Is told what an operator should know.</param>
     /// <exception cref="NodeStoppedException">They can't be used.</exception>
-    public static TlsKeeper? Start(TlsOptions options, Action<string> say)
+    public static TlsKeeper? Start(TlsOptions options, ILogger log)
     {
         if (options.Mode == TlsMode.Off)
         {
@@ -55,7 +57,7 @@ internal sealed class TlsKeeper : IDisposable
 
         try
         {
-            return new TlsKeeper(options, TlsFiles.Read(options), say);
+            return new TlsKeeper(options, TlsFiles.Read(options), log);
         }
         catch (TlsFileException failure)
         {
@@ -123,7 +125,8 @@ internal sealed class TlsKeeper : IDisposable
         _current = files.Fingerprint;
         _unfit = _saidUnfit = null;
         _warned = default;
-        _say($"TLS: new connections use the new certificate {certificate.Subject}, valid until {Day(end)}");
+        string validUntil = Day(end);
+        _log.CertificateReloaded(certificate.Subject, validUntil);
     }
 
     /// <summary>Why clients or other nodes would reject the next certificate although they accept the current one.</summary>
@@ -139,7 +142,7 @@ internal sealed class TlsKeeper : IDisposable
         if (_unfit == state && _saidUnfit != state)
         {
             _saidUnfit = state;
-            _say($"TLS: keeping the current certificate, valid until {Day(End)}, because the new files can't be used: {why}");
+            _log.CertificateRejected(Day(End), why);
         }
 
         _unfit = state;
@@ -151,8 +154,14 @@ internal sealed class TlsKeeper : IDisposable
         if (UntilEnd < Warning && now - _warned >= WarningPeriod)
         {
             _warned = now;
-            string when = UntilEnd < TimeSpan.Zero ? $"expired on {Day(End)}, and clients reject it" : $"expires on {Day(End)}";
-            _say($"TLS: the certificate in {_options.CertificateFile} {when}: replace the file; no restart is needed");
+            if (UntilEnd < TimeSpan.Zero)
+            {
+                _log.CertificateExpired(_options.CertificateFile!, Day(End));
+            }
+            else
+            {
+                _log.CertificateExpiring(_options.CertificateFile!, Day(End));
+            }
         }
     }
 

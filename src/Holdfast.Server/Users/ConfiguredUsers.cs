@@ -3,6 +3,8 @@ using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Server.Hosting;
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Users;
 
@@ -14,7 +16,7 @@ namespace Holdfast.Server.Users;
 /// <param name="files">The node's data directory.</param>
 /// <param name="stored">The users that the cluster has.</param>
 /// <param name="log">Takes messages for the operator.</param>
-internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataFiles? files, Func<UserDirectory> stored, Action<string> log)
+internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataFiles? files, Func<UserDirectory> stored, ILogger log)
 {
     private const string FileName = "configured-users";
     private const int FailuresBeforeLogging = 30;
@@ -64,8 +66,7 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
         }
         catch (IOException failure)
         {
-            log($"can't write {FileName}, so at its next start this node will save the users in its configuration "
-                + $"to the cluster again: {failure.Message}");
+            log.UserRecordNotWritten(FileName, failure.Message);
         }
 
         _isPending = false;
@@ -91,19 +92,19 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
             long nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
             if (await UserQuestion.AskAsync(gate, change, nowMs).WaitAsync(cancellation) is not { } fault)
             {
-                log($"saved user '{user.Name}' to the cluster, as defined in this node's configuration");
+                log.ConfiguredUserSaved(user.Name);
                 return;
             }
 
             if (fault.Code == FaultCode.AlreadyExists && onlyIfUnprotected && IsProtected(user))
             {
-                log($"the cluster already has user '{user.Name}', so the definition of that user in this node's configuration is ignored");
+                log.ConfiguredUserIgnored(user.Name);
                 return;
             }
 
             if (failures == FailuresBeforeLogging)
             {
-                log($"not serving clients yet, because the configured user '{user.Name}' can't be saved to the cluster: {fault.Detail}");
+                log.ConfiguredUserNotSaved(user.Name, fault.Detail);
             }
 
             await Task.Delay(RetryInterval, cancellation);
@@ -125,7 +126,7 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            log($"can't read {FileName}, so the users in this node's configuration are saved to the cluster again: {failure.Message}");
+            log.UserRecordNotRead(FileName, failure.Message);
         }
 
         return hashes;

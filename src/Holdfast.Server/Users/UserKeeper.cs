@@ -3,6 +3,8 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Net.Peers;
 using Holdfast.Primitives;
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Users;
 
@@ -14,10 +16,10 @@ namespace Holdfast.Server.Users;
 /// <param name="views">The cluster.</param>
 /// <param name="access">The users.</param>
 /// <param name="secret">The cluster's secret; null where it has none.</param>
-/// <param name="say">Is told what was done.</param>
+/// <param name="log">Is told what was done.</param>
 internal sealed class UserKeeper(
     FrontOptions options, string? directory, IRequestGate gate, IClusterViewSource views, AccessControl access, ClusterSecret? secret,
-    Action<string> say) : IAsyncDisposable
+    ILogger log) : IAsyncDisposable
 {
     private const string FirstName = "admin";
 
@@ -31,7 +33,7 @@ internal sealed class UserKeeper(
 
     private readonly CancellationTokenSource _stopping = new();
     private Task _work = Task.CompletedTask;
-    private string? _told;
+    private (string Kind, string? Detail) _lastLogged;
     private bool _isReset;
     private int _failures;
 
@@ -95,14 +97,14 @@ internal sealed class UserKeeper(
                 ResetFile.Remove(directory);
                 access.NoteOwn(change.Name, $"reset {change.Name}",
                     $"User {Deed.Quote(change.Name)} was given full access with 'holdfast user reset', run on a node's machine");
-                say($"user '{change.Name}' has full access again, with the secret that 'user reset' printed");
+                log.UserReset(change.Name);
             }
 
             _isReset = true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException)
         {
-            Say($"users were not reset: can't read the file that 'holdfast user reset' wrote: {failure.Message}");
+            UnlessRepeated("reset", failure.Message)?.UserResetFailed(failure.Message);
         }
     }
 
@@ -119,12 +121,12 @@ internal sealed class UserKeeper(
             if (await TryAskAsync(ResetFile.AdministratorOf(FirstName, admin) with { Kind = UserChangeKind.Add })
                 && await TryAskAsync(new UserChange { Kind = UserChangeKind.Set, Name = User.DefaultName, Rules = ["off"] }))
             {
-                say($"created the first user, '{FirstName}', with the secret in HOLDFAST_ADMIN_SECRET; all clients must now log in");
+                log.FirstUserCreated(FirstName);
             }
         }
         else if (options is { OpenAddress: not null, Insecure: false })
         {
-            Say("accepting only local clients until a user exists: create one on this machine with 'holdfast user add NAME --role admin'");
+            UnlessRepeated("local", null)?.OnlyLocalClients();
         }
     }
 
@@ -134,7 +136,7 @@ internal sealed class UserKeeper(
         if (access.Users.SessionKeys.IsDue(nowMs) && views.Current.FeatureLevel?.Active >= FeatureLevels.SessionKeyRotation
             && await UserQuestion.AskAsync(gate, new UserChange { Kind = UserChangeKind.RotateSessionKey, Name = "" }, nowMs) is { } fault)
         {
-            Say($"can't rotate the key that signs console sessions yet: {fault.Detail}");
+            UnlessRepeated("rotate", fault.Detail)?.SessionKeyNotRotated(fault.Detail);
         }
     }
 
@@ -163,19 +165,17 @@ internal sealed class UserKeeper(
         _failures = fault is null || views.Current.WaitingFor is not null ? 0 : _failures + 1;
         if (fault is { } problem && _failures >= FailuresBeforeLogging)
         {
-            Say($"can't create or update user '{change.Name}', and will retry: {problem.Detail}");
+            UnlessRepeated($"user {change.Name}", problem.Detail)?.UserChangeFailed(change.Name, problem.Detail);
         }
 
         return fault is null;
     }
 
-    /// <summary>Says the same only once.</summary>
-    private void Say(string line)
+    /// <summary>The log; null if the previous message was the same.</summary>
+    private ILogger? UnlessRepeated(string kind, string? detail)
     {
-        if (_told != line)
-        {
-            _told = line;
-            say(line);
-        }
+        bool isRepeated = _lastLogged == (kind, detail);
+        _lastLogged = (kind, detail);
+        return isRepeated ? null : log;
     }
 }

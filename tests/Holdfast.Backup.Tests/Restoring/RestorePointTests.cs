@@ -26,7 +26,7 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
     {
         _sampler = new MomentSampler(new ClusterCalls(_cluster, _clock), _clock);
         _work = new BackupWork(_cluster, _store, _clock) { Sampler = _sampler };
-        _service = new BackupService(_cluster, _store, _clock, _log.Add, static _ => { });
+        _service = new BackupService(_cluster, _store, _clock, notice => _log.Add(notice.Detail), static _ => { });
     }
 
     public Task InitializeAsync() => _work.CopyAsync(progress: null, default);

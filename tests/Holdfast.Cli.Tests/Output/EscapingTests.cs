@@ -92,7 +92,7 @@ public sealed class EscapingTests
     {
         using var directory = new TemporaryDirectory();
         string path = directory.PathOf("audit");
-        using (AuditLog log = AuditLog.Open(path, Assert.Fail)!)
+        using (AuditLog log = AuditLog.Open(path, TestLog.To(Assert.Fail))!)
         {
             log.Note(new AccessEvent("login", Hostile, null, LoginKind.Secret, "login", "refused"));
         }

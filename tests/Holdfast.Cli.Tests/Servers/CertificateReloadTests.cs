@@ -32,7 +32,7 @@ public sealed class CertificateReloadTests : IDisposable
     public void A_node_does_not_start_with_a_certificate_that_no_handshake_can_use()
     {
         var options = new TlsOptions { Mode = TlsMode.Require, CertificateFile = _directory.Write("weak.pem", WeakKey()) };
-        NodeStoppedException stopped = Assert.Throws<NodeStoppedException>(() => TlsKeeper.Start(options, Assert.Fail));
+        NodeStoppedException stopped = Assert.Throws<NodeStoppedException>(() => TlsKeeper.Start(options, TestLog.To(Assert.Fail)));
 
         Assert.Contains(NoHandshake, stopped.Message, StringComparison.Ordinal);
     }
@@ -72,7 +72,7 @@ public sealed class CertificateReloadTests : IDisposable
             PeerCertificate = "old",
         };
         var logged = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        using TlsKeeper keeper = TlsKeeper.Start(options, line => logged.TrySetResult(line))!;
+        using TlsKeeper keeper = TlsKeeper.Start(options, TestLog.To(line => logged.TrySetResult(line)))!;
         _directory.Write(name, renewed);
 
         Assert.Contains(reason, await logged.Task.WaitAsync(ServedNode.Patience), StringComparison.Ordinal);

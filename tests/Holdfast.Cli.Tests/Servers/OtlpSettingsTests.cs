@@ -1,3 +1,4 @@
+using Holdfast.Cli.Tests.Support;
 using Holdfast.Server.Telemetry;
 
 namespace Holdfast.Cli.Tests.Servers;
@@ -53,6 +54,6 @@ public sealed class OtlpSettingsTests
         Dictionary<string, string> environment = variables.Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Select(variable => variable.Split('=', 2))
             .ToDictionary(pair => pair[0].StartsWith("OTEL", StringComparison.Ordinal) ? pair[0] : Prefix + pair[0], pair => pair[1]);
-        return OtlpSettings.Read(flag is null ? null : new Uri(flag), environment.GetValueOrDefault, _warnings.Add);
+        return OtlpSettings.Read(flag is null ? null : new Uri(flag), environment.GetValueOrDefault, TestLog.To(_warnings.Add));
     }
 }

@@ -62,17 +62,17 @@ public sealed class ServiceManagerTests : IDisposable
     [Fact]
     public void Without_systemd_nothing_is_said_and_an_address_that_leads_nowhere_is_named()
     {
-        new ServiceManager(null, _said.Add).Look(null, Start);
+        new ServiceManager(null, TestLog.To(_said.Add)).Look(null, Start);
         Assert.Empty(_said);
 
-        new ServiceManager(_directory.PathOf("missing"), _said.Add).Look(null, Start);
+        new ServiceManager(_directory.PathOf("missing"), TestLog.To(_said.Add)).Look(null, Start);
         Assert.Contains(_directory.PathOf("missing"), Assert.Single(_said), StringComparison.Ordinal);
     }
 
     private ServiceManager Listen(string address)
     {
         _systemd.Bind(new UnixDomainSocketEndPoint(address.Replace('@', '\0')));
-        return new ServiceManager(address, _said.Add);
+        return new ServiceManager(address, TestLog.To(_said.Add));
     }
 
     private string[] Told(int count) => [.. Enumerable.Range(0, count).Select(_ => Receive())];

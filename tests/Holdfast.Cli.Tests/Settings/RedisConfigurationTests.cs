@@ -27,7 +27,8 @@ public sealed class RedisConfigurationTests : IDisposable
         Assert.Equal(("/srv/b/r.sock", (UnixFileMode)0b111_111_000), (server.UnixSocket, server.UnixSocketMode));
         Assert.Equal([IPAddress.Loopback], server.Bind);
         Assert.Equal([("notify-keyspace-events", "Ex"), ("slowlog-max-len", "9"), ("timeout", "300")], server.RedisSettings);
-        Assert.Matches("no effect: daemonize, save, appendfsync, loglevel[.]", Assert.Single(_cli.Error.Trim().Split('\n')));
+        Assert.Matches("no effect: daemonize, save, appendfsync[.]", Assert.Single(server.Warnings));
+        Assert.Equal("warning", LogOptions.NameOf(server.Log.Level));
     }
 
     [Fact]
@@ -40,8 +41,8 @@ public sealed class RedisConfigurationTests : IDisposable
         Assert.Equal((6379, 2L << 20, "/srv/a/cluster-secret"), (server.Port, server.MaxMemoryBytes, server.ClusterSecretFile));
         Assert.Equal(["resetpass", ">--a b"], Assert.Single(server.Users).Rules);
         Assert.False(server.Insecure);
-        Assert.Matches("(?s)short password.*not encrypted", _cli.Error);
-        Assert.DoesNotContain("a b", _cli.Error, StringComparison.Ordinal);
+        Assert.Matches("(?s)short password.*not encrypted", string.Concat(server.Warnings));
+        Assert.DoesNotContain("a b", string.Concat(server.Warnings) + _cli.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -54,7 +55,7 @@ public sealed class RedisConfigurationTests : IDisposable
         ServerOptions server = await StartAsync("requirepass old\nuser default on >new ~* +@all");
 
         Assert.Equal(["reset", "on", ">new", "~*", "+@all"], Assert.Single(server.Users).Rules);
-        Assert.Contains("no effect: requirepass", _cli.Error, StringComparison.Ordinal);
+        Assert.Contains("no effect: requirepass", string.Concat(_cli.Server!.Warnings), StringComparison.Ordinal);
     }
 
     [Theory]

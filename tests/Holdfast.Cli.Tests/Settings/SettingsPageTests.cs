@@ -51,17 +51,7 @@ public sealed partial class SettingsPageTests
     private static readonly string[] ServerCommands = ["server", "proxy", "dev"];
 
     [Fact]
-    public void The_settings_reference_matches_the_settings_tables()
-    {
-        string page = Generate();
-        string path = Path.Combine(FindRoot(), Page);
-        if (Environment.GetEnvironmentVariable("HOLDFAST_REWRITE") == "1")
-        {
-            File.WriteAllText(path, page);
-        }
-
-        Assert.True(File.ReadAllText(path).ReplaceLineEndings("\n") == page, $"{Page} is out of date. Run: {Regenerate}");
-    }
+    public void The_settings_reference_matches_the_settings_tables() => GeneratedPage.AssertCurrent(Page, Generate(), Regenerate);
 
     private static string Generate()
     {
@@ -108,17 +98,6 @@ public sealed partial class SettingsPageTests
 
     private static void AppendRow(StringBuilder page, IEnumerable<string> cells) =>
         page.Append("| ").AppendJoin(" | ", cells.Select(cell => cell.Replace("|", "\\|", StringComparison.Ordinal))).Append(" |\n");
-
-    private static string FindRoot()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Holdfast.slnx")))
-        {
-            folder = folder.Parent ?? throw new DirectoryNotFoundException("The tests must run inside the repository.");
-        }
-
-        return folder.FullName;
-    }
 
     /// <summary>Flags, variables, URLs and address patterns, which the page shows as code.</summary>
     [GeneratedRegex(@"--[a-z-]+|HOLDFAST_\w+|\w+://[\w/:]+|(?:HOST:PORT|NAME)(?:\[\S+\])?", RegexOptions.None, 1000)]

@@ -92,6 +92,7 @@ public sealed class ApiDocumentTests
         ("PUT /v1/locks", "/v1/locks?key=other&token=1", null, 409, null),
         ("DELETE /v1/locks/{key}", "/v1/locks/lock?token=1", null, 200, null),
         ("DELETE /v1/locks", "/v1/locks?key=other&token=1", null, 200, null),
+        ("GET /v1/settings", "/v1/settings", null, 200, null),
         ("GET /v1/events", "/v1/events", null, 200, null),
         ("GET /v1/slow", "/v1/slow", null, 200, null),
         ("GET /v1/traffic", "/v1/traffic?duration=100ms", null, 200, null),

@@ -47,9 +47,35 @@ public sealed partial class LogTests(ITestOutputHelper output)
         Assert.Equal(0, await node.ExitAsync());
     }
 
+    [FactNeeding("bash")]
+    public async Task A_node_whose_log_is_a_full_pipe_starts_serves_and_stops()
+    {
+        using var folder = new TemporaryFolder();
+        int port = FreePorts.Take(1);
+
+        // The node inherits the only reader of the pipe, and never reads it. dd fills the pipe before the node starts.
+        const string Script = "mkfifo \"$0\" && exec 2<>\"$0\"; dd if=/dev/zero of=\"$0\" oflag=nonblock status=none 2>&-; exec \"$@\"";
+        await using var node = NodeProcess.Start(
+            ["server", "--port", $"{port}", "--data", folder["data"], "--log-level", "debug"], ["bash", "-c", Script, folder["pipe"]]);
+        await Patience.UntilAsync(
+            "the node listens", () => Task.FromResult(node.Log.Contains("listens", StringComparison.Ordinal)), () => node.Log);
+        using RawConnection client = await RawConnection.OpenAsync(port);
+        await Patience.UntilAsync("the node takes writes", async () =>
+        {
+            // The event loop logs each of these.
+            using RawConnection broken = await RawConnection.OpenAsync(port);
+            await broken.SendAsync("*x\r\n");
+            await broken.ReadUntilAsync("\r\n");
+            await client.SendAsync("SET key value\r\n");
+            return await client.ReadUntilAsync("\r\n") == "+OK\r\n";
+        });
+        await node.SignalAsync("TERM");
+        Assert.Equal(0, await node.ExitAsync());
+    }
+
     private static Task SaysAsync(Cluster cluster, string what) => cluster.UntilAsync(
         $"node 0 says '{what}'", () => Task.FromResult(cluster[0].Log.Contains($" holdfast node 0: {what}", StringComparison.Ordinal)));
 
-    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z holdfast node 0: ", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z [a-z]+ +\d{4} holdfast node 0: ", RegexOptions.None, 1000)]
     private static partial Regex Timed();
 }

@@ -54,6 +54,8 @@ public sealed partial class RightsTests : HostedTest
         ("GET /v1/cluster", "reader", "/v1/cluster", null),
         ("HEAD /v1/cluster", "reader", "/v1/cluster", null),
         ("PATCH /v1/cluster", "admin", "/v1/cluster", """{"name":"shop"}"""),
+        ("GET /v1/settings", "reader", "/v1/settings", null),
+        ("HEAD /v1/settings", "reader", "/v1/settings", null),
         ("GET /v1/events", "reader", "/v1/events", null),
         ("HEAD /v1/events", "reader", "/v1/events", null),
         ("GET /v1/slow", "reader", "/v1/slow", null),

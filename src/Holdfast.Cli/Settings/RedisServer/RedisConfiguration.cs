@@ -23,13 +23,13 @@ internal sealed class RedisConfiguration
 
     private RedisConfiguration(List<Directive> directives, SettingSources sources) => (_directives, _sources) = (directives, sources);
 
-    /// <summary>The options of a node, and the warnings for its operator.</summary>
+    /// <summary>The options of a node, including the warnings for its operator.</summary>
     /// <param name="file">The redis.conf; null if there is none.</param>
     /// <param name="flags">The flags of redis-server.</param>
     /// <param name="sources">Holdfast's own settings.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
     /// <exception cref="UsageException">The configuration is malformed, or asks for something that Holdfast must not ignore.</exception>
-    public static async Task<(ServerOptions Options, IReadOnlyList<string> Warnings)> ReadAsync(
+    public static async Task<ServerOptions> ReadAsync(
         string? file, IEnumerable<Directive> flags, SettingSources sources, CancellationToken cancellationToken)
     {
         List<Directive> directives = [];
@@ -43,8 +43,7 @@ internal sealed class RedisConfiguration
             await ConfFile.AddAsync(flag, directives, depth: 0, cancellationToken);
         }
 
-        var configuration = new RedisConfiguration(directives, sources);
-        return (configuration.Translate(file), configuration._warnings);
+        return new RedisConfiguration(directives, sources).Translate(file);
     }
 
     private ServerOptions Translate(string? file)
@@ -61,7 +60,7 @@ internal sealed class RedisConfiguration
         CheckDurability(options);
         SecurityChecks.RefuseUnsafe(options);
         WarnOfIgnored(options.Fsync);
-        return options;
+        return _warnings.Count == 0 ? options : options with { Warnings = _warnings };
     }
 
     private static bool IsConfigurationFile(string word) => word.EndsWith(".conf", StringComparison.Ordinal) || File.Exists(word);
@@ -100,6 +99,14 @@ internal sealed class RedisConfiguration
         Set("tls-cert", Use("tls-cert-file"), InFolder);
         Set("tls-key", Use("tls-key-file"), InFolder);
         Set("tls-ca", Use("tls-ca-cert-file"), InFolder);
+        Set("log-level", Use("loglevel"), RedisValues.LogLevel);
+
+        // Valkey's third format, logfmt, has no counterpart.
+        if (Find("log-format")?.OneOf("legacy", "logfmt", "json") is { } format and not "logfmt")
+        {
+            Set("log-format", Use("log-format"), _ => format == "json" ? "json" : "text");
+        }
+
         foreach (string name in SharedNames)
         {
             Set(name, Use(name));

@@ -57,6 +57,7 @@ internal static class RedisFlags
     private static bool IsDirective(string name, string[] words) => (name, words) switch
     {
         ("port", ["0"]) => true,
+        ("log-format", ["legacy" or "logfmt"]) => true,
         ("bind", [var address]) => address.StartsWith('-') || (address.AsSpan().ContainsAny("* ") && !address.AsSpan().Contains(',')),
         ("bind", [_, _, ..]) => true,
         _ => DirectiveNames.Contains(name) && !ServerSettings.OfServer.Any(setting => setting.Name == name),

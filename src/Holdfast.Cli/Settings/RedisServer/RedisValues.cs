@@ -33,6 +33,15 @@ internal static class RedisValues
         return count == 0 ? "off" : (count * unit).ToString(CultureInfo.InvariantCulture);
     }
 
+    /// <summary>The value of <c>--log-level</c>. Even with <c>nothing</c>, a node logs the error that stops it.</summary>
+    public static string LogLevel(Directive directive) => directive.OneOf("debug", "verbose", "notice", "warning", "nothing") switch
+    {
+        "notice" => "info",
+        "warning" => "warning",
+        "nothing" => "critical",
+        _ => "debug",
+    };
+
     /// <summary>The value of <c>--bind</c>. An address that starts with a dash is skipped if the machine doesn't have it.</summary>
     public static string Bind(Directive directive) => string.Join(
         ',',

@@ -4,7 +4,7 @@ using Holdfast.Api;
 namespace Holdfast.Runtime.Control.Events;
 
 /// <summary>Problems that begin and end, in sentences. The matter of one is its code, with the node that it is about: <c>disk-full/3</c>.</summary>
-internal static class ProblemText
+public static class ProblemText
 {
     /// <summary>The code of a node that isn't heard.</summary>
     public const string NodeDown = "node-down";

@@ -1,6 +1,6 @@
 using Holdfast.Api;
 
-namespace Holdfast.Server.Hosting;
+namespace Holdfast.Server.Logging;
 
 /// <summary>Logs internal errors and forced disconnects, each kind at most every ten seconds: clients can cause them at any rate.</summary>
 internal sealed class IncidentLog(ThrottledLog log) : IIncidentLog
@@ -9,13 +9,29 @@ internal sealed class IncidentLog(ThrottledLog log) : IIncidentLog
 
     /// <inheritdoc/>
     public void InternalError(string subject, Exception failure) =>
-        log.Write($"{subject} {failure.GetType()}", Interval, () => $"internal error in {subject}, please report it: {failure}");
+        log.Admit($"{subject} {failure.GetType()}", Interval)?.InternalError(subject, failure);
 
     /// <inheritdoc/>
-    public void Disconnect(DisconnectReason reason, string client, string? detail) => log.Write(
-        reason.ToString(),
-        Interval,
-        () => $"disconnected the client at {client} ({Incidents.NameOf(reason)}): {detail ?? Explain(reason)}");
+    public void Disconnect(DisconnectReason reason, string client, string? detail)
+    {
+        if (log.Admit(reason.ToString(), Interval) is not { } admitted)
+        {
+            return;
+        }
+
+        string name = Incidents.NameOf(reason);
+        detail ??= Explain(reason);
+
+        // These are part of normal operation: an operator caused them, or a load balancer probes the port.
+        if (reason is DisconnectReason.Killed or DisconnectReason.Shutdown or DisconnectReason.AccessRevoked or DisconnectReason.Silent)
+        {
+            admitted.ClientClosed(client, name, detail);
+        }
+        else
+        {
+            admitted.ClientDisconnected(client, name, detail);
+        }
+    }
 
     private static string Explain(DisconnectReason reason) => reason switch
     {

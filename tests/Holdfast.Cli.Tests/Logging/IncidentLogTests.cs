@@ -1,7 +1,9 @@
 using Holdfast.Api;
-using Holdfast.Server.Hosting;
+using Holdfast.Cli.Tests.Support;
+using Holdfast.Server.Logging;
+using Microsoft.Extensions.Logging;
 
-namespace Holdfast.Cli.Tests.Servers;
+namespace Holdfast.Cli.Tests.Logging;
 
 public sealed class IncidentLogTests
 {
@@ -10,7 +12,7 @@ public sealed class IncidentLogTests
     {
         List<string> lines = [];
         var clock = new Clock();
-        var incidents = new Incidents { Log = new IncidentLog(new ThrottledLog(lines.Add, clock)) };
+        var incidents = new Incidents { Log = new IncidentLog(new ThrottledLog(TestLog.To(lines.Add), clock)) };
         for (int i = 0; i < 100; i++)
         {
             incidents.Disconnect(DisconnectReason.UnreadReplies, $"client:{i}");
@@ -28,6 +30,17 @@ public sealed class IncidentLogTests
             ],
             lines);
         Assert.Equal((101, 100), (incidents.Disconnects(DisconnectReason.UnreadReplies), incidents.InternalErrors));
+    }
+
+    [Fact]
+    public void At_the_debug_level_every_incident_is_logged()
+    {
+        List<string> lines = [];
+        var log = new IncidentLog(new ThrottledLog(TestLog.To(lines.Add, LogLevel.Debug), new Clock()));
+        log.Disconnect(DisconnectReason.Killed, "client:0", detail: null);
+        log.Disconnect(DisconnectReason.Killed, "client:1", detail: null);
+
+        Assert.Equal(2, lines.Count);
     }
 
     private sealed class Clock : TimeProvider

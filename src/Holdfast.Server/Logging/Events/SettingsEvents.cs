@@ -1,0 +1,46 @@
+using Microsoft.Extensions.Logging;
+
+namespace Holdfast.Server.Logging;
+
+/// <summary>Log events: settings. An ID and its name never change, and are never reused.</summary>
+internal static partial class SettingsEvents
+{
+    [LoggerMessage(2000, LogLevel.Warning, "{Warning}")]
+    public static partial void ConfigurationWarning(this ILogger log, string warning);
+
+    [LoggerMessage(2001, LogLevel.Information,
+        "limiting keys and values to {LimitMib} MiB, half of the container's {ContainerMib} MiB; set --max-memory to change this")]
+    public static partial void MemoryLimitChosen(this ILogger log, long limitMib, long containerMib);
+
+    [LoggerMessage(2002, LogLevel.Warning,
+        "maxclients was lowered from {Configured} to {Limit} because of the open file limit (ulimit -n)")]
+    public static partial void MaxClientsLowered(this ILogger log, int configured, int limit);
+
+    [LoggerMessage(2003, LogLevel.Warning,
+        "can't open the port for cluster-aware Redis clients: {Reason}; set --resp-cluster-port to another port, or to off")]
+    public static partial void ClusterPortUnavailable(this ILogger log, string reason);
+
+    [LoggerMessage(2004, LogLevel.Information, "{Setting} is '{Value}', the value saved by CONFIG REWRITE")]
+    public static partial void SavedSettingApplied(this ILogger log, string setting, string value);
+
+    [LoggerMessage(2005, LogLevel.Warning,
+        "dropped the saved value '{Value}' of {Setting}, because the configured value changed after CONFIG REWRITE")]
+    public static partial void SavedSettingDropped(this ILogger log, string value, string setting);
+
+    [LoggerMessage(2006, LogLevel.Warning,
+        "the configured notify-keyspace-events is ignored, because CONFIG SET set it to '{Value}' for the whole cluster")]
+    public static partial void KeyspaceEventsOverridden(this ILogger log, string value);
+
+    [LoggerMessage(2007, LogLevel.Error, "metrics are not exported: {Variable} is not a URL such as http://collector:4318")]
+    public static partial void OtlpEndpointInvalid(this ILogger log, string variable);
+
+    [LoggerMessage(2008, LogLevel.Warning,
+        "{Variable} is '{Value}', but only http/protobuf and grpc are supported: metrics are exported with http/protobuf")]
+    public static partial void OtlpProtocolUnknown(this ILogger log, string variable, string value);
+
+    [LoggerMessage(2009, LogLevel.Error, "metrics are not exported, because an OTEL_EXPORTER_OTLP variable can't be used: {Reason}")]
+    public static partial void OtlpSettingInvalid(this ILogger log, string reason);
+
+    [LoggerMessage(2010, LogLevel.Warning, "{Detail}")]
+    public static partial void DiskFaultsInjected(this ILogger log, string detail);
+}
