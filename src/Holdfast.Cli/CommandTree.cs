@@ -32,6 +32,7 @@ internal static class CommandTree
         root.Add(new HotKeysCommand(host));
         root.Add(new MemoryCommand(host));
         root.Add(new HealthCommand(host));
+        root.Add(new Command("debug", "Collect diagnostics") { new DebugBundleCommand(host) });
         root.Add(new Command("cluster", "Change cluster-wide settings") { new ClusterUpdateCommand(host) });
         root.Add(NodeCommands.Of(host));
         root.Add(new Command("partition", "List partitions, and move replicas and leaders")

@@ -40,6 +40,7 @@ internal static class Examples
         ["hotkeys"] = ["--for 30s --limit 10"],
         ["memory"] = ["--depth 3", "--all --json"],
         ["health"] = ["--ready"],
+        ["debug bundle"] = ["", "incident.zip --endpoint db1:8000,db2:8000 --timeout 30s"],
         ["cluster update"] = ["--name orders --label production", "--leaders spread"],
         ["node list"] = [""],
         ["node add"] = ["db4:8000 --zone rack-2"],
