@@ -6,8 +6,9 @@ internal static class Repository
     /// <summary>The root of the sources.</summary>
     public static string Root { get; } = FindRoot();
 
-    /// <summary>The program, as the build of these tests' configuration made it.</summary>
-    public static string Program { get; } = OutputOf("src", "Holdfast.Cli", "holdfast.dll");
+    /// <summary>The program that test.sh published for the extended tier, or else the one from the build of these tests.</summary>
+    public static string Program { get; } =
+        Environment.GetEnvironmentVariable("HOLDFAST_TEST_PROGRAM") ?? OutputOf("src", "Holdfast.Cli", "holdfast.dll");
 
     /// <summary>The comparison with other stores, from the same build.</summary>
     public static string Comparison { get; } = OutputOf("bench", "Holdfast.Bench.Compare", "Holdfast.Bench.Compare.dll");
