@@ -29,12 +29,13 @@ internal sealed class StreamOutput(RestCall call, int confirmations)
     /// <exception cref="OperationCanceledException">Canceled, or a command was refused.</exception>
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> replies, CancellationToken cancellation)
     {
+        // Checked before the flush, because only a flush that is canceled means that the client has stopped reading.
+        cancellation.ThrowIfCancellationRequested();
         Write(replies.Span);
         if (_unconfirmed == 0)
         {
             _isFlushing = true;
             await Body.FlushAsync(cancellation);
-            cancellation.ThrowIfCancellationRequested();
             _isFlushing = false;
         }
     }
@@ -46,7 +47,7 @@ internal sealed class StreamOutput(RestCall call, int confirmations)
         {
             return reason switch
             {
-                DisconnectReason.Shutdown => Problem.Of(FaultCode.Stopping, "The node is stopping."),
+                DisconnectReason.Shutdown => Problem.Stopping,
                 DisconnectReason.InternalError => Problem.InternalError,
                 _ => Problem.Of(FaultCode.Overloaded, "The stream was closed before it started."),
             };
