@@ -45,7 +45,7 @@ public sealed class HotKeyTests : HostedTest
         }
 
         await Eventually.HoldsAsync(() => !Options.Traffic.IsOn);
-        Assert.Equal(1, Host.Left);
+        await Eventually.HoldsAsync(() => Host.Left == 1);
     }
 
     [Theory]
