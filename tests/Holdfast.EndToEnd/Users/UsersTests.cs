@@ -23,6 +23,7 @@ public sealed class UsersTests
             Assert.Equal(HttpStatusCode.OK, await cluster.Clients[node].ReadAsAsync(null, "other"));
         }
 
+        await UseIsSeenElsewhereAsync(cluster, ops);
         (await cluster.HoldfastAsync(0, ["user", "set", "default", "--off"])).Succeeded();
         foreach (int node in cluster.Ids)
         {
@@ -56,6 +57,19 @@ public sealed class UsersTests
         using var client = new NodeClient(port);
         await Patience.UntilAsync("the administrator gets in", async () => await client.ReadAsAsync(secret, "a") == HttpStatusCode.NotFound, () => node.Log);
         await Patience.UntilAsync("nobody else does", async () => await client.ReadAsAsync(null, "a") == HttpStatusCode.Unauthorized, () => node.Log);
+    }
+
+    /// <summary>The first use of a secret at one node shows in the list of another.</summary>
+    private static async Task UseIsSeenElsewhereAsync(Cluster cluster, string ops)
+    {
+        async Task<bool> IsUnusedAsync() => (await cluster.HoldfastAsync(0, ["user", "list"])).Succeeded().Out
+            .Split('\n', StringSplitOptions.TrimEntries)
+            .Single(static line => line.StartsWith("ops ", StringComparison.Ordinal))
+            .EndsWith("never", StringComparison.Ordinal);
+
+        Assert.True(await IsUnusedAsync());
+        Assert.Equal(HttpStatusCode.OK, await cluster.Clients[1].ReadAsAsync(ops, "other"));
+        await cluster.UntilAsync("node 0 shows the use at node 1", async () => !await IsUnusedAsync());
     }
 
     /// <summary>Who knows the cluster's secret needs no login to become a node, and who doesn't becomes none.</summary>

@@ -34,6 +34,12 @@ public sealed class ModulesTests(SteadyCluster steady, Browser browser)
     [FactNeeding(Browser.Program)]
     public Task Rules_are_evaluated_as_the_nodes_evaluate_them() => HoldAsync("rules");
 
+    [FactNeeding(Browser.Program)]
+    public Task Chart_labels_leave_the_lines_free() => HoldAsync("charts");
+
+    [FactNeeding(Browser.Program)]
+    public Task Users_are_shown_with_their_roles() => HoldAsync("users");
+
     private async Task HoldAsync(params string[] areas)
     {
         IPage page = await browser.OpenAsync(steady.Nodes, 0);

@@ -1,0 +1,21 @@
+import { userTable } from '../screens/users/table.js';
+import { same } from './run.js';
+
+export const most = 1;
+
+const writer = {
+  name: 'shop', enabled: true, role: 'writer', prefixes: [], rules: ['on', '~*', '+@read', '+@write'], secrets: [{ last_used: null }],
+};
+const cellsOf = (user) => [...userTable([user], { user: 'ops' }, () => []).querySelectorAll('td')].map((cell) => cell.textContent);
+
+export default {
+  'rules are shown only for a user without a role'() {
+    same([writer, { ...writer, enabled: false }].map((user) => cellsOf(user)[1].startsWith('Writer')), [true, true], 'the role');
+    same([writer, { ...writer, role: null }].map((user) => cellsOf(user).join().includes('+@read')), [false, true], 'the rules');
+  },
+
+  'a user who may log in without a secret is not called unused'() {
+    const users = [writer, { ...writer, has_password: true }, { ...writer, rules: ['on', 'cert'] }];
+    same(users.map((user) => cellsOf(user).at(-2)), ['never', 'unknown', 'unknown'], 'the last use');
+  },
+};
