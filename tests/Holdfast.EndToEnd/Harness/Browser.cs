@@ -7,9 +7,14 @@ public sealed class Browser : IAsyncLifetime
 {
     internal const string Program = "chromium";
 
+    /// <summary>No test uses more. An open page keeps polling the cluster, which slows down all later tests.</summary>
+    private const int MaxOpenPages = 2;
+
     /// <summary>Without these it looks for its maker's servers at each start.</summary>
     private static readonly string[] Quiet =
         ["--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"];
+
+    private readonly Queue<IPage> _pages = new();
 
     private IPlaywright? _playwright;
     private IBrowser? _browser;
@@ -28,7 +33,13 @@ public sealed class Browser : IAsyncLifetime
     internal async Task<IPage> OpenAsync(string address)
     {
         _browser ??= await LaunchAsync();
+        if (_pages.Count == MaxOpenPages && _pages.Dequeue() is { IsClosed: false } oldest)
+        {
+            await oldest.CloseAsync();
+        }
+
         IPage page = await _browser.NewPageAsync();
+        _pages.Enqueue(page);
         page.SetDefaultTimeout((float)Patience.Bound.TotalMilliseconds);
         page.PageError += (_, error) => _ = page.CloseAsync(new PageCloseOptions { Reason = $"the page failed: {error}" });
         await page.GotoAsync(address);
