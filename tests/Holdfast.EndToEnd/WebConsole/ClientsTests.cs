@@ -82,7 +82,7 @@ public sealed class ClientsTests(SteadyCluster steady, Browser browser) : IDispo
         await Expect(lines).ToHaveCountAsync(500);
         await Expect(lines.Nth(1)).ToContainTextAsync("flood.999");
 
-        await page.GetByRole(AriaRole.Link, new() { Name = "Overview", Exact = true }).ClickAsync();
+        await page.Locator(".side").GetByRole(AriaRole.Link, new() { Name = "Overview" }).ClickAsync();
         await steady.Nodes.UntilAsync("the page has unsubscribed", async () =>
             await other.SendAsync("RESET\r\nSPUBLISH sharded again\r\nPING\r\n")
             && (await other.ReadUntilAsync("+PONG")).Contains(":0", StringComparison.Ordinal));

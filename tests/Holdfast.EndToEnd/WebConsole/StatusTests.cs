@@ -29,7 +29,7 @@ public sealed class StatusTests(SteadyCluster steady, Browser browser)
     {
         IPage page = await OpenAsync("Healthy");
         _state = "frozen";
-        await page.Clock.RunForAsync(2500);
+        await page.Clock.RunForAsync(3000);
         await ExpectStateAsync(page, "Unknown: this page is waiting for the cluster’s current status");
     }
 
@@ -79,9 +79,9 @@ public sealed class StatusTests(SteadyCluster steady, Browser browser)
             node["loading"] = state == "catching-up" ? 5 : 0;
         }
 
-        foreach (JsonNode? replica in (body["partitions"] as JsonArray ?? []).SelectMany(one => one!["replicas"]!.AsArray().Skip(1)))
+        foreach (JsonNode? replica in (body["partitions"] as JsonArray ?? []).SelectMany(one => one!["replicas"]!.AsArray()))
         {
-            replica!["state"] = state;
+            replica!["state"] = (int)replica["node"]! == 0 ? "ok" : state;
         }
 
         await route.FulfillAsync(new() { ContentType = "application/json", Body = body.ToJsonString() });
