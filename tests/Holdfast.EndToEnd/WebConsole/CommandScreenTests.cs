@@ -52,6 +52,11 @@ public sealed class CommandScreenTests(SteadyCluster steady, Browser browser)
     {
         IPage page = await browser.OpenAsync(Cluster, 1, "commands");
         await page.GetByLabel("Database").SelectOptionAsync("9");
+        await RunAsync(page, "SET typed/gone 7", "OK");
+        await RunAsync(page, "GETDEL typed/gone", "db9> GETDEL");
+        await page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Run" }).ClickAsync();
+        await Expect(page.Locator("article").Last).ToContainTextAsync("\"7\"");
+
         await RunAsync(page, "MULTI", "db9> MULTI");
         await RunAsync(page, "INCR typed/n", "QUEUED");
         await RunAsync(page, "INCR", "QUEUED");

@@ -3,7 +3,7 @@ import { keyOf, type Key } from '../../api/key.js';
 import { Problem } from '../../api/problem.js';
 import { explain } from '../../parts/failures.js';
 import { spell } from '../../parts/keynames.js';
-import { adviceOn, firstSecret, isReport } from './advice.js';
+import { adviceOn, firstSecret, isReport, riskOf } from './advice.js';
 import { confirmRisks, shown } from './confirm.js';
 import { History } from './history.js';
 import { Reply } from './reply.js';
@@ -129,6 +129,8 @@ export class CommandSession {
 
     if (!await confirmRisks([words], this.database)) return { text: 'Cancelled.', isCancelled: true };
     const select = name === 'SELECT' ? [] : this.select();
+    if (select.length > 0 && riskOf(words)) return await this.runIfSelected(words);
+
     // A pipeline continues after a refused SELECT, and would run the command in database 0. So the SELECT is tried alone first.
     const tried = select.length > 0 ? (await send('pipeline', select)).take() : null;
     if (tried && isError(tried)) return { reply: new Reply(tried), advice: 'The database could not be selected. The command was not run.' };
@@ -140,6 +142,14 @@ export class CommandSession {
     const reply = new Reply(replies.bytes.subarray(replies.at), isReport(words));
     if (name === 'SELECT' && !reply.isError) this.database = Number(words[1]);
     return { reply, advice: adviceOn(words, reply.pages[0] ?? '') };
+  }
+
+  /** A refused SELECT discards a transaction. Other commands don't use one, because SCAN or KEYS in it would pause all writers. */
+  private async runIfSelected(words: Words): Promise<Outcome> {
+    const results = await send('multi-exec', [...this.select(), words]);
+    results.next();
+    results.take();
+    return { reply: new Reply(results.take()) };
   }
 
   private select(): readonly Words[] {
