@@ -1,8 +1,9 @@
+import { DATABASE_COUNT } from '../../api/databases.js';
 import type { Key } from '../../api/key.js';
 import { button } from '../../parts/buttons.js';
 import { acts, dialog, typed } from '../../parts/dialogs.js';
 import { h, type Child } from '../../view/elements.js';
-import { num } from '../../view/text.js';
+import { list, num } from '../../view/text.js';
 import { firstSecret, riskOf } from './advice.js';
 import { keyword, written } from './words.js';
 
@@ -19,16 +20,23 @@ export function shown(words: readonly Key[]): string {
   return [...start, ...(end < words.length ? [rest] : [])].join(' ');
 }
 
+const isDatabase = (word: string): boolean => /^(0|[1-9]\d*)$/.test(word) && Number(word) < DATABASE_COUNT;
+
 /** Asks the user if any of the commands is destructive. Resolves to whether they may run. */
 export function confirmRisks(commands: readonly (readonly Key[])[], database: number): Promise<boolean> {
+  let selected = String(database);
   const risky = commands.flatMap((words) => {
+    // A SELECT of a database that doesn't exist has no effect.
+    if (keyword(words[0]) === 'SELECT' && isDatabase(words[1] ?? '')) selected = String(words[1]);
     const risk = riskOf(words);
-    return risk ? [{ words, ...risk }] : [];
+    return risk ? [{ words, selected, ...risk }] : [];
   }).sort((one, other) => Number(other.isTotal) - Number(one.isTotal));
   const [first] = risky;
   if (!first) return Promise.resolve(true);
   const name = keyword(first.words[0]);
-  return question(`Run ${commands.length > 1 ? 'this transaction' : name} in database ${database}?`,
+  const databases = [...new Set(risky.map((one) => one.selected))];
+  const place = `${databases.length > 1 ? 'databases' : 'database'} ${list(databases)}`;
+  return question(`Run ${commands.length > 1 ? 'this transaction' : name} in ${place}?`,
     listed(risky, ({ words, effect }) => [h('code', shown(words)), h('p', effect)]), first.isTotal ? name : null);
 }
 
