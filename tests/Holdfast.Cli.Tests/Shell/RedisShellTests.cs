@@ -37,6 +37,7 @@ public sealed class RedisShellTests(ServedNode node) : IClassFixture<ServedNode>
             """;
         var start = new ProcessStartInfo("redis-cli", [format, "-h", node.Endpoint.Host, "-p", $"{node.Endpoint.Port}"])
         {
+            UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         };

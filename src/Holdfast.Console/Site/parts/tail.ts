@@ -159,7 +159,8 @@ export class Tail {
   }
 
   private drawSoon(): void {
-    this.drawing ||= setTimeout(() => {
+    if (this.drawing) return;
+    this.drawing = setTimeout(() => {
       const began = performance.now();
       this.drawing = 0;
       this.page.redraw();

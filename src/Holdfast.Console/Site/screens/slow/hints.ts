@@ -28,7 +28,9 @@ export function hints(measured: readonly Finding[], counted: readonly Finding[])
   return [...codes].map((code) => {
     const source = measured.some(({ hint }) => hint.code === code) ? measured : counted;
     const same = source.filter(({ hint }) => hint.code === code).sort((a, b) => (a.node ?? -1) - (b.node ?? -1));
-    const { title, advice } = same[0]!.hint;
+    const [first] = same;
+    if (!first) return null;
+    const { title, advice } = first.hint;
     return h('article.finding', { key: code },
       h('h3', h('span.warn', icon('warn')), title),
       h('dl', h('dt', 'Observed'), h('dd', same.slice(0, MAX_LINES).map(line),

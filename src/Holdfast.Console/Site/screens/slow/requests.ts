@@ -49,9 +49,10 @@ export function slowRequests(redraw: () => void, retry: () => void): (gathered: 
 }
 
 function threshold({ replies }: Gathered<SlowBody>): string {
-  const values = [...new Set(replies.map(({ body }) => body.threshold_us))];
-  if (values.length !== 1) return values.length ? 'The nodes have different thresholds.' : '';
-  return values[0]! < 0 ? 'Recording is turned off.' : `Each node’s last 128 that took ${micros(values[0]!)} or longer.`;
+  const [threshold, ...others] = new Set(replies.map(({ body }) => body.threshold_us));
+  if (threshold === undefined) return '';
+  if (others.length) return 'The nodes have different thresholds.';
+  return threshold < 0 ? 'Recording is turned off.' : `Each node’s last 128 that took ${micros(threshold)} or longer.`;
 }
 
 function totals(requests: readonly SlowRequest[]): Child {
