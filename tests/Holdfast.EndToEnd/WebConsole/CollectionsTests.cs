@@ -109,8 +109,8 @@ public sealed class CollectionsTests(SteadyCluster steady, Browser browser) : IA
     public async Task Keys_of_every_type_are_created_changed_and_renamed_in_another_database()
     {
         await OpenAsync("keys");
-        await Page.GetByLabel("Database").SelectOptionAsync("7");
-        await Expect(Page.GetByText("No keys in database 7")).ToBeVisibleAsync();
+        await Page.GetByLabel("Database").SelectOptionAsync("5");
+        await Expect(Page.GetByText("No keys in database 5")).ToBeVisibleAsync();
         await CreateAsync("hash", ("Field", "f"), ("Value", "v"));
         await CreateAsync("list", ("Element", "e"));
         await CreateAsync("set", ("Member", "m"));
@@ -134,14 +134,14 @@ public sealed class CollectionsTests(SteadyCluster steady, Browser browser) : IA
         await FillAsync("New name", "renamed");
         await SubmitAsync("Rename");
         await Expect(Page.Locator(".keyname h1")).ToHaveTextAsync("renamed");
-        Assert.EndsWith("#/keys?db=7&key=renamed", Page.Url, StringComparison.Ordinal);
+        Assert.EndsWith("#/keys?db=5&key=renamed", Page.Url, StringComparison.Ordinal);
 
         await Page.GetByLabel("Database").SelectOptionAsync("0");
         await Expect(Page.GetByText("settled/")).ToBeVisibleAsync();
-        await Expect(Page.Locator(".keys .rows")).Not.ToContainTextAsync("db7");
+        await Expect(Page.Locator(".keys .rows")).Not.ToContainTextAsync("db5");
         string stored = await steady.Nodes.Clients[1].CommandAsync(
             """
-            [["SELECT",7],["HGETALL","new-hash"],["LRANGE","new-list",0,-1],["SMEMBERS","new-set"],["ZRANGE","new-zset",0,-1],
+            [["SELECT",5],["HGETALL","new-hash"],["LRANGE","new-list",0,-1],["SMEMBERS","new-set"],["ZRANGE","new-zset",0,-1],
              ["XLEN","renamed"],["PERSIST","renamed"],["DEL","new-hash","new-list","new-set","new-zset","new-stream","renamed"]]
             """,
             "/v1/command/pipeline");
