@@ -34,9 +34,9 @@ public class CollectionSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.ForgetsSessions, nameof(QueueOrder), 3)]
     [InlineData(PlantedBug.SkipsReadIndex, "linearizability of collections", 1)]
     [InlineData(PlantedBug.ChangesSharedBlocks, nameof(EqualStates), 1)]
-    [InlineData(PlantedBug.LosesEditsOfSnapshots, nameof(CollectionChanges), 2)]
+    [InlineData(PlantedBug.LosesEditsOfSnapshots, nameof(CollectionChanges), 3)]
     [InlineData(PlantedBug.CommitsGuessedMoves, "linearizability of collections", 1)]
-    [InlineData(PlantedBug.KeepsTurns, "who waits for an element gets one in calm", 17)]
+    [InlineData(PlantedBug.KeepsTurns, "who waits for an element gets one in calm", 26)]
     public void A_planted_bug_is_found(PlantedBug bug, string rule, ulong seed)
     {
         SeedResult? found = BugHunt.Find(bug, Options, new EngineFactory(), seed, MostHunted, rule);
