@@ -28,7 +28,7 @@ internal sealed class TransactionPlanner(IReplayTarget target)
         }
 
         int end = start;
-        for ((long words, long bytes) = (0, 0); end < steps.Count && !steps[end].IsFlush; end++)
+        for ((long words, long bytes) = (0, 0); end < steps.Count && CanShareTransaction(steps[end]); end++)
         {
             (words, bytes) = (words + steps[end].Words.Length, bytes + steps[end].Bytes);
             if (end > start && (words > MaxWords || bytes > MaxBytes))
@@ -43,6 +43,9 @@ internal sealed class TransactionPlanner(IReplayTarget target)
         int whole = end == start ? -1 : steps.FindLastIndex(end - 1, end - start, step => step.After is not null);
         return (whole < 0 ? end : whole + 1) - start;
     }
+
+    /// <summary>EXEC runs FUNCTION after its commit, so a lost connection could store the position but skip the command.</summary>
+    private static bool CanShareTransaction(ReplayCommand step) => !step.IsFlush && step.Name != "FUNCTION";
 
     private static bool CopiesValue(ReplayCommand step) =>
         step.Name is "SETBIT" or "BITFIELD" or "SETRANGE" or "BITOP" or "COPY" or "MOVE" or "RENAME" or "RENAMENX";
