@@ -1,6 +1,6 @@
 namespace Holdfast.Backup;
 
-/// <summary>What a <see cref="BackupNotice"/> reports.</summary>
+/// <summary>The kind of event that a <see cref="BackupNotice"/> reports.</summary>
 public enum BackupNoticeKind
 {
     /// <summary>A scheduled activity failed, and will be retried.</summary>

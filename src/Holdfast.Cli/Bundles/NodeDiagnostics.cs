@@ -8,7 +8,7 @@ using Holdfast.Client.Connections;
 
 namespace Holdfast.Cli.Bundles;
 
-/// <summary>What one address contributed to a bundle.</summary>
+/// <summary>The diagnostics collected from one address.</summary>
 internal sealed class NodeDiagnostics(Endpoint address)
 {
     private bool _isDenied;

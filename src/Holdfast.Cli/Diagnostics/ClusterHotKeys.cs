@@ -79,7 +79,7 @@ internal sealed record ClusterHotKeys(IReadOnlyList<HotKeyBody> Keys, IReadOnlyL
     }
 }
 
-/// <summary>What one node measured, without its keys. <paramref name="Node"/> is null for a proxy.</summary>
+/// <summary>One node's measurement, without its keys. <paramref name="Node"/> is null for a proxy.</summary>
 internal sealed record NodeHotKeys(uint? Node, long DurationMs, long Commands, bool Exact, IReadOnlyList<HintBody> Hints);
 
 /// <summary>A node that gave no report, and why.</summary>

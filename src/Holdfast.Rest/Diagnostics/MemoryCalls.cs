@@ -19,7 +19,7 @@ internal sealed class MemoryCalls(
     private const long DefaultSample = 100_000;
     private const long MinSample = 1_000;
 
-    // What MEMORY USAGE adds to the name and value of each key. The partitions' counters leave it out.
+    // The overhead that MEMORY USAGE adds to the name and value of each key. The partitions' counters leave it out.
     private const int KeyOverheadBytes = 62;
 
     // The analysis alternates between working and resting for this long.

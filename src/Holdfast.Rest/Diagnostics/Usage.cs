@@ -17,7 +17,7 @@ internal readonly record struct Usage(double Keys, double Bytes, double Variance
         }
     }
 
-    /// <summary>What one key contributes. The variance is the Horvitz-Thompson estimate for independently sampled keys.</summary>
+    /// <summary>One key's share of the totals. The variance is the Horvitz-Thompson estimate for independently sampled keys.</summary>
     public static Usage Of(in SampledKey key, long bytes)
     {
         double weight = key.Weight;

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server;
 
-/// <summary>What a node or a proxy logs, and in which format.</summary>
+/// <summary>The log level and log format of a node or a proxy.</summary>
 /// <param name="Level">The lowest level that is logged.</param>
 /// <param name="Format">The format of each line.</param>
 public sealed record LogOptions(LogLevel Level = LogLevel.Information, LogFormat Format = LogFormat.Text)

@@ -80,7 +80,7 @@ public static class ServerProgram
         return await RunMonitoredAsync(host, output, log, log.Stopping, cancellationToken);
     }
 
-    /// <summary>Prints a line on standard output. If that is a full pipe, the process goes on without waiting for it.</summary>
+    /// <summary>Prints a line on standard output. If that is a full pipe, the process continues without waiting for it.</summary>
     internal static Task PrintAsync(string line) => Task.WhenAny(Task.Run(() => Console.WriteLine(line)), Task.Delay(PrintTimeout));
 
     /// <summary>Runs a node or a proxy, and reports its status to the log and the service manager.</summary>

@@ -3,7 +3,7 @@ using System.CommandLine.Completions;
 
 namespace Holdfast.Cli.Shell.Syntax;
 
-/// <summary>What can follow the words of a line.</summary>
+/// <summary>The candidates for the next word of a line.</summary>
 /// <param name="Hint">The rest of the syntax.</param>
 /// <param name="Words">The subcommands and options that can come next.</param>
 /// <param name="TakesKey">Whether a key can come next.</param>

@@ -11,7 +11,7 @@ internal sealed class RemainingArguments(IReadOnlyList<CommandArgument> argument
     /// <summary>Whether a key can come next.</summary>
     public bool TakesKey => Steps(arguments).Any(step => step.Argument is { Token: null, Type: "key" });
 
-    /// <summary>What remains after one more word. A word that fits nowhere is skipped.</summary>
+    /// <summary>The arguments that remain after one more word. A word that fits nowhere is skipped.</summary>
     public RemainingArguments After(string word)
     {
         List<Step> steps = [.. Steps(arguments)];

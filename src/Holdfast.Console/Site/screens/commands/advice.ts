@@ -1,4 +1,4 @@
-// What the command line says about commands besides their syntax: their risks, and why some don't work over HTTP.
+// Warnings for risky commands, and explanations for commands that don't work over HTTP.
 import type { Key } from '../../api/key.js';
 import { keyword } from './words.js';
 

@@ -1,4 +1,4 @@
-// What can complete the word at the cursor.
+// Completions for the word at the cursor.
 import { inDatabase, nameOf } from '../../api/databases.js';
 import type { Key } from '../../api/key.js';
 import { listKeys } from '../../api/keys.js';

@@ -1,4 +1,4 @@
-// What a hash, list, set or sorted set holds, and what can be done with it.
+// Shows the elements of a hash, list, set or sorted set, with the controls to edit them.
 import { COMMANDS_FOR } from '../../../api/edits.js';
 import type { Filter } from '../../../api/elements.js';
 import { keyOf } from '../../../api/key.js';
