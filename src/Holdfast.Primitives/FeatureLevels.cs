@@ -7,7 +7,13 @@ namespace Holdfast.Primitives;
 public static class FeatureLevels
 {
     /// <summary>The highest level that this program knows.</summary>
-    public const uint Newest = 15;
+    public const uint Newest = 16;
+
+    /// <summary>The first level at which calls may carry a node's stream settings, and XSETID checks the highest deleted ID.</summary>
+    public const uint StreamSettings = 16;
+
+    /// <summary>The first level at which the history names the fields of a hash that one command both creates and empties.</summary>
+    public const uint TransientHashes = 16;
 
     /// <summary>The first level at which logs may hold the commands and options that Redis added after 7.0.</summary>
     public const uint NewerRedis = 15;

@@ -24,4 +24,7 @@ public interface IMemoryControl
 
     /// <summary>How many keys this node has evicted as a leader since it started.</summary>
     long EvictedKeys { get; }
+
+    /// <summary>How many log entries have changed the keys in this node's memory since it started.</summary>
+    long AppliedWrites { get; }
 }

@@ -47,6 +47,9 @@ internal ref struct CallContext
     /// <summary>Whether released functions follow Redis 8 instead of Redis 7.0, with its options and results.</summary>
     public readonly bool FollowsRedis8 => _keyspace.FeatureLevel >= FeatureLevels.NewerRedis;
 
+    /// <summary>Whether the partition has reached <see cref="FeatureLevels.StreamSettings"/>.</summary>
+    public readonly bool HasStreamSettings => _keyspace.FeatureLevel >= FeatureLevels.StreamSettings;
+
     /// <summary>The longest value, in bytes.</summary>
     public readonly int MaxValueBytes => _keyspace.MaxValueBytes;
 
@@ -83,6 +86,19 @@ internal ref struct CallContext
 
     /// <summary>The next argument behind the keys.</summary>
     public ReadOnlySpan<byte> Next() => _arguments.Next();
+
+    /// <summary>Takes the stream settings that follow the key, if the call has them and at least two more arguments.</summary>
+    public StreamSettings NextStreamSettings()
+    {
+        ArgumentReader rest = _arguments;
+        if (!HasStreamSettings || rest.Left < 3 || StreamSettings.Read(rest.Next()) is not { } settings)
+        {
+            return StreamSettings.Default;
+        }
+
+        _arguments = rest;
+        return settings;
+    }
 
     /// <summary>A key's value, empty when it is absent; good until the first change.</summary>
     public readonly ReadOnlySpan<byte> Get(in CallKey key, out bool found)

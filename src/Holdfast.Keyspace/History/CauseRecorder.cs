@@ -21,6 +21,9 @@ internal sealed class CauseRecorder(ChangeHistory history)
     private PriorValue _prior;
     private bool _haveFieldsExpired;
 
+    // The edit of a hash that the operation has both created and emptied, so that no change names its fields.
+    private byte[]? _finalEdit;
+
     // The operations that have yet to end before the listed causes are recorded alone. Their own causes are ignored.
     private int _describedOperations;
 
@@ -45,8 +48,7 @@ internal sealed class CauseRecorder(ChangeHistory history)
         if (_describedOperations > 0 && command.Kind is not (CommandKind.Get or CommandKind.Measure or CommandKind.Check)
             && --_describedOperations == 0 && HasListed)
         {
-            history.AddEvents(keyspace.NextRevision(), _key.WrittenSpan, _listed.WrittenSpan, keyspace.TimeMs);
-            ClearListed();
+            AddListedAlone(keyspace);
         }
     }
 
@@ -142,6 +144,7 @@ internal sealed class CauseRecorder(ChangeHistory history)
         if (!hasChange)
         {
             Await(edit.Key, operations: 1);
+            _finalEdit = isEmptied ? history.FinalEditOf(edit) : null;
         }
     }
 
@@ -197,6 +200,18 @@ internal sealed class CauseRecorder(ChangeHistory history)
         _ => KeyEvent.Del,
     };
 
+    private void AddListedAlone(KeyspaceState keyspace)
+    {
+        Revision revision = keyspace.NextRevision();
+        if (_finalEdit is not null && keyspace.FeatureLevel >= FeatureLevels.TransientHashes)
+        {
+            history.AddEvents(revision, _key.WrittenSpan, _finalEdit, keyspace.TimeMs);
+        }
+
+        history.AddEvents(revision, _key.WrittenSpan, _listed.WrittenSpan, keyspace.TimeMs);
+        ClearListed();
+    }
+
     private void Await(ReadOnlySpan<byte> key, int operations)
     {
         _key.ResetWrittenCount();
@@ -217,5 +232,6 @@ internal sealed class CauseRecorder(ChangeHistory history)
     {
         _listed = _listed.Capacity > MaxKeptBytes ? new ArrayBufferWriter<byte>() : _listed;
         _listed.ResetWrittenCount();
+        _finalEdit = null;
     }
 }

@@ -152,11 +152,16 @@ internal sealed unsafe partial class ChangeHistory
     /// <summary>Adds the edit that has emptied a collection, if subkey notifications need it. The deletion must follow.</summary>
     public void AddFinalEdit(CollectionEdit edit, ulong timeMs)
     {
-        if (Causes.IsOn && KeepsValues && edit is { Type: KeyType.Hash, Replaces: false })
+        if (FinalEditOf(edit) is { } value)
         {
-            AddEvents(Last.Next, edit.Key, [.. ChangeItem.FinalEditPrefix, .. edit.Log], timeMs);
+            AddEvents(Last.Next, edit.Key, value, timeMs);
         }
     }
+
+    /// <summary>The entry's value for an edit that has emptied a collection; null if subkey notifications don't need it.</summary>
+    public byte[]? FinalEditOf(CollectionEdit edit) => Causes.IsOn && KeepsValues && edit is { Type: KeyType.Hash, Replaces: false }
+        ? [.. ChangeItem.FinalEditPrefix, .. edit.Log]
+        : null;
 
     private Change AddBytes(
         Slot slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, Revision revision, ulong stamp, TransactionId transaction)

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -89,6 +90,14 @@ internal sealed class RecordTable
 
     /// <summary>Those with a deadline, the earliest first.</summary>
     public TreeCursor ByDeadline => _deadlines.Seek(default, exclusive: false);
+
+    /// <summary>The record with the earliest deadline after a time; none if there is no such record.</summary>
+    public Record FirstToExpireAfter(ulong timeMs)
+    {
+        Span<byte> deadline = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(deadline, timeMs + 1);
+        return _deadlines.Seek(deadline, exclusive: false).Current;
+    }
 
     public Record AnyWithDeadline(SeededRandom random) => _deadlines.Any(random);
 

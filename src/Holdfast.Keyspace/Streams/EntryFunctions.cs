@@ -21,6 +21,7 @@ internal static class EntryFunctions
     private static ApplyStatus Add(ref CallContext call)
     {
         CallKey key = call.NextKey();
+        StreamSettings settings = call.NextStreamSettings();
         ProducedMessage message = default;
         ApplyStatus status = ReadAdd(ref call, ref message, out StreamTrim trim, out WantedId wanted, out bool makesStream);
         if (status != ApplyStatus.Applied)
@@ -71,12 +72,13 @@ internal static class EntryFunctions
 
         stream.Put(new StreamItem { Part = StreamPart.Entry, Id = id, Fields = fields });
         stream.Put(counters with { Id = id, Count = counters.Count + 1 });
+        stream.InitializeIfNew(settings);
         if (message.IsGiven)
         {
             message.Remember(stream, id, call.NowMs);
         }
 
-        trim.Apply(stream, out _);
+        trim.Apply(stream, settings, out _);
         call.Result.Id(id);
         return ApplyStatus.Applied;
     }
@@ -217,6 +219,7 @@ internal static class EntryFunctions
     private static ApplyStatus Trim(ref CallContext call, bool isStep)
     {
         CallKey key = call.NextKey();
+        StreamSettings settings = call.NextStreamSettings();
         StreamTrim trim = default;
         ApplyStatus status = ApplyStatus.Applied;
         while (status == ApplyStatus.Applied && call.ArgumentsLeft > 0)
@@ -235,7 +238,7 @@ internal static class EntryFunctions
             return ApplyStatus.WrongType;
         }
 
-        long removed = trim.Apply(stream, out bool hasMore);
+        long removed = trim.Apply(stream, settings, out bool hasMore);
         call.Result.Integer(isStep && hasMore ? -removed : removed);
         return status;
     }
@@ -256,6 +259,8 @@ internal static class EntryFunctions
 
         StreamView view = stream.View;
         status = !view.Exists ? call.RefuseAbsentKey()
+            : call.HasStreamSettings && id < view.Counters.MaxDeletedId
+                ? call.Refuse("The ID specified in XSETID is smaller than current max_deleted_entry_id"u8)
             : view.EntriesAfter(id).Count > 0 ? call.Refuse("The ID specified in XSETID is smaller than the target stream top item"u8)
             : added >= 0 && added < view.Length ? call.Refuse("The entries_added specified in XSETID is smaller than the target stream length"u8)
             : status;

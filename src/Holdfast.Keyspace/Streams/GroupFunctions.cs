@@ -17,6 +17,7 @@ internal static class GroupFunctions
     private static ApplyStatus Create(ref CallContext call)
     {
         CallKey key = call.NextKey();
+        StreamSettings settings = call.NextStreamSettings();
         ReadOnlySpan<byte> group = call.Next();
         ReadOnlySpan<byte> position = call.Next();
         bool hasTooMany = call.ArgumentsLeft > 3;
@@ -46,6 +47,7 @@ internal static class GroupFunctions
         if (!stream.View.Exists)
         {
             stream.Put(new StreamItem { Part = StreamPart.Counters });
+            stream.InitializeIfNew(settings);
         }
 
         stream.Put(new StreamItem { Part = StreamPart.Group, Group = group, Id = id, Count = LimitRead(call, stream, read) });

@@ -26,6 +26,15 @@ internal sealed class StreamEdit : CollectionEdit
         return Store(item);
     }
 
+    /// <summary>Gives a stream that the running function has created the node's settings for idempotent producers.</summary>
+    public void InitializeIfNew(in StreamSettings settings)
+    {
+        if (WasAbsent && settings.Idempotency != StreamIdempotency.Default)
+        {
+            Put(new StreamItem { Part = StreamPart.Idempotency, Idempotency = settings.Idempotency });
+        }
+    }
+
     /// <summary>Notes that a consumer is active, and adds it if it is new.</summary>
     public void See(ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, ulong nowMs)
     {

@@ -6,10 +6,12 @@ namespace Holdfast.Keyspace;
 internal struct StreamTrim
 {
     // All of these are part of what the log means, and never change.
-    // With ~ entries go in whole runs, as Redis drops whole nodes of so many entries or bytes.
-    private const int EntriesOfRun = 100;
-    private const int BytesOfRun = 4096;
-    private const int DefaultLimit = 100 * EntriesOfRun;
+    // With ~ entries go in whole runs, as Redis drops whole nodes. These bound the settings, so that one call can remove a run.
+    private const int MaxRunEntries = 10_000;
+    private const int MaxRunBytes = 1 << 20;
+
+    // The default of LIMIT is this many runs, or one run of the maximum length if the setting is zero.
+    private const int DefaultRuns = 100;
 
     // One call removes no more than this, which takes a few ms.
     private const int MostEntries = 50_000;
@@ -44,8 +46,9 @@ internal struct StreamTrim
 
     /// <summary>Removes entries, and gives how many.</summary>
     /// <param name="stream">The stream.</param>
+    /// <param name="settings">The size of a run.</param>
     /// <param name="hasMore">Whether another call would go on where the bound of one call stopped this one.</param>
-    public readonly long Apply(StreamEdit stream, out bool hasMore)
+    public readonly long Apply(StreamEdit stream, in StreamSettings settings, out bool hasMore)
     {
         hasMore = false;
         if (!HasStrategy)
@@ -55,7 +58,10 @@ internal struct StreamTrim
 
         StreamView view = stream.View;
         long excess = _maxLength is { } length ? view.Length - length : _minId?.Previous is { } last ? view.Entries(StreamId.Zero, last).Count : 0;
-        long limit = !_isApproximate || _limit == 0 ? long.MaxValue : _limit ?? DefaultLimit;
+        long runEntries = settings.BlockEntries is > 0 and < MaxRunEntries ? settings.BlockEntries : MaxRunEntries;
+        long runBytes = settings.BlockBytes is > 0 and < MaxRunBytes ? settings.BlockBytes : MaxRunBytes;
+        long defaultLimit = settings.BlockEntries == 0 ? MaxRunEntries : DefaultRuns * runEntries;
+        long limit = !_isApproximate || _limit == 0 ? long.MaxValue : _limit ?? defaultLimit;
         long wanted = Math.Min(excess, limit);
         if (_policy is ReferencePolicy.Delete or ReferencePolicy.Acknowledged)
         {
@@ -72,7 +78,7 @@ internal struct StreamTrim
         {
             seen++;
             bytes += entries.Current.Length;
-            if (!_isApproximate || (gone + seen) % EntriesOfRun == 0 || bytes - bytesOfRuns >= BytesOfRun)
+            if (!_isApproximate || (gone + seen) % runEntries == 0 || bytes - bytesOfRuns >= runBytes)
             {
                 (count, bytesOfRuns) = (seen, bytes);
             }

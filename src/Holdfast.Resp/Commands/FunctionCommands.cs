@@ -15,8 +15,8 @@ internal static class FunctionCommands
     private const int SeedBytes = sizeof(ulong);
 
     /// <summary>A handler that asks for a function: the command's keys go first, then its other arguments.</summary>
-    public static CommandHandler Of(Function function) => function.Signature().Seeded
-        ? OfSeeded(function)
+    public static CommandHandler Of(Function function) => function.Signature().Seeded ? OfSeeded(function)
+        : StreamSettings.AreTakenBy(function) ? OfStream(function)
         : (RespSession session, in RespCommand command) => Ask(session, ReplyShape.Result, function, command, default);
 
     /// <summary>As <see cref="Of"/>, of a function that takes elements from the first of several keys, and names it.</summary>
@@ -38,7 +38,11 @@ internal static class FunctionCommands
         Ask(session, ReplyShape.Result, function, command, seed);
     };
 
-    private static void Ask(RespSession session, ReplyShape shape, Function function, in RespCommand command, ReadOnlySpan<byte> seed)
+    /// <summary>As <see cref="Of"/>, with the node's stream settings behind the key.</summary>
+    private static CommandHandler OfStream(Function function) => (RespSession session, in RespCommand command) =>
+        Ask(session, ReplyShape.Result, function, command, session.Server.Streams.ArgumentFor(session.Server.Cluster));
+
+    private static void Ask(RespSession session, ReplyShape shape, Function function, in RespCommand command, ReadOnlySpan<byte> extra)
     {
         CommandSpec spec = CommandTable.Find(command)!;
         if (command.Count > CallBody.MaxSmallArguments
@@ -56,7 +60,7 @@ internal static class FunctionCommands
             return;
         }
 
-        int size = CallBody.HeaderBytes + (seed.IsEmpty ? 0 : CallBodyWriter.SizeOf(seed));
+        int size = CallBody.HeaderBytes + (extra.IsEmpty ? 0 : CallBodyWriter.SizeOf(extra));
         for (int i = spec.FirstArgument; i < command.Count; i++)
         {
             size += CallBodyWriter.SizeOf(command[i]);
@@ -70,25 +74,26 @@ internal static class FunctionCommands
 
         byte[] rented = ArrayPool<byte>.Shared.Rent(size);
         KeyArguments keys = spec.Keys.In(command);
-        int written = Write(rented.AsSpan(0, size), function, spec, keys, command, seed);
+        int written = Write(rented.AsSpan(0, size), function, spec, keys, command, extra);
         session.AskTogether(
             shape,
             new Request { Operation = function.Operation(), Key = command[keys.First], Value = rented.AsSpan(0, written) });
         ArrayPool<byte>.Shared.Return(rented);
     }
 
-    private static int Write(Span<byte> output, Function function, CommandSpec spec, KeyArguments keys, in RespCommand command, ReadOnlySpan<byte> seed)
+    private static int Write(
+        Span<byte> output, Function function, CommandSpec spec, KeyArguments keys, in RespCommand command, ReadOnlySpan<byte> extra)
     {
-        int arguments = command.Count - spec.FirstArgument - (spec.Keys.CountAt > 0 ? 1 : 0) + (seed.IsEmpty ? 0 : 1);
+        int arguments = command.Count - spec.FirstArgument - (spec.Keys.CountAt > 0 ? 1 : 0) + (extra.IsEmpty ? 0 : 1);
         var writer = new CallBodyWriter(output, function, keys.Count, arguments);
         for (int i = 0; i < keys.Count; i++)
         {
             writer.Add(command[keys[i]]);
         }
 
-        if (!seed.IsEmpty)
+        if (!extra.IsEmpty)
         {
-            writer.Add(seed);
+            writer.Add(extra);
         }
 
         for (int i = spec.FirstArgument; i < command.Count; i++)

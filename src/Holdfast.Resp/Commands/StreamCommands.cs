@@ -22,7 +22,13 @@ internal static class StreamCommands
             return;
         }
 
-        StreamTrimming trimming = new(new CallArguments(Function.XTrimStep, [command[1].ToArray()], command.Copy(2, command.Count))) { Number = session.NextNumber, IsWrite = true };
+        byte[][] options = command.Copy(2, command.Count);
+        options = session.Server.Streams.ArgumentFor(session.Server.Cluster) is { } settings ? [settings, .. options] : options;
+        StreamTrimming trimming = new(new CallArguments(Function.XTrimStep, [command[1].ToArray()], options))
+        {
+            Number = session.NextNumber,
+            IsWrite = true,
+        };
         session.Gather(trimming, exclusive: true);
         trimming.Start(session);
     }

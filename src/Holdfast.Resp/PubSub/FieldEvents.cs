@@ -26,7 +26,10 @@ internal sealed class FieldEvents
         }
 
         _events.UnionWith(events);
-        if (change.Kind == ChangeKind.Events)
+
+        // A hash that one command creates and empties has no change, so its events are the last entry.
+        bool isTransient = _finalEdit.Length > 0 && events is [KeyEvent.New, .., KeyEvent.Del];
+        if (change.Kind == ChangeKind.Events && !isTransient)
         {
             (_revision, _key) = (change.Revision.Value, change.Key.ToArray());
             _finalEdit = change.FinalEdit.IsEmpty ? _finalEdit : change.FinalEdit.ToArray();

@@ -23,7 +23,7 @@ internal sealed class ScriptCalls : IRespOutput
     {
         _options = options.ForCalls();
         _gate = new CopiesGate(server.Gate);
-        _server = new RespServer(_gate, server.Cluster, server.Clock, server.Identity) { Access = server.Access };
+        _server = new RespServer(_gate, server.Cluster, server.Clock, server.Identity) { Access = server.Access, Streams = server.Streams };
     }
 
     /// <inheritdoc/>

@@ -40,8 +40,6 @@ internal static class ConfigValues
         ("sanitize-dump-payload", (_, _) => "yes"),
         ("save", (_, _) => ""),
         ("slaveof", (_, _) => ""),
-        ("stream-idmp-duration", (_, _) => Text((long)StreamIdempotency.Default.DurationSeconds)),
-        ("stream-idmp-maxsize", (_, _) => Text((long)StreamIdempotency.Default.MaxMessages)),
     ];
 
     /// <summary>Those that can be changed.</summary>
@@ -50,6 +48,16 @@ internal static class ConfigValues
         new("latency-monitor-threshold", static server => server.Latency.ThresholdMs, static (server, ms) => server.Latency.ThresholdMs = ms),
         new("slowlog-log-slower-than", static server => server.SlowLog.SlowerThanMicros, static (server, micros) => server.SlowLog.SlowerThanMicros = server.Slow.ThresholdMicros = micros, Least: -1),
         new("slowlog-max-len", static server => server.SlowLog.MaxLength, static (server, length) => server.SlowLog.MaxLength = length),
+        new("stream-idmp-duration", static server => server.Streams.Current.IdempotencySeconds,
+            static (server, seconds) => server.Streams.Change(old => old with { IdempotencySeconds = seconds }),
+            Least: 1, Most: StreamIdempotency.DurationLimit),
+        new("stream-idmp-maxsize", static server => server.Streams.Current.IdempotencyMessages,
+            static (server, count) => server.Streams.Change(old => old with { IdempotencyMessages = count }),
+            Least: 1, Most: StreamIdempotency.MessageLimit),
+        new("stream-node-max-bytes", static server => server.Streams.Current.BlockBytes,
+            static (server, bytes) => server.Streams.Change(old => old with { BlockBytes = bytes }), IsSize: true),
+        new("stream-node-max-entries", static server => server.Streams.Current.BlockEntries,
+            static (server, count) => server.Streams.Change(old => old with { BlockEntries = count })),
         new("timeout", static server => server.Clients.IdleTimeoutSeconds, static (server, s) => server.Clients.IdleTimeoutSeconds = s,
             Most: int.MaxValue),
         new("tracking-table-max-keys", static server => server.Tracker.MaxKeys, static (server, keys) => server.Tracker.MaxKeys = keys),
@@ -87,6 +95,14 @@ internal static class ConfigValues
             return server.Identity.Memory is { } memory ? PlanMemory(memory, name, text)
                 : Means(text, Array.Find(Own, setting => setting.Name == name).Value(server, false)) ? (null, null)
                 : ("a proxy holds no keys; set this parameter on each node", null);
+        }
+
+        // Producers would rely on a longer memory than new streams get.
+        if (name is "stream-idmp-duration" or "stream-idmp-maxsize"
+            && server.Cluster.Current.FeatureLevel is { Active: > 0 and < FeatureLevels.StreamSettings, HeldBackBy.Count: > 0 }
+            && !Means(text, Array.Find(Values, setting => setting.Name == name).Value(server, false)))
+        {
+            return ("the setting needs feature level 16; upgrade all nodes to raise it", null);
         }
 
         return Array.Find(CanChange, setting => setting.Name == name) is { } known

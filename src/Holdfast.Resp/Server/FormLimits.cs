@@ -26,8 +26,6 @@ internal sealed class FormLimits
         new("list-compress-depth", null, 0, Most: int.MaxValue),
         new("list-max-listpack-size", "list-max-ziplist-size", -2, Least: int.MinValue, Most: int.MaxValue),
         new("set-max-intset-entries", null, 512),
-        new("stream-node-max-bytes", null, 4096, IsSize: true),
-        new("stream-node-max-entries", null, 100),
         new("zset-max-listpack-entries", "zset-max-ziplist-entries", 128),
         new("zset-max-listpack-value", "zset-max-ziplist-value", 64, IsSize: true),
     ];

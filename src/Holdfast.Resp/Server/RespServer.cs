@@ -149,6 +149,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>The settings that choose the forms of values in Redis.</summary>
     internal FormLimits FormLimits { get; private init; } = new();
 
+    /// <summary>The settings for trimming and for new streams.</summary>
+    internal StreamConfig Streams { get; init; } = new();
+
     /// <summary>What waits for clients that listen to channels and are behind.</summary>
     internal BacklogSum Backlogs { get; private init; } = new();
 
@@ -217,6 +220,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             SlowLog = SlowLog,
             Latency = Latency,
             FormLimits = FormLimits,
+            Streams = Streams,
             Backlogs = Backlogs,
             SubscriptionMemory = SubscriptionMemory,
             Errors = Errors,

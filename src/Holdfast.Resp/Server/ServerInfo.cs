@@ -137,8 +137,8 @@ internal static class ServerInfo
         Line(text, "loading", server.Gate.PartitionCount == 0 || server.Cluster.Current.IsLoading ? 1 : 0);
         Line(text, "async_loading", 0);
 
-        // Every write is on disk before it is answered, and a node ends when its disk fails it.
-        Line(text, "rdb_changes_since_last_save", 0);
+        // A synced write is on disk before it is acknowledged. Without syncs, the last save is the start.
+        Line(text, "rdb_changes_since_last_save", server.Identity.SyncsWrites ? 0 : server.Identity.Memory?.AppliedWrites ?? 0);
         Line(text, "rdb_bgsave_in_progress", 0);
         Line(text, "rdb_last_save_time", LastSave(server));
         Line(text, "rdb_last_bgsave_status", "ok");

@@ -162,6 +162,9 @@ public sealed partial class Engine : IEngine, IMemoryControl
     /// <inheritdoc/>
     public long EvictedKeys => _parts.Totals.EvictedKeys;
 
+    /// <inheritdoc/>
+    public long AppliedWrites => _parts.Totals.AppliedWrites;
+
     /// <summary>
     /// The bytes of all completed file writes so far. The host reads this before it measures the disk, and passes it back as
     /// <see cref="DiskHealth.SettledBytes"/>. Thread-safe.

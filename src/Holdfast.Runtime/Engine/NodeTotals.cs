@@ -31,6 +31,11 @@ internal sealed class NodeTotals(
 
     public long EvictedKeys => evictor.EvictedKeys + others.Statuses.Sum(static other => other.EvictedKeys);
 
+    /// <summary>How many log entries have changed this engine's partition replicas.</summary>
+    public long OwnAppliedWrites => groups.Partitions.Sum(static replica => replica.AppliedWrites);
+
+    public long AppliedWrites => OwnAppliedWrites + others.Statuses.Sum(static other => other.AppliedWrites);
+
     /// <summary>A lower bound for the number of durable batches in all logs.</summary>
     public ulong WrittenBatches => others.Statuses.Aggregate(storage.Log.CompletedThrough, static (sum, other) => sum + other.Written);
 

@@ -74,6 +74,15 @@ public sealed class MemorySettingTests
         Assert.EndsWith(":1\r\n", other.Call(subscribe, second), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 5)]
+    public void Writes_count_as_unsaved_only_if_the_node_does_not_sync_them(bool syncsWrites, int unsaved)
+    {
+        using FakeConnection client = new FakeNode(memory: _memory, syncsWrites: syncsWrites).Connect();
+        Assert.Contains($"rdb_changes_since_last_save:{unsaved}\r\n", client.Call("INFO", "persistence"), StringComparison.Ordinal);
+    }
+
     private sealed class FakeMemory : IMemoryControl
     {
         public MemorySettings MemorySettings { get; set; }
@@ -81,5 +90,7 @@ public sealed class MemorySettingTests
         public long UsedMemoryBytes => 3 << 20;
 
         public long EvictedKeys { get; set; }
+
+        public long AppliedWrites => 5;
     }
 }

@@ -107,8 +107,6 @@ public sealed class NewerCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("stream-idmp-duration", "100", "5")]
-    [InlineData("stream-idmp-maxsize", "100", "5")]
     [InlineData("sanitize-dump-payload", "yes", "no")]
     public void A_fixed_setting_can_be_read_and_set_only_to_its_value(string name, string value, string other)
     {

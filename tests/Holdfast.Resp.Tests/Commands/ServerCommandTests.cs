@@ -202,5 +202,7 @@ public sealed class ServerCommandTests : IDisposable
         public long UsedMemoryBytes { get; set; }
 
         public long EvictedKeys => 0;
+
+        public long AppliedWrites => 0;
     }
 }

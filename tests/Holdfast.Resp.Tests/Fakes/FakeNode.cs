@@ -53,11 +53,11 @@ public sealed class FakeNode
 {
     public FakeNode(
         int partitions = 4, IClusterViewSource? cluster = null, IRouteMap? routes = null, AccessControl? access = null,
-        IMemoryControl? memory = null, long clientIdBase = 0)
+        IMemoryControl? memory = null, long clientIdBase = 0, bool syncsWrites = true)
     {
         Gate = new FakeGate(partitions) { NowMs = () => Clock.UnixTimeMicroseconds / 1_000 };
         var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000, Memory = memory, ClientIdBase = clientIdBase };
-        Server = new RespServer(Gate, cluster ?? new FakeCluster(), Clock, identity)
+        Server = new RespServer(Gate, cluster ?? new FakeCluster(), Clock, identity with { SyncsWrites = syncsWrites })
         {
             Access = access ?? AccessControl.Open,
             Routes = routes,

@@ -49,18 +49,8 @@ internal static class CommandPage
 
         | Difference | Tests |
         | --- | --- |
-        | `HSETEX` with a past time on a missing key sends no subkey messages | `pubsub`: `… HSETEX past timestamp …` (4) |
-        | A key may stay visible for about 10 ms after its expiry time | `string`: `GETEX and GET expired key or not exist`, in most runs |
-        | `XSETID` accepts an ID below `max-deleted-entry-id` | `stream`: `XSETID cannot set smaller ID than current MAXDELETEDID` |
-        | `stream-idmp-duration` and `stream-idmp-maxsize` can't be changed | `stream`: `CONFIG SET stream-idmp-duration and …` |
-
-        These tests depend on how Redis stores its data:
-
-        | Difference | Tests |
-        | --- | --- |
         | Raising `hash-max-ziplist-value` doesn't keep a large hash in order | `hash`: `Hash ziplist of various encodings` (2) |
-        | `stream-node-max-entries` has no effect | `stream`: `XADD with LIMIT consecutive calls`, `XTRIM with LIMIT delete entries …` |
-        | `rdb_changes_since_last_save` is always 0 | `stream-cgroups`: `… changes dirty by one`, `… does not change dirty` |
+        | Rereading pending entries is a write, because it changes their delivery counts | `stream-cgroups`: `… does not change dirty` |
         | A key has more overhead | `string`: `MEMORY USAGE - STRINGS` |
         | Holdfast doesn't use jemalloc, so the test doesn't run | `string`: `trim on SET with big value` |
 
@@ -68,12 +58,9 @@ internal static class CommandPage
 
         | Difference | Tests |
         | --- | --- |
-        | A field may stay visible for about 10 ms after its time | `HGETALL …`, `HMGET …`, `HINCRBY - discards …`, `HRANDFIELD deletes …` |
-        | Redis counts expired fields until it removes them, but Holdfast doesn't | `Lazy Expire - …` (5), `RENAME hash with fields …` |
-        | `INFO` has no `subexpiry` or `expired_subkeys` | `Statistics - …` (3), `HRANDFIELD deletes …` |
+        | Redis counts expired fields until it removes them, but Holdfast doesn't | `Lazy Expire - …` (5), `RENAME hash with fields …` (2) |
+        | `INFO` has no `subexpiry` or `expired_subkeys` | `Statistics - …` (3), `HRANDFIELD deletes …` (2) |
         | `HSETEX` accepts Valkey's `NX` | `HSETEX - input validation` (2) |
-
-        The tests in the first row depend on timing, so the number of failures varies between runs.
 
         """;
 

@@ -1,3 +1,4 @@
+using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Session;
@@ -27,6 +28,8 @@ public sealed class FieldEventTests : IDisposable
     [InlineData("HEXPIRE k 100 FIELDS 2 a z;HINCRBY k a 1;HPERSIST k FIELDS 2 a bb", "hexpire|1:a hincrby|1:a hpersist|1:a")]
     [InlineData("HSETEX k EX 100 FIELDS 1 d 1;HGETDEL k FIELDS 2 d z", "hset|1:d hexpire|1:d hdel|1:d")]
     [InlineData("HDEL k a bb z;HSET k c 1", "hdel|1:a,2:bb hset|1:c")]
+    [InlineData("DEL k;HSETEX k PX 0 FIELDS 2 c 1 d 2;HSET k e 1", "hset|1:c,1:d hdel|1:c,1:d hset|1:e")]
+    [InlineData("MULTI;DEL k;HSETEX k PXAT 1 FIELDS 1 c 1;HSETEX k EXAT 1 FIELDS 1 d 1;EXEC", "hset|1:c hdel|1:c hset|1:d hdel|1:d")]
     [InlineData("MULTI;HDEL k a;HDEL k bb;EXEC", "hdel|1:a hdel|2:bb")]
     [InlineData("EVAL \"redis.call('hset', KEYS[1], 'c', 1) redis.call('expire', KEYS[1], 9)\" 1 k", "hset|1:c")]
     [InlineData("EXPIRE k 100;RENAME k other;COPY other k;DEL k;SADD k a", "")]
@@ -35,6 +38,20 @@ public sealed class FieldEventTests : IDisposable
         _listener.Send("SUBSCRIBE __subkeyspace@0__:k\r\n");
         _writer.Send(commands.Replace(";", "\r\n", StringComparison.Ordinal) + "\r\n");
         Assert.Equal(messages, string.Join(' ', _listener.Send("").Split("\r\n").Where((_, line) => line % 7 == 6)));
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.TransientHashes, "new hset hset|1:c hdel hdel|1:c del")]
+    [InlineData(FeatureLevels.TransientHashes - 1, "new hset hdel del")]
+    public void A_hash_that_is_created_and_emptied_at_once_names_its_fields_from_level_16_on(uint level, string messages)
+    {
+        FakeNode node = new(1, new NewestCluster());
+        node.Gate.Level = level;
+        using FakeConnection listener = node.Connect();
+        using FakeConnection writer = node.Connect();
+        listener.Send("CONFIG SET notify-keyspace-events AKSn\r\nPSUBSCRIBE *\r\n");
+        writer.Send("HSETEX k PX 0 FIELDS 1 c 1\r\n");
+        Assert.Equal(messages, string.Join(' ', listener.Send("").Split("\r\n").Where((_, line) => line % 9 == 8)));
     }
 
     [Theory]

@@ -29,6 +29,8 @@ internal sealed class TestCluster : IDisposable
         init => _random = new SeededRandom(value);
     }
 
+    public long NowMs => _nowMicros / 1000;
+
     public long SegmentBytes { get; init; } = 1 << 20;
 
     public TestNode this[uint id] => Network.Nodes[AddressOf(id)];

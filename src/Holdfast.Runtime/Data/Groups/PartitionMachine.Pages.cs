@@ -125,6 +125,11 @@ internal sealed partial class PartitionMachine
         reply.Payload = _page.WrittenSpan;
     }
 
+    /// <summary>Whether a request to list or scan keys doesn't continue an earlier page of this partition.</summary>
+    public bool IsFirstPage(in Request request) => request.Operation == Operation.Scan
+        ? (ulong)Math.Max(request.Argument, 0) <= ScanCursor.AtSlot(slots.First).Value
+        : (request.Flags & RequestFlags.AfterStart) == RequestFlags.None && request.Collections is not { From: > 0 };
+
     private void Scan(in Request request, ref Reply reply)
     {
         PageWork = 0;

@@ -31,6 +31,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         Cuts = new HeldCuts(Machine);
         LongWork = new LongWork(this);
         Elements = new ElementWaiters(Machine, _self, clock);
+        Expiry = new ExpiryOnAccess(this, clock);
         _clock = clock;
     }
 
@@ -70,6 +71,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>The last entry proposed to move group time; another follows once it is applied, or lost with its term.</summary>
     public EntryId LastAdvance { get; set; }
 
+    /// <summary>Advances group time for requests that would otherwise see an expired key.</summary>
+    public ExpiryOnAccess Expiry { get; }
+
     /// <summary>Reads that wait for their confirmation or turn.</summary>
     public ReadQueue Reads { get; } = new();
 
@@ -78,6 +82,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
     /// <summary>Whether requests from a past leadership wait here. New ones must not pass them, even if it leads again.</summary>
     public bool HasLeftovers => Reads.HasStranded || (HasLeaderRequests && !IsLeader);
+
+    /// <summary>How many entries have changed its keys since it caught up after the start.</summary>
+    public long AppliedWrites { get; private set; }
 
     /// <summary>The term of the last entry that was applied.</summary>
     public Term AppliedTerm { get; private set; }
@@ -108,8 +115,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                     return;
                 }
 
-                long steps = Machine.State.Steps;
+                (long steps, Revision revision) = (Machine.State.Steps, Machine.State.Revision);
                 base.Apply(next.Slice(i, 1));
+                AppliedWrites += IsCurrent && Machine.State.Revision != revision ? 1 : 0;
                 LongWork.Scheduler.Count(Machine.State.Steps - steps);
             }
         }

@@ -35,7 +35,7 @@ internal sealed class ReadQueue
     /// <summary>Adds a read.</summary>
     /// <param name="request">The read.</param>
     /// <param name="arrival">The last entry of the log, and the leader's term, at the read's arrival.</param>
-    /// <param name="own">The last entry that the session proposed here and that may not be applied yet; zero when there is none.</param>
+    /// <param name="own">The session's last unapplied entry here, or the one that advances the time for the read; else zero.</param>
     public void Add(in PendingRequest request, EntryId arrival, LogIndex own)
     {
         var read = new WaitingRead(request, arrival, own, OpenContext);

@@ -35,11 +35,12 @@ internal static class LevelCheck
     /// <summary>The feature level that a write needs.</summary>
     public static uint Needed(in Request request)
     {
-        if (LargeRequest.Is(request))
-        {
-            return FeatureLevels.LargeRequests;
-        }
+        uint level = NeededByContent(request);
+        return level < FeatureLevels.LargeRequests && LargeRequest.Is(request) ? FeatureLevels.LargeRequests : level;
+    }
 
+    private static uint NeededByContent(in Request request)
+    {
         if (request.Operation is Operation.Prepare or Operation.Decide && BatchCheck.HasEffects(StepRequest.BatchOf(request)))
         {
             return FeatureLevels.LeaderScripts;
@@ -70,9 +71,10 @@ internal static class LevelCheck
     // Two functions are older than a type that they may bring.
     private static uint LevelOf(in Request request)
     {
-        if (request.Operation == Operation.Call && CallBody.TryRead(request.Value, out CallBody body) && NewerOptions.AreUsed(body))
+        if (request.Operation == Operation.Call && CallBody.TryRead(request.Value, out CallBody body)
+            && NewerOptions.LevelOf(body) is > 0 and uint level)
         {
-            return FeatureLevels.NewerRedis;
+            return level;
         }
 
         if (request.Operation != Operation.Call || !CallBody.TryRead(request.Value, out CallBody call) || call is not { Function: Function.Edit or Function.Restore, ArgumentCount: > 1 })

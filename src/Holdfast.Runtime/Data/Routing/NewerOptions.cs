@@ -1,15 +1,23 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Routing;
 
 /// <summary>
-/// Recognizes the arguments that released functions accept only at the level of Redis 8's commands. Below that level, the function would
+/// Recognizes the arguments that released functions accept only from a later feature level on. Below that level, the function would
 /// report a syntax error, which doesn't tell the user to upgrade.
 /// </summary>
 internal static class NewerOptions
 {
-    public static bool AreUsed(in CallBody call)
+    /// <summary>The level that a call's arguments need; zero if they need none.</summary>
+    public static uint LevelOf(in CallBody call) =>
+        StreamSettings.AreTakenBy(call.Function) && call.ArgumentCount > 1
+        && StreamSettings.Read(Skip(call.Arguments, 1).Next()) is not null
+            ? FeatureLevels.StreamSettings
+            : AreOfRedis8(call) ? FeatureLevels.NewerRedis : 0;
+
+    private static bool AreOfRedis8(in CallBody call)
     {
         ArgumentReader arguments = call.Arguments;
         for (int i = 0; i < call.KeyCount; i++)

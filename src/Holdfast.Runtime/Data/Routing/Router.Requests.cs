@@ -26,8 +26,9 @@ internal sealed partial class Router
                 return;
             }
 
-            var arrival = new EntryId(replica.Raft.Term, replica.Raft.LastIndex);
             LogIndex own = session.LastProposed(replica.Group.Partition, replica.Raft.Term);
+            own = LogIndex.Max(own, replica.Expiry.AdvanceFor(request));
+            var arrival = new EntryId(replica.Raft.Term, replica.Raft.LastIndex);
             replica.Reads.Add(
                 PendingRequest.Keep(session, encoded, request, deadlineMicros), arrival, own > replica.Raft.Applied ? own : LogIndex.Zero);
             _table.MarkDirty(replica);
@@ -217,9 +218,10 @@ internal sealed partial class Router
     private ProposeResult Propose(PartitionReplica replica, in Request request, Slot slot, out EntryId id)
     {
         _command.ResetWrittenCount();
-        ulong stampMs = CommandTranslator.SpeaksOfTime(request) || _clock.IsStampDue(replica.Machine.State.TimeMs) ? _clock.UnixMs : 0;
+        bool isStamped = CommandTranslator.SpeaksOfTime(request) || _clock.IsStampDue(replica.Machine.State.TimeMs)
+            || replica.Expiry.MayBeOverdue;
         _translator.AheadMs = replica.AheadMs;
-        _translator.Translate(request, slot, _table.PartitionBy, stampMs, _command);
+        _translator.Translate(request, slot, _table.PartitionBy, isStamped ? _clock.UnixMs : 0, _command);
         ProposeResult result = replica.Raft.Propose(_command.WrittenSpan, out id);
         if (request.Operation is Operation.Prepare or Operation.Finish && result == ProposeResult.Accepted)
         {

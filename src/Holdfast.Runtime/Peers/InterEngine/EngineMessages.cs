@@ -67,6 +67,8 @@ internal sealed class EngineStatus : EngineMessage
 
     public long MemoryBytes { get; init; }
 
+    public long AppliedWrites { get; init; }
+
     public long EvictedKeys { get; init; }
 
     /// <summary>When a key of its replicas was last evicted.</summary>

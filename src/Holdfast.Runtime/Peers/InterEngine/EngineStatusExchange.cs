@@ -57,6 +57,7 @@ internal sealed class EngineStatusExchange(
         StampedMs = requests.WallClock.StampedMs,
         WatchedAgoMs = memory.Watches.AgoMs(clock.Micros),
         MemoryBytes = _sentMemoryBytes,
+        AppliedWrites = totals.OwnAppliedWrites,
         EvictedKeys = memory.Evictor.EvictedKeys,
         EvictedMicros = memory.Evictor.EvictedMicros,
         HasEvictable = memory.Evictor.HasEvictable,
