@@ -181,7 +181,7 @@ public sealed partial class KeyspaceState
     private long CountPast()
     {
         long past = 0;
-        for (TreeCursor next = _state.ByDeadline; past < MaxCounted && !next.Current.IsNone && IsPast(next.Current); next.MoveNext())
+        for (TreeCursor next = _state.ByDeadline(); past < MaxCounted && !next.Current.IsNone && IsPast(next.Current); next.MoveNext())
         {
             past++;
         }

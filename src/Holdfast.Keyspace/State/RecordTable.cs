@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -86,18 +85,10 @@ internal sealed class RecordTable
     public ulong Checksum { get; private set; }
 
     /// <summary>The record with the earliest deadline, the first in key order of those that share it; none when none has one.</summary>
-    public Record FirstToExpire => ByDeadline.Current;
+    public Record FirstToExpire => ByDeadline().Current;
 
-    /// <summary>Those with a deadline, the earliest first.</summary>
-    public TreeCursor ByDeadline => _deadlines.Seek(default, exclusive: false);
-
-    /// <summary>The record with the earliest deadline after a time; none if there is no such record.</summary>
-    public Record FirstToExpireAfter(ulong timeMs)
-    {
-        Span<byte> deadline = stackalloc byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64BigEndian(deadline, timeMs + 1);
-        return _deadlines.Seek(deadline, exclusive: false).Current;
-    }
+    /// <summary>Those with a deadline, the earliest first, optionally from a big-endian deadline on.</summary>
+    public TreeCursor ByDeadline(scoped ReadOnlySpan<byte> from = default) => _deadlines.Seek(from, exclusive: false);
 
     public Record AnyWithDeadline(SeededRandom random) => _deadlines.Any(random);
 

@@ -142,7 +142,7 @@ public sealed class PostponedOrderTests : IDisposable
     private void Check()
     {
         Assert.Equal(_expected.Values, Walk(_table.Seek([], exclusive: false)));
-        Assert.Equal(_expected.Values.Where(record => record.HasDeadline).OrderBy(record => record.DeadlineMs), Walk(_table.ByDeadline));
+        Assert.Equal(_expected.Values.Where(record => record.HasDeadline).OrderBy(record => record.DeadlineMs), Walk(_table.ByDeadline()));
         Assert.DoesNotContain(_expected, pair => !_table.Seek(pair.Key, exclusive: false).Current.Equals(pair.Value));
     }
 

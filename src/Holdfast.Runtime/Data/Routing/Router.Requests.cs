@@ -220,8 +220,9 @@ internal sealed partial class Router
         _command.ResetWrittenCount();
         bool isStamped = CommandTranslator.SpeaksOfTime(request) || _clock.IsStampDue(replica.Machine.State.TimeMs)
             || replica.Expiry.MayBeOverdue;
+        ulong stampMs = isStamped ? _clock.UnixMs : 0;
         _translator.AheadMs = replica.AheadMs;
-        _translator.Translate(request, slot, _table.PartitionBy, isStamped ? _clock.UnixMs : 0, _command);
+        _translator.Translate(request, slot, _table.PartitionBy, stampMs, _command);
         ProposeResult result = replica.Raft.Propose(_command.WrittenSpan, out id);
         if (request.Operation is Operation.Prepare or Operation.Finish && result == ProposeResult.Accepted)
         {
