@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -7,7 +8,8 @@ namespace Holdfast.Resp;
 
 /// <summary>The host of a session whose commands are all there, and that ends with them. Used on the sessions' thread, unless a member says otherwise.</summary>
 internal sealed class RespCall(
-    ReadOnlyMemory<byte> commands, bool isTransaction, PipeWriter replies, Action<Action> post, Incidents incidents) : IRespOutput
+    ReadOnlyMemory<byte> commands, int database, bool isTransaction, PipeWriter replies, Action<Action> post, Incidents incidents)
+    : IRespOutput
 {
     private const string Subject = "a Redis command over HTTP";
 
@@ -53,13 +55,19 @@ internal sealed class RespCall(
     private void Start(RespSession session)
     {
         _session = session;
-        if (isTransaction)
+        if (database != 0)
         {
-            _isConsuming = true;
-            session.Access.IsFraming = true;
-            session.Consume(Multi);
-            session.Access.IsFraming = false;
-            _isConsuming = false;
+            // An inline command. It goes through the session, so the user's rules and the feature level apply as to any SELECT.
+            ConsumeFraming(Encoding.ASCII.GetBytes(FormattableString.Invariant($"SELECT {database}\r\n")));
+        }
+
+        if (session.Database != database)
+        {
+            _rest = default;
+        }
+        else if (isTransaction)
+        {
+            ConsumeFraming(Multi);
 
             // Without a transaction the commands would be carried out one by one.
             _hasToExecute = session.InTransaction;
@@ -67,6 +75,15 @@ internal sealed class RespCall(
         }
 
         GoOn();
+    }
+
+    private void ConsumeFraming(ReadOnlySpan<byte> command)
+    {
+        _isConsuming = true;
+        Session.Access.IsFraming = true;
+        Session.Consume(command);
+        Session.Access.IsFraming = false;
+        _isConsuming = false;
     }
 
     /// <inheritdoc/>

@@ -24,14 +24,16 @@ public sealed class RespCalls(RespOptions options, RespServer server, string loc
     /// </summary>
     /// <param name="login">For whom the caller asks.</param>
     /// <param name="commands">The commands, each an array of bulk strings.</param>
+    /// <param name="database">The database. Unless it is 0, the first reply is that of its SELECT, and nothing runs if that fails.</param>
     /// <param name="isTransaction">Whether they are one change: their replies stand between those of MULTI and EXEC, or there is only the error that MULTI met.</param>
     /// <param name="timeoutMs">The deadline of each request; zero is the gate's own.</param>
     /// <param name="cancellation">Ends the call.</param>
     /// <exception cref="OperationCanceledException">Somebody ended the call, as CLIENT KILL does.</exception>
-    public async Task<ReadOnlyMemory<byte>> CarryOutAsync(Login login, ReadOnlyMemory<byte> commands, bool isTransaction, uint timeoutMs, CancellationToken cancellation)
+    public async Task<ReadOnlyMemory<byte>> CarryOutAsync(
+        Login login, ReadOnlyMemory<byte> commands, int database, bool isTransaction, uint timeoutMs, CancellationToken cancellation)
     {
         var replies = new Pipe(new PipeOptions(pauseWriterThreshold: 0, useSynchronizationContext: false));
-        var call = new RespCall(commands, isTransaction, replies.Writer, post, server.Incidents);
+        var call = new RespCall(commands, database, isTransaction, replies.Writer, post, server.Incidents);
         RespOptions timed = options with { RequestTimeoutMs = timeoutMs };
         post(() => call.Begin(() => new RespSession(timed, server, call, login.Caller, localAddress, login)));
         using CancellationTokenRegistration gone = cancellation.UnsafeRegister(static call => ((RespCall)call!).RequestClose(), call);

@@ -1,7 +1,9 @@
 using System.Buffers;
+using System.Globalization;
 using System.Text.Json;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Rest.Bulk;
 using Holdfast.Rest.Calls;
 using Holdfast.Rest.Json;
@@ -14,6 +16,9 @@ internal sealed class CommandCalls(CommandPort? port)
 {
     /// <summary>The media type of replies in RESP2, which keeps the types that JSON loses.</summary>
     public const string RespMediaType = "application/x-resp";
+
+    /// <summary>The parameter that names the database in which the commands run.</summary>
+    public const string DatabaseParameter = "database";
 
     /// <summary><c>POST /v1/command</c>: one command. Answers and returns null, or returns why not.</summary>
     public async ValueTask<Problem?> CommandAsync(RestCall call)
@@ -141,7 +146,7 @@ internal sealed class CommandCalls(CommandPort? port)
             return (Problem.Of(FaultCode.Unsupported, "This node does not accept Redis commands over HTTP."), 0, default);
         }
 
-        if (ReadOptions(call, out uint timeoutMs) is { } invalid)
+        if (ReadOptions(call, out int database, out uint timeoutMs) is { } invalid)
         {
             return (invalid, 0, default);
         }
@@ -157,7 +162,9 @@ internal sealed class CommandCalls(CommandPort? port)
 
         try
         {
-            return (null, body.Count, await port(call.Login, body.Bytes, isTransaction, timeoutMs, call.Aborted));
+            ReadOnlyMemory<byte> replies = await port(call.Login, body.Bytes, database, isTransaction, timeoutMs, call.Aborted);
+            Problem? refusal = database == 0 ? null : TakeSelectReply(ref replies);
+            return (refusal, body.Count, replies);
         }
         catch (OperationCanceledException) when (!call.Aborted.IsCancellationRequested)
         {
@@ -167,10 +174,26 @@ internal sealed class CommandCalls(CommandPort? port)
         }
     }
 
-    private static Problem? ReadOptions(RestCall call, out uint timeoutMs)
+    /// <summary>Removes the reply of the SELECT that preceded the commands, and returns its error if it failed.</summary>
+    private static Problem? TakeSelectReply(ref ReadOnlyMemory<byte> replies)
     {
-        timeoutMs = 0;
-        return call.Query.Check()
+        var reader = new ReplyCursor(replies);
+        Problem? refusal = reader.IsAtEnd ? null : CommandProblem.Of(reader.Take().Span);
+        replies = replies[^reader.Rest.Length..];
+        return refusal ?? (replies.IsEmpty ? Problem.Of(FaultCode.Overloaded, "The request ended before its commands ran.") : null);
+    }
+
+    private static Problem? ReadDatabase(RestCall call, out int database) =>
+        int.TryParse(call.Query.Text(DatabaseParameter) ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out database)
+        && database < KeyDatabase.Count
+            ? null
+            : Problem.Of(FaultCode.BadRequest, $"'{DatabaseParameter}' must be an integer from 0 to {KeyDatabase.Count - 1}.");
+
+    private static Problem? ReadOptions(RestCall call, out int database, out uint timeoutMs)
+    {
+        (database, timeoutMs) = (0, 0);
+        return call.Query.Check(DatabaseParameter)
+            ?? ReadDatabase(call, out database)
             ?? CallOptions.RefuseCondition(call)
             ?? (call.Http.Request.Headers.ContainsKey("Idempotency-Key") ? Problem.Of(FaultCode.BadRequest,
                 "Idempotency-Key is not supported for Redis commands.") : null)

@@ -8,8 +8,10 @@ namespace Holdfast.Rest.Commands;
 /// </summary>
 /// <param name="login">For whom the caller asks.</param>
 /// <param name="commands">The commands, each an array of bulk strings.</param>
+/// <param name="database">The database. Unless it is 0, the first reply is that of its SELECT, and nothing runs if that fails.</param>
 /// <param name="isTransaction">Whether they are one change: their replies stand between those of MULTI and EXEC.</param>
 /// <param name="timeoutMs">The deadline of what each asks of the store; zero is the default.</param>
 /// <param name="cancellation">Ends the call. What was begun may still take effect.</param>
 /// <returns>The replies. The task is cancelled when somebody else ended the call.</returns>
-public delegate Task<ReadOnlyMemory<byte>> CommandPort(Login login, ReadOnlyMemory<byte> commands, bool isTransaction, uint timeoutMs, CancellationToken cancellation);
+public delegate Task<ReadOnlyMemory<byte>> CommandPort(
+    Login login, ReadOnlyMemory<byte> commands, int database, bool isTransaction, uint timeoutMs, CancellationToken cancellation);

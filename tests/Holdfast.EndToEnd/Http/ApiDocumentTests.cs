@@ -41,6 +41,7 @@ public sealed class ApiDocumentTests
         ("POST /v1/batch", "/v1/batch", Batch, 200, null),
         ("POST /v1/batch", "/v1/batch", """{"ops":[{"op":"check","key":"a","revision":0}]}""", 412, null),
         ("POST /v1/command", "/v1/command", """["LRANGE","list",0,-1]""", 200, null),
+        ("POST /v1/command", "/v1/command?database=1", """["GET",{"base64":"AP8="}]""", 200, null),
         ("POST /v1/command", "/v1/command", """["SET","bytes"]""", 400, null),
         ("POST /v1/command", "/v1/command", """["LPUSH","a","1"]""", 409, null),
         ("POST /v1/command/pipeline", "/v1/command/pipeline", """[["SET","e","x"],["INCR","e"],["MGET","e"]]""", 200, null),

@@ -126,5 +126,5 @@ public sealed class RespCallsTests
 
     private Task<ReadOnlyMemory<byte>> Open(RespOptions options, Login login, bool isTransaction, string[][] commands, CancellationToken cancellation) =>
         new RespCalls(options, _node.Server, "127.0.0.1:8000", static work => work()).CarryOutAsync(
-            login, Encoding.Latin1.GetBytes(string.Concat(commands.Select(FakeConnection.Encode))), isTransaction, 0, cancellation);
+            login, Encoding.Latin1.GetBytes(string.Concat(commands.Select(FakeConnection.Encode))), 0, isTransaction, 0, cancellation);
 }

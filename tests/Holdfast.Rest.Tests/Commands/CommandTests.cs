@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp;
 using Holdfast.Rest.Tests.Fakes;
 using Holdfast.Rest.Tests.Hosting;
@@ -23,7 +24,8 @@ public sealed class CommandTests : HostedTest
             Gate.Post));
         Options = new RestOptions
         {
-            Commands = (login, commands, isTransaction, timeoutMs, cancellation) => _calls.Value.CarryOutAsync(login, commands, isTransaction, timeoutMs, cancellation),
+            Commands = (login, commands, database, isTransaction, timeoutMs, cancellation) =>
+                _calls.Value.CarryOutAsync(login, commands, database, isTransaction, timeoutMs, cancellation),
         };
     }
 
@@ -147,6 +149,55 @@ public sealed class CommandTests : HostedTest
     }
 
     [Theory]
+    [InlineData(One, """["INCR","a"]""", """{"result":1}""", ":1\r\n")]
+    [InlineData(Pipeline, """[["INCR","a"]]""", """[{"result":1}]""", ":1\r\n")]
+    [InlineData(Transaction, """[["INCR","a"]]""", """[{"result":1}]""", "*1\r\n:1\r\n")]
+    public async Task Commands_run_in_the_database_that_the_request_names(string route, string body, string json, string resp)
+    {
+        SetFeatureLevel(FeatureLevels.Collections);
+        Assert.Equal(json, (await PostAsync($"{route}?database=3", body)).Text);
+        Assert.Equal(resp, (await PostAsync($"{route}?database=15", body, "Accept: application/x-resp")).Text);
+        Assert.Equal(
+            """[{"result":null},{"result":"OK"},{"result":"1"}]""",
+            (await PostAsync(Pipeline, """[["GET","a"],["SELECT",3],["GET","a"]]""")).Text);
+    }
+
+    [Theory]
+    [InlineData(One, """["SET","a","1"]""")]
+    [InlineData(Pipeline, """[["SET","a","1"],["SET","b","1"]]""")]
+    [InlineData(Transaction, """[["SET","a","1"]]""")]
+    public async Task No_command_runs_if_the_database_cannot_be_selected(string route, string body)
+    {
+        async Task RefusedAsync(string database, int status, string cause)
+        {
+            Answer answer = await PostAsync($"{route}?database={database}", body, FakeUsers.As("ada"));
+            JsonNode problem = JsonNode.Parse(answer.Text)!;
+            Assert.Equal((status, "not-applied"), (answer.Status, (string?)problem["outcome"]));
+            Assert.Contains(cause, (string?)problem["error"], StringComparison.Ordinal);
+            Assert.Empty(Gate.Seen);
+        }
+
+        Users.Set("ada", "on ~* +@all");
+        SetFeatureLevel(FeatureLevels.Collections - 1);
+        await RefusedAsync("3", 400, "only database 0 is available");
+        SetFeatureLevel(FeatureLevels.Collections);
+        foreach (string invalid in (string[])["16", "-1", "", "1.0", "x", "99999999999"])
+        {
+            await RefusedAsync(invalid, 400, "'database' must be an integer from 0 to 15");
+        }
+
+        Users.Set("ada", "on ~* +@all -select");
+        await RefusedAsync("3", 403, "'select'");
+        Assert.Equal(200, (await PostAsync($"{route}?database=0", body, FakeUsers.As("ada"))).Status);
+    }
+
+    [Fact]
+    public async Task A_pipeline_continues_after_its_own_SELECT_fails() =>
+        Assert.Equal(
+            """[{"error":"ERR DB index is out of range"},{"result":1}]""",
+            (await PostAsync(Pipeline, """[["SELECT",16],["INCR","a"]]""")).Text);
+
+    [Theory]
     [InlineData("Idempotency-Key: once")]
     [InlineData("If-Match: *")]
     [InlineData("Holdfast-Timeout: soon")]
@@ -163,6 +214,9 @@ public sealed class CommandTests : HostedTest
         Assert.Equal(200, (await PostAsync(Pipeline, Commands(Limits.MaxJsonItems))).Status);
         Assert.Equal(400, (await PostAsync(Pipeline, Commands(Limits.MaxJsonItems + 1))).Status);
     }
+
+    private void SetFeatureLevel(uint level) =>
+        Host.Cluster.Current = Host.Cluster.Current with { FeatureLevel = new FeatureLevelView(level, level, []) };
 
     private Task<Answer> PostAsync(string target, string body, params string[] headers) => Host.SendAsync("POST", target, Bytes(body), headers);
 }

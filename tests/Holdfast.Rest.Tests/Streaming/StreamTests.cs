@@ -26,7 +26,8 @@ public sealed class StreamTests : HostedTest
         _calls = new(() => new RespCalls(options, Server, "127.0.0.1:8000", Gate.Post) { HeartbeatPeriod = TimeSpan.FromMilliseconds(20) });
         Options = new RestOptions
         {
-            Commands = (login, commands, atomic, timeoutMs, end) => _calls.Value.CarryOutAsync(login, commands, atomic, timeoutMs, end),
+            Commands = (login, commands, database, atomic, timeoutMs, end) =>
+                _calls.Value.CarryOutAsync(login, commands, database, atomic, timeoutMs, end),
             Streams = (login, commands, deliver, end) => _calls.Value.StreamAsync(login, commands, deliver, end),
             MaxStreams = 2,
         };
@@ -57,7 +58,7 @@ public sealed class StreamTests : HostedTest
         using WatchClient monitor = await StartAsync(Monitor);
         Login login = Users.Access.Begin(new Caller("[::1]:5000", IsLocal: true, "http"));
         byte[] publish = [.. "*3\r\n$7\r\nPUBLISH\r\n$1\r\n"u8, 255, .. "\r\n$2\r\n"u8, 0, 254, .. "\r\n"u8];
-        await _calls.Value.CarryOutAsync(login, publish, isTransaction: false, 0, CancellationToken.None);
+        await _calls.Value.CarryOutAsync(login, publish, database: 0, isTransaction: false, 0, CancellationToken.None);
         Assert.Equal(
             ("message", """{"channel":"/w==","channel_encoding":"base64","value":"AP4=","encoding":"base64"}"""),
             await NextAsync(subscriber));

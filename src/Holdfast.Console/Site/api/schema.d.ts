@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: 1aeb2f2a06e7df4174ead4e893d065426ce533a0c6403341683b492d097973a5
+// Checksum: 883f4543e596ae6207bf0c9f3c3de6b59e7983612e4ae2f4ea622153503191d7
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -419,8 +419,12 @@ export interface components {
         };
         /** @description The command name and arguments */
         readonly Command: [
-            string | number | boolean,
-            ...(string | number | boolean)[]
+            (string | number | boolean) | {
+                readonly base64: string;
+            },
+            ...((string | number | boolean) | {
+                readonly base64: string;
+            })[]
         ];
         readonly CommandReply: {
             readonly result: string | number | readonly unknown[] | null;
