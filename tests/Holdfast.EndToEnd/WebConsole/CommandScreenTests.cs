@@ -72,7 +72,7 @@ public sealed class CommandScreenTests(SteadyCluster steady, Browser browser)
         await Expect(page.Locator("article").Last).ToContainTextAsync("""1) (integer) 1 2) "1" 3) (integer) 0 4) OK""");
         await RunAsync(page, "GET typed/n", "\"41\"");
 
-        await RunAsync(page, """EVAL "local t = {} for i = 1, 50000 do t[i] = i end return t" 0""", "50,000 elements");
+        await RunAsync(page, """EVAL_RO "local t = {} for i = 1, 50000 do t[i] = i end return t" 0""", "50,000 elements");
         await Expect(page.GetByText("301) (integer) 301")).ToHaveCountAsync(0);
         await page.GetByRole(AriaRole.Button, new() { Name = "Show more" }).ClickAsync();
         await Expect(page.GetByText("600) (integer) 600")).ToBeVisibleAsync();

@@ -32,7 +32,7 @@ public sealed class ModulesTests(SteadyCluster steady, Browser browser)
     public Task Collections_are_paged_and_searched_in_bounded_steps() => HoldAsync("pages");
 
     [FactNeeding(Browser.Program)]
-    public Task Rules_are_evaluated_as_the_nodes_evaluate_them() => HoldAsync("rules");
+    public Task Rules_confirmations_and_logins_follow_the_nodes() => HoldAsync("rules", "risks", "requests");
 
     [FactNeeding(Browser.Program)]
     public Task Chart_labels_leave_the_lines_free() => HoldAsync("charts");

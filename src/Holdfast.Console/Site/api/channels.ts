@@ -30,7 +30,7 @@ const run = async <T>(command: readonly string[], question: Question = {}): Prom
 
 /** The channels that have subscribers and whose names contain a text. */
 export async function readChannels(isShard: boolean, part: string, question: Question): Promise<Channels> {
-  const pubsub = <T>(...words: readonly string[]): Promise<T> => run<T>(['PUBSUB', ...words], question);
+  const pubsub = <T>(...words: readonly string[]): Promise<T> => run<T>(['PUBSUB', ...words], { ...question, isRead: true });
   const prefix = isShard ? 'SHARD' : '';
   const found = await pubsub<readonly string[]>(`${prefix}CHANNELS`, `*${part.replace(/[*?[\]\\]/g, '\\$&')}*`);
   const names = found.map((name) => atob(name) as Key).sort().slice(0, MAX_COUNTED);

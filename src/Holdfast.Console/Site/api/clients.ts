@@ -22,7 +22,7 @@ const run = async <T>(command: readonly string[], question?: Question): Promise<
   (await sendJson<{ readonly result: T }>('POST', 'v1/command', command, question)).result;
 
 export const readClients = async (question: Question): Promise<readonly Client[]> =>
-  parseClients(await run<string>(['CLIENT', 'LIST'], question));
+  parseClients(await run<string>(['CLIENT', 'LIST'], { ...question, isRead: true }));
 
 /** False if the client had already disconnected. */
 export const disconnect = async ({ id }: Client): Promise<boolean> => await run<number>(['CLIENT', 'KILL', 'ID', id]) > 0;

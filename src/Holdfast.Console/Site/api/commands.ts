@@ -13,7 +13,7 @@ export type Command = readonly Argument[];
 /** A key as commands say it. */
 export interface Named {
   readonly key: Key;
-  readonly database: string;
+  readonly database: number;
   readonly name: Argument;
 }
 
@@ -22,23 +22,26 @@ export function argument(bytes: Key): Argument {
   return (bytes.includes('\0') ? null : textOf(bytes)) ?? { base64: btoa(bytes) };
 }
 
-export const named = (key: Key): Named => ({ key, database: String(databaseOf(key)), name: argument(nameOf(key)) });
+export const named = (key: Key): Named => ({ key, database: databaseOf(key), name: argument(nameOf(key)) });
+
+/** Names the database of a request. Database 0 is left out, because nodes of earlier versions refuse the parameter. */
+export const databaseQuery = (database: number): NonNullable<Question['query']> => ({ database: database === 0 ? null : database });
 
 /** Runs commands in a key's database, and throws the first error as a `Problem`. */
-export async function run({ database }: Named, commands: readonly Command[], question: Question = {}): Promise<readonly Result[]> {
-  const all = database === '0' ? commands : [['SELECT', database], ...commands];
+async function send({ database }: Named, commands: readonly Command[], question: Question): Promise<readonly Result[]> {
   const answers = await sendJson<Schemas['CommandReplies']>(
-    'POST', 'v1/command/pipeline', all, { ...question, headers: { 'Upstash-Encoding': 'base64' } });
+    'POST', 'v1/command/pipeline', commands, { ...question, query: databaseQuery(database), headers: { 'Upstash-Encoding': 'base64' } });
   const error = answers.find((answer) => answer.error !== undefined)?.error;
   if (error !== undefined) throw problemOf(error);
-  return answers.slice(-commands.length).map(({ result = null }) => result as Result);
+  return answers.map(({ result = null }) => result as Result);
 }
 
-/** Runs a command that writes. A pipeline continues in database 0 if its SELECT is refused, so SELECT is tried alone first. */
-export async function write(of: Named, command: Command, question: Question = {}): Promise<Result> {
-  if (of.database !== '0') await run(of, []);
-  return (await run(of, [command], question))[0] ?? null;
-}
+/** Runs commands that only read. */
+export const run = (of: Named, commands: readonly Command[], question: Question = {}): Promise<readonly Result[]> =>
+  send(of, commands, { ...question, isRead: true });
+
+export const write = async (of: Named, command: Command, question: Question = {}): Promise<Result> =>
+  (await send(of, [command], question))[0] ?? null;
 
 export const isReplyTooLong = (failure: unknown): boolean => failure instanceof Problem && failure.detail.includes('would be longer than');
 

@@ -13,6 +13,8 @@ export interface Question {
   readonly patienceMs?: number;
   /** It shows who asks, so there is nobody yet to log in again. */
   readonly isLogin?: boolean;
+  /** A POST that changes nothing. Like a GET, it may go to another node, and it waits for a login without asking for one again. */
+  readonly isRead?: boolean;
 }
 
 /** Waits until the user is back whose session is over. Some calls are made on the user's behest, and others by the page itself. */
@@ -40,7 +42,7 @@ export async function ask(path: string, question: Question = {}): Promise<Respon
   }
 }
 
-const isRead = ({ method = 'GET' }: Question): boolean => method === 'GET' || method === 'HEAD';
+const isRead = ({ method = 'GET', isRead = false }: Question): boolean => isRead || method === 'GET' || method === 'HEAD';
 
 const aborted = (signal: AbortSignal | undefined): Promise<never> =>
   new Promise((_, fail) => { signal?.addEventListener('abort', () => fail(signal.reason), { once: true }); });

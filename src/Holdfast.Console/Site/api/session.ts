@@ -23,6 +23,6 @@ export async function logOut(): Promise<void> {
 
 /** Gets what other nodes know this page's user by, in case its own is gone later. */
 export async function renewToken(): Promise<void> {
-  const { token } = await sendJson<Schemas['SessionToken']>('POST', `${PATH}/token`);
+  const { token } = await sendJson<Schemas['SessionToken']>('POST', `${PATH}/token`, undefined, { isRead: true });
   keepToken(token);
 }

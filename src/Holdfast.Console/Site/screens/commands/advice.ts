@@ -1,45 +1,6 @@
-// Warnings for risky commands, and explanations for commands that don't work over HTTP.
+// Explanations for commands that don't work over HTTP.
 import type { Key } from '../../api/key.js';
 import { keyword } from './words.js';
-
-export interface Risk {
-  readonly effect: string;
-  /** Whether it affects a whole database, and so must be confirmed by typing. */
-  readonly isTotal: boolean;
-}
-
-const TOTAL: Readonly<Record<string, string>> = {
-  FLUSHALL: 'Deletes all keys in all databases.',
-  FLUSHDB: 'Deletes all keys in the database.',
-  SWAPDB: 'Exchanges all keys of two databases, for all clients.',
-};
-
-const EFFECTS: readonly (readonly [RegExp, string])[] = [
-  [/^(DEL|UNLINK|GETDEL|DELEX|DELIFEQ) /, 'Deletes the keys.'],
-  [/^(LTRIM|XTRIM|ZREMRANGEBY\w+) /, 'Deletes a range of elements.'],
-  [/^RENAME /, 'Overwrites the new key if it exists.'],
-  [/^XGROUP (DESTROY|DELCONSUMER)$/, 'Deletes the group or consumer, and its pending entries.'],
-  [/^(FUNCTION (FLUSH|DELETE|RESTORE)|SCRIPT FLUSH)$/, 'Removes or replaces code that applications may call.'],
-  [/^ACL (DELUSER|SETUSER)$/, 'Changes who can log in and what they may do.'],
-  [/^CLIENT KILL$/, 'Disconnects clients.'],
-  [/^CLIENT PAUSE$/, 'Pauses the clients of the whole cluster.'],
-  [/^CONFIG SET$/, 'Changes a setting for all clients.'],
-];
-
-export function riskOf(words: readonly Key[]): Risk | null {
-  const name = keyword(words[0]);
-  const total = TOTAL[name];
-  if (total) return { effect: total, isTotal: true };
-  const effect = EFFECTS.find(([pattern]) => pattern.test(`${name} ${keyword(words[1])}`))?.[1] ?? effectOfArguments(name, words);
-  return effect ? { effect, isTotal: false } : null;
-}
-
-function effectOfArguments(name: string, words: readonly Key[]): string | null {
-  if (name === 'EVAL' && /["'[](del|unlink|flushdb|flushall)["'\]]/i.test(words[1] ?? '')) return 'Runs a script that deletes keys.';
-  if ((name === 'COPY' || name === 'RESTORE') && words.slice(3).map(keyword).includes('REPLACE')) return 'Overwrites the key if it exists.';
-  const now = { EXPIRE: 0, PEXPIRE: 0, EXPIREAT: Date.now() / 1000, PEXPIREAT: Date.now() }[name];
-  return now !== undefined && Number(words[2]) <= now ? 'Deletes the key, because that time has passed.' : null;
-}
 
 const SHELL = '`holdfast shell`';
 const ONE_REQUEST = 'This screen sends each command as a separate HTTP request';

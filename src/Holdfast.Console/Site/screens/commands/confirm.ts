@@ -4,7 +4,8 @@ import { button } from '../../parts/buttons.js';
 import { acts, dialog, typed } from '../../parts/dialogs.js';
 import { h, type Child } from '../../view/elements.js';
 import { list, num } from '../../view/text.js';
-import { firstSecret, riskOf } from './advice.js';
+import { firstSecret } from './advice.js';
+import type { Risk } from './risks.js';
 import { keyword, written } from './words.js';
 
 const MAX_LISTED = 10;
@@ -23,7 +24,9 @@ export function shown(words: readonly Key[]): string {
 const isDatabase = (word: string): boolean => /^(0|[1-9]\d*)$/.test(word) && Number(word) < DATABASE_COUNT;
 
 /** Asks the user if any of the commands is destructive. Resolves to whether they may run. */
-export function confirmRisks(commands: readonly (readonly Key[])[], database: number): Promise<boolean> {
+export function confirmRisks(
+  commands: readonly (readonly Key[])[], database: number, riskOf: (words: readonly Key[]) => Risk | null,
+): Promise<boolean> {
   let selected = String(database);
   const risky = commands.flatMap((words) => {
     // A SELECT of a database that doesn't exist has no effect.

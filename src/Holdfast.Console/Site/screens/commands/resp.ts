@@ -1,4 +1,5 @@
 // Sends commands over HTTP and reads their RESP2 replies. Unlike JSON, RESP keeps the type of each value, and can be read in parts.
+import { databaseQuery } from '../../api/commands.js';
 import { ask } from '../../api/http.js';
 import { textOf, type Key } from '../../api/key.js';
 
@@ -64,9 +65,13 @@ export class Reader {
 
 export const isError = (reply: Uint8Array): boolean => reply[0] === 45;
 
-export async function send(route: 'pipeline' | 'multi-exec', commands: readonly (readonly Key[])[]): Promise<Reader> {
+export async function send(
+  route: 'pipeline' | 'multi-exec', commands: readonly (readonly Key[])[], { database = 0, isRead = false } = {},
+): Promise<Reader> {
   const response = await ask(`v1/command/${route}`, {
     method: 'POST',
+    query: databaseQuery(database),
+    isRead,
     headers: { 'Content-Type': 'application/json', Accept: 'application/x-resp' },
     body: JSON.stringify(commands.map((words) => words.map((word) => textOf(word) ?? { base64: btoa(word) }))),
     patienceMs: TIMEOUT_MS,

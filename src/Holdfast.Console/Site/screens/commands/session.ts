@@ -3,11 +3,12 @@ import { keyOf, type Key } from '../../api/key.js';
 import { Problem } from '../../api/problem.js';
 import { explain } from '../../parts/failures.js';
 import { spell } from '../../parts/keynames.js';
-import { adviceOn, firstSecret, isReport, riskOf } from './advice.js';
+import { adviceOn, firstSecret, isReport } from './advice.js';
 import { confirmRisks, shown } from './confirm.js';
 import { History } from './history.js';
 import { Reply } from './reply.js';
 import { isError, send, type Reader } from './resp.js';
+import { readAccesses, riskOf, type Accesses } from './risks.js';
 import { commandOf, readCommands, usage, type Commands } from './syntax.js';
 import { keyword, split } from './words.js';
 
@@ -42,6 +43,11 @@ const mayBeApplied = (failure: unknown): boolean =>
 
 const command = (...words: readonly string[]): Words => words as Words;
 
+/** Null if the table is not available. It isn't sent as a read, because the user waits for it and must be asked to log in. */
+const loadAccesses = (): Promise<Accesses | null> =>
+  send('pipeline', [command('COMMAND', 'INFO'), command('COMMAND', 'DOCS')])
+    .then((replies) => readAccesses(replies.value(), replies.value()), () => null);
+
 export class CommandSession {
   readonly history: History;
   entries: Entry[] = [];
@@ -51,6 +57,7 @@ export class CommandSession {
   commands: Commands = new Map();
   syntaxFailure: string | null = null;
   changed: () => void = () => undefined;
+  private accesses: Accesses | null = null;
   private isAborted = false;
   private last: Promise<unknown> = Promise.resolve();
   private count = 0;
@@ -63,7 +70,7 @@ export class CommandSession {
 
   async loadSyntax(): Promise<void> {
     try {
-      const docs = (await send('pipeline', [command('COMMAND', 'DOCS')])).value();
+      const docs = (await send('pipeline', [command('COMMAND', 'DOCS')], { isRead: true })).value();
       this.syntaxFailure = typeof docs === 'string' ? spell(docs as Key) : null;
       this.commands = readCommands(docs);
     } catch (failure) {
@@ -127,33 +134,18 @@ export class CommandSession {
       return { text: 'QUEUED' };
     }
 
-    if (!await confirmRisks([words], this.database)) return { text: 'Cancelled.', isCancelled: true };
-    const select = name === 'SELECT' ? [] : this.select();
-    if (select.length > 0 && riskOf(words)) return await this.runIfSelected(words);
+    if (!await this.confirm([words])) return { text: 'Cancelled.', isCancelled: true };
 
-    // A pipeline continues after a refused SELECT, and would run the command in database 0. So the SELECT is tried alone first.
-    const tried = select.length > 0 ? (await send('pipeline', select)).take() : null;
-    if (tried && isError(tried)) return { reply: new Reply(tried), advice: 'The database could not be selected. The command was not run.' };
-    const replies = await send('pipeline', [...select, words]);
-    if (select.length > 0 && isError(replies.take())) {
-      return { failure: 'The database could not be selected, so the command was sent to database 0.' };
-    }
-
-    const reply = new Reply(replies.bytes.subarray(replies.at), isReport(words));
+    // SELECT starts in database 0, so that a user can leave a database that is no longer permitted.
+    const replies = await send('pipeline', [words], { database: name === 'SELECT' ? 0 : this.database });
+    const reply = new Reply(replies.bytes, isReport(words));
     if (name === 'SELECT' && !reply.isError) this.database = Number(words[1]);
     return { reply, advice: adviceOn(words, reply.pages[0] ?? '') };
   }
 
-  /** A refused SELECT discards a transaction. Other commands don't use one, because SCAN or KEYS in it would pause all writers. */
-  private async runIfSelected(words: Words): Promise<Outcome> {
-    const results = await send('multi-exec', [...this.select(), words]);
-    results.next();
-    results.take();
-    return { reply: new Reply(results.take()) };
-  }
-
-  private select(): readonly Words[] {
-    return this.database === 0 ? [] : [command('SELECT', String(this.database))];
+  private async confirm(commands: readonly Words[]): Promise<boolean> {
+    this.accesses ??= await loadAccesses();
+    return await confirmRisks(commands, this.database, (words) => riskOf(words, this.accesses));
   }
 
   private async transaction(name: string, words: Words): Promise<Outcome> {
@@ -167,7 +159,7 @@ export class CommandSession {
 
     const { queued } = this;
     if (!queued) return { failure: `${name} without MULTI.` };
-    if (name === 'EXEC' && !this.isAborted && !await confirmRisks(queued, this.database)) {
+    if (name === 'EXEC' && !this.isAborted && !await this.confirm(queued)) {
       return { text: 'Cancelled. The transaction is still open.', isCancelled: true };
     }
 
@@ -178,26 +170,17 @@ export class CommandSession {
   }
 
   private async commit(queued: readonly Words[]): Promise<Outcome> {
-    const select = this.select();
     let results: Reader;
     try {
-      results = await send('multi-exec', [...select, ...queued]);
+      results = await send('multi-exec', queued, { database: this.database });
     } catch (failure) {
       if (mayBeApplied(failure)) throw failure;
       return { failure: described(failure), advice: 'The transaction was discarded. None of its commands ran.' };
     }
 
     results.next();
-    if (select.length > 0) results.take();
-    const rest = results.bytes.subarray(results.at);
     for (const words of queued) if (!isError(results.take()) && keyword(words[0]) === 'SELECT') this.database = Number(words[1]);
-
-    // The array is rebuilt without the result of the SELECT that this screen added.
-    const header = new TextEncoder().encode(`*${queued.length}\r\n`);
-    const content = new Uint8Array(header.length + rest.length);
-    content.set(header);
-    content.set(rest, header.length);
-    return { reply: new Reply(content) };
+    return { reply: new Reply(results.bytes) };
   }
 
   private help(topic: Words): Outcome {

@@ -29,9 +29,9 @@ interface Step {
   readonly rest: readonly Argument[];
 }
 
-const listOf = (value: Value | undefined): readonly Value[] => (Array.isArray(value) ? value : []);
+export const listOf = (value: Value | undefined): readonly Value[] => (Array.isArray(value) ? value : []);
 
-const fieldsOf = (value: Value | undefined): ReadonlyMap<string, Value> =>
+export const fieldsOf = (value: Value | undefined): ReadonlyMap<string, Value> =>
   new Map(listOf(value).flatMap((name, at, all) => (at % 2 ? [] : [[String(name), all[at + 1] ?? null] as const])));
 
 export const readCommands = (docs: Value | undefined): Commands => new Map([...fieldsOf(docs)].map(([id, value]) => {
