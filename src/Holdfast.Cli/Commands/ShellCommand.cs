@@ -61,13 +61,9 @@ internal sealed class ShellCommand : ClientCommand
     private static async Task<int> ReadScriptAsync(CliHost host, LineRunner runner, CancellationToken cancellationToken)
     {
         int worst = ExitStatus.Done;
-
-        // Latin-1 preserves bytes that are not UTF-8. A byte order mark still selects its encoding.
-        using var reader = new StreamReader(host.Input, Encoding.Latin1, detectEncodingFromByteOrderMarks: true, leaveOpen: true);
-        while (await reader.ReadLineAsync(cancellationToken) is { } line)
+        await foreach (byte[] line in ScriptLines.ReadAsync(host.Input, cancellationToken))
         {
-            Encoding encoding = reader.CurrentEncoding.Equals(Encoding.Latin1) ? Encoding.Latin1 : Encoding.UTF8;
-            if (await runner.RunAsync(encoding.GetBytes(line), cancellationToken) is not { } status)
+            if (await runner.RunAsync(line, cancellationToken) is not { } status)
             {
                 break;
             }
