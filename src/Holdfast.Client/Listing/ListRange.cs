@@ -14,11 +14,15 @@ internal readonly record struct ListRange(ReadOnlyMemory<byte> Start, bool After
         ReadOnlyMemory<byte> start = Compare(options.Start, options.Prefix) > 0 ? options.Start : options.Prefix;
         bool after = !options.After.IsEmpty && Compare(options.After, start) >= 0;
         bool endFirst = !options.End.IsEmpty && (prefixEnd.Length == 0 || Compare(options.End, prefixEnd) < 0);
-        return new ListRange(after ? options.After : start, after, endFirst ? options.End : prefixEnd);
+        return new ListRange(after ? options.After : start, after, endFirst ? Shorten(options.End) : prefixEnd);
     }
 
     /// <summary>Whether no key is in it: its end does not come after its start.</summary>
     public bool IsEmpty => !End.IsEmpty && Compare(Start, End) >= 0;
+
+    // Nodes refuse a bound that is longer than a key, such as the longest key followed by a zero. This bound excludes the same keys.
+    private static ReadOnlyMemory<byte> Shorten(ReadOnlyMemory<byte> end) =>
+        end.Length > Limits.MaxKeyBytes ? KeyRange.EndOfPrefix(end.Span[..Limits.MaxKeyBytes]) : end;
 
     private static int Compare(ReadOnlyMemory<byte> left, ReadOnlyMemory<byte> right) => left.Span.SequenceCompareTo(right.Span);
 }

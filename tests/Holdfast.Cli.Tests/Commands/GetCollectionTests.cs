@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Api;
 using Holdfast.Cli.Tests.Support;
 
 namespace Holdfast.Cli.Tests.Commands;
@@ -21,6 +22,16 @@ public sealed class GetCollectionTests(ServedNode node) : IClassFixture<ServedNo
         using JsonDocument printed = JsonDocument.Parse(await GetAsync(key, "--json"));
         Assert.Equal(key, printed.RootElement.GetProperty("type").GetString());
         Assert.Equal(json, printed.RootElement.GetProperty("value").GetRawText());
+    }
+
+    [Fact]
+    public async Task A_collection_with_the_longest_possible_key_is_printed_without_its_neighbor()
+    {
+        string stem = new('k', Limits.MaxKeyBytes - 1);
+        await node.AskAsync($"RPUSH {stem}b neighbor");
+        await node.AskAsync($"EVAL redis.call('RPUSH',KEYS[1],string.rep('x',1e6),string.rep('y',1e6),'z') 1 {stem}a");
+
+        Assert.Equal([1_000_000, 1_000_000, 1, 0], (await GetAsync(stem + "a")).Split('\n').Select(static line => line.Length));
     }
 
     [Fact]
