@@ -21,6 +21,11 @@ public static class DevProgram
     public static async Task<int> RunAsync(DevOptions options, CancellationToken cancellationToken)
     {
         using var output = new ProcessLog("dev", options.Log);
+        return await RunAsync(options, output, cancellationToken);
+    }
+
+    internal static async Task<int> RunAsync(DevOptions options, ProcessLog output, CancellationToken cancellationToken)
+    {
         PrivateFiles.CreateFolder(options.Data);
         string? authority = options.Tls.AuthorityFile;
         if (options.Tls is { Mode: not TlsMode.Off, CertificateFile: null })
@@ -68,7 +73,7 @@ public static class DevProgram
                 story.Look(host.View.Latest, now);
             }
         });
-        Task<int[]> stopped = Task.WhenAll(hosts.Select(host => ServerProgram.RunAsync(host, output, logOf[host], cancellationToken)));
+        Task<int[]> stopped = Task.WhenAll(hosts.Select(host => RunNodeAsync(host, output, logOf[host], cancellationToken)));
         if (await IsReadyBeforeAsync(stopped, hosts))
         {
             Console.WriteLine($"Console: {hosts[0].MakeConsoleLink()}");
@@ -76,6 +81,13 @@ public static class DevProgram
         }
 
         return (await stopped).Max();
+    }
+
+    private static async Task<int> RunNodeAsync(NodeHost host, ProcessLog output, NodeLog log, CancellationToken cancellationToken)
+    {
+        int status = await ServerProgram.RunAsync(host, output, log, log.Stopping, cancellationToken);
+        log.Stopped();
+        return status;
     }
 
     /// <summary>Starts a node, unless it was removed from the cluster.</summary>

@@ -96,22 +96,19 @@ public static class ServerProgram
             manager.Look(view.WaitingFor, now, view.IsLoading);
         }
 
-        await using CancellationTokenRegistration stopping = cancellationToken.Register(() =>
-        {
-            manager.Stops();
-            onStop?.Invoke();
-        });
+        await using CancellationTokenRegistration stopping = cancellationToken.Register(manager.Stops);
         int status;
         await using (new StatusMonitor(Check))
         {
-            status = await RunAsync(host, output, log, cancellationToken);
+            status = await RunAsync(host, output, log, onStop, cancellationToken);
         }
 
         log.Stopped();
         return status;
     }
 
-    internal static async Task<int> RunAsync(IHost host, ProcessLog output, ILogger log, CancellationToken cancellationToken)
+    internal static async Task<int> RunAsync(
+        IHost host, ProcessLog output, ILogger log, Action? onStop, CancellationToken cancellationToken)
     {
         var stop = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using CancellationTokenRegistration registration = cancellationToken.Register(stop.SetResult);
@@ -130,6 +127,10 @@ public static class ServerProgram
                 output.Dispose();
                 Environment.Exit(1);
             }
+        }
+        else
+        {
+            onStop?.Invoke();
         }
 
         await host.StopAsync();
