@@ -117,16 +117,34 @@ internal sealed class AuditLog : IAccessLog, IDisposable
             }
         }
 
-        _file.Dispose();
+        try
+        {
+            _file.Dispose();
+        }
+        catch (IOException failure)
+        {
+            _log.AuditLogFailed(failure.Message);
+        }
+    }
+
+    // The old file stays open until the new one is, so that the next event can retry after a failure.
+    private void Rotate()
+    {
+        if (File.Exists(_path))
+        {
+            File.Move(_path, _path + ".1", overwrite: true);
+        }
+
+        Stream next = OpenFile();
+        using Stream old = _file;
+        _file = next;
     }
 
     private void Write(DateTimeOffset time, AccessEvent happened)
     {
         if (_path != StandardOutput && _file.Length >= MostBytes)
         {
-            _file.Dispose();
-            File.Move(_path, _path + ".1", overwrite: true);
-            _file = OpenFile();
+            Rotate();
         }
 
         var line = new ArrayBufferWriter<byte>();
