@@ -1,5 +1,7 @@
+using System.Buffers;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Access.Tests.Requests;
 
@@ -81,6 +83,35 @@ public sealed class RequestRightsTests : IAccessClock, IAccessLog
         Become("on ~app/* ~*:open %W~log/* +@read");
         byte[] counted = CountedKeys.Write(Bytes(end), [.. patterns.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Bytes)]);
         Assert.Equal(allowed, Refuse(new Request { Operation = Operation.CountRange, Key = Bytes(start), Value = counted }) is null);
+    }
+
+    [Theory]
+    [InlineData("+select", 0, "shop/a", true)]
+    [InlineData("-select", 0, "shop/a", true)]
+    [InlineData("+select", 1, "shop/a", true)]
+    [InlineData("+select", 12, "shop/a", true)]
+    [InlineData("+select", 1, "stock/a", false)]
+    [InlineData("-select", 1, "shop/a", false)]
+    public void Rules_cover_other_databases_only_for_a_user_who_may_select(string select, int database, string name, bool allowed)
+    {
+        Become($"on ~shop/* +@all {select}");
+        byte[] key = KeyDatabase.KeyOf(database, Bytes(name));
+        byte[] end = KeyRange.EndOfPrefix(key);
+        FaultCode? expected = allowed ? null : FaultCode.Forbidden;
+
+        Assert.Equal(expected, Refuse(new Request { Operation = Operation.Get, Key = key })?.Code);
+        Assert.Equal(expected, Refuse(new Request { Operation = Operation.Put, Key = key })?.Code);
+        Assert.Equal(expected, Refuse(new Request { Operation = Operation.Clear, Key = key, Value = end })?.Code);
+        Assert.Equal(expected, Refuse(new Request { Operation = Operation.CountRange, Key = key, Value = CountedKeys.Write(end) })?.Code);
+        Assert.Equal(expected, Refuse(Batch(new Request { Operation = Operation.Copy, Key = "shop/b"u8, Value = key }, "shop/b"))?.Code);
+
+        var page = new ArrayBufferWriter<byte>();
+        var shown = new ArrayBufferWriter<byte>();
+        new PageItem { Key = key }.Write(page);
+        var pages = new ReadablePages(static _ => { });
+        pages.Ask(_user, new Request { Operation = Operation.List, Key = KeyDatabase.Prefix(database) });
+        Assert.True(pages.TryShow(_user, new Reply { Number = 1, Payload = page.WrittenSpan }, shown));
+        Assert.Equal(allowed, shown.WrittenSpan.IndexOf(key) >= 0);
     }
 
     private static Request Batch(in Request first, string second)
