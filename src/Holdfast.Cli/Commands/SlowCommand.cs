@@ -29,7 +29,7 @@ internal sealed class SlowCommand : ClientCommand
             table.AddRow(
                 Cell(request.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture), null),
                 Cell(Milliseconds(request.DurationUs), null),
-                Cell(request.Operation, null),
+                Cell(request.Description ?? request.Operation, null),
                 Cell(Number(request.Partition), null),
                 Cell(Number(request.Node), null),
                 Cell(request.AskedBy, null),

@@ -12,6 +12,9 @@ internal static class MemoryText
 {
     private const int LargestKeys = 10;
 
+    // The console warns at the same difference between the estimate and the cluster's counters.
+    private const double MaxDeviation = 0.1;
+
     /// <summary>Prints the report, with prefixes of up to <paramref name="depth"/> segments.</summary>
     public static void Write(CliHost host, MemoryReportBody report, int depth)
     {
@@ -24,8 +27,7 @@ internal static class MemoryText
         string about = report.Exact ? "" : "~";
         string[] Figures(UsageBody usage) =>
         [
-            about + Units.Size(usage.Bytes) + (usage is { MarginBytes: > 0 and long margin, Bytes: > 0 }
-                ? $" ±{KeyText.Count(Math.Ceiling(100.0 * margin / usage.Bytes))}%" : ""),
+            about + Units.Size(usage.Bytes) + (report.Exact ? "" : DescribePrecision(usage)),
             about + KeyText.Count(usage.Keys),
             usage.KeysWithoutTtl == 0 ? "-" : about + Units.Size(usage.BytesWithoutTtl),
         ];
@@ -43,7 +45,7 @@ internal static class MemoryText
         yield return report switch
         {
             { Exact: true } => $"Measured {measured}, without sampling. Sizes are for one replica.",
-            { Complete: true } => $"Estimated from a sample of {measured}, with 95% margins. Sizes are for one replica. "
+            { Complete: true } => $"Estimated from a random sample of {measured}. Sizes are for one replica. "
                 + "A sample can miss a few very large keys; --all measures every key.",
             _ => $"Stopped at {KeyText.Count(report.Progress * 100)}%, and extrapolated from {measured}. "
                 + "Keys that share a hash tag may be missing or overrated.",
@@ -51,7 +53,31 @@ internal static class MemoryText
         yield return report is { TotalKeys: { } keys, TotalBytes: { } bytes }
             ? $"By its own counters, the cluster has {Plural.Grouped(keys, "key")} with {Units.Size(bytes)}."
             : "Only the keys that you may read are included.";
+        if (report is not { Complete: true, Exact: false })
+        {
+            yield break;
+        }
+
+        // The node leaves out all margins if its counters contradict them.
+        bool hasMargins = report.Types.Any(static row => row.Usage.MarginBytes is not null);
+        long estimate = report.Types.Sum(static row => row.Usage.Bytes);
+        if (report.TotalBytes is { } actual && (!hasMargins || Math.Abs(estimate - actual) > actual * MaxDeviation))
+        {
+            yield return $"Warning: The sample suggests {Units.Size(estimate)}, but the cluster holds {Units.Size(actual)}. "
+                + $"It has probably {(estimate < actual ? "missed" : "overrated")} a few very large keys. Use --all to find them.";
+        }
+        else if (hasMargins)
+        {
+            yield return "The margins (±) have 95% confidence, unless such a key was missed.";
+        }
     }
+
+    private static string DescribePrecision(UsageBody usage) => usage switch
+    {
+        { MeasuredKeys: > 0 and < UsageBody.MinMeasuredKeys } => $" (from only {Plural.Of(usage.MeasuredKeys, "key")})",
+        { MarginBytes: > 0 and long margin, Bytes: > 0 } => $" ±{KeyText.Count(Math.Ceiling(100.0 * margin / usage.Bytes))}%",
+        _ => "",
+    };
 
     private static string NameOf(PrefixUsageBody row) =>
         row.Depth == 0 ? $"(database {row.Prefix.Database})" : new string(' ', 2 * row.Depth) + KeyText.Of(row.Prefix);

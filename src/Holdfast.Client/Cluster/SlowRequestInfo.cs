@@ -15,7 +15,12 @@ public sealed record SlowRequestsInfo(long ThresholdUs, IReadOnlyList<SlowReques
 /// <param name="DurationUs">From when the node had it until it answered, in µs.</param>
 /// <param name="Stages">Where that time went, in order.</param>
 public sealed record SlowRequestInfo(
-    long Id, DateTimeOffset Time, string Operation, uint Partition, uint Node, string AskedBy, long DurationUs, IReadOnlyList<StageInfo> Stages);
+    long Id, DateTimeOffset Time, string Operation, uint Partition, uint Node, string AskedBy, long DurationUs,
+    IReadOnlyList<StageInfo> Stages)
+{
+    /// <summary>The operation in plain words, for display. It is null if the node runs an older version.</summary>
+    public string? Description { get; init; }
+}
 
 /// <summary>A part of the time that a request took.</summary>
 /// <param name="Stage"><c>queued</c>, <c>log</c>, <c>disk</c>, <c>majority</c>, <c>other-node</c> or <c>steps</c>.</param>

@@ -28,6 +28,7 @@ internal sealed class SlowCalls(IClusterViewSource cluster, RequestCounts reques
         slow.Id,
         DateTimeOffset.FromUnixTimeMilliseconds(slow.UnixMs),
         slow.Operation.Row().Name,
+        OperationDescriptions.Of(slow.Operation),
         slow.Partition.Value,
         slow.ServedBy.Value,
         slow.IsOfNode ? "node" : "client",
@@ -40,7 +41,8 @@ internal sealed record SlowBody(long ThresholdUs, IReadOnlyList<SlowRequestBody>
 
 /// <summary>One request of <see cref="SlowBody"/>.</summary>
 internal sealed record SlowRequestBody(
-    long Id, DateTimeOffset Time, string Operation, uint Partition, uint Node, string AskedBy, long DurationUs, IReadOnlyList<StageBody> Stages);
+    long Id, DateTimeOffset Time, string Operation, string Description, uint Partition, uint Node, string AskedBy, long DurationUs,
+    IReadOnlyList<StageBody> Stages);
 
 /// <summary>A part of the time that a request took.</summary>
 internal sealed record StageBody(string Stage, long Us);

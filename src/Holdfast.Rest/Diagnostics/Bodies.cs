@@ -71,10 +71,15 @@ public sealed record MemoryReportBody(
 /// <summary>The memory of a group of keys.</summary>
 /// <param name="Keys">How many keys there are.</param>
 /// <param name="Bytes">Their size.</param>
-/// <param name="MarginBytes">The 95% margin of error of <paramref name="Bytes"/>; null while the analysis is incomplete.</param>
+/// <param name="MarginBytes">The 95% margin of error of <paramref name="Bytes"/>; null if the sample can't support one.</param>
 /// <param name="KeysWithoutTtl">How many of the keys never expire.</param>
 /// <param name="BytesWithoutTtl">The size of those.</param>
-public sealed record UsageBody(long Keys, long Bytes, long? MarginBytes, long KeysWithoutTtl, long BytesWithoutTtl);
+/// <param name="MeasuredKeys">How many of the keys were measured.</param>
+public sealed record UsageBody(long Keys, long Bytes, long? MarginBytes, long KeysWithoutTtl, long BytesWithoutTtl, long MeasuredKeys)
+{
+    /// <summary>An estimate from fewer measured keys is mostly chance.</summary>
+    public const int MinMeasuredKeys = 5;
+}
 
 /// <summary>The keys with one prefix.</summary>
 /// <param name="Prefix">The prefix; empty for a whole database.</param>

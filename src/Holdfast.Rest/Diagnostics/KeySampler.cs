@@ -3,96 +3,140 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Rest.Diagnostics;
 
-/// <summary>A key of the sample, which stands for <paramref name="Weight"/> keys.</summary>
-internal readonly record struct SampledKey(byte[] Key, KeyType Type, long Elements, ulong TimeToLiveMs, double Weight = 1);
-
 /// <summary>
-/// Decides which pages of a scan to read, and weights their keys. A scan is ordered by slot, and within a slot by a keyed hash. The first
-/// keys of a slot are therefore a random sample of it, and the cursor shows which share of the slot they cover. Every slot is visited,
-/// because a hash tag can put any number of keys into one.
+/// Samples all keys. A scan is ordered by slot, and within a slot by a keyed hash. Consecutive keys of a slot are therefore a random sample
+/// of it, and the cursor shows which share of the slot they cover. The sample of a slot starts at a random position, and wraps around at
+/// the slot's end. Every slot is visited, because a hash tag can put any number of keys into one.
 /// </summary>
-internal sealed class KeySampler
+internal sealed class KeySampler : IKeySampler
 {
-    /// <summary>The most keys of one scan, which bounds the time that a partition spends on a step.</summary>
+    /// <summary>The most keys of one page, which bounds the time that a partition spends on a step.</summary>
     public const int MaxPageKeys = 256;
 
     private const int MinSlotKeys = 4;
     private const long SlotWidth = 1L << ScanCursor.HashBits;
 
     private readonly IRouteMap _routes;
+    private readonly Random _random;
+    private readonly bool _readsAll;
     private readonly int _slotKeys;
     private readonly double _minShare;
     private readonly List<SampledKey> _unweighted = [];
-    private int _slot = -1;
-    private long _seen;
-    private double _weightedShare;
+    private long _cursor;
+    private int _pageKeys;
+
+    // Null while slots are read whole, because they are empty or small.
+    private SlotWindow? _window;
 
     /// <summary>Starts at the first partition. All keys are read if there are at most <paramref name="sampleKeys"/>.</summary>
-    public KeySampler(IRouteMap routes, long totalKeys, long sampleKeys)
+    public KeySampler(IRouteMap routes, long totalKeys, long sampleKeys, Random random)
     {
-        _routes = routes;
-        bool readsAll = totalKeys <= sampleKeys;
-        _slotKeys = readsAll ? MaxPageKeys : (int)Math.Max(sampleKeys / Slot.Count, MinSlotKeys);
+        (_routes, _random, TotalKeys) = (routes, random, totalKeys);
+        _readsAll = totalKeys <= sampleKeys;
+        _pageKeys = _slotKeys = _readsAll ? MaxPageKeys : (int)Math.Clamp(sampleKeys / Slot.Count, MinSlotKeys, MaxPageKeys);
 
         // Reading on because of the share seen so far adds a slight bias. At half the target rate, only crowded slots need that.
-        _minShare = readsAll ? 1 : 0.5 * sampleKeys / totalKeys;
-        PageKeys = Math.Min(_slotKeys, MaxPageKeys);
+        _minShare = _readsAll ? 1 : 0.5 * sampleKeys / totalKeys;
     }
 
-    /// <summary>The partition of the next scan.</summary>
+    /// <inheritdoc/>
     public int Partition { get; private set; }
 
-    /// <summary>The cursor of the next scan.</summary>
-    public long Cursor { get; private set; }
+    /// <inheritdoc/>
+    public long TotalKeys { get; }
 
-    /// <summary>The number of keys for the next scan.</summary>
-    public int PageKeys { get; private set; }
-
-    /// <summary>Takes the reply to a scan, and adds the keys whose weight is now known to <paramref name="sample"/>.</summary>
-    public void Take(ReadOnlySpan<byte> page, long next, List<SampledKey> sample)
+    /// <inheritdoc/>
+    public Request NextRequest() => new()
     {
+        Operation = Operation.Scan,
+        Flags = RequestFlags.Stale,
+        Partition = new PartitionId((uint)Partition),
+        Argument = _cursor,
+        Revision = new Revision((ulong)_pageKeys),
+        Collections = default(CollectionsAsked),
+    };
+
+    /// <inheritdoc/>
+    public void Take(in Reply reply, List<SampledKey> sample)
+    {
+        (_cursor, _pageKeys) = (reply.Number, _slotKeys);
+        if (_window is null)
+        {
+            TakeWholeSlots(reply.Payload, sample);
+        }
+        else
+        {
+            TakeWindow(_window, reply.Payload, sample);
+        }
+    }
+
+    private void TakeWholeSlots(ReadOnlySpan<byte> page, List<SampledKey> sample)
+    {
+        long unfinished = _readsAll || _cursor == 0 ? -1 : _cursor / SlotWidth;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
-            int slot = _routes.SlotOf(item.Key);
-            if (slot != _slot)
+            if (unfinished >= 0 && _routes.SlotOf(item.Key) == unfinished)
             {
-                EndSlot(share: 1, sample);
-                _slot = slot;
+                OpenWindow(unfinished);
+                return;
             }
 
-            _unweighted.Add(new SampledKey(item.Key.ToArray(), item.Type, item.Elements, item.TimeToLiveMs));
-            _seen++;
+            sample.Add(new SampledKey(item.Key.ToArray(), item.Type, item.Elements, item.TimeToLiveMs));
         }
 
-        double share = (double)(next % SlotWidth) / SlotWidth;
-        (Cursor, PageKeys) = (next, Math.Min(_slotKeys, MaxPageKeys));
-        if (next == 0 || next / SlotWidth != _slot)
+        Partition += _cursor == 0 ? 1 : 0;
+    }
+
+    private void TakeWindow(SlotWindow window, ReadOnlySpan<byte> page, List<SampledKey> sample)
+    {
+        while (PageItem.TryRead(ref page, out PageItem item) && _routes.SlotOf(item.Key) == window.Slot
+            && !item.Key.SequenceEqual(window.FirstKey))
         {
-            EndSlot(share: 1, sample);
-            Partition += next == 0 ? 1 : 0;
+            _unweighted.Add(new SampledKey(item.Key.ToArray(), item.Type, item.Elements, item.TimeToLiveMs));
+            window.FirstKey ??= _unweighted[^1].Key;
+            window.Seen++;
+        }
+
+        bool isPastSlot = _cursor == 0 || _cursor / SlotWidth != window.Slot;
+        double share = isPastSlot ? 1 : (double)(_cursor - window.Start + (window.HasWrapped ? SlotWidth : 0)) / SlotWidth;
+        if (isPastSlot && !window.HasWrapped)
+        {
+            (window.HasWrapped, _cursor, _pageKeys) = (true, window.Slot * SlotWidth, (int)Math.Max(1, _slotKeys - window.Seen));
+        }
+        else if (share >= 1)
+        {
+            CloseWindow(window, share: 1, sample);
         }
         else if (share < _minShare)
         {
-            PageKeys = (int)Math.Clamp(_seen * ((2 * _minShare / share) - 1), PageKeys, MaxPageKeys);
+            _pageKeys = (int)Math.Clamp(window.Seen * ((2 * _minShare / share) - 1), _slotKeys, MaxPageKeys);
             if (_unweighted.Count >= MaxPageKeys)
             {
                 // A crowded slot is passed on page by page, so that memory stays bounded.
                 Weigh(1 / _minShare, sample);
-                _weightedShare = share;
+                window.WeightedShare = share;
             }
         }
-        else if (_seen >= Math.Min(_slotKeys, MaxPageKeys))
+        else if (window.Seen >= _slotKeys)
         {
-            Cursor = (_slot + 1) * SlotWidth;
-            EndSlot(share, sample);
+            CloseWindow(window, share, sample);
+
+            // The next slot is probably just as large.
+            OpenWindow(window.Slot + 1);
         }
     }
 
-    // The remaining keys stand for the part of the slot that the keys weighted earlier do not stand for.
-    private void EndSlot(double share, List<SampledKey> sample)
+    private void OpenWindow(long slot)
     {
-        Weigh((1 - (_weightedShare / _minShare)) / (share - _weightedShare), sample);
-        (_slot, _seen, _weightedShare) = (-1, 0, 0);
+        _cursor = (slot * SlotWidth) + _random.NextInt64(SlotWidth);
+        _window = new SlotWindow(slot, _cursor);
+    }
+
+    // The remaining keys stand for the part of the slot that the keys weighted earlier do not stand for.
+    private void CloseWindow(SlotWindow window, double share, List<SampledKey> sample)
+    {
+        Weigh((1 - (window.WeightedShare / _minShare)) / (share - window.WeightedShare), sample);
+        (_window, _cursor) = (null, (window.Slot + 1) * SlotWidth);
     }
 
     private void Weigh(double weight, List<SampledKey> sample)
@@ -103,5 +147,18 @@ internal sealed class KeySampler
         }
 
         _unweighted.Clear();
+    }
+
+    /// <summary>The part of a slot that has been read, from the cursor <paramref name="Start"/> on.</summary>
+    private sealed record SlotWindow(long Slot, long Start)
+    {
+        /// <summary>A page has no positions, so this key shows where a window that has wrapped around meets its start.</summary>
+        public byte[]? FirstKey { get; set; }
+
+        public bool HasWrapped { get; set; }
+
+        public long Seen { get; set; }
+
+        public double WeightedShare { get; set; }
     }
 }

@@ -3,11 +3,13 @@ using Holdfast.Api;
 namespace Holdfast.Rest.Diagnostics;
 
 /// <summary>Turns measured keys into a report, in bounded memory.</summary>
-/// <param name="totalKeys">The exact number of keys in the cluster.</param>
-/// <param name="totalBytes">Their size; null if the user may not know the totals.</param>
-internal sealed class MemoryAnalysis(long totalKeys, long? totalBytes)
+/// <param name="totalBytes">The size of all keys by the cluster's counters; null if the user may not know the totals.</param>
+internal sealed class MemoryAnalysis(long? totalBytes)
 {
     private const int MaxLargest = 20;
+
+    // The counters lag behind writes, so a difference this small says nothing about the sample.
+    private const double CounterTolerance = 0.01;
 
     private readonly PrefixTree _prefixes = new();
     private readonly Dictionary<KeyType, Usage> _types = [];
@@ -19,7 +21,7 @@ internal sealed class MemoryAnalysis(long totalKeys, long? totalBytes)
     private long _measuredKeys;
     private bool _isSampled;
 
-    /// <summary>Counts a key toward the progress, even if it is hidden from the user or has been deleted.</summary>
+    /// <summary>Counts a key toward the progress, even if it has been deleted.</summary>
     public void Cover(in SampledKey key)
     {
         _coveredKeys += key.Weight;
@@ -42,11 +44,14 @@ internal sealed class MemoryAnalysis(long totalKeys, long? totalBytes)
     }
 
     /// <summary>The report so far. Estimates are scaled to the exact number of keys.</summary>
-    public MemoryReportBody Report(bool isComplete)
+    public MemoryReportBody Report(long totalKeys, bool isComplete)
     {
         bool isExact = isComplete && !_isSampled;
         double scale = isExact || _coveredKeys == 0 || totalKeys == 0 ? 1 : totalKeys / _coveredKeys;
-        UsageBody Describe(Usage usage) => usage.Describe(scale, hasMargin: isComplete);
+        bool hasMargins = isComplete && AgreesWithCounters(scale);
+
+        // A few keys that were certain to be measured have no variance, but say nothing about the keys that were missed.
+        UsageBody Describe(Usage usage) => usage.Describe(scale, isExact || (hasMargins && (usage.IsWellSampled || usage.Variance > 0)));
         return new MemoryReportBody(
             isComplete,
             isExact,
@@ -63,6 +68,14 @@ internal sealed class MemoryAnalysis(long totalKeys, long? totalBytes)
                 .. _largestWithTtl.UnorderedItems.Concat(_largestWithoutTtl.UnorderedItems)
                     .OrderByDescending(static item => item.Priority).Select(static item => DescribeKey(item.Element, item.Priority)),
             ]);
+    }
+
+    // Margins come from the measured keys alone. If the total is far outside its margin, large keys were missed, and any row may lack them.
+    private bool AgreesWithCounters(double scale)
+    {
+        UsageBody all = _types.Values.Aggregate(default(Usage), static (sum, usage) => sum.Plus(usage)).Describe(scale, hasMargin: true);
+        return totalBytes is not { } actual
+            || Math.Abs(all.Bytes - actual) <= Math.Max(2.0 * all.MarginBytes ?? 0, actual * CounterTolerance);
     }
 
     private static LargeKeyBody DescribeKey(SampledKey key, long bytes) => new(

@@ -80,7 +80,7 @@ internal sealed class MemoryCalls(
         var viewer = new Viewer(call.Login, calls.Access);
         using GateCall gateCall = calls.RentForFrontEnd();
         long keys = 0;
-        for (uint partition = 0; partition < gate.PartitionCount; partition++)
+        for (uint partition = 0; viewer.ReadsAll && partition < gate.PartitionCount; partition++)
         {
             await gateCall.SendAsync(new Request { Operation = Operation.Count, Partition = new PartitionId(partition) }, call.Aborted);
             if (gateCall.Reply.Fault != FaultCode.None)
@@ -92,9 +92,11 @@ internal sealed class MemoryCalls(
         }
 
         long bytes = cluster.Current.Partitions.Sum(static partition => partition.Bytes) + (keys * KeyOverheadBytes);
-        var analysis = new MemoryAnalysis(keys, viewer.ReadsAll ? bytes : null);
-        var sampler = new KeySampler(routes, keys, sample);
-        var scan = new MemoryScan(gateCall, sampler, analysis, viewer);
+        var analysis = new MemoryAnalysis(viewer.ReadsAll ? bytes : null);
+        IKeySampler sampler = viewer.ReadsAll
+            ? new KeySampler(routes, keys, sample, Random.Shared)
+            : new ReadableKeySampler(viewer, gate.PartitionCount, sample, Random.Shared);
+        var scan = new MemoryScan(gateCall, sampler, analysis);
         (Stopwatch working, Stopwatch reported) = (Stopwatch.StartNew(), Stopwatch.StartNew());
         while (sampler.Partition < gate.PartitionCount)
         {
@@ -106,7 +108,7 @@ internal sealed class MemoryCalls(
 
             if (streams && reported.Elapsed >= ReportInterval)
             {
-                await WriteLineAsync(call, analysis.Report(isComplete: false));
+                await WriteLineAsync(call, analysis.Report(sampler.TotalKeys, isComplete: false));
                 reported.Restart();
             }
 
@@ -117,7 +119,7 @@ internal sealed class MemoryCalls(
             }
         }
 
-        MemoryReportBody report = analysis.Report(isComplete: true);
+        MemoryReportBody report = analysis.Report(sampler.TotalKeys, isComplete: true);
         await (streams ? WriteLineAsync(call, report) : call.Response.WriteJsonAsync(200, report, RestJson.Default.MemoryReportBody));
         return null;
     }

@@ -1,12 +1,11 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Rest.Gate;
 using Holdfast.Rest.Problems;
 
 namespace Holdfast.Rest.Diagnostics;
 
 /// <summary>Reads the sample and measures its keys with MEMORY USAGE. It has one small request in flight at a time.</summary>
-internal sealed class MemoryScan(GateCall call, KeySampler sampler, MemoryAnalysis analysis, Viewer viewer)
+internal sealed class MemoryScan(GateCall call, IKeySampler sampler, MemoryAnalysis analysis)
 {
     private readonly List<SampledKey> _sample = [];
     private readonly List<SampledKey> _unmeasured = [];
@@ -16,22 +15,16 @@ internal sealed class MemoryScan(GateCall call, KeySampler sampler, MemoryAnalys
     public async ValueTask<Problem?> StepAsync(CancellationToken cancellation)
     {
         int partition = sampler.Partition;
-        await call.SendAsync(Scan(), cancellation);
+        await call.SendAsync(sampler.NextRequest(), cancellation);
         if (call.Reply.Fault != FaultCode.None)
         {
             return Problem.Of(call.Reply.ToFault());
         }
 
         _sample.Clear();
-        sampler.Take(call.Payload.Span, call.Reply.Number, _sample);
+        sampler.Take(call.Reply, _sample);
         foreach (SampledKey key in _sample)
         {
-            if (!viewer.MayRead(key.Key))
-            {
-                analysis.Cover(key);
-                continue;
-            }
-
             Queue(key);
             if ((_batch.Count == KeySampler.MaxPageKeys || _batch.Bytes >= Limits.PageBytes) && await MeasureAsync(cancellation) is { } bad)
             {
@@ -41,17 +34,6 @@ internal sealed class MemoryScan(GateCall call, KeySampler sampler, MemoryAnalys
 
         return sampler.Partition != partition && _batch.Count > 0 ? await MeasureAsync(cancellation) : null;
     }
-
-    // A stale read needs no round of heartbeats, and the local replica can serve it.
-    private Request Scan() => new()
-    {
-        Operation = Operation.Scan,
-        Flags = RequestFlags.Stale,
-        Partition = new PartitionId((uint)sampler.Partition),
-        Argument = sampler.Cursor,
-        Revision = new Revision((ulong)sampler.PageKeys),
-        Collections = default(CollectionsAsked),
-    };
 
     private void Queue(in SampledKey key)
     {

@@ -47,7 +47,7 @@ internal sealed class PrefixTree
         }
     }
 
-    /// <summary>Lists each prefix before its subdivisions. Single keys are listed only if the figures are exact.</summary>
+    /// <summary>Lists each prefix before its subdivisions. Estimates leave out single keys and barely sampled prefixes.</summary>
     public List<PrefixUsageBody> List(Func<Usage, UsageBody> describe, bool isExact)
     {
         List<PrefixUsageBody> rows = [];
@@ -68,8 +68,18 @@ internal sealed class PrefixTree
             var name = KeyNameBody.Of(database, Encoding.Latin1.GetBytes(prefix.Replace(Wildcard, '*')));
             bool hasWildcard = prefix.Contains(Wildcard, StringComparison.Ordinal);
             rows.Add(new PrefixUsageBody(name, depth, hasWildcard, node.Usage.TypeNames, describe(node.Usage)));
-            double minBytes = node.Children.Count > MaxShownChildren ? node.Usage.Bytes / 100 : 0;
-            node.Fold(MaxShownChildren, (segment, child) => child.Usage.Bytes >= minBytes && (isExact || hasWildcard || IsPrefix(segment)));
+            if (!isExact && !node.Usage.IsWellSampled)
+            {
+                return;
+            }
+
+            double largeBytes = node.Usage.Bytes / 100;
+            double minBytes = node.Children.Count > MaxShownChildren ? largeBytes : 0;
+
+            // Without variance, the bytes were measured instead of extrapolated.
+            bool IsReliable(Usage usage) => usage.IsWellSampled || (usage.Variance == 0 && usage.Bytes >= largeBytes);
+            node.Fold(MaxShownChildren, (segment, child) =>
+                child.Usage.Bytes >= minBytes && (isExact || ((hasWildcard || IsPrefix(segment)) && IsReliable(child.Usage))));
 
             // A lone wildcard for whole keys would only repeat its parent.
             if (depth == 0 || node.Children.Count > 1 || !node.Children.ContainsKey(WildcardFor("")))

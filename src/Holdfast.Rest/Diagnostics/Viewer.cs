@@ -1,5 +1,6 @@
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Rest.Problems;
 using Holdfast.Rest.Routing;
 
@@ -16,6 +17,27 @@ internal sealed class Viewer(Login login, AccessControl access)
 
     /// <summary>Whether the user may read a stored key.</summary>
     public bool MayRead(ReadOnlySpan<byte> key) => ReadsAll || login.User.MayUseStoredKey(key, KeyAccess.Read);
+
+    /// <summary>Sorted prefixes that don't overlap. Every stored key that the user may read begins with one of them.</summary>
+    public List<byte[]> FindReadablePrefixes()
+    {
+        List<byte[]> all =
+        [
+            .. Enumerable.Range(0, KeyDatabase.Count).SelectMany(database => login.User.KeysAt(KeyDatabase.Prefix(database)).Readable)
+                .Select(static pattern => pattern.Prefix.ToArray()).Where(static prefix => prefix.Length <= Limits.MaxKeyBytes),
+        ];
+        all.Sort(static (left, right) => left.AsSpan().SequenceCompareTo(right));
+        List<byte[]> prefixes = [];
+        foreach (byte[] prefix in all)
+        {
+            if (prefixes.Count == 0 || !prefix.AsSpan().StartsWith(prefixes[^1]))
+            {
+                prefixes.Add(prefix);
+            }
+        }
+
+        return prefixes;
+    }
 
     /// <summary>Refuses the report if the login has ended or its rights have changed since the request began.</summary>
     public Problem? CheckRights() => (access.IsCurrent(login) ? login : access.Renew(login)) switch

@@ -44,6 +44,17 @@ public sealed class DiagnosticCommandTests(ServedNode node) : IClassFixture<Serv
         Assert.Equal(["""{"database":0,"name":"native"}""", """{"database":2,"name":"redis"}"""], keys.Order(StringComparer.Ordinal));
     }
 
+    [Fact]
+    public async Task Slow_describes_requests_in_plain_words_and_keeps_the_operation_in_JSON()
+    {
+        await node.AskAsync("CONFIG SET slowlog-log-slower-than 0");
+        await node.AskAsync("HGET slow field");
+        await node.AskAsync("CONFIG SET slowlog-log-slower-than 10000");
+
+        Assert.Contains("read command (HGET", await RunAsync("slow"), StringComparison.Ordinal);
+        Assert.Contains("\"operation\":\"query\"", await RunAsync("slow", "--json"), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("hotkeys", "--for", "2m")]
     [InlineData("hotkeys", "--limit", "0")]

@@ -23,7 +23,7 @@ public sealed class MemoryTests : HostedTest
         Assert.Equal(
             [new(0, ""), new(0, "a:"), new(0, "a:2"), new(0, "a:1"), new(0, "jobs"), new(3, ""), new KeyNameBody(3, "/g==", "base64")],
             report.Prefixes.Select(static row => row.Prefix));
-        Assert.Equal(new UsageBody(2, 1065 + 2065, 0, 1, 1065), report.Prefixes[1].Usage);
+        Assert.Equal(new UsageBody(2, 1065 + 2065, 0, 1, 1065, 2), report.Prefixes[1].Usage);
         Assert.Equal([("string", 3L), ("list", 1L)], report.Types.Select(static row => (row.Type, row.Usage.Keys)));
         Assert.Equal([false, true, true, true], report.Largest.Select(static key => key.TtlMs is null));
         Assert.Equal(("list", 2L), (report.Largest[^1].Type, report.Largest[^1].Elements));
@@ -42,10 +42,62 @@ public sealed class MemoryTests : HostedTest
         Assert.InRange(report.MeasuredKeys, 300, 1_500);
         UsageBody last = report.Prefixes.Single(static row => row.Prefix.Name == "z:").Usage;
         Assert.InRange(last.Keys, 500, 1_500);
-        Assert.InRange(last.MarginBytes!.Value, 1, last.Bytes / 2);
+
+        // The fake cluster's counters report no bytes, which contradicts the sample.
+        Assert.Null(last.MarginBytes);
         Assert.All(Gate.Seen.Where(static seen => seen.Operation == Operation.Scan),
             static scan => Assert.InRange((int)scan.Revision.Value, 1, KeySampler.MaxPageKeys));
         Assert.Equal(4_000, (await AnalyzeAsync("?sample=all")).MeasuredKeys);
+    }
+
+    [Fact]
+    public async Task The_sample_of_a_restricted_user_is_drawn_from_the_keys_that_it_may_read()
+    {
+        for (int i = 0; i < 4_000; i++)
+        {
+            Gate.Seed(KeyDatabase.KeyOf(i % 2, Bytes($"many:{i}")), new byte[100]);
+        }
+
+        for (int i = 0; i < 600; i++)
+        {
+            Gate.SeedList(Bytes("many:queue"), Bytes("x"), Bytes("y"));
+        }
+
+        Gate.Seed(Bytes("few:1"), new byte[10]);
+        Gate.Seed(KeyDatabase.KeyOf(12, "few:2"u8), new byte[10]);
+        Gate.Seed(Bytes("z:open"), new byte[10]);
+        Users.Set("ada", "on ~few:* ~few:1* ~z*n +@read +select");
+        Users.Set("bob", "on ~*:open +@read");
+        Users.Set("eve", "on ~many:* +@read +select");
+
+        MemoryReportBody few = await AnalyzeAsync("?sample=1000", FakeUsers.As("ada"));
+        Assert.Equal((true, 3L), (few.Exact, few.MeasuredKeys));
+        Assert.Equal("z:open", Assert.Single((await AnalyzeAsync("?sample=1000", FakeUsers.As("bob"))).Largest).Key.Name);
+
+        MemoryReportBody many = await AnalyzeAsync("?sample=1000", FakeUsers.As("eve"));
+        Assert.False(many.Exact);
+        Assert.InRange(many.MeasuredKeys, 800, 1_200);
+        UsageBody strings = many.Types.Single(static row => row.Type == "string").Usage;
+        Assert.InRange(strings.Keys, 3_990, 4_010);
+        Assert.InRange(strings.MarginBytes!.Value, 1, strings.Bytes / 2);
+        Assert.Contains(many.Largest, static key => key.Key.Name == "many:queue");
+    }
+
+    [Theory]
+    [InlineData(1_005_000, true)]
+    [InlineData(1_090_000, false)]
+    [InlineData(41_000_000, false)]
+    public void Margins_are_left_out_if_the_counters_show_that_the_sample_missed_large_keys(long counted, bool hasMargins)
+    {
+        var analysis = new MemoryAnalysis(counted);
+        for (int i = 0; i < 5_000; i++)
+        {
+            var key = new SampledKey(Bytes($"a:{i}"), KeyType.String, 0, 0, Weight: 2);
+            analysis.Cover(key);
+            analysis.Add(key, 100);
+        }
+
+        Assert.All(analysis.Report(10_000, isComplete: true).Prefixes, row => Assert.Equal(hasMargins, row.Usage.MarginBytes > 0));
     }
 
     [Fact]
@@ -113,12 +165,13 @@ public sealed class MemoryTests : HostedTest
     [Fact]
     public void An_interim_report_is_extrapolated_and_has_no_margins()
     {
-        var analysis = new MemoryAnalysis(totalKeys: 100, totalBytes: 1_000);
+        var analysis = new MemoryAnalysis(totalBytes: 1_000);
         var key = new SampledKey(Bytes("a:1"), KeyType.String, 0, 0, Weight: 25);
         analysis.Cover(key);
         analysis.Add(key, 10);
-        MemoryReportBody report = analysis.Report(isComplete: false);
-        Assert.Equal((false, 0.25, new UsageBody(100, 1_000, null, 100, 1_000)), (report.Exact, report.Progress, report.Types[0].Usage));
+        MemoryReportBody report = analysis.Report(totalKeys: 100, isComplete: false);
+        Assert.Equal((false, 0.25), (report.Exact, report.Progress));
+        Assert.Equal(new UsageBody(100, 1_000, null, 100, 1_000, 1), report.Types[0].Usage);
         Assert.Equal(10, Assert.Single(report.Largest).Bytes);
     }
 

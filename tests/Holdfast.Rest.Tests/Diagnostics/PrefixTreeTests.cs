@@ -31,8 +31,27 @@ public sealed class PrefixTreeTests
     public void A_sampled_key_is_not_listed_as_if_it_were_many()
     {
         Add("jobs:queue", 500);
-        Add("jobs:done:1", 20);
+        for (int i = 0; i < 5; i++)
+        {
+            Add($"jobs:done:{i}", 4);
+        }
+
         Assert.Equal([" 520", "jobs: 520", "jobs:* 500", "jobs:done: 20"], Rows(isExact: false));
+    }
+
+    [Fact]
+    public void Prefixes_with_few_sampled_keys_are_merged_unless_their_size_is_certain()
+    {
+        for (int i = 0; i < 5; i++)
+        {
+            Add($"common:{i}", 100, weight: 10);
+        }
+
+        Add("rare:a:1", 10, weight: 10);
+        Add("rare:b:1", 10, weight: 10);
+        Add("odd:1", 10, weight: 10);
+        Add("queue:1", 2_000);
+        Assert.Equal([" 7300", "common: 5000", "queue: 2000", "*: 300"], Rows(isExact: false));
     }
 
     [Fact]
@@ -48,9 +67,9 @@ public sealed class PrefixTreeTests
         Assert.Equal(30_000, List(isExact: true).Where(static row => row.Depth == 6).Sum(static row => row.Usage.Bytes));
     }
 
-    private void Add(string name, long bytes)
+    private void Add(string name, long bytes, double weight = 1)
     {
-        var key = new SampledKey(Encoding.UTF8.GetBytes(name), default, 0, 0);
+        var key = new SampledKey(Encoding.UTF8.GetBytes(name), default, 0, 0, weight);
         _tree.Add(key.Key, Usage.Of(key, bytes));
     }
 

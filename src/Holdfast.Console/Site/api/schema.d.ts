@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: 883f4543e596ae6207bf0c9f3c3de6b59e7983612e4ae2f4ea622153503191d7
+// Checksum: 76fbde73208e9b9eb9dde4d473162c89857a1c22cbec28e20e7ef61a106bfc7e
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -569,6 +569,7 @@ export interface components {
                     readonly margin_bytes: number | null;
                     readonly keys_without_ttl: number;
                     readonly bytes_without_ttl: number;
+                    readonly measured_keys: number;
                 };
             }[];
             readonly types: readonly {
@@ -579,6 +580,7 @@ export interface components {
                     readonly margin_bytes: number | null;
                     readonly keys_without_ttl: number;
                     readonly bytes_without_ttl: number;
+                    readonly measured_keys: number;
                 };
             }[];
             readonly largest: readonly {
@@ -668,6 +670,7 @@ export interface components {
                 /** Format: date-time */
                 readonly time: string;
                 readonly operation: string;
+                readonly description: string;
                 readonly partition: number;
                 readonly node: number;
                 readonly asked_by: string;
