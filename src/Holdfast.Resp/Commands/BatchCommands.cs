@@ -10,6 +10,8 @@ namespace Holdfast.Resp.Commands;
 /// <summary>The commands that change several keys as one: each is a batch.</summary>
 internal static class BatchCommands
 {
+    private const int MaxPackedArguments = 1_000;
+
     private static readonly CommandHandler CallMSetNx = FunctionCommands.Of(Function.MSetNx);
 
     /// <summary>MSET key value [key value ...].</summary>
@@ -30,8 +32,8 @@ internal static class BatchCommands
             return;
         }
 
-        // Checks of its own would prevent all else in a transaction.
-        if (session.QueuingInto is not null)
+        // A failed check would abort the whole transaction or pack.
+        if (session.QueuingInto is not null || (session.JoinsPack && command.Count <= MaxPackedArguments))
         {
             CallMSetNx(session, command);
             return;

@@ -11,6 +11,7 @@ internal static class BatchRows
     [
         new("copy", -3, CommandTraits.Write | CommandTraits.DenyOom, BatchCommands.Copy)
         {
+            SendsOneRequest = true,
             Arguments = "source:key destination:key [DB destination-db:integer] [REPLACE]",
             HasTargetDatabase = true,
             Keys = KeyPositions.Two("RO access", "OW update"),
@@ -22,13 +23,14 @@ internal static class BatchRows
         },
         new("mset", -3, CommandTraits.Write | CommandTraits.DenyOom, BatchCommands.MSet)
         {
+            SendsOneRequest = true,
             Arguments = "key_value{key value}...",
             Keys = KeyPositions.Pairs("OW update"),
             Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.1",
             Summary = "Set multiple keys to multiple values",
-            Limits = "takes at most 10,000 keys and 24 MiB",
+            Limits = "takes at most 24 MiB",
             Complexity = "O(N) where N is the number of keys to set.",
             Tips = ["request_policy:multi_shard", "response_policy:all_succeeded"],
         },
@@ -53,12 +55,13 @@ internal static class BatchRows
             Group = "string",
             Since = "1.0.1",
             Summary = "Set multiple keys to multiple values, only if none of the keys exist",
-            Limits = "takes at most 5,000 keys",
+            Limits = "takes at most 24 MiB",
             Complexity = "O(N) where N is the number of keys to set.",
             Tips = ["request_policy:multi_shard", "response_policy:agg_min"],
         },
         new("rename", 3, CommandTraits.Write, BatchCommands.Rename)
         {
+            SendsOneRequest = true,
             Arguments = "key newkey:key",
             Keys = KeyPositions.Two("RW access delete", "OW update"),
             Topics = CommandCategories.Keyspace,
@@ -68,6 +71,7 @@ internal static class BatchRows
         },
         new("renamenx", 3, CommandTraits.Write | CommandTraits.Fast, BatchCommands.RenameNx)
         {
+            SendsOneRequest = true,
             Arguments = "key newkey:key",
             Keys = KeyPositions.Two("RW access delete", "OW insert"),
             Topics = CommandCategories.Keyspace,

@@ -27,13 +27,12 @@ internal sealed class PipelinePacker
     /// <summary>Whether new requests must be added here to stay in order.</summary>
     public bool IsActive => _held.Count + _inFlight.Count > 0;
 
-    /// <summary>Adds the connection's next request. One that <paramref name="isSpread"/> is a batch over partitions.</summary>
-    public void Add(in Request request, bool isSpread)
-    {
-        var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
-        request.Write(encoded);
-        _held.Add(new Held(encoded.WrittenMemory, request.Id, isSpread, CanPack(request)));
-    }
+    /// <summary>Adds the connection's next request, which stays in one partition.</summary>
+    public void Add(in Request request) => _held.Add(Held.Of(request));
+
+    /// <summary>Adds the connection's next request, which is a batch over partitions.</summary>
+    public void AddSpread(in Request batch, IRouteMap routes) =>
+        _held.Add(Held.Of(batch) with { IsSpread = true, NeedsPlan = PackRules.NeedsPlan(batch, routes) });
 
     /// <summary>Writes the requests that can be sent now.</summary>
     public void WriteNext(IBufferWriter<byte> output)
@@ -98,39 +97,6 @@ internal sealed class PipelinePacker
         return true;
     }
 
-    // A query in a batch can't run in slices, so only those are packed whose work doesn't grow with the size of their key.
-    private static bool CanPack(in Request request) => (request.Flags & RequestFlags.Stale) == RequestFlags.None && request.Operation switch
-    {
-        Operation.Get or Operation.Put or Operation.Append or Operation.Delete or Operation.Increment or Operation.Expire
-            or Operation.Deadline => true,
-        Operation.Measure => request.Argument == 0,
-        Operation.Call => request.Row() is { IsOfBatch: true, IsCheck: false },
-        Operation.Batch => CanPackBatch(request),
-        Operation.Query => CallBody.FunctionOf(request.Value) is Function.GetBit or Function.HGet or Function.HMGet or Function.HLen
-            or Function.HExists or Function.LLen or Function.SCard or Function.SIsMember or Function.SMIsMember or Function.ZCard
-            or Function.ZScore or Function.ZMScore or Function.ZRank or Function.ZRevRank or Function.XLen,
-        _ => false,
-    };
-
-    // Nothing may fail the batch as a whole, since its operations become part of a sequential one.
-    private static bool CanPackBatch(in Request batch)
-    {
-        bool isSequential = (batch.Flags & RequestFlags.Sequential) != RequestFlags.None;
-        ReadOnlySpan<byte> rest = batch.Value;
-        for (; Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; rest = rest[used..])
-        {
-            bool fits = isSequential
-                ? operation.Row() is { HasKey: true, IsCheck: false }
-                : operation is { Operation: Operation.Put, Flags: RequestFlags.None };
-            if (!fits)
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
     private static Reply TakeReply(scoped in Request request, scoped ref ReadOnlySpan<byte> items)
     {
         if (request.Operation != Operation.Batch)
@@ -140,6 +106,11 @@ internal sealed class PipelinePacker
             // MGET takes a key of another type for absent.
             reply.Flags = reply.Fault == FaultCode.WrongType ? ReplyFlags.None : reply.Flags;
             return reply;
+        }
+
+        if (PackRules.IsKeyMove(request, out Operation move))
+        {
+            return ItemReply.Of(TakeItem(ref items), move);
         }
 
         ReadOnlySpan<byte> start = items;
@@ -170,7 +141,14 @@ internal sealed class PipelinePacker
             }
         }
 
-        return count;
+        // A pack with a plan holds its locks longer and is not merged, so it leaves out the requests around those that need the plan.
+        int firstPlanned = _held.FindIndex(0, count, static held => held.NeedsPlan);
+        return firstPlanned switch
+        {
+            < 0 => count,
+            > 0 => firstPlanned,
+            _ => _held.FindLastIndex(count - 1, static held => held.NeedsPlan) + 1,
+        };
     }
 
     private void WritePack(int count, int firstSpread, IBufferWriter<byte> output)
@@ -189,8 +167,19 @@ internal sealed class PipelinePacker
         _packed = count;
     }
 
-    private readonly record struct Held(ReadOnlyMemory<byte> Encoded, ulong Id, bool IsSpread, bool IsPackable)
+    private readonly record struct Held(ReadOnlyMemory<byte> Encoded, ulong Id, bool IsPackable)
     {
+        public bool IsSpread { get; init; }
+
+        public bool NeedsPlan { get; init; }
+
+        public static Held Of(in Request request)
+        {
+            var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
+            request.Write(encoded);
+            return new Held(encoded.WrittenMemory, request.Id, PackRules.CanPack(request));
+        }
+
         public Request Decode()
         {
             _ = Request.TryRead(Encoded.Span, out Request request, out _);

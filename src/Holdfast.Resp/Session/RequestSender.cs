@@ -27,17 +27,17 @@ internal sealed class RequestSender(IRequestSession gate)
         Request.TryRead(_buffer.Written, out Request first, out _) == OperationStatus.Done && first.Id == RequestId.Of(command, 0);
 
     /// <summary>Adds a batch over partitions. It and the requests that are not submitted yet go through the packer.</summary>
-    public void SendSpread(in Request batch)
+    public void SendSpread(in Request batch, IRouteMap routes)
     {
         _packer ??= new();
         ReadOnlySpan<byte> rest = _buffer.Written;
         for (; Request.TryRead(rest, out Request earlier, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
-            _packer.Add(earlier, isSpread: false);
+            _packer.Add(earlier);
         }
 
         _buffer.Clear();
-        _packer.Add(batch, isSpread: true);
+        _packer.AddSpread(batch, routes);
     }
 
     /// <summary>Adds a request, after submitting the earlier ones if the batch would be too large.</summary>
@@ -45,7 +45,7 @@ internal sealed class RequestSender(IRequestSession gate)
     {
         if (Packer is { } packer)
         {
-            packer.Add(request, isSpread: false);
+            packer.Add(request);
             return;
         }
 

@@ -22,6 +22,9 @@ public sealed partial class RespSession
     /// <summary>Writes the reply of a command that needs no request. In a transaction, the reply is kept for EXEC.</summary>
     internal RespWriter Writer => QueuingInto is { } transaction ? transaction.Writer(Client.Resp3) : Replies.Writer;
 
+    /// <summary>Whether the current command follows one across partitions, with which it may be packed.</summary>
+    internal bool JoinsPack => _requests.Packer is not null;
+
     /// <inheritdoc cref="ReplyQueue.Next"/>
     internal ulong NextNumber => Replies.Next;
 
@@ -103,7 +106,7 @@ public sealed partial class RespSession
         Replies.CountRequest(request.EncodedBytes);
         if (isPacked)
         {
-            _requests.SendSpread(request);
+            _requests.SendSpread(request, Server.Routes!);
         }
         else if (request.Operation != Operation.Publish || Options.Bugs.PublishesEarly || !_requests.TryDefer(request, Replies.First))
         {
@@ -126,7 +129,7 @@ public sealed partial class RespSession
     private static uint ExtraTimeoutMs(in Request request) =>
         request.Operation is Operation.Batch or Operation.Call ? (uint)(request.Value.Length >> 20) * 2_000 : 0;
 
-    /// <summary>Whether a command must wait for the replies to earlier ones. MSET and EXEC needn't if they can be packed.</summary>
+    /// <summary>Whether a command must wait for the replies to earlier ones. One across partitions needn't if it can be packed.</summary>
     private bool WaitsForEarlier(CommandSpec spec)
     {
         bool isPlain = InTransaction ? _transactions!.IsPlain(spec) : spec is
@@ -134,7 +137,7 @@ public sealed partial class RespSession
             Keys.First: > 0, Channels: null, MayBlock: false, RunsScript: false, ComesAfterReplies: false, BeginsWatch: false,
         } || spec.Handler == TransactionCommands.Multi;
         _firstPlain = _wasPlain ? _firstPlain : Replies.Next;
-        _isPacked = HasKeysOverPartitions && isPlain && (InTransaction || spec.Handler == BatchCommands.MSet) && CanPack();
+        _isPacked = HasKeysOverPartitions && isPlain && (InTransaction || spec.SendsOneRequest) && CanPack();
         if (Replies.Count > 0 && !_isPacked
             && (HasKeysOverPartitions || StartsAfterReplies(spec) || (!isPlain && _requests.Packer is not null)))
         {

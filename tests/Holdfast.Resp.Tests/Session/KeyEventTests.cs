@@ -98,7 +98,7 @@ public sealed class KeyEventTests : IDisposable
     {
         _listener.Send("SUBSCRIBE __keyspace@0__:k\r\n");
         string increments = string.Concat(Enumerable.Range(1, keys - 1).Select(i => $"INCR {new string('x', 4000)}{i}\r\n"));
-        string reply = _writer.Send($"MULTI\r\n{increments}INCR k\r\nMSETNX a 1 b 1 c 1 d 1\r\nEXEC\r\n");
+        string reply = _writer.Send($"MULTI\r\n{increments}INCR k\r\nMSETEX 4 a 1 b 1 c 1 d 1\r\nEXEC\r\n");
         Assert.EndsWith($"*{keys + 1}\r\n" + string.Concat(Enumerable.Repeat(":1\r\n", keys + 1)), reply, StringComparison.Ordinal);
         Assert.Equal(events, NamesIn(_listener.Send("")));
     }

@@ -4,7 +4,7 @@ using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Session;
 
-/// <summary>An MSET or EXEC over partitions is sent in one batch with its neighbors in the pipeline.</summary>
+/// <summary>A command or transaction across partitions is sent in one batch with its neighbors in the pipeline.</summary>
 public sealed class PipelinePackTests : IDisposable
 {
     private readonly FakeShards _shards = new();
@@ -64,6 +64,33 @@ public sealed class PipelinePackTests : IDisposable
 
         Assert.Equal(string.Concat(Enumerable.Range(21, 100).Select(n => $"+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n:0\r\n:{n}\r\n")), replies);
         Assert.Equal(1, _node.Gate.Requests - before);
+    }
+
+    [Theory]
+    [InlineData("SET ONE N|RENAME ONE TWO")]
+    [InlineData("SET ONE N|COPY ONE TWO REPLACE")]
+    [InlineData("RENAMENX ONE TWO")]
+    [InlineData("MSETNX ONE N TWO N")]
+    [InlineData("LPUSH ONE N|RPOPLPUSH ONE TWO")]
+    [InlineData("SADD ONE N|SMOVE ONE TWO N")]
+    [InlineData("SADD ONE N|SUNIONSTORE TWO ONE TWO|SINTERCARD 2 ONE TWO")]
+    [InlineData("MULTI|SET ONE N|RENAME ONE TWO|EXEC")]
+    public void A_pipeline_of_commands_that_read_one_partition_to_write_another_takes_two_rounds(string form)
+    {
+        string[] commands = [.. Enumerable.Range(0, 15).SelectMany(n => form.Split('|').Select(command =>
+            string.Join(' ', command.Split(' ').Select(word => word switch { "ONE" => _one, "TWO" => _two, "N" => $"{n}", _ => word }))
+            + "\r\n"))];
+        using FakeConnection single = new FakeNode(4, _shards, _shards).Connect();
+
+        Assert.Equal(string.Concat(commands.Select(single.Send)), _client.Send(string.Concat(commands)));
+        Assert.InRange(_node.Gate.Requests, 1, 2);
+    }
+
+    [Fact]
+    public void The_commands_around_a_single_RENAME_are_not_locked_with_it()
+    {
+        Assert.Equal("+OK\r\n+OK\r\n:2\r\n", _client.Send($"SET {_one} 1\r\nRENAME {_one} {_two}\r\nINCR {_two}\r\n"));
+        Assert.Equal([$"Put {_one}", $"Batch: Rename {_one}", $"Increment {_two}"], _node.Gate.Log);
     }
 
     [Fact]
@@ -144,6 +171,8 @@ public sealed class PipelinePackTests : IDisposable
             "EXPIRE K 10", "EXPIRE K 20 GT", "PERSIST K", "HSET K f 1", "HGET K f", "HMGET K f g", "HINCRBY K f 2", "HGETALL K",
             "LPUSH K a", "RPOP K", "LLEN K", "LSET K 5 x", "LTRIM K 0 1", "SADD K m", "SISMEMBER K m", "ZADD K 1 m", "ZSCORE K m",
             "ZRANK K m", "XADD K 1-* f v", "XLEN K", "XTRIM K MAXLEN 1", "SETBIT K 3 1", "GETBIT K 3", "RENAME K K", "MSETNX K 1 K 2",
+            "RENAMENX K K", "COPY K K", "COPY K K REPLACE", "RPOPLPUSH K K", "SMOVE K K m", "SUNIONSTORE K K K", "SINTER K K",
+            "LMPOP 2 K K LEFT", "MSETEX 2 K 1 K 2 NX EX 100",
             "OBJECT REFCOUNT K", "OBJECT ENCODING K", "DUMP K", "SORT K ALPHA", "PING", "SELECT 1", "SELECT 0", "MSET K", "NOSUCH",
             "MULTI", "MULTI", "MULTI", "EXEC", "EXEC", "EXEC", "EXEC", "EXEC", "EXEC", "DISCARD", "WATCH K", "UNWATCH",
         ];
@@ -155,9 +184,13 @@ public sealed class PipelinePackTests : IDisposable
                 .Select(form => string.Join(' ', form.Split(' ').Select(word => word == "K" ? $"k{random.Next(12)}" : word)) + "\r\n")];
             string pipeline = string.Concat(commands);
 
-            Assert.Equal(pipeline + string.Concat(commands.Select(single.Send)), pipeline + _client.Send(pipeline));
+            Assert.Equal(pipeline + InSeconds(string.Concat(commands.Select(single.Send))), pipeline + InSeconds(_client.Send(pipeline)));
         }
 
         Assert.True(_node.Gate.Log.Count(line => line.StartsWith("Sequential: ", StringComparison.Ordinal) && line.Count(',') > 2) > 100);
     }
+
+    // A fake node's clock advances by a millisecond whenever a transaction has to wait, so PTTL differs slightly between two nodes.
+    private static string InSeconds(string replies) => string.Join("\r\n", replies.Split("\r\n").Select(line =>
+        line.StartsWith(':') && int.TryParse(line.AsSpan(1), out int ms) && ms is > 9_000 and <= 100_000 ? $"{(ms + 500) / 1000} s" : line));
 }

@@ -64,7 +64,7 @@ internal sealed class BatchClient(TestCluster cluster)
             Operation = Operation.Changes,
             Partition = new PartitionId((uint)partition),
             Revision = new Revision(after),
-            Value = withTransactions ? ChangeItem.AskForTransactions : default,
+            Value = withTransactions ? ChangeItem.AskForEdits : default,
         }));
         Wait(sink);
         ReadOnlySpan<byte> page = sink.Payload;

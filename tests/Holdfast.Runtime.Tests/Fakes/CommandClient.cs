@@ -28,6 +28,23 @@ internal sealed class CommandClient(TestCluster cluster)
         return sink;
     }
 
+    /// <summary>Sends each command as one request of a <see cref="PipelinePack"/>.</summary>
+    public BatchSink BeginPack(uint node, params string[] commands)
+    {
+        var pack = new PipelinePack();
+        foreach (string command in commands)
+        {
+            var batch = new BatchBuilder();
+            batch.Add(Parse(command.Split(' ')));
+            pack.Add(batch.ToRequest("k"u8, sequential: true));
+        }
+
+        var sink = new BatchSink();
+        Request request = pack.ToRequest(Encoding.UTF8.GetBytes(commands[0].Split(' ')[1])) with { Id = ++_id };
+        cluster[node].Engine.Open(sink).Submit(Requests.Encode(request));
+        return sink;
+    }
+
     public BatchSink Wait(BatchSink sink)
     {
         cluster.Until(() => sink.Reply is not null);

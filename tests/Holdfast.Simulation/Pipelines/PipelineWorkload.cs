@@ -20,7 +20,7 @@ internal sealed class PipelineWorkload(SeededRandom random)
     /// <summary>GET, SET and MSET, for either protocol.</summary>
     public List<PipelinedCommand> Strings() => Draw(() => [StringCommand()]);
 
-    /// <summary>The same with scripts, transactions, messages and lists.</summary>
+    /// <summary>The same with scripts, transactions, messages, lists and moves between keys.</summary>
     public List<PipelinedCommand> Mixed() => Draw(() => random.Next(20) switch
     {
         0 or 1 or 7 => [.. Enumerable.Range(0, 1 + random.Next(3)).Select(_ => Script())],
@@ -28,6 +28,8 @@ internal sealed class PipelineWorkload(SeededRandom random)
         3 or 4 => SetAndPublish(),
         5 => PushReadDelete(),
         6 => PushAndBlock(),
+        9 => [.. Enumerable.Range(0, 1 + random.Next(3)).SelectMany(_ => SetAndRename())],
+        10 => random.Chance(0.5) ? PushAndMove() : SetTwiceIfAbsent(),
         _ => [StringCommand()],
     });
 
@@ -120,6 +122,33 @@ internal sealed class PipelineWorkload(SeededRandom random)
         PipelinedCommand set = Set();
         Announced.Add(set.Value, set);
         return [set, new("PUBLISH", Channel, set.Value)];
+    }
+
+    private PipelinedCommand[] SetAndRename()
+    {
+        (string key, string value) = (Key(), NextValue());
+        string staged = $"pipe-staged-{value}";
+        return [new("SET", staged, value), new("RENAME", staged, key) { Writes = [key], Value = value, MayBeSpread = true }];
+    }
+
+    private PipelinedCommand[] PushAndMove()
+    {
+        (string first, string second) = (NextValue(), NextValue());
+        (string list, string moved) = ($"pipe-list-{first}", $"pipe-moved-{first}");
+        PipelinedCommand push = new("RPUSH", list, first, second);
+        PipelinedCommand one = new("LMOVE", list, moved, "LEFT", "RIGHT") { Expected = first, Given = [push] };
+        PipelinedCommand two = new("LMOVE", list, moved, "LEFT", "RIGHT") { Expected = second, Given = [push, one] };
+        return [push, one, two, new("LRANGE", moved, "0", "-1") { Expected = $"{first} {second}", Given = [push, one, two] }];
+    }
+
+    private PipelinedCommand[] SetTwiceIfAbsent()
+    {
+        string value = NextValue();
+        (string a, string b, string c) = ($"pipe-a-{value}", $"pipe-b-{value}", $"pipe-c-{value}");
+        PipelinedCommand set = MultiSet();
+        PipelinedCommand one = new("MSETNX", a, value, b, value) { Expected = "1", Given = [set] };
+        PipelinedCommand two = new("MSETNX", c, value, b, value) { Expected = "0", Given = [one] };
+        return [set, one, two, new("EXISTS", a, b, c) { Expected = "2", Given = [one, two] }];
     }
 
     private PipelinedCommand[] PushReadDelete()

@@ -6,6 +6,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Transactions.Merging;
+using Holdfast.Runtime.Data.Transactions.Plans;
 
 namespace Holdfast.Runtime.Data.Transactions;
 
@@ -68,9 +69,9 @@ internal sealed class BatchDispatcher(
             return true;
         }
 
-        if (!isSpread || !MergeRules.CanMerge(batch) || !IsSplittable(batch, ranges))
+        bool isPack = PipelinePack.IsPack(batch);
+        if (!isSpread || !(IsSplittable(batch, ranges) ? MergeRules.CanMerge(batch) : isPack && BatchPlan.CanPlanPack(batch, table)))
         {
-            bool isPack = PipelinePack.IsPack(batch);
             if (isPack)
             {
                 session.Reply(MergeRules.PackRefusal with { Id = batch.Id, ServedBy = options.Self });

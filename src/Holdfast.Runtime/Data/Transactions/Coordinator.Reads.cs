@@ -153,8 +153,7 @@ internal sealed partial class Coordinator
 
         var refusal = new Reply { Fault = FaultCode.ValueTooLarge, Outcome = Outcome.NotApplied, Flags = ReplyFlags.AsWhole };
         refusal.Payload = Encoding.UTF8.GetBytes(transaction.ExceededLimit);
-        transaction.Compute(SpreadBatch.Everywhere(transaction.Home.Group.Partition, partitions: 0), TransactionFlags.None, reply: default);
-        Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], refusal));
+        RefuseUnprepared(transaction, refusal);
     }
 
     /// <summary>What a batch gave on copies of its keys, and what it changed; no changes if they exceed the limit of a batch.</summary>

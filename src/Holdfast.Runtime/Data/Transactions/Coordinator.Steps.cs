@@ -11,16 +11,6 @@ namespace Holdfast.Runtime.Data.Transactions;
 /// <content>The steps of a transaction up to its commit: prepare and decide.</content>
 internal sealed partial class Coordinator
 {
-    /// <summary>
-    /// After this many rounds of a plan, one attempt runs on copies: a long chain of dependent moves is cheaper that way.
-    /// </summary>
-    private const int MaxRounds = 32;
-
-    /// <summary>
-    /// The same for a plan that copies keys. It may never be confirmed, since it can copy values that depend on the time.
-    /// </summary>
-    private const int MaxCopyingRounds = 6;
-
     private void NameAttempt(Transaction transaction)
     {
         transaction.Failure = default;
@@ -38,16 +28,14 @@ internal sealed partial class Coordinator
         transaction.AttemptMicros = firstMicros << Math.Min(transaction.Attempts++, 6);
         transaction.NextMicros = _nowMicros + Math.Min(transaction.AttemptMicros, leftMicros);
         transaction.IsPlanned = transaction.Plan is { } plan
-            && (transaction.Rounds < (plan.CopiesKeys ? MaxCopyingRounds : MaxRounds) || transaction.ExceededLimit is not null);
-        if (transaction.IsPack)
-        {
-            // No partition has prepared this attempt.
-            transaction.Phase = TransactionPhase.Rests;
-            Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], MergeRules.PackRefusal));
-        }
-        else if (transaction.IsPlanned)
+            && (plan.AllowsRound(transaction.Rounds, transaction.Attempts) || transaction.ExceededLimit is not null);
+        if (transaction.IsPlanned)
         {
             PrepareRound(transaction);
+        }
+        else if (transaction.IsPack)
+        {
+            RefuseUnprepared(transaction, MergeRules.PackRefusal);
         }
         else if (transaction.IsComputed)
         {
@@ -58,6 +46,18 @@ internal sealed partial class Coordinator
         {
             Prepare(transaction);
         }
+    }
+
+    /// <summary>Fails a transaction whose current attempt no partition has prepared.</summary>
+    private void RefuseUnprepared(Transaction transaction, in Reply refusal)
+    {
+        if (transaction.IsComputed)
+        {
+            transaction.Compute(SpreadBatch.Everywhere(transaction.Home.Group.Partition, partitions: 0), TransactionFlags.None, default);
+        }
+
+        transaction.Phase = TransactionPhase.Rests;
+        Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], refusal));
     }
 
     private void PrepareRound(Transaction transaction)
@@ -153,7 +153,9 @@ internal sealed partial class Coordinator
         foreach (SpreadBatch.Part part in parts)
         {
             body.Operations = part.Operations;
-            body.Members = transaction.Round is { } round ? round.Describe(part) : default;
+            body.Members = transaction.Round is { } round ? round.Describe(part)
+                : transaction.IsPack ? PackMembers.Of(part.Operations)
+                : default;
             Ask(Operation.Prepare, transaction, part, part.Partition, body, timeoutMs);
         }
     }
@@ -238,6 +240,7 @@ internal sealed partial class Coordinator
             return;
         }
 
+        transaction.WasPrepared = true;
         transaction.Round?.Members.ForEach(static member => member.WasPrepared = true);
         if (transaction.IsPlanned)
         {

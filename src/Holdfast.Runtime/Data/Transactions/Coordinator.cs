@@ -240,6 +240,8 @@ internal sealed partial class Coordinator : IReplySink
         switch (transaction.Phase)
         {
             case TransactionPhase.Merged:
+            case TransactionPhase.Finishes when transaction is { IsPack: true, IsAnswered: false }
+                && transaction.Request.DeadlineMicros <= _nowMicros:
                 _replies.SendLate(transaction, mayBeApplied: true);
                 break;
             case TransactionPhase.Prepares when transaction.Round is { } round:

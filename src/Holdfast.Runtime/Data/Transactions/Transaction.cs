@@ -123,8 +123,8 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether all partitions have prepared a round with it. Any earlier attempt of its request is then finished there.</summary>
     public bool WasPrepared { get; set; }
 
-    /// <summary>Whether it is a <see cref="PipelinePack"/>. That runs only as a member of a round, and is refused otherwise.</summary>
-    public bool IsPack { get; } = batch is not null && PipelinePack.IsPack(request.Decode());
+    /// <summary>Whether it is a <see cref="PipelinePack"/>. That runs in a merged round or as a plan, or is refused.</summary>
+    public bool IsPack { get; } = request.Operation == Operation.Batch && PipelinePack.IsPack(request.Decode());
 
     /// <summary>If it has no client of its own and takes the steps of a merged round: that round.</summary>
     public MergedRound? Round { get; init; }

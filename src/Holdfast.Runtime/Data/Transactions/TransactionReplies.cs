@@ -104,16 +104,17 @@ internal sealed class TransactionReplies(NodeId self)
         int length = BinaryPrimitives.ReadInt32LittleEndian(reply.Payload);
         byte[] answer = reply.Payload.Slice(sizeof(int), length).ToArray();
         byte[] home = reply.Payload[(sizeof(int) + length)..].ToArray();
-        if (answer[0] == ReplyMark)
-        {
-            _ = Reply.TryRead(answer.AsSpan(1), out Reply kept, out _);
-            kept.Id = transaction.Request.Id;
-            Send(transaction, kept);
-        }
-        else if (transaction is { IsPack: true, WasPrepared: false })
+        Reply kept = default;
+        bool isWhole = answer[0] == ReplyMark && Reply.TryRead(answer.AsSpan(1), out kept, out _) == OperationStatus.Done;
+        if (transaction is { IsPack: true, WasPrepared: false } && kept.Fault == FaultCode.None)
         {
             // Some partition may not have applied it yet, so its place in the connection's order is not certain.
             SendLate(transaction, mayBeApplied: true);
+        }
+        else if (isWhole)
+        {
+            kept.Id = transaction.Request.Id;
+            Send(transaction, kept);
         }
         else
         {

@@ -15,7 +15,7 @@ internal static class MergeRules
 
     private const RequestFlags Conditions = RequestFlags.IfAbsent | RequestFlags.IfPresent | RequestFlags.IfRevision;
 
-    /// <summary>The reply to a <see cref="PipelinePack"/> that can't be a member of a round.</summary>
+    /// <summary>The reply to a <see cref="PipelinePack"/> whose requests can't be committed together.</summary>
     public static Reply PackRefusal => new()
     {
         Fault = FaultCode.ValueTooLarge,
@@ -35,9 +35,7 @@ internal static class MergeRules
 
         for (ReadOnlySpan<byte> rest = batch.Value; TryTake(ref rest, out Request operation);)
         {
-            // A long write can run in slices only if nothing before it in the entry changes its keys.
-            bool isOnKeys = operation.Operation <= Operation.Query && operation.Operation.HasKey();
-            if (!isOnKeys || (operation.Operation == Operation.Call && MayBeLong(operation.Value)))
+            if (!CanMergeOperation(operation))
             {
                 return false;
             }
@@ -45,6 +43,10 @@ internal static class MergeRules
 
         return true;
     }
+
+    /// <summary>Whether an operation may share a step. A long write may not: it runs in slices only on keys that are unchanged.</summary>
+    public static bool CanMergeOperation(in Request operation) => operation.Operation <= Operation.Query && operation.Operation.HasKey()
+        && !(operation.Operation == Operation.Call && MayBeLong(operation.Value));
 
     /// <summary>Whether a batch can fail as a whole because of what its keys hold.</summary>
     public static bool MayFail(in Request batch)

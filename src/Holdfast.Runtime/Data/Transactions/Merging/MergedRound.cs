@@ -81,7 +81,7 @@ internal sealed class MergedRound
 
             if (transaction.IsPack)
             {
-                WritePack(member, own.Operations, _numbers[index + 1] - _numbers[index] - 1, members);
+                PackMembers.Write(member, own.Operations, _numbers[index + 1] - _numbers[index] - 1, members);
             }
             else
             {
@@ -206,34 +206,6 @@ internal sealed class MergedRound
     };
 
     private static long ResultBytes(SpreadBatch batch) => batch.Parts.Sum(static part => (long)part.Items.Length);
-
-    /// <summary>
-    /// Writes a pack as an empty member with its identity, and a continuation for each run of operations from one batch or none.
-    /// </summary>
-    private static void WritePack(scoped RoundMember pack, ReadOnlySpan<byte> operations, int maxBatches, IBufferWriter<byte> output)
-    {
-        var run = new RoundMember { Continues = true, IsSequential = true };
-        pack.Operations = 0;
-        pack.Write(output);
-        while (MergeRules.TryTake(ref operations, out Request operation))
-        {
-            // A native client chooses these ids, and must not reach the numbers of other members.
-            ushort index = (ushort)(pack.Index + Math.Min(operation.Id, (ulong)maxBatches));
-            if (run.Operations > 0 && run.Index != index)
-            {
-                run.Write(output);
-                run.Operations = 0;
-            }
-
-            (run.Index, run.StandsAlone) = (index, operation.Id == 0);
-            run.Operations++;
-        }
-
-        if (run.Operations > 0)
-        {
-            run.Write(output);
-        }
-    }
 
     private static int IndexOf(in Request check, ReadOnlySpan<byte> operations)
     {

@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Routing;
+using Holdfast.Runtime.Data.Transactions.Merging;
 
 namespace Holdfast.Runtime.Data.Transactions.Plans;
 
@@ -20,17 +21,31 @@ internal enum RoundOutcome : byte
 
 /// <summary>
 /// A sequential batch that pops or moves elements, rewritten so that each operation stays in one partition (docs/adr/0051). The steps are
-/// prepared in rounds until their results confirm them. No collection is copied to take an element from it.
+/// prepared in rounds until their results confirm them. No collection is copied to take an element from it. A <see cref="PipelinePack"/>
+/// with operations across partitions always runs this way (docs/adr/0057).
 /// </summary>
 internal sealed class BatchPlan
 {
+    /// <summary>After this many rounds, one attempt runs on copies: a long chain of dependent moves is cheaper that way.</summary>
+    private const int MaxRounds = 32;
+
+    /// <summary>The limit for a plan that copies keys, and for a pack. Copies of values that depend on the time never match.</summary>
+    private const int MaxCopyingRounds = 6;
+
+    /// <summary>A pack is refused after this many attempts, so that one unavailable partition doesn't fail all its requests.</summary>
+    private const int MaxPackAttempts = 2;
+
     // Each operation either passes through as it was encoded, or is split.
-    private readonly List<(byte[]? Encoded, SplitOperation? Split)> _operations = [];
+    private readonly List<(byte[]? Encoded, SplitOperation? Split, ulong Id)> _operations = [];
+
+    // Reads that lock every key of a pack in each round. A retry thereby waits until an earlier attempt is applied everywhere.
+    private readonly ArrayBufferWriter<byte> _lockingReads = new();
+    private readonly bool _isPack;
     private readonly RoutingTable _table;
     private readonly ArrayBufferWriter<byte> _items = new();
     private bool _hasStarted;
 
-    private BatchPlan(RoutingTable table) => _table = table;
+    private BatchPlan(RoutingTable table, bool isPack) => (_table, _isPack) = (table, isPack);
 
     /// <summary>Whether an operation needs its keys whole.</summary>
     public bool CopiesKeys { get; private set; }
@@ -41,29 +56,55 @@ internal sealed class BatchPlan
     /// <summary>Plans a batch that was validated; null if it takes no elements, or needs a run on copies of all its keys.</summary>
     public static BatchPlan? TryCreate(in Request batch, RoutingTable table, Func<KeyReading, ScratchRun> newRun)
     {
-        if (batch.Operation != Operation.Batch || (batch.Flags & RequestFlags.Sequential) == RequestFlags.None || !CanPlan(batch.Value))
+        bool isPack = PipelinePack.IsPack(batch);
+        bool isSequential = batch.Operation == Operation.Batch && (batch.Flags & RequestFlags.Sequential) != RequestFlags.None;
+        if (!isSequential || !(isPack ? CanPlanPack(batch, table) : CanPlan(batch.Value)))
         {
             return null;
         }
 
-        var plan = new BatchPlan(table);
+        var plan = new BatchPlan(table, isPack);
         ReadOnlySpan<byte> rest = batch.Value;
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
             if (operation.Operation == Operation.Cut || KeysPlace.Of(operation, table.Ranges!, table.PartitionBy) is not null)
             {
-                plan._operations.Add((rest[..consumed].ToArray(), null));
+                plan._operations.Add((rest[..consumed].ToArray(), null, operation.Id));
                 continue;
             }
 
             SplitOperation split = TrySplit(operation)
                 ?? new CopiedOperation(operation, [.. KeyReading.Of(operation).Keys.Select(key => key.Name)], newRun);
             plan.CopiesKeys |= split is CopiedOperation;
-            plan._operations.Add((null, split));
+            plan._operations.Add((null, split, operation.Id));
+            if (isPack && split is not CopiedOperation)
+            {
+                foreach (ReadKey key in KeyReading.Of(operation).Keys)
+                {
+                    new Request { Operation = Operation.Deadline, Key = key.Name }.Write(plan._lockingReads);
+                }
+            }
         }
 
         return plan;
     }
+
+    /// <summary>Whether a validated pack can run as a plan: each of its operations spans partitions, or could be merged.</summary>
+    public static bool CanPlanPack(in Request pack, RoutingTable table)
+    {
+        bool canPlan = pack.Value.Length <= PipelinePack.MaxBytes;
+        for (ReadOnlySpan<byte> rest = pack.Value; canPlan && MergeRules.TryTake(ref rest, out Request operation);)
+        {
+            canPlan = MergeRules.CanMergeOperation(operation)
+                || (operation.Operation == Operation.Call && KeysPlace.Of(operation, table.Ranges!, table.PartitionBy) is null);
+        }
+
+        return canPlan;
+    }
+
+    /// <summary>Whether another round is worth trying, after this many revised rounds and attempts.</summary>
+    public bool AllowsRound(int rounds, int attempts) =>
+        rounds < (CopiesKeys || _isPack ? MaxCopyingRounds : MaxRounds) && !(_isPack && attempts > MaxPackAttempts);
 
     /// <summary>The steps of the next round, by partition.</summary>
     public SpreadBatch NextRound(PartitionId home)
@@ -74,14 +115,19 @@ internal sealed class BatchPlan
         }
 
         var steps = new ArrayBufferWriter<byte>();
-        foreach ((byte[]? encoded, SplitOperation? split) in _operations)
+        foreach ((byte[]? encoded, SplitOperation? split, ulong id) in _operations)
         {
-            foreach (byte[]? step in split?.Steps ?? [encoded])
+            steps.Write(encoded);
+            foreach (byte[] step in split?.Steps.OfType<byte[]>() ?? [])
             {
-                steps.Write(step);
+                // In a pack, the id says which request a step belongs to.
+                _ = Request.TryRead(step, out Request request, out _);
+                request.Id = id;
+                request.Write(steps);
             }
         }
 
+        steps.Write(_lockingReads.WrittenSpan);
         var batch = new Request { Operation = Operation.Batch, Flags = RequestFlags.Sequential, Value = steps.WrittenSpan };
         return SpreadBatch.TrySplit(batch, home, _table.Ranges!, _table.PartitionBy)
             ?? throw Invariant.Unreachable("a step has one partition");
@@ -92,7 +138,7 @@ internal sealed class BatchPlan
     {
         bool isConfirmed = true;
         _items.ResetWrittenCount();
-        foreach ((_, SplitOperation? split) in _operations)
+        foreach ((_, SplitOperation? split, _) in _operations)
         {
             if (split is null)
             {
@@ -117,7 +163,7 @@ internal sealed class BatchPlan
 
     private static bool CanPlan(ReadOnlySpan<byte> rest)
     {
-        bool takesElements = false;
+        bool avoidsCopies = false;
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
             if (operation.Operation == Operation.Flush)
@@ -125,15 +171,16 @@ internal sealed class BatchPlan
                 return false;
             }
 
-            takesElements |= operation.Operation is Operation.Call or Operation.Query
-                && TakesElements(CallBody.FunctionOf(operation.Value));
+            avoidsCopies |= operation.Operation is Operation.Call or Operation.Query
+                && NeedsNoCopy(CallBody.FunctionOf(operation.Value));
         }
 
-        return takesElements;
+        return avoidsCopies;
     }
 
-    private static bool TakesElements(Function function) => function is Function.LMove or Function.SMove or Function.LMPop or Function.ZMPop
-        or Function.LPop or Function.RPop or Function.SPop or Function.ZPopMin or Function.ZPopMax or Function.XRead or Function.XReadGroup;
+    private static bool NeedsNoCopy(Function function) => function is Function.LMove or Function.SMove or Function.LMPop or Function.ZMPop
+        or Function.LPop or Function.RPop or Function.SPop or Function.ZPopMin or Function.ZPopMax or Function.XRead or Function.XReadGroup
+        or Function.MSetNx;
 
     private static SplitOperation? TrySplit(in Request operation)
     {
@@ -154,6 +201,7 @@ internal sealed class BatchPlan
         {
             (Function.LMove, [var source, var destination], [var from, var to]) => ListMove.Of(source, destination, from, to),
             (Function.SMove, [var source, var destination], [var member]) => new SetMove(source, destination, member),
+            (Function.MSetNx, _, _) when others.Length == keys.Length => SetIfAllAbsent.Of(keys, others),
             (Function.LMPop or Function.ZMPop, _, _) => new FirstPop(call.Function, keys, others),
             (Function.XRead or Function.XReadGroup, _, _) => StreamsRead.TryCreate(call.Function, keys, others),
             _ => null,
