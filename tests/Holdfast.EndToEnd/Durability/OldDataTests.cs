@@ -36,6 +36,7 @@ public sealed class OldDataTests(ITestOutputHelper output)
     [InlineData("data-a33119b.tar.gz", 13, "a long string that was changed in place before and after a snapshot, and a leader mode")]
     [InlineData("data-72464f7.tar.gz", 14, "the effects of scripts, merged transactions and a packed pipeline in its log")]
     [InlineData("data-963c664.tar.gz", 15, "field deadlines, idempotent producers, the empty key and a long one, in snapshots and log")]
+    [InlineData("data-d284eec.tar.gz", 16, "stream settings, a refused XSETID and a hash that expired as it was created, in its log")]
     public async Task A_directory_of_an_earlier_version_is_read_written_and_read_again(string fixture, int level, string has)
     {
         output.WriteLine($"a directory with {has}");
@@ -167,6 +168,12 @@ public sealed class OldDataTests(ITestOutputHelper output)
         if (level >= 15)
         {
             await CheckNewerRedisAsync(node);
+        }
+
+        if (level >= 16)
+        {
+            Assert.Equal("""{"result":14}""", await node.CommandAsync("""["XLEN","settings/stream"]"""));
+            Assert.Matches("\"35-0\".*\"35-0\".*idmp-maxsize\"[,:]7,", await node.CommandAsync("""["XINFO","STREAM","settings/stream"]"""));
         }
 
         if (level >= 1)

@@ -71,6 +71,12 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>The last entry proposed to move group time; another follows once it is applied, or lost with its term.</summary>
     public EntryId LastAdvance { get; set; }
 
+    /// <summary>Since when a raise of the feature level has waited for prepared transactions; null if none waits.</summary>
+    public long? RaiseWaitsSinceMicros { get; set; }
+
+    /// <summary>Whether new prepares are refused, so that the feature level can be raised.</summary>
+    public bool RefusesPrepares { get; set; }
+
     /// <summary>Advances group time for requests that would otherwise see an expired key.</summary>
     public ExpiryOnAccess Expiry { get; }
 

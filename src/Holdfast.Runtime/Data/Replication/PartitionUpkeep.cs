@@ -10,6 +10,9 @@ namespace Holdfast.Runtime.Data.Replication;
 /// <summary>Small periodic passes over an engine's replicas.</summary>
 internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, SnapshotTaker snapshots, RaftClock clock)
 {
+    /// <summary>How long a partition refuses prepares at a time, while its feature level waits for prepared transactions.</summary>
+    private const long DrainMicros = 500_000;
+
     private readonly ArrayBufferWriter<byte> _command = new(32);
 
     /// <summary>Records which groups have a leader now.</summary>
@@ -36,7 +39,16 @@ internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, SnapshotT
         uint level = node.FeatureLevel;
         foreach (PartitionReplica replica in groups.Partitions)
         {
-            if (replica.Machine.State.FeatureLevel < level && replica.IsLeader)
+            // A prepared transaction runs again when it commits, and a new level could change the result that it has promised.
+            uint current = replica.Machine.State.FeatureLevel;
+            bool isDue = current < level && replica.IsLeader;
+            bool mustWait = isDue && current >= FeatureLevels.Transactions
+                && (replica.AppliedTerm != replica.Raft.Term || replica.Locks.HasPrepared);
+            replica.RaiseWaitsSinceMicros = mustWait ? replica.RaiseWaitsSinceMicros ?? clock.Micros : null;
+
+            // The refusals pause regularly, so that one transaction that is stuck doesn't stop all others.
+            replica.RefusesPrepares = (clock.Micros - replica.RaiseWaitsSinceMicros) / DrainMicros % 2 == 0;
+            if (isDue && !mustWait)
             {
                 _command.ResetWrittenCount();
                 CommandCodec.Encode(Command.Level(level), _command);

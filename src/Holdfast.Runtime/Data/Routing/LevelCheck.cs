@@ -36,6 +36,11 @@ internal static class LevelCheck
     public static uint Needed(in Request request)
     {
         uint level = NeededByContent(request);
+        if (request.Operation is Operation.Prepare or Operation.Decide)
+        {
+            level = Math.Max(level, NeededByContent(StepRequest.BatchOf(request)));
+        }
+
         return level < FeatureLevels.LargeRequests && LargeRequest.Is(request) ? FeatureLevels.LargeRequests : level;
     }
 
@@ -49,7 +54,7 @@ internal static class LevelCheck
         if (request.Operation != Operation.Batch)
         {
             uint level = IsOfDatabase(request) ? FeatureLevels.Collections : LevelOf(request);
-            return level != FeatureLevels.Transactions ? level
+            return !request.Operation.Row().IsStep ? level
                 : StepRequest.BodyOf(request) is var body && !body.Members.IsEmpty ? FeatureLevels.MergedRounds
                 : body.Is(TransactionFlags.HomePrepared) ? FeatureLevels.PreparedHome
                 : body.Is(TransactionFlags.OfDatabase) ? FeatureLevels.Collections

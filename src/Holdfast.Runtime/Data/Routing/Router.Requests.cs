@@ -106,7 +106,7 @@ internal sealed partial class Router
         }
 
         uint missing = LevelCheck.Missing(request, isSpread, replica.Machine.State.FeatureLevel);
-        if (request.Operation.Row().IsStep && missing > 0)
+        if ((request.Operation.Row().IsStep && missing > 0) || (request.Operation == Operation.Prepare && replica.RefusesPrepares))
         {
             // The home partition has the level, and this one is about to.
             RefuseOverloaded(session, request.Id, "the partition has not reached the required feature level yet; retry later", 50);

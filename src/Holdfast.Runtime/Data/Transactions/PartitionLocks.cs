@@ -67,6 +67,9 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         }
     }
 
+    /// <summary>Whether a transaction holds locks here, or its prepare is in the log.</summary>
+    public bool HasPrepared => !IsIdle && !(_proposed.IsEmpty && replica.Machine.State.Locks.IsEmpty);
+
     /// <summary>Whether a transaction waits that is to give way soon.</summary>
     public bool HasImpatient => _patience.Count > 0;
 
