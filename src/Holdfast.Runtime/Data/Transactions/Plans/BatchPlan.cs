@@ -201,7 +201,7 @@ internal sealed class BatchPlan
         {
             (Function.LMove, [var source, var destination], [var from, var to]) => ListMove.Of(source, destination, from, to),
             (Function.SMove, [var source, var destination], [var member]) => new SetMove(source, destination, member),
-            (Function.MSetNx, _, _) when others.Length == keys.Length => SetIfAllAbsent.Of(keys, others),
+            (Function.MSetNx, _, _) when others.Length == keys.Length => new SetIfAllAbsent(keys, others),
             (Function.LMPop or Function.ZMPop, _, _) => new FirstPop(call.Function, keys, others),
             (Function.XRead or Function.XReadGroup, _, _) => StreamsRead.TryCreate(call.Function, keys, others),
             _ => null,
