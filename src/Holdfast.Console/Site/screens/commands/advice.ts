@@ -14,11 +14,13 @@ const ALTERNATIVES: readonly (readonly [RegExp, string])[] = [
   [/^SYNC$/, 'To download all keys, use `holdfast export` or `redis-cli --rdb`.'],
 ];
 
+export const isBlockingPop = (name: string): boolean => /^B[LRZ]/.test(name);
+
 /** Why a command failed or had no effect here, and what to use instead. The server decides which commands need a connection. */
 export function adviceOn(words: readonly Key[], reply: string): string | null {
   const name = keyword(words[0]);
   if (reply.includes('requires a Redis protocol connection') && reply.startsWith('(error)')) {
-    if (/^B[LRZ]/.test(name)) return `An HTTP request must not wait for an element. Use \`${name.slice(1)}\`, or ${SHELL}.`;
+    if (isBlockingPop(name)) return `An HTTP request must not wait for an element. Use \`${name.slice(1)}\`, or ${SHELL}.`;
     return ALTERNATIVES.find(([pattern]) => pattern.test(name))?.[1] ?? `${ONE_REQUEST}, and keeps no connection. Use ${SHELL}.`;
   }
 

@@ -3,7 +3,7 @@ import { keyOf, type Key } from '../../api/key.js';
 import { Problem } from '../../api/problem.js';
 import { explain } from '../../parts/failures.js';
 import { spell } from '../../parts/keynames.js';
-import { adviceOn, firstSecret, isReport } from './advice.js';
+import { adviceOn, firstSecret, isBlockingPop, isReport } from './advice.js';
 import { confirmRisks, shown } from './confirm.js';
 import { History } from './history.js';
 import { Reply } from './reply.js';
@@ -134,7 +134,8 @@ export class CommandSession {
       return { text: 'QUEUED' };
     }
 
-    if (!await this.confirm([words])) return { text: 'Cancelled.', isCancelled: true };
+    // Outside a transaction, the server refuses a blocking pop.
+    if (!isBlockingPop(name) && !await this.confirm([words])) return { text: 'Cancelled.', isCancelled: true };
 
     // SELECT starts in database 0, so that a user can leave a database that is no longer permitted.
     const replies = await send('pipeline', [words], { database: name === 'SELECT' ? 0 : this.database });

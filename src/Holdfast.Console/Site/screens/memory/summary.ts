@@ -25,15 +25,23 @@ export function summary(report: MemoryReport, when: string): Child {
       fact('Keys without TTL', count(sum(usages, 'keys_without_ttl'), exact))),
     h('p.dim', badge(exact ? 'Exact' : complete ? 'Estimate' : 'Incomplete', complete ? 'ok' : 'warn'), ' ', method(report, when),
       actual === null && ' Only the keys that you may read are included.'),
-    complete && !exact && actual !== null && Math.abs(estimate - actual) > actual * MAX_DEVIATION && inset('warn',
+    complete && !exact && actual !== null
+      && (!hasMargins(report) || Math.abs(estimate - actual) > actual * MAX_DEVIATION) && inset('warn',
       `The sample suggests ${bytes(estimate)}, but the cluster holds ${bytes(actual)}. It has probably `
       + `${estimate < actual ? 'missed' : 'overrated'} a few very large keys. Measure all keys to find them.`)));
 }
 
-function method({ exact, complete, progress, measured_keys: measured }: MemoryReport, when: string): string {
+/** The node leaves out all margins if the cluster's counters contradict them. */
+function hasMargins({ types }: MemoryReport): boolean {
+  return types.some(({ usage }) => usage.margin_bytes !== null);
+}
+
+function method(report: MemoryReport, when: string): string {
+  const { exact, complete, progress, measured_keys: measured } = report;
   if (exact) return `Every key was measured at ${when}.`;
   return complete
-    ? `Figures with ≈ come from a random sample of ${plural(measured, 'key')}, taken at ${when}. The margins (±) have 95% confidence.`
+    ? `Figures with ≈ come from a random sample of ${plural(measured, 'key')}, taken at ${when}.`
+      + (hasMargins(report) ? ' The margins (±) have 95% confidence.' : '')
     : `Figures with ≈ are extrapolated from the first ${percent(progress)} of the analysis. `
       + 'Keys that share a hash tag may be missing or overrated.';
 }

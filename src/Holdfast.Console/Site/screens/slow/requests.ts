@@ -65,11 +65,11 @@ function totals(requests: readonly SlowRequest[]): Child {
       STAGES[stage] && h('small', `Waiting for ${STAGES[stage]}`))));
 }
 
-function row({ id, receiver, time, operation, duration_us, stages, asked_by, partition }: SlowRequest): HTMLElement {
+function row({ id, receiver, time, operation, description, duration_us, stages, asked_by, partition }: SlowRequest): HTMLElement {
   const spent = [...stages].sort((a, b) => b.us - a.us).map(({ stage, us }) => `${stage} ${micros(us)}`).join(', ') || 'no stages recorded';
   return h('tr', { key: `${receiver}/${id}` },
     h('td.num', h('time', { datetime: time }, clock(new Date(time)))),
-    h('td', h('code', operation), h('div.dim.narrow-only', `${nameOf(receiver)}: ${spent}`)),
+    h('td', h('span', { title: operation }, description ?? operation), h('div.dim.narrow-only', `${nameOf(receiver)}: ${spent}`)),
     h('td.r', micros(duration_us)), h('td.desk', spent),
     h('td.desk.num', receiver ?? 'proxy', asked_by === 'node' && h('span.dim', ' (forwarded)')), h('td.r.roomy', partition));
 }
