@@ -192,5 +192,7 @@ public sealed class PipelinePackTests : IDisposable
 
     // A fake node's clock advances by a millisecond whenever a transaction has to wait, so PTTL differs slightly between two nodes.
     private static string InSeconds(string replies) => string.Join("\r\n", replies.Split("\r\n").Select(line =>
-        line.StartsWith(':') && int.TryParse(line.AsSpan(1), out int ms) && ms is > 9_000 and <= 100_000 ? $"{(ms + 500) / 1000} s" : line));
+        line.StartsWith(':') && int.TryParse(line.AsSpan(1), out int ms) && ms is > 9_000 and <= 100_000
+            ? $"{(ms + 500) / 1000} s"
+            : line));
 }
