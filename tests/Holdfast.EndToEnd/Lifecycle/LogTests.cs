@@ -14,7 +14,8 @@ public sealed partial class LogTests(ITestOutputHelper output)
         await using var cluster = new Cluster(output, extra: "--partitions=4");
         cluster.Start(0);
         cluster.Start(1);
-        await SaysAsync(cluster, $"waiting for all nodes in --peers, so that the cluster can form; unreachable: {cluster.AddressOf(2)}");
+        string waiting = $"waiting for all nodes in --peers, so that the cluster can form; unreachable: {cluster.AddressOf(2)}";
+        await SaysAsync(cluster, waiting);
         cluster.Start(2);
         await SaysAsync(cluster, "ready");
         await cluster[2].KillAsync();
@@ -26,7 +27,11 @@ public sealed partial class LogTests(ITestOutputHelper output)
         string[] lines = cluster[0].Log.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         Assert.EndsWith(": stopped", lines[^1], StringComparison.Ordinal);
         Assert.Single(lines, line => !Timed().IsMatch(line));
-        Assert.Single(lines, line => line.Contains("so that the cluster can form", StringComparison.Ordinal));
+
+        // On a slow machine the node also reports later stages of forming the cluster, but it never repeats a report.
+        Assert.Single(lines, line => line.EndsWith(waiting, StringComparison.Ordinal));
+        IEnumerable<string> stages = lines.Where(line => line.Contains("so that the cluster can form", StringComparison.Ordinal));
+        Assert.Distinct(stages.Select(line => line.Split(' ', 2)[1]));
     }
 
     [FactNeeding("bash")]
