@@ -142,7 +142,7 @@ public sealed partial class KeyspaceState
                 count = count with
                 {
                     Keys = count.Keys + 1,
-                    Bytes = count.Bytes + record.ValueLength,
+                    Bytes = count.Bytes + record.LogicalBytes - record.Key.Length,
                     Expiring = count.Expiring + (record.HasDeadline ? 1 : 0),
                 };
             }

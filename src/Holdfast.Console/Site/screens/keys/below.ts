@@ -93,15 +93,9 @@ export function below(page: Page, databases: Databases, cleared: () => void): Be
 const left = ({ keys, complete }: CountBody): number | null => (complete ? keys : null);
 const amount = ({ keys, complete }: CountBody): string => (complete ? plural(keys, 'key') : `more than ${num(keys)} keys`);
 
-/** A count doesn't include the elements of large collections. */
-const COUNTED_SIZE = 'Size without large collections';
-
 function facts(page: Page, { sizes, hasOthers }: Databases, prefix: Key, now: CountBody | null): Child {
-  if (now === null) return h('dl.facts', fact('Keys', '…'), fact(COUNTED_SIZE, '…'), fact('With an expiry', '…'));
-  if (now.complete) {
-    return h('dl.facts', fact('Keys', num(now.keys)), fact(COUNTED_SIZE, bytes(now.bytes)), fact('With an expiry', num(now.expiring)));
-  }
-
+  if (now === null) return h('dl.facts', fact('Keys', '…'), fact('Size', '…'), fact('With an expiry', '…'));
+  if (now.complete) return h('dl.facts', fact('Keys', num(now.keys)), fact('Size', bytes(now.bytes)), fact('With an expiry', num(now.expiring)));
   // The partitions know how many keys they have in all. That is of use to who may read them all.
   const keys = nameOf(prefix) === NO_KEY && readable(page.session, prefix).includes(prefix) ? sizes?.get(databaseOf(prefix)) : undefined;
   const size = page.cluster.partitions.reduce((sum, partition) => sum + partition.bytes, 0);
