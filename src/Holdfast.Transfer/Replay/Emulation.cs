@@ -36,6 +36,7 @@ internal sealed class Emulation(IReplayTarget target, MissingKeys missing)
         {
             "BITOP" => await CombineBitsAsync(command, cancellationToken),
             "ZUNIONSTORE" or "ZINTERSTORE" => await CountMembersAsync(command, cancellationToken),
+            "XSETID" => await LastIdEmulation.ExpandAsync(target, command, cancellationToken),
             _ => await new StreamEmulation(target, command, cancellationToken).ExpandAsync(),
         };
         return steps.SelectMany(words => LargeCommands.Split(new ReplayCommand(words, command.Database)));

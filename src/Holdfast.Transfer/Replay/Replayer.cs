@@ -44,7 +44,7 @@ internal sealed class Replayer(IReplayTarget target, PostponedDeadlines later, S
                 _rewriter.HasFieldExpiry = await HasFieldExpiryAsync(cancellationToken);
             }
 
-            bool isEmulated = Emulation.IsNeeded(command);
+            bool isEmulated = Emulation.IsNeeded(command) || (isPropagated && LastIdEmulation.IsNeeded(command));
             if (isEmulated)
             {
                 await FlushAsync(cancellationToken);

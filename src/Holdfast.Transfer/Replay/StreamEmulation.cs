@@ -46,9 +46,9 @@ internal sealed class StreamEmulation(IReplayTarget target, ReplayCommand comman
         return _steps;
     }
 
-    private static byte[] Field(RedisReply map, string name) => map.Items.Chunk(2).First(pair => pair[0].Text == name)[1].Bytes!;
+    public static byte[] Field(RedisReply map, string name) => map.Items.Chunk(2).First(pair => pair[0].Text == name)[1].Bytes!;
 
-    private static StreamId ParseId(byte[] word) => Upper(word).Split('-') is { Length: <= 2 } parts
+    public static StreamId ParseId(byte[] word) => Upper(word).Split('-') is { Length: <= 2 } parts
         && ulong.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out ulong time)
         && ulong.TryParse(parts is [_, var second] ? second : "0", NumberStyles.None, CultureInfo.InvariantCulture, out ulong sequence)
             ? new StreamId(time, sequence)

@@ -36,6 +36,25 @@ public sealed class FollowEdgeTests
     }
 
     [SourceFact(SourceKind.Redis7)]
+    public async Task A_last_id_below_the_highest_deleted_id_is_followed()
+    {
+        using var source = new SourceServer(SourceKind.Redis7);
+        await using ServerKeys old = await source.OpenAsync();
+        await using var node = new HostedNode();
+        await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
+        await old.GiveAsync("XADD copied 9 a 1", "XDEL copied 9", "XSETID copied 5");
+        await using var follower = new RunningFollower(source.Address, node);
+        await follower.SaysAsync("follows");
+
+        await old.GiveAsync("XSETID copied 3", "XADD copied 4 a 1");
+        await old.GiveAsync("XADD lowered 1 a 1", "XADD lowered 9 a 1", "XDEL lowered 9", "XSETID lowered 2", "XADD lowered 3 a 1");
+        await old.GiveAsync("XADD reset 9 a 1", "XGROUP CREATE reset g 0", "XREADGROUP GROUP g c STREAMS reset >", "EXPIRE reset 5000");
+        await old.GiveAsync("MULTI", "XDEL reset 9", "XSETID reset 0", "XADD reset 0-1 a 1", "EXEC");
+        await KeyspaceSnapshot.AssertSameAsync(source.Endpoint, node.Endpoint, KeyspaceSnapshot.Day, () => follower.Output);
+        Assert.DoesNotContain("skipped", follower.Output, StringComparison.Ordinal);
+    }
+
+    [SourceFact(SourceKind.Redis7)]
     public async Task A_key_that_the_cluster_cannot_take_is_reported_and_stays_absent_until_it_is_replaced()
     {
         using var source = new SourceServer(SourceKind.Redis7, "--databases", "20");
