@@ -276,7 +276,6 @@ public sealed partial class KeyspaceState
 
     internal void NoteRemoval(ChangeKind kind, Revision revision, ReadOnlySpan<byte> key)
     {
-        ExpiredKeys += kind == ChangeKind.Expire ? 1 : 0;
         _history.AddRemoval(kind, revision, key, TimeMs);
         KeyChanged?.Invoke(key);
     }

@@ -29,6 +29,7 @@ public sealed partial class KeyspaceState
         if (!old.IsNone && target.Record.IsNone)
         {
             // That the old record expired is a change of its own, told of before this one.
+            Expired.CountRecord(old);
             NoteRemoval(ChangeKind.Expire, NextRevision(), target.Key);
         }
 

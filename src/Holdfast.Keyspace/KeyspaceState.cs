@@ -72,8 +72,8 @@ public sealed partial class KeyspaceState : IDisposable
     /// <summary>The numbered databases that have keys.</summary>
     public IReadOnlyList<DatabaseTally> Databases => _state.Databases.Sizes;
 
-    /// <summary>How many keys have expired since this object was created. Not replicated.</summary>
-    public long ExpiredKeys { get; private set; }
+    /// <summary>Counts what has expired since this object was created.</summary>
+    public ExpiryCounter Expired { get; } = new();
 
     /// <summary>Whether some key holds no string.</summary>
     public bool HasCollections => _state.Collections > 0;

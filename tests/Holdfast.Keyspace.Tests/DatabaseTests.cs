@@ -75,7 +75,7 @@ public sealed class DatabaseTests : IDisposable
         Flush(1);
         _keyspace.Apply(Command.Advance(150, 10), ref result);
         Assert.Equal([new(0, 1_002, 0, 0), new DatabaseTally(15, 999, 2, 400)], _keyspace.Databases);
-        Assert.Equal(1, _keyspace.ExpiredKeys);
+        Assert.Equal(new ExpiryTally(1, 1, 0, 0), _keyspace.Expired.Tally);
     }
 
     private void Put(int database, string name) => _keyspace.Put(Slot, [.. KeyDatabase.Prefix(database), .. Encoding.UTF8.GetBytes(name)], "v"u8);

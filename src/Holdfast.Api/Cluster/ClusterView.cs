@@ -374,9 +374,9 @@ public sealed record PartitionView
     [JsonIgnore]
     public IReadOnlyList<DatabaseTally> Databases { get; init; } = [];
 
-    /// <summary>How many keys have expired since the replica that counts them was loaded.</summary>
+    /// <summary>How many keys and fields have expired since the replica that counts them was loaded.</summary>
     [JsonIgnore]
-    public long ExpiredKeys { get; init; }
+    public ExpiryTally Expired { get; init; }
 
     /// <summary>The bytes of its keys and values.</summary>
     public required long Bytes { get; init; }

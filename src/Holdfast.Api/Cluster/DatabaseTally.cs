@@ -5,4 +5,5 @@ namespace Holdfast.Api;
 /// <param name="Keys">How many keys there are.</param>
 /// <param name="Expiring">How many of them have a deadline.</param>
 /// <param name="MeanDeadlineMs">The mean of those deadlines, in ms since the Unix epoch; zero if there are none.</param>
-public readonly record struct DatabaseTally(int Database, long Keys, long Expiring, ulong MeanDeadlineMs);
+/// <param name="ExpiringHashes">How many of the keys are hashes that have fields with a deadline.</param>
+public readonly record struct DatabaseTally(int Database, long Keys, long Expiring, ulong MeanDeadlineMs, long ExpiringHashes = 0);

@@ -27,4 +27,7 @@ public interface IMemoryControl
 
     /// <summary>How many log entries have changed the keys in this node's memory since it started.</summary>
     long AppliedWrites { get; }
+
+    /// <summary>A view of a partition with its current counts of keys, if this engine has a replica of it.</summary>
+    PartitionView Recount(PartitionView partition);
 }

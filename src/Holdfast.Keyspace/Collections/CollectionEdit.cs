@@ -87,6 +87,9 @@ internal abstract class CollectionEdit
 
     protected ElementHasher Hasher { get; private set; } = null!;
 
+    /// <summary>Where the keyspace counts expired fields.</summary>
+    protected ExpiryCounter Expired => _keyspace!.Expired;
+
     protected BlockHeap Blocks { get; private set; } = null!;
 
     /// <summary>Of a large collection: see <see cref="CollectionHead.Bytes"/>.</summary>

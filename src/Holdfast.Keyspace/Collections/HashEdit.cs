@@ -12,6 +12,7 @@ internal sealed class HashEdit : MapEdit
     private byte[] _entry = [];
     private ulong _timeMs;
     private long[]? _dueIndexes;
+    private long _expiredFields;
 
     /// <inheritdoc/>
     public override unsafe CollectionHead Head => base.Head with { Members = _deadlines.Root.Address };
@@ -90,6 +91,9 @@ internal sealed class HashEdit : MapEdit
 
     /// <summary>Removes a field. False if it is absent or has expired.</summary>
     public override bool Remove(ReadOnlySpan<byte> field) => !HasExpired(field) && Drop(field, EditStep.Take);
+
+    /// <summary>Removes a field that was given a deadline in the past. As in Redis, it is deleted, but counts as expired.</summary>
+    public void RemoveAsExpired(ReadOnlySpan<byte> field) => _expiredFields += Remove(field) ? 1 : 0;
 
     /// <summary>Sets the deadline of a field, if that is stored. Zero removes the deadline.</summary>
     public void SetDeadline(ReadOnlySpan<byte> field, ulong deadlineMs, DeadlineCause cause = DeadlineCause.Changed)
@@ -191,7 +195,12 @@ internal sealed class HashEdit : MapEdit
             _deadlines.Clear();
         }
 
-        _dueIndexes = null;
+        if (isStored && _expiredFields > 0)
+        {
+            Expired.CountFields(_expiredFields);
+        }
+
+        (_dueIndexes, _expiredFields) = (null, 0);
         base.End(isStored);
     }
 
@@ -212,6 +221,7 @@ internal sealed class HashEdit : MapEdit
         if (found)
         {
             RemoveAt([index], step);
+            _expiredFields += step == EditStep.Expire ? 1 : 0;
         }
 
         return found;

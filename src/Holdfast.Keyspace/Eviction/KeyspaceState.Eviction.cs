@@ -89,7 +89,7 @@ public sealed partial class KeyspaceState
             var target = new Target(this, victims.Slot, victims.Key);
             if (!target.Stored.IsNone && target.Stored.Revision == victims.Revision && !IsOfTransaction(target.Key))
             {
-                bool hasExpired = target.Record.IsNone;
+                bool hasExpired = Expired.CountIfExpired(target.Stored, target.Record);
                 RemoveVictim(target, ref budget);
                 NoteRemoval(hasExpired ? ChangeKind.Expire : ChangeKind.Evict, NextRevision(), target.Key);
                 result.Deleted += hasExpired ? 0 : 1;

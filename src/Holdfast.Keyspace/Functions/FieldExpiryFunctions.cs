@@ -63,7 +63,7 @@ internal static class FieldExpiryFunctions
     {
         if (deadlineMs <= call.NowMs)
         {
-            hash.Remove(field);
+            hash.RemoveAsExpired(field);
             hash.Notify(KeyEvent.HDel);
             return Deleted;
         }

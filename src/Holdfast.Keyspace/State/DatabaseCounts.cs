@@ -7,6 +7,7 @@ namespace Holdfast.Keyspace;
 internal sealed class DatabaseCounts
 {
     private readonly (long Keys, long Expiring, Int128 DeadlineSum)[] _counts = new (long, long, Int128)[KeyDatabase.Count];
+    private readonly long[] _expiringHashes = new long[KeyDatabase.Count];
     private DatabaseTally[]? _sizes;
 
     /// <summary>The databases that have keys. Immutable, so other threads may read it.</summary>
@@ -31,6 +32,13 @@ internal sealed class DatabaseCounts
         _sizes = null;
     }
 
+    /// <summary>Counts a hash with field deadlines in (1) or out (-1).</summary>
+    public void CountExpiringHash(Record record, int change)
+    {
+        _expiringHashes[KeyDatabase.Of(record.Key)] += change;
+        _sizes = null;
+    }
+
     private DatabaseTally[] Describe()
     {
         List<DatabaseTally> sizes = [];
@@ -39,7 +47,8 @@ internal sealed class DatabaseCounts
             (long keys, long expiring, Int128 deadlineSum) = _counts[database];
             if (keys > 0)
             {
-                sizes.Add(new DatabaseTally(database, keys, expiring, expiring == 0 ? 0 : (ulong)(deadlineSum / expiring)));
+                ulong meanMs = expiring == 0 ? 0 : (ulong)(deadlineSum / expiring);
+                sizes.Add(new DatabaseTally(database, keys, expiring, meanMs, _expiringHashes[database]));
             }
         }
 

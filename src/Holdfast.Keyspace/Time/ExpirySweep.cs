@@ -31,6 +31,7 @@ internal sealed class ExpirySweep(KeyspaceState keyspace, ChangeHistory history)
     /// <summary>Applies an advance. Keys go in the order of their deadlines and names, each with a revision of its own.</summary>
     public void Advance(uint limit, ref ApplyResult result)
     {
+        keyspace.Expired.IsSweeping = true;
         (long left, long bytes) = (limit, KeyspaceState.MaxAdvanceBytes);
         for (; left > 0 && bytes > 0 && HasDueKey; left--)
         {
@@ -58,6 +59,7 @@ internal sealed class ExpirySweep(KeyspaceState keyspace, ChangeHistory history)
             }
         }
 
+        keyspace.Expired.IsSweeping = false;
         for (; left > 0 && bytes > 0 && keyspace.Sessions.TryRemoveExpired(keyspace.TimeMs, out int removed); left--)
         {
             bytes -= removed;
@@ -97,6 +99,7 @@ internal sealed class ExpirySweep(KeyspaceState keyspace, ChangeHistory history)
 
     private void Remove(Record record, ChangeKind kind)
     {
+        keyspace.Expired.CountRecord(record);
         keyspace.NoteRemoval(kind, keyspace.NextRevision(), record.Key);
         keyspace.Remove(Table.PlaceOf(record), record, show: false);
     }

@@ -43,6 +43,7 @@ internal sealed class FieldSchedule
         {
             ReadOnlySpan<byte> item = ItemOf(record);
             _hashes.Insert(_hashes.Find(item, isBeginning: false, out _), item);
+            _table.Databases.CountExpiringHash(record, 1);
         }
     }
 
@@ -53,6 +54,7 @@ internal sealed class FieldSchedule
             long index = _hashes.Find(ItemOf(record), isBeginning: false, out bool found);
             Invariant.Require(found, "a hash with field deadlines is in the schedule");
             _hashes.RemoveRange(index, 1);
+            _table.Databases.CountExpiringHash(record, -1);
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed class CommandStatistics
     private long _outputBefore;
     private long _inputRate;
     private long _outputRate;
-    private long _expiredBefore;
+    private ExpiryTally _expiredBefore;
     private (long Own, long Others) _evictedBefore;
 
     /// <summary>The first part.</summary>
@@ -60,8 +60,8 @@ internal sealed class CommandStatistics
     /// <summary>The recent bytes of replies per second.</summary>
     public long OutputPerSecond => Interlocked.Read(ref _parts[0]._outputRate);
 
-    /// <summary>How many keys had expired when an operator last reset the statistics.</summary>
-    public long ExpiredBefore
+    /// <summary>How many keys and fields had expired when an operator last reset the statistics.</summary>
+    public ExpiryTally ExpiredBefore
     {
         get => _parts[0]._expiredBefore;
         set => _parts[0]._expiredBefore = value;

@@ -68,12 +68,17 @@ internal static class ServerInfo
         return (server.Identity.Memory?.EvictedKeys ?? 0, view.Nodes.Where(node => node.Id != view.Self).Sum(node => node.EvictedKeys));
     }
 
-    /// <summary>How many keys have expired in the cluster, as far as the replicas remember.</summary>
-    public static long Expired(RespServer server) => server.Cluster.Current.Partitions.Sum(static partition => partition.ExpiredKeys);
+    /// <summary>How many keys and fields have expired in the cluster, as far as the replicas remember.</summary>
+    public static ExpiryTally Expired(RespServer server) =>
+        PartitionsOf(server).Aggregate(default(ExpiryTally), static (sum, partition) => sum.Plus(partition.Expired));
 
     /// <summary>The Unix time up to which all acknowledged writes are on disk: now, or the start if writes aren't synced.</summary>
     public static long LastSave(RespServer server) =>
         (server.Identity.SyncsWrites ? server.Clock.UnixTimeMicroseconds : server.StartedUnixMicros) / 1_000_000;
+
+    // The view is some 100 ms old, but a client expects INFO to show the write that it has just made.
+    private static IEnumerable<PartitionView> PartitionsOf(RespServer server) =>
+        server.Cluster.Current.Partitions.Select(partition => server.Identity.Memory?.Recount(partition) ?? partition);
 
     private static void Line(StringBuilder text, string name, object value) =>
         text.Append(name).Append(':').Append(Convert.ToString(value, CultureInfo.InvariantCulture)).Append("\r\n");
@@ -166,7 +171,11 @@ internal static class ServerInfo
         Line(text, "sync_full", 0);
         Line(text, "sync_partial_ok", 0);
         Line(text, "sync_partial_err", 0);
-        Line(text, "expired_keys", Math.Max(0, Expired(server) - server.Statistics.ExpiredBefore));
+        (ExpiryTally expired, ExpiryTally before) = (Expired(server), server.Statistics.ExpiredBefore);
+        Line(text, "expired_subkeys", Math.Max(0, expired.Fields - before.Fields));
+        Line(text, "expired_subkeys_active", Math.Max(0, expired.SweptFields - before.SweptFields));
+        Line(text, "expired_keys", Math.Max(0, expired.Keys - before.Keys));
+        Line(text, "expired_keys_active", Math.Max(0, expired.SweptKeys - before.SweptKeys));
         Line(text, "evicted_keys", CountEvicted(server, cluster));
         Line(text, "evicted_clients", server.Incidents.Disconnects(DisconnectReason.UnreadReplies));
         Line(text, "keyspace_hits", server.Statistics.Hits);
@@ -266,7 +275,7 @@ internal static class ServerInfo
     private static void AppendKeyspace(StringBuilder text, RespServer server, bool cluster)
     {
         // An older node reports only totals.
-        IEnumerable<DatabaseTally> sizes = server.Cluster.Current.Partitions.SelectMany(static partition =>
+        IEnumerable<DatabaseTally> sizes = PartitionsOf(server).SelectMany(static partition =>
             partition is { Databases.Count: 0, Keys: > 0 } ? [new(0, partition.Keys, partition.KeysWithDeadline, 0)] : partition.Databases);
         long nowMs = server.Clock.UnixTimeMicroseconds / 1000;
         foreach (IGrouping<int, DatabaseTally> database in sizes.GroupBy(static size => size.Database).OrderBy(static group => group.Key))
@@ -274,7 +283,8 @@ internal static class ServerInfo
             long expiring = database.Sum(static size => size.Expiring);
             double ttlSum = database.Sum(size => size.Expiring * Math.Max(0, (double)size.MeanDeadlineMs - nowMs));
             long meanTtl = (long)(ttlSum / Math.Max(expiring, 1));
-            Line(text, $"db{database.Key}", $"keys={database.Sum(static size => size.Keys)},expires={expiring},avg_ttl={meanTtl}");
+            (long keys, long hashes) = (database.Sum(static size => size.Keys), database.Sum(static size => size.ExpiringHashes));
+            Line(text, $"db{database.Key}", $"keys={keys},expires={expiring},avg_ttl={meanTtl},subexpiry={hashes}");
         }
     }
 }

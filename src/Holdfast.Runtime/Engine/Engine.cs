@@ -165,6 +165,12 @@ public sealed partial class Engine : IEngine, IMemoryControl
     /// <inheritdoc/>
     public long AppliedWrites => _parts.Totals.AppliedWrites;
 
+    /// <inheritdoc/>
+    public PartitionView Recount(PartitionView partition) =>
+        _groups.Find(new PartitionId(partition.Id)) is { IsSound: true, Machine.State: var state }
+            ? partition with { Keys = state.Count, Databases = state.Databases, Expired = state.Expired.Tally }
+            : partition;
+
     /// <summary>
     /// The bytes of all completed file writes so far. The host reads this before it measures the disk, and passes it back as
     /// <see cref="DiskHealth.SettledBytes"/>. Thread-safe.

@@ -40,6 +40,31 @@ public sealed class FieldExpiryTests
     }
 
     [Fact]
+    public void Hashes_with_deadlines_and_expired_fields_are_counted()
+    {
+        using var keyspace = new HashKeyspace();
+        foreach (string key in (string[])["swept", "emptied", "overwritten", "recreated", "persisted"])
+        {
+            keyspace.Call(Function.HSetEx, $"{key} PXAT 100 FIELDS 2 a 1 b 1");
+        }
+
+        keyspace.Call(Function.HSet, "swept lasting 1");
+        keyspace.Call(Function.HSet, "overwritten lasting 1");
+        keyspace.Call(Function.HPersist, "persisted FIELDS 2 a b");
+        keyspace.Reload();
+        Assert.Equal(4, keyspace.State.Databases[0].ExpiringHashes);
+
+        keyspace.Advance(100);
+        keyspace.Call(Function.HSet, "overwritten a 2 b 2");
+        keyspace.Call(Function.HSet, "recreated c 1");
+        keyspace.Call(Function.HPExpireAt, "persisted 50 FIELDS 1 a");
+        Assert.Equal((2, new ExpiryTally(0, 0, 5, 0)), (keyspace.State.Databases[0].ExpiringHashes, keyspace.State.Expired.Tally));
+
+        keyspace.Advance(100, limit: 100);
+        Assert.Equal((0, new ExpiryTally(0, 0, 9, 4)), (keyspace.State.Databases[0].ExpiringHashes, keyspace.State.Expired.Tally));
+    }
+
+    [Fact]
     public void A_hash_whose_fields_keep_expiring_changes_only_ten_times_a_second()
     {
         using var keyspace = new HashKeyspace();

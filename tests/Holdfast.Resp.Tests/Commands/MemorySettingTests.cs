@@ -92,5 +92,7 @@ public sealed class MemorySettingTests
         public long EvictedKeys { get; set; }
 
         public long AppliedWrites => 5;
+
+        public PartitionView Recount(PartitionView partition) => partition;
     }
 }

@@ -20,7 +20,7 @@ public sealed class ServerCommandTests : IDisposable
         {
             "# Server", "redis_version:7.0.15", "redis_mode:standalone", "holdfast_feature_level:7", "holdfast_feature_level_held_back_by:0,7", "tcp_port:8000", "# Clients", "connected_clients:1", "# Memory",
             "used_memory:0", "loading:0", "# Replication", "role:master", "# Cluster", "cluster_enabled:0",
-            "# Keyspace", "db0:keys=10,expires=0,avg_ttl=0",
+            "# Keyspace", "db0:keys=10,expires=0,avg_ttl=0,subexpiry=0",
         })
         {
             Assert.Contains($"{line}\r\n", info);
@@ -34,13 +34,16 @@ public sealed class ServerCommandTests : IDisposable
         FakeNode node = new(cluster: cluster);
         ulong now = (ulong)node.Clock.UnixTimeMicroseconds / 1000;
         PartitionView old = cluster.Current.Partitions[0];
-        PartitionView one = old with { Databases = [new(7, 5, 1, now + 1000)], ExpiredKeys = 2 };
-        PartitionView other = old with { Databases = [new(0, 1, 0, 0), new(7, 3, 3, now + 5000)], ExpiredKeys = 3 };
+        PartitionView one = old with { Databases = [new(7, 5, 1, now + 1000, 4)], Expired = new(2, 1, 30, 20) };
+        PartitionView other = old with { Databases = [new(0, 1, 0, 0), new(7, 3, 3, now + 5000, 2)], Expired = new(3, 3, 7, 6) };
         cluster.Current = cluster.Current with { Partitions = [one, other, old] };
         using FakeConnection client = node.Connect();
-        Assert.EndsWith("\r\ndb0:keys=11,expires=0,avg_ttl=0\r\ndb7:keys=8,expires=4,avg_ttl=4000\r\n\r\n", client.Call("INFO"));
-        Assert.Contains("\nexpired_keys:5\r", client.Call("INFO"));
-        Assert.Contains("\nexpired_keys:0\r", client.Send("CONFIG RESETSTAT\r\nINFO\r\n"));
+        string info = client.Call("INFO");
+        Assert.EndsWith("\r\ndb0:keys=11,expires=0,avg_ttl=0,subexpiry=0\r\ndb7:keys=8,expires=4,avg_ttl=4000,subexpiry=6\r\n\r\n", info);
+        Assert.Contains("\nexpired_subkeys:37\r\nexpired_subkeys_active:26\r\nexpired_keys:5\r\nexpired_keys_active:4\r", info);
+        Assert.Contains(
+            "\nexpired_subkeys:0\r\nexpired_subkeys_active:0\r\nexpired_keys:0\r\nexpired_keys_active:0\r",
+            client.Send("CONFIG RESETSTAT\r\nINFO\r\n"));
     }
 
     [Fact]
@@ -204,5 +207,7 @@ public sealed class ServerCommandTests : IDisposable
         public long EvictedKeys => 0;
 
         public long AppliedWrites => 0;
+
+        public PartitionView Recount(PartitionView partition) => partition;
     }
 }

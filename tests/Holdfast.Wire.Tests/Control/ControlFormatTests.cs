@@ -45,6 +45,7 @@ public class ControlFormatTests
         ClusterSettings.replicas=2 UInt32
         DatabaseReport.database=1 UInt32
         DatabaseReport.expiring=3 Int64
+        DatabaseReport.expiring_hashes=5 Int64
         DatabaseReport.keys=2 Int64
         DatabaseReport.mean_deadline_ms=4 UInt64
         DirectoryMark.began=4 UInt64
@@ -79,6 +80,7 @@ public class ControlFormatTests
         GroupReport.bytes=5 Int64
         GroupReport.commit=3 UInt64
         GroupReport.databases=50 Message DatabaseReport repeated
+        GroupReport.expired_fields=53 Int64
         GroupReport.expired_keys=51 Int64
         GroupReport.group=1 UInt32
         GroupReport.is_settled=9 Bool
@@ -88,6 +90,8 @@ public class ControlFormatTests
         GroupReport.replicas=6 Message ReplicaReport repeated
         GroupReport.settled_at=8 UInt64
         GroupReport.slows_writers=11 Bool
+        GroupReport.swept_fields=54 Int64
+        GroupReport.swept_keys=52 Int64
         GroupReport.term=2 UInt64
         GroupReport.transactions=12 UInt32
         GroupReport.waiting=13 UInt32

@@ -21,6 +21,7 @@ internal static class GroupReports
     public static GroupReport Of(Replica replica)
     {
         bool isSettled = !replica.Raft.Configuration.IsJoint && replica.Raft.ConfigurationIndex <= replica.Raft.Commit;
+        ExpiryTally expired = (replica as PartitionReplica)?.Machine.State.Expired.Tally ?? default;
         var report = new GroupReport
         {
             Group = replica.Group.Value,
@@ -29,7 +30,10 @@ internal static class GroupReports
             Keys = (replica as PartitionReplica)?.Machine.State.Count ?? 0,
             KeysWithDeadline = (replica as PartitionReplica)?.Machine.State.CountWithDeadline ?? 0,
             Databases = { ((replica as PartitionReplica)?.Machine.State.Databases ?? []).Select(ToReport) },
-            ExpiredKeys = (replica as PartitionReplica)?.Machine.State.ExpiredKeys ?? 0,
+            ExpiredKeys = expired.Keys,
+            SweptKeys = expired.SweptKeys,
+            ExpiredFields = expired.Fields,
+            SweptFields = expired.SweptFields,
             Bytes = replica.StateBytes,
             SettledAt = isSettled ? replica.Raft.ConfigurationIndex.Value : 0,
             IsSettled = isSettled,
@@ -54,9 +58,21 @@ internal static class GroupReports
     }
 
     /// <summary>The databases in a report.</summary>
-    public static DatabaseTally[] DatabasesOf(GroupReport? report) => report is null ? []
-        : [.. report.Databases.Select(static one => new DatabaseTally((int)one.Database, one.Keys, one.Expiring, one.MeanDeadlineMs))];
+    public static DatabaseTally[] DatabasesOf(GroupReport? report) => report is null ? [] : [.. report.Databases.Select(ToTally)];
 
-    private static DatabaseReport ToReport(DatabaseTally size) =>
-        new() { Database = (uint)size.Database, Keys = size.Keys, Expiring = size.Expiring, MeanDeadlineMs = size.MeanDeadlineMs };
+    /// <summary>The expired keys and fields in a report.</summary>
+    public static ExpiryTally ExpiredOf(GroupReport? report) =>
+        report is null ? default : new(report.ExpiredKeys, report.SweptKeys, report.ExpiredFields, report.SweptFields);
+
+    private static DatabaseTally ToTally(DatabaseReport report) =>
+        new((int)report.Database, report.Keys, report.Expiring, report.MeanDeadlineMs, report.ExpiringHashes);
+
+    private static DatabaseReport ToReport(DatabaseTally size) => new()
+    {
+        Database = (uint)size.Database,
+        Keys = size.Keys,
+        Expiring = size.Expiring,
+        MeanDeadlineMs = size.MeanDeadlineMs,
+        ExpiringHashes = size.ExpiringHashes,
+    };
 }

@@ -49,7 +49,7 @@ internal readonly struct ReplicaFacts(PartitionReplica replica)
 
     public IReadOnlyList<DatabaseTally> Databases { get; } = replica.Machine.State.Databases;
 
-    public long ExpiredKeys { get; } = replica.Machine.State.ExpiredKeys;
+    public ExpiryTally Expired { get; } = replica.Machine.State.Expired.Tally;
 
     public long Bytes { get; } = replica.StateBytes;
 
