@@ -1,5 +1,3 @@
-using System.Buffers;
-using Holdfast.Api;
 using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Clients;
@@ -21,15 +19,12 @@ internal enum MonitorScope : byte
 /// The monitors of a node, and whether other nodes have any. A node announces its monitors every second, so a node that starts later
 /// learns of them, and no node keeps sending lines for one that died (docs/adr/0064). Thread-safe.
 /// </summary>
-/// <param name="gate">The first engine's gate.</param>
+/// <param name="broadcasts">Reaches the other nodes.</param>
 /// <param name="clock">The time.</param>
-internal sealed class MonitorList(IRequestGate gate, IRespClock clock) : IReplySink, IMessageSink
+internal sealed class MonitorList(BroadcastQueue broadcasts, IRespClock clock)
 {
     private const long AnnounceMs = 1_000;
     private const long LeaseMs = 5_000;
-
-    // Bounds the memory for lines when other engines produce them faster than the first one can pass them on.
-    private const long MaxQueuedBytes = 64 << 20;
 
     private readonly Lock _lock = new();
     private volatile RespClient[] _local = [];
@@ -38,9 +33,6 @@ internal sealed class MonitorList(IRequestGate gate, IRespClock clock) : IReplyS
     private long _remoteUntilMs;
     private long _announceAtMs;
     private long _postedBytes;
-    private long _sentBytes;
-    private ulong _lastRequest;
-    private IRequestSession? _session;
 
     /// <summary>Whether any node has a monitor.</summary>
     public bool IsOn => _isOn;
@@ -98,43 +90,22 @@ internal sealed class MonitorList(IRequestGate gate, IRespClock clock) : IReplyS
         if (nowMs >= _announceAtMs && _local.Any(static client => client.Monitor == MonitorScope.Cluster))
         {
             _announceAtMs = nowMs + AnnounceMs;
-            Broadcast(NodeRequest.Encode(NodeRequestKind.Monitoring));
+            broadcasts.Send(NodeRequest.Encode(NodeRequestKind.Monitoring));
         }
     }
 
     /// <summary>Gives lines to this node's monitors. The node's own lines also go to other nodes, if those have monitors.</summary>
     public void Deliver(ReadOnlySpan<byte> lines, bool isRemote)
     {
-        if (_local is { Length: > 0 } monitors && Interlocked.Read(ref _postedBytes) < MaxQueuedBytes)
+        if (_local is { Length: > 0 } monitors && Interlocked.Read(ref _postedBytes) < BroadcastQueue.MaxQueuedBytes)
         {
             Post(monitors, lines.ToArray(), isRemote);
         }
 
-        if (!isRemote && _hasRemote && Interlocked.Read(ref _sentBytes) < MaxQueuedBytes)
+        if (!isRemote && _hasRemote && broadcasts.HasRoom)
         {
-            Broadcast([(byte)NodeRequestKind.MonitorLines, .. lines]);
+            broadcasts.Send([(byte)NodeRequestKind.MonitorLines, .. lines]);
         }
-    }
-
-    /// <inheritdoc/>
-    public void OnReplies(ReadOnlySpan<byte> replies)
-    {
-        for (; Reply.TryRead(replies, out Reply reply, out int used) == OperationStatus.Done; replies = replies[used..])
-        {
-            Interlocked.Add(ref _sentBytes, -(long)(uint)reply.Id);
-        }
-    }
-
-    /// <inheritdoc/>
-    public void OnMessage(in PublishedMessage message)
-    {
-        // Only a message sink may broadcast, but this one subscribes to nothing.
-    }
-
-    /// <inheritdoc/>
-    public void OnUsersChanged()
-    {
-        // Each monitor's permissions are checked when it gets lines.
     }
 
     // All monitors are served by the first engine, so one post serves them all.
@@ -152,19 +123,5 @@ internal sealed class MonitorList(IRequestGate gate, IRespClock clock) : IReplyS
                 }
             }
         });
-    }
-
-    // The low half of the request's ID is its size, so that the reply shows how much is no longer queued.
-    private void Broadcast(byte[] value)
-    {
-        var request = new Request { Operation = Operation.Broadcast, Value = value };
-        var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
-        request.Id = (Interlocked.Increment(ref _lastRequest) << 32) | (uint)value.Length;
-        request.Write(encoded);
-        Interlocked.Add(ref _sentBytes, value.Length);
-        lock (_lock)
-        {
-            (_session ??= gate.Open(this)).Submit(encoded.WrittenSpan);
-        }
     }
 }

@@ -26,6 +26,9 @@ internal enum NodeRequestKind : byte
 
     /// <summary>Lines for monitors, encoded as they are sent to them.</summary>
     MonitorLines = 7,
+
+    /// <summary>The keys of <c>keymiss</c> events.</summary>
+    KeyMisses = 8,
 }
 
 /// <summary>Encodes broadcasts: a kind, followed by arguments, each with its length as a little-endian u32.</summary>

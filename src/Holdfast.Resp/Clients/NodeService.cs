@@ -5,7 +5,7 @@ using Holdfast.Api;
 
 namespace Holdfast.Resp.Clients;
 
-/// <summary>Applies other nodes' CLIENT and MONITOR commands to this node. The sender has authorized them (docs/adr/0064).</summary>
+/// <summary>Applies other nodes' CLIENT and MONITOR commands and key misses here. The sender has authorized them (docs/adr/0064).</summary>
 internal sealed class NodeService(RespServer server) : INodeService
 {
     /// <inheritdoc/>
@@ -14,6 +14,10 @@ internal sealed class NodeService(RespServer server) : INodeService
         if (request is [(byte)NodeRequestKind.MonitorLines, .. ReadOnlySpan<byte> lines])
         {
             server.Monitors.Deliver(lines, isRemote: true);
+        }
+        else if (request is [(byte)NodeRequestKind.KeyMisses, .. ReadOnlySpan<byte> keys])
+        {
+            server.KeyEvents.PostMisses(keys);
         }
         else if (request is [byte kind, .. ReadOnlySpan<byte> body])
         {

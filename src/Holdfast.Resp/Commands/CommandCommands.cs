@@ -154,7 +154,8 @@ internal static class CommandCommands
         }
     }
 
-    private static string FlagsOf(CommandSpec spec, in RespCommand command, int key) => spec.Name switch
+    /// <summary>How a command with these arguments uses its key of an index, in the flags of a key specification.</summary>
+    public static string FlagsOf(CommandSpec spec, in RespCommand command, int key) => spec.Name switch
     {
         "set" => HasWord(command, from: 3, "get") ? "RW access update" : "OW update",
         "bitfield" => HasWord(command, from: 2, "set") || HasWord(command, from: 2, "incrby") ? "RW access update" : "RO access",

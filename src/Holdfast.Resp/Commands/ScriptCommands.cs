@@ -125,6 +125,7 @@ internal static class ScriptCommands
         ScriptRun run = new(ScriptCaller.Of(session), script, keyNames, arguments, isReadOnly)
         {
             MonitorLines = session.Server.Monitors.IsOn ? new() : null,
+            Misses = session.Context.ReportsMisses ? new() : null,
         };
         if (session.QueuingInto is { } transaction)
         {

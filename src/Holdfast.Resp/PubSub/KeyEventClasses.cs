@@ -46,7 +46,7 @@ internal enum KeyEventClasses
     /// <summary><c>d</c>: there are no modules.</summary>
     Module = 1 << 11,
 
-    /// <summary><c>m</c>: a read found no key. It is accepted, but never published.</summary>
+    /// <summary><c>m</c>: a read found no key.</summary>
     Miss = 1 << 12,
 
     /// <summary><c>n</c>: a key is new.</summary>

@@ -4,6 +4,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Changes;
+using Holdfast.Resp.Clients;
 
 namespace Holdfast.Resp.PubSub;
 
@@ -17,12 +18,19 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
     private readonly FieldEvents _fieldEvents = new();
     private readonly ArrayBufferWriter<byte> _channel = new();
     private SharedClasses _shared = new(SharedSettings.None, null);
+    private long _postedBytes;
+
+    // Other threads reach the first engine through any of the listeners.
+    private volatile Subscriptions? _anyListener;
 
     /// <summary>What is told to those who listen to more than these channels. Who names them is told all, if nothing else is set.</summary>
     public KeyEventClasses Classes { get => FindSharedClasses() ?? field; set; }
 
     /// <summary>Whether events are named after the effect of a change, as in earlier versions, and not as in Redis.</summary>
     public bool UsesLegacyNames { get; set; }
+
+    /// <summary>Whether <c>keymiss</c> events are on. Thread-safe.</summary>
+    public bool WantsMisses => (Classes & KeyEventClasses.Miss) != KeyEventClasses.None;
 
     private static ReadOnlySpan<byte> KeyPrefix => "__key"u8;
 
@@ -53,6 +61,29 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
         {
             feed.Add(this);
         }
+
+        _anyListener = _listeners.FirstOrDefault();
+    }
+
+    /// <summary>Publishes the keys of a <see cref="KeyMissBatch"/> to this node's subscribers. Thread-safe.</summary>
+    public void PostMisses(ReadOnlySpan<byte> misses)
+    {
+        if (_anyListener is not { } listener || !WantsMisses || Interlocked.Read(ref _postedBytes) >= BroadcastQueue.MaxQueuedBytes)
+        {
+            return;
+        }
+
+        byte[] keys = misses.ToArray();
+        Interlocked.Add(ref _postedBytes, keys.Length);
+        listener.Client.Post(() =>
+        {
+            Interlocked.Add(ref _postedBytes, -keys.Length);
+            var reader = new ByteReader(keys);
+            for (ReadOnlySpan<byte> key = reader.Bytes32(); !reader.Failed; key = reader.Bytes32())
+            {
+                Publish("keymiss"u8, KeyDatabase.Of(key).ToString(CultureInfo.InvariantCulture), KeyDatabase.NameOf(key));
+            }
+        });
     }
 
     /// <inheritdoc/>
@@ -69,9 +100,7 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
         {
             if ((wanted & KeyEventLetters.ClassOf(keyEvent)) != KeyEventClasses.None)
             {
-                byte[] name = Encoding.ASCII.GetBytes(keyEvent.Name());
-                Tell(KeyEventClasses.Keyspace, $"__keyspace@{database}__:", key, name, key);
-                Tell(KeyEventClasses.Keyevent, $"__keyevent@{database}__:", name, key, key);
+                Publish(Encoding.ASCII.GetBytes(keyEvent.Name()), database, key);
             }
 
             // As in Redis, the fields follow their event. Those of events in earlier entries come first.
@@ -88,6 +117,12 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
 
     private static byte[] WithLength(ReadOnlySpan<byte> name) =>
         [.. Encoding.ASCII.GetBytes(name.Length.ToString(CultureInfo.InvariantCulture)), (byte)':', .. name];
+
+    private void Publish(ReadOnlySpan<byte> eventName, string database, ReadOnlySpan<byte> key)
+    {
+        Tell(KeyEventClasses.Keyspace, $"__keyspace@{database}__:", key, eventName, key);
+        Tell(KeyEventClasses.Keyevent, $"__keyevent@{database}__:", eventName, key, key);
+    }
 
     /// <summary>Publishes and removes the first events of a list.</summary>
     private void PublishFields(List<FieldEvent>? fieldEvents, int count, string database, ReadOnlySpan<byte> key)

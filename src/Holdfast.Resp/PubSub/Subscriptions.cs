@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Sentinel;
+using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.PubSub;
 
@@ -17,6 +18,9 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
 
     /// <summary>The channels and patterns that the client is subscribed to.</summary>
     public ClientChannels Channels { get; private set; } = new();
+
+    /// <summary>The subscriber.</summary>
+    public RespClient Client => context.Client;
 
     /// <summary>Whether the client is on the Sentinel port, where it gets neither published messages nor keyspace events.</summary>
     public bool IsOnSentinelPort => context.Options.Sentinel;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Resp.Pending;
+using Holdfast.Resp.PubSub;
 
 namespace Holdfast.Resp.Scripts;
 
@@ -29,6 +30,9 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
 
     /// <summary>The messages of the present run, as requests: nobody gets them before its changes are made.</summary>
     public IBufferWriter<byte>? Messages { get; set; }
+
+    /// <inheritdoc cref="ScriptRun.Misses"/>
+    public KeyMissBatch? Misses { get; set; }
 
     /// <summary>The bytes of the messages since this was last reset.</summary>
     public long MessageBytes { get; set; }

@@ -46,7 +46,7 @@ internal sealed class ScriptCalls : IRespOutput
             _session.Access.IsFraming = true;
         }
 
-        (_gate.Copies, _gate.Messages, _gate.Seed) = (copies, run.Messages, run.Seed);
+        (_gate.Copies, _gate.Messages, _gate.Misses, _gate.Seed) = (copies, run.Messages, run.Misses, run.Seed);
         _session.Client.Database = run.Database;
     }
 
@@ -78,7 +78,7 @@ internal sealed class ScriptCalls : IRespOutput
     }
 
     /// <summary>Ends a run.</summary>
-    public void End() => (_gate.Copies, _gate.Messages) = (null, null);
+    public void End() => (_gate.Copies, _gate.Messages, _gate.Misses) = (null, null, null);
 
     /// <inheritdoc/>
     public void Changed()

@@ -28,7 +28,7 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
     /// <summary>See <see cref="IPortableProgram.TryWriteCall"/>.</summary>
     public static bool TryWrite(ScriptRun first, RespServer server, IBufferWriter<byte> output, bool withSource)
     {
-        // Tracked keys, rate limits and the lines for monitors are kept by the caller's node.
+        // Tracked keys, rate limits, key misses and the lines for monitors are kept by the caller's node.
         Login login = first.Login;
         if (first.Tracking is not null || login.IsNobody || login.User.Limits != UserLimits.None || !server.Access.IsCurrent(login))
         {
@@ -41,7 +41,7 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         for (ScriptRun? run = first; run is not null; run = run.Next)
         {
             StoredScript script = run.Script;
-            if (run.Login != login || run.MonitorLines is not null
+            if (run.Login != login || run.MonitorLines is not null || run.Misses is not null
                 || (script.IsFunction && !ReferenceEquals(functions.Find(script.Name), script)))
             {
                 return false;

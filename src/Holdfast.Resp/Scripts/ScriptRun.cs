@@ -3,6 +3,7 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Clients;
+using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp.Scripts;
@@ -61,6 +62,9 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <summary>The commands of its last run, if there was a monitor when it was called; otherwise null.</summary>
     public MonitorLines? MonitorLines { get; init; }
 
+    /// <summary>The keys that its last run did not find, if <c>keymiss</c> events were on when it was called; otherwise null.</summary>
+    public KeyMissBatch? Misses { get; init; }
+
     /// <summary>Its replies to TIME.</summary>
     public RepeatedTimes Times { get; } = new();
 
@@ -98,6 +102,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     {
         requests.Append(_messages.WrittenSpan);
         caller.Server().MonitorFeed.Add(MonitorLines);
+        KeyMisses.Publish(caller.Server(), Misses);
     }
 
     /// <inheritdoc/>
@@ -147,6 +152,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
         Times.Begin(copies.Version);
         WasDenied = false;
         MonitorLines?.Clear();
+        Misses?.Clear();
         _result.ResetWrittenCount();
         _messages.ResetWrittenCount();
         caller.Server().ScriptHost.Run(this, copies, budget, _result);

@@ -85,8 +85,11 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>The state of CLIENT PAUSE.</summary>
     internal ClientPause Pause { get; private init; } = new();
 
+    /// <summary>Sends broadcasts that need no reply.</summary>
+    internal BroadcastQueue Broadcasts { get => field ??= new(Gate); private init; }
+
     /// <summary>Who runs MONITOR, here and on other nodes.</summary>
-    internal MonitorList Monitors { get => field ??= new(Gate, Clock); private init; }
+    internal MonitorList Monitors { get => field ??= new(Broadcasts, Clock); private init; }
 
     /// <summary>Collects this engine's commands for the monitors.</summary>
     internal MonitorFeed MonitorFeed => field ??= new(Monitors, Clock);
@@ -210,6 +213,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Pause = Pause,
             HotKeys = HotKeys,
             Traffic = Traffic,
+            Broadcasts = Broadcasts,
             Monitors = Monitors,
             MemoryPeak = MemoryPeak,
             StartedUnixMicros = StartedUnixMicros,

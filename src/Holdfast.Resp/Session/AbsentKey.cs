@@ -14,12 +14,18 @@ internal static class AbsentKey
 {
     private static int[]? _tagsBySlot;
 
+    private static ReadOnlySpan<byte> Marker => "-absent:"u8;
+
     /// <summary>The stand-in for a key. With <paramref name="routes"/> it is in the key's slot, as cluster clients expect.</summary>
     public static byte[] For(ReadOnlySpan<byte> key, IRouteMap? routes)
     {
         byte[] tag = routes is null ? [] : TagOf((_tagsBySlot ??= FindTags(routes))[routes.SlotOf(key)]);
-        return [.. KeyDatabase.Others, .. "-absent:"u8, .. tag, .. Encoding.ASCII.GetBytes(Convert.ToHexString(SHA256.HashData(key)))];
+        return [.. KeyDatabase.Others, .. Marker, .. tag, .. Encoding.ASCII.GetBytes(Convert.ToHexString(SHA256.HashData(key)))];
     }
+
+    /// <summary>Whether a name is a stand-in.</summary>
+    public static bool Is(ReadOnlySpan<byte> key) =>
+        key.StartsWith(KeyDatabase.Others) && key[KeyDatabase.Others.Length..].StartsWith(Marker);
 
     private static byte[] TagOf(int number) => Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{{{number}}}"));
 

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp;
@@ -59,6 +60,11 @@ internal sealed class CommandMetrics(SessionContext context, RequestSender reque
     /// <param name="lastRequest">The id of its last request, whose timings go into the slow log.</param>
     public void CountTime(in PendingCommand command, ulong number, ulong lastRequest)
     {
+        if (command.Gathered is KeyMissLookup)
+        {
+            return;
+        }
+
         RespServer server = context.Server;
         CommandSpec spec = command.Spec!;
         long micros = context.NowMicros - command.TakenMicros;

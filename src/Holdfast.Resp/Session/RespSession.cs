@@ -4,6 +4,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Server;
 using Holdfast.Resp.Transactions;
 
@@ -127,6 +128,7 @@ public sealed partial class RespSession : IClientSink, IDisposable
         _parser.MaxCommandBytes = Math.Max(Options.MaxCommandBytes, _parser.MaxBulkBytes + (long)RespParser.MaxLineBytes);
         Context.ReadClock();
         Client.ActiveMs = Context.NowMs;
+        Context.ReportsMisses = KeyMisses.AreOn(Server);
         _waitsForPending = false;
         long written = _output.WrittenBytes;
         int consumed = 0;
@@ -337,7 +339,7 @@ public sealed partial class RespSession : IClientSink, IDisposable
         _metrics.Begin(spec, command);
         if (!InTransaction)
         {
-            ExecuteDirectly(spec, command);
+            ExecuteDirectly(spec, command, ref next);
         }
         else if (spec.InTransaction == TransactionRule.AtOnce)
         {
@@ -361,7 +363,7 @@ public sealed partial class RespSession : IClientSink, IDisposable
         CountFailure(spec, errors);
     }
 
-    private void ExecuteDirectly(CommandSpec spec, in RespCommand command)
+    private void ExecuteDirectly(CommandSpec spec, in RespCommand command, ref ulong number)
     {
         if (!Router.CanServe(spec, command, Transaction))
         {
@@ -371,6 +373,12 @@ public sealed partial class RespSession : IClientSink, IDisposable
         if (spec.BeginsWatch)
         {
             Transactions.Current.Join(Router.PartitionOf(spec, command));
+        }
+
+        if (Context.ReportsMisses)
+        {
+            KeyMissLookup.Start(this, spec, command);
+            number = Replies.Next;
         }
 
         Tracking?.OnCommand(spec, command, isQueued: false);

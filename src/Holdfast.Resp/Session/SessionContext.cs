@@ -33,6 +33,9 @@ internal sealed class SessionContext(RespOptions options, RespServer server, Res
     /// <summary>The same time in ms.</summary>
     public long NowMs { get; private set; }
 
+    /// <summary>Whether reads cause <c>keymiss</c> events. Like the clock, the setting is read once for a batch of commands.</summary>
+    public bool ReportsMisses { get; set; }
+
     /// <summary>Whether the connection closes after the pending replies. It accepts no more commands.</summary>
     public bool IsClosing { get; private set; }
 

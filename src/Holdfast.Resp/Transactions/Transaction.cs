@@ -250,6 +250,20 @@ internal sealed class Transaction
         }
     }
 
+    /// <summary>Takes the lookups that tell which keys of the command cause <c>keymiss</c> events.</summary>
+    public void TakeLookups(List<byte[]> keys, RespServer server)
+    {
+        foreach (byte[] key in keys)
+        {
+            var lookup = new Request { Operation = Operation.Measure, Key = key };
+            if (TryReserve(1, lookup.EncodedBytes))
+            {
+                Queue!.AddLookup(key, server);
+                Add(lookup);
+            }
+        }
+    }
+
     /// <summary>Takes a script.</summary>
     public void Take(ScriptRun run)
     {

@@ -4,6 +4,7 @@ using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Transactions;
@@ -242,6 +243,11 @@ internal sealed class TransactionExecutor(
             if (spec.Keys.First > 0)
             {
                 Current.Join(spec.OverPartitions ? null : router.PartitionOf(spec, command));
+            }
+
+            if (context.ReportsMisses)
+            {
+                Current.TakeLookups(KeyMisses.KeysReadBy(spec, command), context.Server);
             }
 
             host.Tracking?.OnCommand(spec, command, isQueued: true);

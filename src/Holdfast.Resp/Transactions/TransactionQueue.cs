@@ -4,6 +4,7 @@ using Holdfast.Primitives;
 using Holdfast.Resp.Clients;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Transactions;
@@ -17,6 +18,7 @@ internal sealed class TransactionQueue(int checks)
     private readonly List<(int Index, KeptCommand Command)> _late = [];
     private readonly Queue<KeptCommand> _ofAll = new();
     private readonly List<QueuedScript> _scripts = [];
+    private Lookups? _lookups;
     private int _keptBytes;
     private bool _answersLate;
 
@@ -85,6 +87,9 @@ internal sealed class TransactionQueue(int checks)
         _keptBytes += command.Bytes;
     }
 
+    /// <summary>Appends the lookup of a key that the next command reads. Its item comes before the command's own.</summary>
+    public void AddLookup(byte[] key, RespServer server) => (_lookups ??= new(server)).Keys.Enqueue((_commands.Count, key));
+
     /// <summary>Appends a script.</summary>
     public void Add(QueuedScript script)
     {
@@ -139,11 +144,29 @@ internal sealed class TransactionQueue(int checks)
 
         for (; _written < _commands.Count && _commands[_written].Form != ReplyForm.OfAll; _written++)
         {
+            ReadLookups(ref rest);
             Write(writer, _commands[_written], ref rest);
+        }
+
+        if (_lookups is not null)
+        {
+            KeyMisses.Publish(_lookups.Server, _lookups.Misses);
         }
 
         Moment?.CatchUp(ref rest);
         _itemsRead = items.Length - rest.Length;
+    }
+
+    private void ReadLookups(ref ReadOnlySpan<byte> items)
+    {
+        while (_lookups is not null && _lookups.Keys.TryPeek(out (int Command, byte[] Key) lookup) && lookup.Command == _written)
+        {
+            _lookups.Keys.Dequeue();
+            if (Next(ref items, Operation.Measure) is { Fault: FaultCode.None, Flags: ReplyFlags.None })
+            {
+                _lookups.Misses.Add(lookup.Key);
+            }
+        }
     }
 
     private void Write(RespWriter writer, QueuedCommand command, ref ReadOnlySpan<byte> items)
@@ -220,5 +243,12 @@ internal sealed class TransactionQueue(int checks)
 
         Invariant.Require(BatchItem.TryRead(ref items, out BatchItem item), "a batch that was done has an item for each operation");
         return ItemReply.Of(item, operation);
+    }
+
+    private sealed record Lookups(RespServer Server)
+    {
+        public Queue<(int Command, byte[] Key)> Keys { get; } = new();
+
+        public KeyMissBatch Misses { get; } = new();
     }
 }

@@ -181,7 +181,7 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         {
             yield return Differs("keyspace notifications",
                 $"{(state.KeyEvents is null ? "they may be in use (CONFIG GET was refused). In" : "in")} Holdfast, notifications "
-                + $"are in order for each key but not across keys, and 'keymiss' is never sent");
+                + "are in order for each key but not across keys");
         }
 
         if (Info.Number("number_of_libraries") is > 0 and var libraries)

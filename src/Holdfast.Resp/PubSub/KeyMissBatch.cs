@@ -1,0 +1,30 @@
+using System.Buffers;
+using Holdfast.Primitives;
+
+namespace Holdfast.Resp.PubSub;
+
+/// <summary>Keys that reads did not find, encoded as they are broadcast: each with its length as a little-endian u32.</summary>
+internal sealed class KeyMissBatch
+{
+    // A script can read any number of keys. The misses beyond this size are dropped.
+    private const int MaxBytes = 4 << 20;
+
+    private readonly ArrayBufferWriter<byte> _bytes = new();
+
+    /// <summary>The encoded keys.</summary>
+    public ReadOnlySpan<byte> Written => _bytes.WrittenSpan;
+
+    /// <summary>Adds a key with its database prefix.</summary>
+    public void Add(ReadOnlySpan<byte> key)
+    {
+        if (_bytes.WrittenCount < MaxBytes)
+        {
+            var writer = new ByteWriter(_bytes.GetSpan(sizeof(uint) + key.Length));
+            writer.Bytes32(key);
+            _bytes.Advance(writer.Written);
+        }
+    }
+
+    /// <summary>Removes all keys.</summary>
+    public void Clear() => _bytes.ResetWrittenCount();
+}

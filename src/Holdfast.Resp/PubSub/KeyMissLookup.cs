@@ -1,0 +1,61 @@
+using Holdfast.Api;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Pending;
+using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Scripts;
+
+namespace Holdfast.Resp.PubSub;
+
+/// <summary>Looks up the next command's keys for <see cref="KeyMisses"/>. It is pending like a command, but has no reply.</summary>
+internal sealed class KeyMissLookup(List<byte[]> keys, KeyMissBatch? ofScript) : GatheredReply
+{
+    private readonly KeyMissBatch _misses = ofScript ?? new();
+    private int _sent;
+
+    /// <summary>Starts the lookups for a command that is about to run, if it reads keys.</summary>
+    public static void Start(RespSession session, CommandSpec spec, in RespCommand command)
+    {
+        if (KeyMisses.KeysReadBy(spec, command) is { Count: > 0 } keys)
+        {
+            var lookup = new KeyMissLookup(keys, (session.Server.Gate as CopiesGate)?.Misses) { Number = session.NextNumber };
+            session.Gather(lookup, exclusive: false);
+            lookup.Continue(session);
+        }
+    }
+
+    /// <summary>A failed lookup only loses an event. The command reports its own failures.</summary>
+    protected override bool IsResult(FaultCode fault) => true;
+
+    /// <inheritdoc/>
+    protected override bool Take(RespSession session, int part, in Reply reply)
+    {
+        if (reply.Fault == FaultCode.None && (reply.Flags & ReplyFlags.Found) == ReplyFlags.None)
+        {
+            _misses.Add(keys[part]);
+        }
+
+        return false;
+    }
+
+    /// <inheritdoc/>
+    protected override void Continue(RespSession session)
+    {
+        for (; _sent < keys.Count && Outstanding < KeyScatter.Window; _sent++)
+        {
+            Outstanding++;
+            session.Send(new Request { Operation = Operation.Measure, Key = keys[_sent], Id = RequestId.Of(Number, _sent) });
+        }
+
+        // A script's misses are published when it has committed.
+        if (Outstanding == 0 && ofScript is null)
+        {
+            KeyMisses.Publish(session.Server, _misses);
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override void WriteResult(RespWriter writer)
+    {
+        // The client sent no command for it.
+    }
+}
