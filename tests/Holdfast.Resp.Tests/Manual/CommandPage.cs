@@ -58,8 +58,9 @@ internal static class CommandPage
 
         | Difference | Tests |
         | --- | --- |
-        | Redis counts expired fields until it removes them, but Holdfast doesn't | `Lazy Expire - …` (5), `RENAME hash with fields …` (2) |
-        | `INFO` has no `subexpiry` or `expired_subkeys` | `Statistics - …` (3), `HRANDFIELD deletes …` (2) |
+        | Redis counts expired fields until it removes them, but Holdfast doesn't | `Lazy Expire - …` (6), `RENAME hash with fields …` (2) |
+        | Expired fields are removed within moments, so `HSCAN` returns no empty page | `HSCAN with mostly expired fields …` |
+        | A read removes expired fields as the background expiry does, so they count as `expired_subkeys_active` | `Statistics - Lazy expire …` |
         | `HSETEX` accepts Valkey's `NX` | `HSETEX - input validation` (2) |
 
         """;
