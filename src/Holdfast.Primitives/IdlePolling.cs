@@ -29,7 +29,21 @@ public sealed class IdlePolling(long maxMicros)
     /// <summary>Whoever wants the core may have gone by then. After a process that stood still for minutes, too.</summary>
     private const long MaxBarMicros = 1_000_000;
 
+    /// <summary>The core is away for this long only if another thread has used up a time slice on it.</summary>
+    private const long MinSliceMicros = 1_000;
+
+    /// <summary>
+    /// Polling may lose one part in this many of the time to such threads. Counting polls can't detect them: a yield doesn't give the core
+    /// to another container, service or session, so thousands of polls succeed before the thread is preempted.
+    /// </summary>
+    private const int LossDivisor = 20;
+
+    /// <summary>How much may be lost beyond that share: more than one time slice, and less than two.</summary>
+    private const long MaxLostMicros = 6_000;
+
     private long _window;
+    private long _lostMicros;
+    private long _lostAsOfMicros;
     private long _barMicros;
     private long _barredUntilMicros;
     private int _looks;
@@ -46,16 +60,24 @@ public sealed class IdlePolling(long maxMicros)
             return true;
         }
 
-        bool isHiccup = _looks >= FewLooks;
+        _lostMicros = Math.Max(0, _lostMicros - (Math.Max(0, nowMicros - awayMicros - _lostAsOfMicros) / LossDivisor));
+        _lostAsOfMicros = nowMicros;
+        bool hasRecovered = _lostMicros == 0;
+        _lostMicros += awayMicros >= MinSliceMicros ? awayMicros : 0;
+        bool hasManyLooks = _looks >= FewLooks;
         _looks = 0;
-        if (isHiccup)
+        _barMicros = hasManyLooks && hasRecovered ? 0 : _barMicros;
+        if (hasManyLooks && _lostMicros <= MaxLostMicros)
         {
-            _barMicros = 0;
             return true;
         }
 
         _barMicros = Math.Min(Math.Max(awayMicros * AwayFactor, 2 * _barMicros), MaxBarMicros);
         _barredUntilMicros = nowMicros + _barMicros;
+
+        // A pause makes up for nothing, so that the first lost slice after it starts the next one.
+        _lostMicros = Math.Min(_lostMicros, MaxLostMicros);
+        _lostAsOfMicros = _barredUntilMicros;
         return false;
     }
 

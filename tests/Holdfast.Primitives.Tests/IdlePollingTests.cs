@@ -126,12 +126,55 @@ public sealed class IdlePollingTests
         for (int i = 0; i < 10; i++)
         {
             Look(1_000);
+            _now += 70_000;
             Assert.True(_polling.MayGoOn(_now, awayMicros: 3_000));
             Assert.Equal(Max, Window);
         }
 
         // What was is forgotten.
         Assert.Equal(30_000, BarAfter(looks: 5));
+    }
+
+    [Fact]
+    public void Being_preempted_after_each_time_slice_pauses_polling_for_longer_and_longer()
+    {
+        Widen();
+        Assert.True(PollThenLoseSlice(polledMicros: 4_000));
+        List<long> pauses = [];
+        for (int i = 0; i < 7; i++)
+        {
+            Assert.False(PollThenLoseSlice(polledMicros: 4_000));
+            pauses.Add(AwaitPolling());
+        }
+
+        Assert.Equal([40_000, 80_000, 160_000, 320_000, 640_000, 1_000_000, 1_000_000], pauses);
+    }
+
+    [Fact]
+    public void Polling_goes_on_once_the_busy_processes_have_ended()
+    {
+        Widen();
+        for (int i = 0; i < 8; i++)
+        {
+            _ = PollThenLoseSlice(polledMicros: 4_000);
+            AwaitPolling();
+        }
+
+        Assert.True(PollThenLoseSlice(polledMicros: 150_000));
+        Assert.False(PollThenLoseSlice(polledMicros: 4_000));
+        Assert.Equal(40_000, AwaitPolling());
+    }
+
+    [Fact]
+    public void Short_delays_between_many_polls_do_not_add_up_to_a_pause()
+    {
+        Widen();
+        for (int i = 0; i < 100; i++)
+        {
+            Look(300);
+            _now += 1_000;
+            Assert.True(_polling.MayGoOn(_now, awayMicros: 500));
+        }
     }
 
     [Fact]
@@ -165,6 +208,18 @@ public sealed class IdlePollingTests
     {
         Look(looks);
         Assert.False(_polling.MayGoOn(_now, awayMicros: 3_000));
+        return AwaitPolling();
+    }
+
+    private bool PollThenLoseSlice(int polledMicros)
+    {
+        Look(polledMicros);
+        _now += polledMicros + 4_000;
+        return _polling.MayGoOn(_now, awayMicros: 4_000);
+    }
+
+    private long AwaitPolling()
+    {
         long began = _now;
         while (Window == 0)
         {
