@@ -26,6 +26,9 @@ internal sealed class ControlReceiver(
     EventRecorder events,
     LoadHistory loads)
 {
+    /// <summary>Routine reports come once a second. One that comes sooner was sent because something changed.</summary>
+    private const long MinRoutineReportMicros = 900_000;
+
     private readonly MessageHub _messages = parts.Requests.Messages;
 
     /// <summary>Returns the sender, if it is a known peer or proxy.</summary>
@@ -103,6 +106,13 @@ internal sealed class ControlReceiver(
 
     private void ReceiveReport(Peer peer, NodeReport report)
     {
+        if (clock.Raft.Micros - peer.LastReportMicros < MinRoutineReportMicros)
+        {
+            clock.NoteActivity();
+        }
+
+        peer.LastReportMicros = clock.Raft.Micros;
+
         // The other engines need the report before they learn that the node participates: it may show that they lost entries.
         parts.OtherEngines.Outbox?.SendAll(new PeerReported(peer.Member, report));
         announcer.SendIfBehind(peer, report);

@@ -201,11 +201,10 @@ internal sealed class NodeController : INodeRole, IReplicaListener
     }
 
     /// <summary>Every 100 ms.</summary>
-    public void UpdateView(bool isSecond)
-    {
-        _events.Tick(View.Latest, isSecond);
-        _view.Refresh(View, isSecond);
-    }
+    public void RecordEvents(bool isSecond) => _events.Tick(View.Latest, isSecond);
+
+    /// <summary>Every 100 ms.</summary>
+    public void UpdateView(bool isSecond) => _view.Refresh(View, isSecond);
 
     /// <summary>Every 100 ms: compares this node's disk with the others', since a node with a far slower one should not lead.</summary>
     public void RankDisk()

@@ -27,6 +27,11 @@ public sealed partial class Engine
     /// <summary>The number of cross-partition transactions that the replicas here still hold state for.</summary>
     internal int OpenTransactions => _groups.Partitions.Sum(replica => replica.Machine.State.OpenTransactions.Count);
 
+    /// <inheritdoc cref="EngineClock.IsIdle"/>
+    internal bool IsIdle => _clock.IsIdle;
+
+    internal void ReportNow() => _role.ReportNow();
+
     internal ClusterView BuildView() => Controller.BuildView();
 
     internal Replica? FindReplica(GroupId group) => _groups.Find(group);

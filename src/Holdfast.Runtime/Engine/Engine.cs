@@ -181,6 +181,9 @@ public sealed partial class Engine : IEngine, IMemoryControl
     public bool IsLightlyLoaded => _requests.Load.IsLight;
 
     /// <inheritdoc/>
+    public bool IsHeavilyLoaded => _requests.Load.IsHeavy;
+
+    /// <inheritdoc/>
     public bool HasWork => _groups.DirtyCount > 0 || _groups.LongWork.HasWork || _requests.HasUndelivered || _outbox is { HasUnsent: true };
 
     /// <summary>Whether a prepared stop is complete: all requests have replies, no group is led here, and all writes are durable.</summary>
@@ -249,7 +252,11 @@ public sealed partial class Engine : IEngine, IMemoryControl
     }
 
     /// <summary>Handles finished disk work.</summary>
-    public void Complete(DiskWork work) => _parts.Storage.Complete(work);
+    public void Complete(DiskWork work)
+    {
+        _clock.NoteActivity();
+        _parts.Storage.Complete(work);
+    }
 
     /// <summary>Installs partition states that were loaded in the background after the start (docs/adr/0046).</summary>
     /// <exception cref="NodeStoppedException">The disk failed, or a newer version wrote the data.</exception>
@@ -362,6 +369,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
     public void PrepareStop()
     {
         _tasks.IsStopping = true;
+        _clock.NoteActivity();
         _requests.Router.Slowed.End();
         _parts.Leadership.HandOver(_groups.All);
         _controller?.PrepareStop();

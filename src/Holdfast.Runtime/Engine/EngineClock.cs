@@ -12,18 +12,40 @@ internal sealed class EngineClock
     /// <summary>Time passed during a pause, but no peer could be heard in it. So only one sleep and as much again count.</summary>
     private const int MaxTicksAtOnce = 2 * MaxSleepTicks;
 
+    /// <summary>How long an engine must see nothing but heartbeats and routine reports before it is idle.</summary>
+    private const long IdleAfterMicros = 5_000_000;
+
+    private const long SecondMicros = 1_000_000;
+
     private long _lastTickMicros;
+    private long _lastActivityMicros;
     private bool _hasInput;
     private long _ticksSinceInput;
 
     public EngineClock(long nowMicros)
     {
-        _lastTickMicros = nowMicros;
+        _lastTickMicros = _lastActivityMicros = nowMicros;
         Raft.Advance(0, nowMicros);
     }
 
     /// <summary>The current time and tick, which all components of the engine read.</summary>
     public RaftClock Raft { get; } = new();
+
+    /// <summary>Whether nothing has happened for a while, so that most periodic tasks would find no work (docs/adr/0014).</summary>
+    public bool IsIdle => Raft.Micros - _lastActivityMicros >= IdleAfterMicros;
+
+    /// <summary>Something happened, or is pending, that may give the periodic tasks work.</summary>
+    public void NoteActivity() => _lastActivityMicros = Raft.Micros;
+
+    /// <summary>
+    /// Delays the next tick, by one tick at most, so that each second of ticks comes closer to starting on a whole second of the host's
+    /// clock. Engines that share this clock end up waking together.
+    /// </summary>
+    public void Align()
+    {
+        long late = (_lastTickMicros - (Raft.Ticks * EngineOptions.TickMicros)) % SecondMicros;
+        _lastTickMicros += Math.Min((SecondMicros - late) % SecondMicros, EngineOptions.TickMicros);
+    }
 
     /// <summary>The time at which a future tick is due.</summary>
     public long MicrosOf(long tick) => _lastTickMicros + ((tick - Raft.Ticks) * EngineOptions.TickMicros);

@@ -138,6 +138,12 @@ public sealed record EngineOptions
     /// <inheritdoc cref="Api.NodeView.ClientPort"/>
     public int ClientPort { get; init; }
 
+    /// <summary>
+    /// Whether an idle engine shifts its ticks onto whole seconds of the host's clock. Only for nodes that share a process: if one could
+    /// fail alone, the election timeouts of the others would coincide more often.
+    /// </summary>
+    public bool AlignsIdleTicks { get; init; }
+
     /// <summary>The program's version, for status.</summary>
     public string Version { get; init; } = "0.0.0";
 

@@ -19,6 +19,11 @@ internal sealed class FrameDispatcher(
             return null;
         }
 
+        if (header.Kind is not (FrameKind.Heartbeats or FrameKind.HeartbeatAnswer or FrameKind.Report))
+        {
+            clock.NoteActivity();
+        }
+
         if (!IsPartitionTraffic(header.Kind) || peers.Find(header.From) is not { } peer || peer.Incarnation != header.Incarnation)
         {
             return role.Receive(frame, header, body, isRelayed);

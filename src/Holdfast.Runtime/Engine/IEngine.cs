@@ -46,6 +46,9 @@ public interface IEngine : IDisposable
     /// <summary>Whether it hardly has anything to do, so that its thread may poll before it sleeps.</summary>
     bool IsLightlyLoaded { get; }
 
+    /// <summary>Whether it serves many requests at a time, so that throughput matters more than the time to wake its threads.</summary>
+    bool IsHeavilyLoaded { get; }
+
     /// <summary>Whether there is still something to do that waits for no input: call <see cref="Flush"/> again.</summary>
     bool HasWork { get; }
 

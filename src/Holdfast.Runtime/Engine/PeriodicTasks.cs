@@ -10,7 +10,8 @@ namespace Holdfast.Runtime;
 
 /// <summary>
 /// The engine's schedule: what runs every tick (10 ms), every 50 ms, every 100 ms and every second, and in which order. The order
-/// determines that of frames and disk work, so changing it changes what a simulator seed does.
+/// determines that of frames and disk work, so changing it changes what a simulator seed does. An idle engine runs the whole
+/// schedule only once a second, and <see cref="RunIdleTick"/> in between.
 /// </summary>
 internal sealed class PeriodicTasks(
     EngineParts parts, EngineClock clock, ReplicaDriver driver, EngineStatusExchange status, INodeRole role, NodeController? controller)
@@ -48,11 +49,70 @@ internal sealed class PeriodicTasks(
         if (_time.Ticks > _tick)
         {
             (_previousTick, _tick) = (_tick, _time.Ticks);
-            RunTick();
+            bool isSecond = IsDue(SecondTicks);
+            if (_router.TakeWasUsed() || _expirer.HasNearDeadline || (isSecond && HasPendingWork()))
+            {
+                clock.NoteActivity();
+            }
+
+            if (clock.IsIdle && !isSecond)
+            {
+                RunIdleTick();
+            }
+            else
+            {
+                RunTick();
+            }
         }
     }
 
     private bool IsDue(int intervalTicks) => _tick / intervalTicks > _previousTick / intervalTicks;
+
+    /// <summary>Whether anything needs the whole schedule although no input arrives.</summary>
+    private bool HasPendingWork()
+    {
+        if (IsStopping || parts.OtherEngines.Outbox is not null || parts.Node is not { Participates: true, IsDiskBehind: false }
+            || !parts.WallClock.IsSettled || !_log.IsIdle || _log.WaitsForTick || parts.Memory.IsReclaiming
+            || _router.RequestCount > 0 || _router.Transactions.IsBusy || _router.Scripts.IsBusy || _router.HasImpatient)
+        {
+            return true;
+        }
+
+        foreach (Replica replica in parts.Groups.All)
+        {
+            if (replica.Raft.Leader is null || replica is PartitionReplica { IsSound: false } or PartitionReplica { HasWaiters: true })
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Runs what must keep its pace on an idle engine: Raft, memory scrubbing, and whatever has timeouts of its own.</summary>
+    private void RunIdleTick()
+    {
+        if (IsDue(RetryTicks))
+        {
+            parts.Requests.Load.Sample(requests: 0, parts.Peers.All.Count);
+            if (parts.Options.AlignsIdleTicks)
+            {
+                clock.Align();
+            }
+        }
+
+        if (IsDue(ControlTicks))
+        {
+            _upkeep.NoteLeaders();
+            parts.Requests.SystemRequests.Placement!.Process();
+            parts.Requests.SystemRequests.ProcessRecordChanges();
+            controller?.UpdateView(isSecond: false);
+            ReportIf(parts.Guard.Tick(_time.Micros));
+        }
+
+        parts.Requests.TickMessages();
+        TickRaft();
+    }
 
     private void RunTick()
     {
@@ -83,17 +143,22 @@ internal sealed class PeriodicTasks(
         _router.Transactions.Tick();
         _router.Scripts.Tick();
         _router.LetYoungerGiveWay();
+        TickRaft();
+        if (parts.OtherEngines.Outbox is not null)
+        {
+            controller?.PublishStatus(isDue: IsDue(ControlTicks));
+            status.Send(isDue: IsDue(ControlTicks));
+        }
+    }
+
+    private void TickRaft()
+    {
         if (IsDue(parts.Options.Raft.HeartbeatTicks))
         {
             parts.Peers.Beat();
         }
 
         driver.TickReplicas();
-        if (parts.OtherEngines.Outbox is not null)
-        {
-            controller?.PublishStatus(isDue: IsDue(ControlTicks));
-            status.Send(isDue: IsDue(ControlTicks));
-        }
     }
 
     private void Every50Ms()
@@ -123,6 +188,7 @@ internal sealed class PeriodicTasks(
         parts.Requests.SystemRequests.Placement!.Process();
         parts.Replicas.ChangeMembers();
         parts.Requests.SystemRequests.ProcessRecordChanges();
+        controller?.RecordEvents(isSecond);
         controller?.UpdateView(isSecond);
         ReportIf(parts.Guard.Tick(_time.Micros));
         controller?.RankDisk();

@@ -64,6 +64,9 @@ internal sealed class Peer
     /// <summary>What it last told of itself.</summary>
     public NodeReport? Report { get; set; }
 
+    /// <summary>When <see cref="Report"/> arrived.</summary>
+    public long LastReportMicros { get; set; }
+
     /// <summary>What its replicas had confirmed to leaders here when the connection to it ended last: it may come back with less.</summary>
     public IReadOnlyList<GroupReport> Confirmed { get; set; } = [];
 

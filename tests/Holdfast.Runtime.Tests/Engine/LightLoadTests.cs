@@ -95,6 +95,7 @@ public sealed class LightLoadTests : IDisposable
         }
 
         Assert.Equal(isLight, leader.Engine.IsLightlyLoaded);
+        Assert.Equal(!isLight, leader.Engine.IsHeavilyLoaded);
         _cluster.Until(() => !leader.HasDiskWork);
         int sent = _cluster.Network.Sent.Count(frame => frame.Lane == Primitives.TransportLane.Entries);
         session.Submit(Fakes.Requests.Put(++_lastId, "key", "value"));

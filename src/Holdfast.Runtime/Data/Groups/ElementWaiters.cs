@@ -21,6 +21,8 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
     private int _count;
     private ulong _lastArrival;
 
+    public bool IsEmpty => _lines.Count == 0;
+
     /// <summary>Answers one when it is its turn, or lets it wait.</summary>
     public void Await(EngineSession session, ReadOnlySpan<byte> encoded, in Request request, Slot slot, long nowMicros, long deadlineMicros)
     {

@@ -43,6 +43,9 @@ internal sealed partial class PartitionReplica
     /// <summary>Who waits for elements of keys here.</summary>
     public ElementWaiters Elements { get; }
 
+    /// <summary>Whether blocked clients or watches wait here.</summary>
+    public bool HasWaiters => !Elements.IsEmpty || _changeWaiters.Count > 0;
+
     /// <summary>Answers those who wait for what was applied since the last call.</summary>
     public void TellNewChanges(long nowMicros)
     {

@@ -17,6 +17,10 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock)
     private const ulong MaxSleepMs = EngineClock.MaxSleepTicks * EngineOptions.TickMicros / 1_000;
 
     private readonly ArrayBufferWriter<byte> _command = new(32);
+    private ulong _earliestMs = ulong.MaxValue;
+
+    /// <summary>Whether a deadline that the last <see cref="Tick"/> saw is close, or the clock has jumped past it.</summary>
+    public bool HasNearDeadline => _earliestMs <= clock.UnixMs + (2 * MaxSleepMs);
 
     /// <summary>Whether a deadline would pass while an idle engine sleeps.</summary>
     public bool IsDueSoon { get; private set; }
@@ -25,6 +29,7 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock)
     {
         ulong nowMs = clock.UnixMs;
         IsDueSoon = false;
+        _earliestMs = ulong.MaxValue;
         foreach (PartitionReplica replica in groups.Partitions)
         {
             if (!replica.IsSound)
@@ -39,6 +44,7 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock)
                 continue;
             }
 
+            _earliestMs = Math.Min(_earliestMs, deadlineMs);
             IsDueSoon |= deadlineMs <= nowMs + MaxSleepMs;
             if (deadlineMs <= nowMs)
             {

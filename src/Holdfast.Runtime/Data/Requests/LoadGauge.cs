@@ -22,6 +22,9 @@ internal sealed class LoadGauge
     /// <summary>The word of the last sample.</summary>
     public bool IsLight { get; private set; }
 
+    /// <summary>Whether a recent sample showed more than a light load.</summary>
+    public bool IsHeavy => _crowded > 0;
+
     /// <summary>So many entries were appended, or sessions answered, in this turn of the engine.</summary>
     public void Move(int count) => _moved += count;
 

@@ -11,6 +11,16 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <content>Requests for partitions that are led here: reads take their place in the log's order, writes are proposed.</content>
 internal sealed partial class Router
 {
+    private bool _wasUsed;
+
+    /// <summary>Whether a request was routed since the last call.</summary>
+    public bool TakeWasUsed()
+    {
+        bool wasUsed = _wasUsed;
+        _wasUsed = false;
+        return wasUsed;
+    }
+
     private void CarryOut(
         EngineSession session, PartitionReplica replica, ReadOnlySpan<byte> encoded, in Request request, Slot slot, long deadlineMicros, bool isSpread)
     {

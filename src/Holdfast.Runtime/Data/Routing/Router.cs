@@ -103,6 +103,7 @@ internal sealed partial class Router : IRequestRouter
     /// <inheritdoc/>
     public void Route(EngineSession session, ReadOnlySpan<byte> requests)
     {
+        _wasUsed |= !requests.IsEmpty;
         while (Request.TryRead(requests, out Request request, out int consumed) == OperationStatus.Done)
         {
             if (_otherEngines is null || !_otherEngines.TryDispatch(session, requests[..consumed], request))

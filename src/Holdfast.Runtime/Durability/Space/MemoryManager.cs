@@ -34,6 +34,9 @@ internal sealed class MemoryManager
 
     public WatchInterest Watches { get; }
 
+    /// <summary>Whether the last <see cref="Reclaim"/> used up its budget, so that more may be left to free.</summary>
+    public bool IsReclaiming { get; private set; }
+
     public MemorySettings Settings
     {
         get => new(Budget.MaxBytes, Evictor.Policy, Evictor.Samples);
@@ -77,6 +80,7 @@ internal sealed class MemoryManager
             replica.Machine.State.Reclaim(ref budget);
         }
 
+        IsReclaiming = budget <= 0;
         _arena.Trim(4 * ReclaimBytes);
     }
 

@@ -130,6 +130,9 @@ public sealed class ProxyEngine : IEngine
     public bool IsLightlyLoaded => _requests.Load.IsLight;
 
     /// <inheritdoc/>
+    public bool IsHeavilyLoaded => _requests.Load.IsHeavy;
+
+    /// <inheritdoc/>
     public bool HasWork => _requests.HasUndelivered;
 
     /// <inheritdoc/>
