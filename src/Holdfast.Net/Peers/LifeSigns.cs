@@ -83,7 +83,7 @@ internal sealed class LifeSigns(EventLoop engine, PeerTransportOptions options) 
     }
 
     /// <inheritdoc/>
-    public long End() => _dialer!.Loop.NowMicros + LookMicros;
+    public long End() => SharedWakeUps.Next(_dialer!.Loop.NowMicros, LookMicros);
 
     /// <inheritdoc/>
     public void OnPeerConnected(PeerHandle peer, TransportLane lane)

@@ -61,7 +61,7 @@ internal sealed class DiskMonitor : IDisposable
             {
                 _loop.Post(new Report(_engine, Look()));
             }
-            while (!_stop.WaitOne(Period));
+            while (!_stop.WaitOne(SharedWakeUps.TimeToNext(Period)));
         }
         catch (DiskException failure)
         {

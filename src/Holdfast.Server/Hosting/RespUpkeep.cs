@@ -63,7 +63,7 @@ internal sealed class RespUpkeep : ILoopWork
     /// <inheritdoc/>
     public void Execute()
     {
-        _loop.Schedule(_loop.NowMicros + PollMicros, this);
+        _loop.Schedule(SharedWakeUps.Next(_loop.NowMicros, PollMicros), this);
         _server.Sentinel.Poll();
         if (_configuredEvents is { Length: > 0 }
             && _server.SharedSettings().Values.TryGetValue(SharedSettings.KeyspaceEvents, out string? set))

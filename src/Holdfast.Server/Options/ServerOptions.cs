@@ -80,6 +80,9 @@ public sealed record ServerOptions : FrontOptions
     /// There is none in a cluster partitioned by the first level.
     /// </summary>
     public int? RespClusterPort { get; init; }
+
+    /// <summary>Whether the other nodes run in this process too.</summary>
+    internal bool SharesProcess { get; init; }
 }
 
 /// <summary>How a leader makes sure that it still leads before it answers a read (Ongaro §6.4).</summary>

@@ -66,7 +66,7 @@ public static class DevProgram
         // Several nodes that each report the same changes would bury the instructions, so they do so only on request.
         Dictionary<NodeHost, ClusterStory> stories = hosts.Where(host => logOf[host].IsEnabled(LogLevel.Debug))
             .ToDictionary(host => host, host => new ClusterStory(logOf[host]));
-        await using var monitor = new StatusMonitor(now =>
+        await using StatusMonitor? monitor = stories.Count == 0 ? null : new StatusMonitor(now =>
         {
             foreach ((NodeHost host, ClusterStory story) in stories)
             {
@@ -126,6 +126,7 @@ public static class DevProgram
         Data = Path.Combine(options.Data, string.Create(CultureInfo.InvariantCulture, $"node-{id}")),
         Backups = options.Backups,
         Engines = 1,
+        SharesProcess = true,
         ClusterSecretFile = options.ClusterSecretFile ?? Path.Combine(options.Data, "cluster-secret"),
         SecretWaitsForUsers = options.ClusterSecretFile is null,
         Tls = options.Tls,

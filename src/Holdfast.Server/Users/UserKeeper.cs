@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Net.Loop;
 using Holdfast.Net.Peers;
 using Holdfast.Primitives;
 using Holdfast.Server.Logging;
@@ -50,12 +51,12 @@ internal sealed class UserKeeper(
 
     private async Task RunAsync(Func<CancellationToken, Task> first)
     {
-        using var timer = new PeriodicTimer(Period);
         try
         {
             await first(_stopping.Token);
-            while (await timer.WaitForNextTickAsync(_stopping.Token))
+            while (true)
             {
+                await Task.Delay(SharedWakeUps.TimeToNext(Period), _stopping.Token);
                 if (gate.PartitionCount == 0)
                 {
                     continue;
