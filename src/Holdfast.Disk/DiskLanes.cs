@@ -17,10 +17,11 @@ public sealed class DiskLanes : IDiskLanes, IDisposable
     /// <param name="completed">Takes back what has run.</param>
     /// <param name="fatal">Hears of what ended a lane.</param>
     /// <param name="maxPollMicros">How long the log's thread polls at most before it sleeps, in µs, while it <see cref="MayPoll"/>; zero is never.</param>
-    public DiskLanes(IDisk disk, Action<DiskWork> completed, Action<Exception> fatal, int maxPollMicros = 0)
+    /// <param name="logStarted">Runs first on the log's thread.</param>
+    public DiskLanes(IDisk disk, Action<DiskWork> completed, Action<Exception> fatal, int maxPollMicros = 0, Action? logStarted = null)
     {
-        _log = new LaneThread("disk log", disk, completed, fatal, maxPollMicros);
-        _bulk = new LaneThread("disk bulk", disk, completed, fatal, maxPollMicros: 0);
+        _log = new LaneThread("disk log", disk, completed, fatal, maxPollMicros, logStarted);
+        _bulk = new LaneThread("disk bulk", disk, completed, fatal, maxPollMicros: 0, started: null);
     }
 
     /// <summary>

@@ -22,13 +22,13 @@ internal sealed class LaneThread : IDisposable
     private long _totalTicks;
     private long? _runningSince;
 
-    public LaneThread(string name, IDisk disk, Action<DiskWork> completed, Action<Exception> fatal, long maxPollMicros)
+    public LaneThread(string name, IDisk disk, Action<DiskWork> completed, Action<Exception> fatal, long maxPollMicros, Action? started)
     {
         _queue = new WorkQueue(new IdlePolling(maxPollMicros), () => Thread.Yield());
         _disk = disk;
         _completed = completed;
         _fatal = fatal;
-        _thread = new Thread(Run) { Name = name, IsBackground = true };
+        _thread = new Thread(() => Run(started)) { Name = name, IsBackground = true };
         _thread.Start();
     }
 
@@ -74,10 +74,11 @@ internal sealed class LaneThread : IDisposable
         }
     }
 
-    private void Run()
+    private void Run(Action? started)
     {
         try
         {
+            started?.Invoke();
             while (_queue.Take() is { } work)
             {
                 Execute(work);

@@ -168,7 +168,9 @@ internal static class ServerSettings
         "idle-poll",
         new(
             Subject.Performance, "on|off",
-            "Under light load, poll for up to 1 ms before sleeping. This lowers latency but uses more CPU time.",
+            "Under light load, poll for up to 1 ms before sleeping. This lowers latency but uses more CPU time. "
+            + "Polling pauses on a busy machine, and is off under a CPU quota of less than 3 cores. "
+            + "Off also disables short time slices.",
             "on"),
         true, Parsers.OnOff, "'on' or 'off'");
 

@@ -22,49 +22,15 @@ internal static class ContainerMemory
     public static long? FindLimit(string root = "/")
     {
         long? least = null;
-        foreach (string file in FilesOf(Path.Combine(root, "proc/self/cgroup")))
+        foreach ((string directory, bool isVersion2) in ControlGroups.Find(root, "memory"))
         {
-            if (long.TryParse(Read(Path.Combine(root, "sys/fs/cgroup", file)), CultureInfo.InvariantCulture, out long limit) && limit < Unlimited)
+            string text = ControlGroups.Read(directory, isVersion2 ? "memory.max" : "memory.limit_in_bytes");
+            if (long.TryParse(text, CultureInfo.InvariantCulture, out long limit) && limit < Unlimited)
             {
                 least = Math.Min(least ?? limit, limit);
             }
         }
 
         return least;
-    }
-
-    /// <summary>
-    /// The files that may limit the process: those of its group and of all above. In a container its own is often the topmost one, whatever the path says.
-    /// </summary>
-    private static IEnumerable<string> FilesOf(string groups)
-    {
-        foreach (string line in Read(groups).Split('\n', StringSplitOptions.RemoveEmptyEntries))
-        {
-            string[] parts = line.Split(':', 3);
-            bool isSecond = parts is ["0", "", _];
-            if (!isSecond && (parts.Length != 3 || !parts[1].Split(',').Contains("memory")))
-            {
-                continue;
-            }
-
-            (string folder, string name) = isSecond ? (string.Empty, "memory.max") : ("memory", "memory.limit_in_bytes");
-            for (string? group = parts[2].Trim('/'); group is not null; group = group.Length == 0 ? null : Path.GetDirectoryName(group))
-            {
-                yield return Path.Combine(folder, group, name);
-            }
-        }
-    }
-
-    private static string Read(string file)
-    {
-        try
-        {
-            return File.ReadAllText(file);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            // There is no such group, or it has no limit of its own.
-            return string.Empty;
-        }
     }
 }

@@ -1,4 +1,5 @@
 using Holdfast.Disk;
+using Holdfast.Net.Linux;
 using Holdfast.Net.Loop;
 using Holdfast.Net.Peers;
 using Holdfast.Primitives;
@@ -35,10 +36,11 @@ internal sealed class EngineHost : IDisposable
         string name = recovered.EngineIndex.IsFirst ? $"holdfast {node.Engine.Self}" : $"holdfast {node.Engine.Self}.{recovered.EngineIndex.Number}";
         var reporter = new NodeReporter(node.Log, node.Fail);
         _loop = new EventLoop(NodeSettings.LoopOptionsOf(node.Options, name, reporter));
-        var task = new EngineTask(new Strangers(hasSecret: node.Transport.Secret is not null));
+        ShortSlices? slices = NodeSettings.SlicesOf(node.Options);
+        var task = new EngineTask(new Strangers(hasSecret: node.Transport.Secret is not null), slices);
         _transport = new PeerTransport(_loop, node.Transport, task);
         var completed = new Inbox<DiskWork>(_loop, work => Engine!.Complete(work));
-        _lanes = new DiskLanes(node.Disk, completed.Add, node.Fail, NodeSettings.MaxPollMicrosOf(node.Options));
+        _lanes = new DiskLanes(node.Disk, completed.Add, node.Fail, _loop.Options.MaxPollMicros, () => slices?.AddCallingThread());
         Engine = new Engine(node.Engine, recovered, _transport, _lanes, random, _loop.NowMicros, siblings) { WhenRemoved = node.Fail };
         Letters = new Inbox<EngineMessage>(_loop, Engine.Receive);
         Loaded = new Inbox<StateLoad>(_loop, Engine.Complete);

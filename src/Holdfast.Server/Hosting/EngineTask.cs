@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Holdfast.Disk;
+using Holdfast.Net.Linux;
 using Holdfast.Net.Loop;
 using Holdfast.Net.Peers;
 using Holdfast.Primitives;
@@ -9,11 +10,13 @@ namespace Holdfast.Server.Hosting;
 
 /// <summary>Lends the loop's thread to the engine: ticks, then carries out what the iteration's inputs led to.</summary>
 /// <param name="strangers">Is told of nodes with another secret.</param>
-internal sealed class EngineTask(Strangers strangers) : ILoopTask, IFrameReceiver, IPeerObserver
+/// <param name="slices">Gets the loop's thread, and is on unless the load is heavy. Null leaves time slices as they are.</param>
+internal sealed class EngineTask(Strangers strangers, ShortSlices? slices) : ILoopTask, IFrameReceiver, IPeerObserver
 {
     private IEngine? _engine;
     private DiskLanes? _lanes;
     private ExceptionDispatchInfo? _failure;
+    private bool? _wasHeavilyLoaded;
 
     /// <inheritdoc/>
     public bool MayPoll => _engine is { IsLightlyLoaded: true };
@@ -55,6 +58,11 @@ internal sealed class EngineTask(Strangers strangers) : ILoopTask, IFrameReceive
             lanes.MayPoll = engine.IsLightlyLoaded;
         }
 
+        if (engine.IsHeavilyLoaded != _wasHeavilyLoaded)
+        {
+            SwitchSlices(engine.IsHeavilyLoaded);
+        }
+
         return engine.HasWork ? 0 : engine.NextTickMicros;
     }
 
@@ -86,4 +94,15 @@ internal sealed class EngineTask(Strangers strangers) : ILoopTask, IFrameReceive
 
     /// <inheritdoc/>
     public void OnStranger(string address, RefusalReason reason) => strangers.Meet(address, reason);
+
+    private void SwitchSlices(bool isHeavilyLoaded)
+    {
+        if (_wasHeavilyLoaded is null)
+        {
+            slices?.AddCallingThread();
+        }
+
+        _wasHeavilyLoaded = isHeavilyLoaded;
+        slices?.Switch(isOn: !isHeavilyLoaded);
+    }
 }

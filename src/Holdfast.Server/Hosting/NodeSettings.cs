@@ -1,6 +1,7 @@
 using System.Reflection;
 using Holdfast.Client;
 using Holdfast.Consensus;
+using Holdfast.Net.Linux;
 using Holdfast.Net.Loop;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
@@ -70,6 +71,7 @@ internal static class NodeSettings
             MaxFeatureLevel = Math.Min((uint?)options.MaxFeatureLevel ?? uint.MaxValue, FeatureLevels.Newest),
             ProvesPeers = options.ProvesPeers,
             SentinelPort = options.SentinelPort ?? 0,
+            AlignsIdleTicks = options.SharesProcess,
             ClientPort = options.PeerPort is null ? 0 : options.Port,
             FailsOnPurpose = options.DiskFaults is null ? null : "--disk-faults",
             Version = Version,
@@ -92,7 +94,11 @@ internal static class NodeSettings
     };
 
     /// <summary>How long a thread polls at most before it sleeps, in µs. On a single core that would only keep the others waiting.</summary>
-    public static int MaxPollMicrosOf(FrontOptions options) => options.IdlePoll && Environment.ProcessorCount > 1 ? MaxPollMicros : 0;
+    public static int MaxPollMicrosOf(FrontOptions options) =>
+        options.IdlePoll && Environment.ProcessorCount > 1 && CpuQuota.AllowsPolling(CpuQuota.Find()) ? MaxPollMicros : 0;
+
+    /// <summary>Manages the time slices of an engine's threads; null if they keep the default.</summary>
+    public static ShortSlices? SlicesOf(FrontOptions options) => options.IdlePoll ? new ShortSlices() : null;
 
     /// <summary>The event loop's options.</summary>
     public static EventLoopOptions LoopOptionsOf(FrontOptions options, string threadName, INetworkObserver observer) => new()

@@ -24,7 +24,7 @@ internal sealed class ProxyLink : IDisposable
     /// <param name="log">Is told of connections that fail.</param>
     public ProxyLink(FrontOptions options, Endpoint address, ClusterSecret? secret, TlsSettings? tls, ILogger log)
     {
-        _task = new EngineTask(new Strangers(hasSecret: secret is not null));
+        _task = new EngineTask(new Strangers(hasSecret: secret is not null), NodeSettings.SlicesOf(options));
         var reporter = new NodeReporter(log, failure => _failed.TrySetResult(failure));
         Loop = new EventLoop(NodeSettings.LoopOptionsOf(options, "holdfast proxy", reporter));
         _transport = new PeerTransport(Loop, new PeerTransportOptions { Secret = secret, Tls = tls }, _task);
