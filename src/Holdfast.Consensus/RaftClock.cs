@@ -18,6 +18,9 @@ public sealed class RaftClock
     /// <summary>Monotonic time in µs from any origin. Leases run on it, and so need it to pass in pauses too.</summary>
     public long Micros { get; private set; }
 
+    /// <summary>The current timeouts and round-trip time. A timer that is running follows a change when it next restarts.</summary>
+    public Timing Timing { get; set; }
+
     /// <summary>Time has passed.</summary>
     /// <param name="ticks">How many ticks of it count; zero or more.</param>
     /// <param name="micros">The time now, not before what it was.</param>

@@ -10,7 +10,7 @@ public sealed record RaftOptions
 
     /// <summary>
     /// The shortest election timeout. Whoever heard from a leader within it refuses to elect another, so leases and
-    /// undisturbed leaders lean on it: all replicas of a group must have the same.
+    /// undisturbed leaders lean on it: all replicas of a group must have the same. A node's <see cref="Timing"/> only adds to it.
     /// </summary>
     public int ElectionTicksMin { get; init; } = 30;
 
@@ -89,9 +89,11 @@ public sealed record RaftOptions
 
     internal long LeaseMicros => (ElectionTicksMin - LeaseMarginTicks) * TickMicros;
 
-    internal void Validate()
+    internal void Validate(Timing timing)
     {
-        Invariant.Require(HeartbeatTicks > 0 && HeartbeatTicks < ElectionTicksMin, "a heartbeat comes more often than an election timeout");
+        Invariant.Require(
+            HeartbeatTicks > 0 && HeartbeatTicks < ElectionTicksMin + timing.ExtraElectionTicks,
+            "a heartbeat comes more often than an election timeout");
         Invariant.Require(ElectionTicksMin <= ElectionTicksMax, "the shortest election timeout is not longer than the longest");
         Invariant.Require(LeaseMarginTicks >= 2 && LeaseMarginTicks < ElectionTicksMin, "a lease ends before an election can begin");
         Invariant.Require(MaxBytesPerAppend > 0 && MaxInflightBytes >= MaxBytesPerAppend, "a window holds at least one append");

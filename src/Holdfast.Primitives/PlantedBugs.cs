@@ -148,4 +148,7 @@ public sealed record PlantedBugs
 
     /// <summary>A forwarded script leaves no receipt, so it runs again when it is retried after a failover.</summary>
     public bool ForgetsScriptReceipts { get => Enabled && field; init; }
+
+    /// <summary>A leader's lease grows with its own election timeout, although its followers may have shorter ones.</summary>
+    public bool StretchesLeases { get => Enabled && field; init; }
 }

@@ -61,6 +61,10 @@ public sealed record ClusterView
     /// <summary>How often that node began to lead a partition since it started.</summary>
     public long LeadershipsBegun { get; init; }
 
+    /// <summary>That node's election timeout and round-trip times, for its metrics and its log. Null for a proxy.</summary>
+    [JsonIgnore]
+    public TimingView? Timing { get; init; }
+
     /// <summary>The system group.</summary>
     public required SystemView System { get; init; }
 

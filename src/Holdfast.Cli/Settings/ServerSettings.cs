@@ -244,7 +244,7 @@ internal static class ServerSettings
         Id, Port, Peers, Join, Zone, Weight, DeadAfter, Data, Partitions, Replicas, PartitionKey, Bind, Advertise, Insecure,
         SecretFile, SecretOptional, Backups, Engines, Reads, MaxClockDrift, Fsync,
         DiskFaults, IdlePoll, MaxMemory, Eviction, EvictionSamples, MaxValueBytes, History, MaxFeatureLevel, HttpPort, RespPort, RespClusterPort, PeerPort, AllowedHosts, MaxKeysReply,
-        .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All,
+        .. TimingSettings.All, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All,
     ];
 
     /// <summary>What <c>proxy</c> takes.</summary>
@@ -258,7 +258,7 @@ internal static class ServerSettings
     public static IReadOnlyList<Setting> OfDev { get; } =
     [
         Nodes, Port, RespClusterPort, DevData, Backups, SecretFile, Partitions, PartitionKey,
-        .. MonitoringSettings.OfLog, .. TlsSettings.All,
+        .. TimingSettings.All, .. MonitoringSettings.OfLog, .. TlsSettings.All,
     ];
 
     /// <summary>Where a node with these settings is reached on its own machine.</summary>
@@ -289,6 +289,7 @@ internal static class ServerSettings
             Zone = Zone.In(sources),
             Weight = Weight.In(sources),
             DeadAfter = DeadAfter.In(sources),
+            Timing = TimingSettings.Options(sources),
             Data = Data.In(sources) ?? DefaultData(id, port, joins, peers.Count > 0),
             Partitions = Partitions.In(sources),
             Replicas = Replicas.In(sources),
@@ -381,6 +382,7 @@ internal static class ServerSettings
             Tls = TlsSettings.Options(sources, makesOwn: true),
             Partitions = Partitions.In(sources),
             PartitionBy = PartitionKey.In(sources),
+            Timing = TimingSettings.Options(sources),
         };
         return Math.Max(options.Port, options.RespClusterPort ?? 0) + options.Nodes - 1 <= ushort.MaxValue
             ? options

@@ -13,7 +13,7 @@ internal sealed class RaftReplica
     public RaftReplica(
         RaftOptions options, ReplicaId id, RestoredState state, SeededRandom random, RaftClock clock, EntryBlockPool? pool)
     {
-        options.Validate();
+        options.Validate(clock.Timing);
         Options = options;
         Id = id;
         Random = random;
@@ -35,7 +35,7 @@ internal sealed class RaftReplica
         Writes = new WriteLedger(state.HardState, Log.Last.Index);
 
         // A leader may hold a lease that leans on what this replica heard before it stopped. Without leases it may vote at once.
-        _heardLeaderAt = options.LeaseReads || options.KeepsLeases ? Now : Now - options.ElectionTicksMin;
+        _heardLeaderAt = options.LeaseReads || options.KeepsLeases ? Now : int.MinValue;
         Role = new Follower(this);
         Role.Enter();
     }
@@ -106,7 +106,20 @@ internal sealed class RaftReplica
     public OtherReplicas OtherVoters => new(Membership.Current.AllVoters, Id);
 
     /// <summary>Whether it heard from a leader within the shortest election timeout, or is one.</summary>
-    public bool HeardLeaderLately => Role.Kind == RoleKind.Leader || Now - _heardLeaderAt < Options.ElectionTicksMin;
+    public bool HeardLeaderLately => Role.Kind == RoleKind.Leader || Now - _heardLeaderAt < ElectionTicksMin;
+
+    /// <summary>The shortest election timeout at present.</summary>
+    public int ElectionTicksMin => Stretch(Options.ElectionTicksMin);
+
+    /// <summary>The longest election timeout at present.</summary>
+    public int ElectionTicksMax => Stretch(Options.ElectionTicksMax);
+
+    /// <summary>The chunk size for a snapshot that starts now. Each chunk takes a round trip.</summary>
+    public int SnapshotChunkBytes => Options.SnapshotChunkBytes * Clock.Timing.WindowScale;
+
+    /// <summary>Lengthens an election timeout from the options according to the node's <see cref="Timing"/>.</summary>
+    public int Stretch(int ticks) =>
+        Clock.Timing.ExtraElectionTicks is > 0 and int extra ? ticks + (ticks * extra / Options.ElectionTicksMin) : ticks;
 
     /// <summary>Takes on another role in the same term.</summary>
     public void Become(Role role)

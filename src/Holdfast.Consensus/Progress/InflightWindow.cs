@@ -6,7 +6,7 @@ namespace Holdfast.Consensus;
 /// The appends on their way to one follower: bounded in bytes, so that a slow follower does not fill the network, and in
 /// number, so that many small appends gather into fewer large ones.
 /// </summary>
-internal sealed class InflightWindow(int maxBytes)
+internal sealed class InflightWindow(int maxBytes, RaftClock clock)
 {
     private const int MaxCount = 256;
 
@@ -19,7 +19,7 @@ internal sealed class InflightWindow(int maxBytes)
     public bool IsEmpty => _appends.Count == 0;
 
     /// <summary>Whether the follower must answer before more is sent.</summary>
-    public bool IsFull => Bytes >= maxBytes || _appends.Count >= MaxCount;
+    public bool IsFull => Bytes >= (long)maxBytes * clock.Timing.WindowScale || _appends.Count >= MaxCount * clock.Timing.WindowScale;
 
     /// <summary>An append that ends at <paramref name="last"/> was sent.</summary>
     public void Add(LogIndex last, int bytes)

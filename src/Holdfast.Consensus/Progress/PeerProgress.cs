@@ -15,12 +15,12 @@ internal sealed class PeerProgress
     private bool _probedInVain;
 
     /// <summary>A replica of which nothing is known; it is probed at <paramref name="next"/>.</summary>
-    public PeerProgress(ReplicaId id, LogIndex next, long now, RaftOptions options)
+    public PeerProgress(ReplicaId id, LogIndex next, RaftOptions options, RaftClock clock)
     {
         Id = id;
         Next = next;
-        HeardAt = now;
-        _inflight = new InflightWindow(options.MaxInflightBytes);
+        HeardAt = clock.Ticks;
+        _inflight = new InflightWindow(options.MaxInflightBytes, clock);
         _mustSend = true;
     }
 

@@ -33,12 +33,12 @@ internal sealed class ProgressTable
     /// <summary>
     /// Makes the table one of the replicas in <paramref name="configuration"/>; who is new is probed at <paramref name="next"/>.
     /// </summary>
-    public void Follow(Configuration configuration, LogIndex next, long now, RaftOptions options)
+    public void Follow(Configuration configuration, LogIndex next, RaftOptions options, RaftClock clock)
     {
         _peers.RemoveAll(peer => !configuration.Contains(peer.Id));
         foreach (ReplicaId id in configuration.Members.Where(id => Find(id) is null).ToArray())
         {
-            _peers.Add(new PeerProgress(id, next, now, options));
+            _peers.Add(new PeerProgress(id, next, options, clock));
             _peers.Sort((left, right) => left.Id.CompareTo(right.Id));
         }
 

@@ -17,7 +17,7 @@ internal sealed class Replicator(RaftReplica replica)
             LogIndex previous = peer.Next.Previous;
             if (!log.TryTerm(previous, out Term previousTerm))
             {
-                peer.BecomeSnapshot(replica.Options.SnapshotChunkBytes, replica.Options.ElectionTicksMin);
+                peer.BecomeSnapshot(replica.SnapshotChunkBytes, replica.ElectionTicksMin);
                 break;
             }
 

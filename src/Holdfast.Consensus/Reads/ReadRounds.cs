@@ -7,8 +7,11 @@ namespace Holdfast.Consensus;
 /// read came. All reads that wait when a round is sent share it; while it is under way, new ones gather for the next. Rounds
 /// count up and belong to one term of one leader, so none is ever used twice: a late answer confirms nothing newer.
 /// </summary>
-internal sealed class ReadRounds(RaftOptions options)
+internal sealed class ReadRounds(RaftOptions options, RaftClock clock)
 {
+    /// <summary>On a slow network rounds overlap, or a read would wait for the round in flight and then for its own.</summary>
+    private const int RoundsPerRoundTrip = 8;
+
     private readonly Queue<Waiting> _waiting = new();
     private readonly Queue<Sent> _underway = new();
     private bool _open;
@@ -17,12 +20,17 @@ internal sealed class ReadRounds(RaftOptions options)
     private bool _leaseEnded;
     private LogIndex _floor;
     private long _leaseUntilMicros = long.MinValue;
+    private long _nextOverlapMicros;
 
     /// <summary>The last round sent; 0 before the first.</summary>
     public ulong Round { get; private set; }
 
-    /// <summary>Whether a round should be sent: something waits, and no round is under way.</summary>
-    public bool WantsRound => _open && _underway.Count == 0 && (_gathering || _renew);
+    /// <summary>Whether a round should be sent: something waits, and no round is in flight or the next one may overlap it.</summary>
+    public bool WantsRound =>
+        _open && (_gathering || _renew) && (_underway.Count == 0 || (clock.Timing.IsSlow && clock.Micros >= _nextOverlapMicros));
+
+    /// <summary>Whether <see cref="WantsRound"/> will become true without a reply, as time passes.</summary>
+    public bool WaitsToOverlap => IsGathering && clock.Timing.IsSlow;
 
     /// <summary>Whether reads gather for a round that was not sent.</summary>
     public bool IsGathering => _open && _gathering;
@@ -62,6 +70,7 @@ internal sealed class ReadRounds(RaftOptions options)
     public void Start(long nowMicros)
     {
         _underway.Enqueue(new Sent(++Round, nowMicros));
+        _nextOverlapMicros = nowMicros + (clock.Timing.RoundTripMicros / RoundsPerRoundTrip);
         _gathering = false;
         _renew = false;
     }
@@ -74,6 +83,7 @@ internal sealed class ReadRounds(RaftOptions options)
         {
             _underway.Dequeue();
             _leaseUntilMicros = sent.Micros + options.LeaseMicros;
+            _leaseUntilMicros += options.Bugs.StretchesLeases ? clock.Timing.ExtraElectionMicros : 0;
         }
 
         while (_waiting.TryPeek(out Waiting read) && read.Round <= round)

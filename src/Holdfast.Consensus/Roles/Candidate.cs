@@ -21,7 +21,7 @@ internal sealed class Candidate(RaftReplica replica, bool transfer) : Role(repli
     /// <inheritdoc/>
     public override void Enter()
     {
-        _timer.Restart(Replica.Now, Replica.Options, Replica.Random);
+        _timer.Restart(Replica);
         Replica.EnterTerm(Replica.Term.Next);
         Replica.VoteFor(Replica.Id);
         foreach (ReplicaId voter in Replica.OtherVoters)
@@ -46,7 +46,7 @@ internal sealed class Candidate(RaftReplica replica, bool transfer) : Role(repli
         if (!_hasBegun && Replica.Writes.DurableState == Replica.HardState)
         {
             _hasBegun = true;
-            _timer.Rewind(Replica.Now);
+            _timer.Rewind(Replica);
             _ballot.Record(Replica.Id, granted: true);
             Decide();
         }

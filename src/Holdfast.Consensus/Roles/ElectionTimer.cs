@@ -1,5 +1,3 @@
-using Holdfast.Primitives;
-
 namespace Holdfast.Consensus;
 
 /// <summary>Runs to an election timeout, drawn anew each time so that votes rarely split (Ongaro §3.4).</summary>
@@ -11,12 +9,12 @@ internal struct ElectionTimer
     public long Deadline { get; private set; }
 
     /// <summary>Starts again, with a timeout drawn from the range of the options.</summary>
-    public void Restart(long now, RaftOptions options, SeededRandom random)
+    public void Restart(RaftReplica replica)
     {
-        _timeout = random.Next(options.ElectionTicksMin, options.ElectionTicksMax + 1);
-        Rewind(now);
+        _timeout = replica.Random.Next(replica.Options.ElectionTicksMin, replica.Options.ElectionTicksMax + 1);
+        Rewind(replica);
     }
 
-    /// <summary>Starts again with the same timeout.</summary>
-    public void Rewind(long now) => Deadline = now + _timeout;
+    /// <summary>Starts again with the same draw.</summary>
+    public void Rewind(RaftReplica replica) => Deadline = replica.Now + replica.Stretch(_timeout);
 }

@@ -15,7 +15,7 @@ internal sealed class Follower(RaftReplica replica) : Role(replica)
     public override long Due => IsAlone && Replica.MayCampaign ? Replica.Now : _timer.Deadline;
 
     /// <inheritdoc/>
-    public override void Enter() => _timer.Restart(Replica.Now, Replica.Options, Replica.Random);
+    public override void Enter() => _timer.Restart(Replica);
 
     /// <inheritdoc/>
     public override void Tick()
@@ -127,7 +127,7 @@ internal sealed class Follower(RaftReplica replica) : Role(replica)
 
     private void HearLeader()
     {
-        _timer.Rewind(Replica.Now);
+        _timer.Rewind(Replica);
         Replica.HeardLeader();
     }
 

@@ -63,7 +63,7 @@ internal sealed partial class Leader
 
         // From here on an election may be forced at any time in this term, so no lease holds.
         _reads.EndLease();
-        _transfer = new LeadershipTransfer(to, Replica.Now + Replica.Options.ElectionTicksMax);
+        _transfer = new LeadershipTransfer(to, Replica.Now + Replica.ElectionTicksMax);
         CompleteTransfer();
         _hasWork = true;
         return true;

@@ -56,7 +56,7 @@ internal sealed partial class Leader
         Invariant.Require(atLeast <= Replica.Log.Applied, "only a snapshot that can be taken is offered");
         if (to != Replica.Id && Peers.Find(to) is { } peer)
         {
-            _hasWork |= peer.OfferState(atLeast, Replica.Options.SnapshotChunkBytes, Replica.Options.ElectionTicksMin);
+            _hasWork |= peer.OfferState(atLeast, Replica.SnapshotChunkBytes, Replica.ElectionTicksMin);
         }
     }
 

@@ -72,6 +72,18 @@ internal sealed partial class Leader
         _holdsBackRound = false;
     }
 
+    /// <summary>
+    /// A near follower may reply before a distant one although it was sent to later. The next tick would not notice that in a quiet group,
+    /// where both have caught up by the next write.
+    /// </summary>
+    private void PreferIfFirst(PeerProgress peer)
+    {
+        if (Replica.Clock.Timing.IsSlow && peer is { IsPrompt: false, IsVoter: true })
+        {
+            _prompt.Choose(Peers, Replica.Membership.Current);
+        }
+    }
+
     private void SendRound()
     {
         foreach (ReplicaId voter in Replica.OtherVoters)

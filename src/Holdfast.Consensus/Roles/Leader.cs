@@ -5,7 +5,7 @@ namespace Holdfast.Consensus;
 /// <summary>Orders the log, sends it to all, and decides what is committed (Ongaro §3.5, §3.6).</summary>
 internal sealed partial class Leader(RaftReplica replica) : Role(replica)
 {
-    private readonly ReadRounds _reads = new(replica.Options);
+    private readonly ReadRounds _reads = new(replica.Options, replica.Clock);
     private readonly Replicator _replicator = new(replica);
     private LeadershipTransfer? _transfer;
     private long _nextHeartbeat;
@@ -17,7 +17,9 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica)
     public override RoleKind Kind => RoleKind.Leader;
 
     /// <inheritdoc/>
-    public override long Due => _commitIsNews || _holdsBackEntries || _holdsBackRound ? Replica.Now : Math.Min(_nextHeartbeat, _transfer?.Deadline ?? long.MaxValue);
+    public override long Due => _commitIsNews || _holdsBackEntries || _holdsBackRound || _reads.WaitsToOverlap
+        ? Replica.Now
+        : Math.Min(_nextHeartbeat, _transfer?.Deadline ?? long.MaxValue);
 
     /// <inheritdoc/>
     public override bool HasWork => _hasWork;
@@ -65,6 +67,7 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica)
             FlushCommit();
         }
 
+        _hasWork |= _reads.WantsRound;
         if (Replica.Now >= _nextHeartbeat)
         {
             ScheduleHeartbeat();
@@ -82,7 +85,7 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica)
     /// <inheritdoc/>
     public override void OnConfigurationChanged()
     {
-        Peers.Follow(Replica.Membership.Current, Replica.Log.Last.Index.Next, Replica.Now, Replica.Options);
+        Peers.Follow(Replica.Membership.Current, Replica.Log.Last.Index.Next, Replica.Options, Replica.Clock);
         Self?.LeaderDurable(Replica.Writes.Durable);
         NoteHeldByAll();
         if (_transfer is { } transfer && !Replica.Membership.Current.IsIncomingVoter(transfer.Target))
@@ -124,6 +127,7 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica)
         _commitIsNews |= peer.Commit < Replica.Log.Commit;
         if (progressed)
         {
+            PreferIfFirst(peer);
             AdvanceCommit();
             CompleteTransfer();
         }
@@ -136,6 +140,7 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica)
         if (Hear(message.From) is { } peer && message.Round <= _reads.Round)
         {
             peer.Answered(message.Round);
+            PreferIfFirst(peer);
             ConfirmReads(Replica.Effects);
         }
     }
@@ -207,7 +212,7 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica)
 
     private void NoteHeldByAll()
     {
-        Replica.HeldByAll = Peers.LowestMatch(heardAfter: Replica.Now - Replica.Options.ElectionTicksMax);
+        Replica.HeldByAll = Peers.LowestMatch(heardAfter: Replica.Now - Replica.ElectionTicksMax);
         Replica.HeldByLearners = Peers.HeldByLearners(heardAfter: Replica.Now - Replica.Options.LearnerSilenceTicks);
     }
 
@@ -221,7 +226,7 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica)
     private void OnHeartbeatDue()
     {
         long heardAt = Peers.QuorumHeardAt(Replica.Membership.Current, Replica.Id, Replica.Now);
-        if (Replica.Now - heardAt >= Replica.Options.ElectionTicksMax)
+        if (Replica.Now - heardAt >= Replica.ElectionTicksMax)
         {
             // Check-quorum (Ongaro §6.2): clients must not wait for a leader that can't commit.
             Replica.BecomeFollower(Replica.Term, leader: null);
@@ -265,7 +270,7 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica)
     }
 
     private bool IsActive(PeerProgress peer) =>
-        peer.Id == Replica.Id || Replica.Now - peer.HeardAt < Replica.Options.ElectionTicksMax;
+        peer.Id == Replica.Id || Replica.Now - peer.HeardAt < Replica.ElectionTicksMax;
 
     private void SendHeartbeat(ReplicaId to) =>
         Replica.Send(Message.Heartbeat(Replica.Id, to, Replica.Term, _reads.Round));

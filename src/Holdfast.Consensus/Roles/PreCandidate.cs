@@ -20,7 +20,7 @@ internal sealed class PreCandidate(RaftReplica replica) : Role(replica)
     /// <inheritdoc/>
     public override void Enter()
     {
-        _timer.Restart(Replica.Now, Replica.Options, Replica.Random);
+        _timer.Restart(Replica);
         Replica.ForgetLeader();
         foreach (ReplicaId voter in Replica.OtherVoters)
         {

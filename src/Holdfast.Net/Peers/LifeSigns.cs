@@ -12,13 +12,13 @@ namespace Holdfast.Net.Peers;
 /// <param name="options">How to connect.</param>
 internal sealed class LifeSigns(EventLoop engine, PeerTransportOptions options) : ILoopTask, IPeerObserver, IDisposable
 {
-    /// <summary>An engine that has its turns gives signs more often than this.</summary>
-    private const long QuietMs = 75;
-
     /// <summary>Less than clients wait for an answer, so that one that stands still for ever is replaced in time.</summary>
     private const long LongestMs = 4_000;
 
     private const long LookMicros = 50_000;
+
+    /// <summary>An engine that has its turns gives signs more often than this.</summary>
+    private readonly long _quietMs = options.HeartbeatMicros * 3 / 2 / 1_000;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<PeerHandle, Peer> _peers = [];
@@ -77,7 +77,7 @@ internal sealed class LifeSigns(EventLoop engine, PeerTransportOptions options) 
         {
             foreach (Peer peer in _peers.Values)
             {
-                peer.Repeat();
+                peer.Repeat(_quietMs);
             }
         }
     }
@@ -119,7 +119,7 @@ internal sealed class LifeSigns(EventLoop engine, PeerTransportOptions options) 
 
         public Kept[] Signs { get; } = [.. Enum.GetValues<LifeSign>().Select(_ => new Kept())];
 
-        public void Repeat()
+        public void Repeat(long quietMs)
         {
             if (connection.Unsent > 0)
             {
@@ -130,7 +130,7 @@ internal sealed class LifeSigns(EventLoop engine, PeerTransportOptions options) 
             long nowMs = Environment.TickCount64;
             foreach (Kept sign in Signs)
             {
-                if (sign.IsDue(nowMs))
+                if (sign.IsDue(nowMs, quietMs))
                 {
                     connection.Send(TransportLane.Liveness, sign.Frame);
                 }
@@ -159,9 +159,9 @@ internal sealed class LifeSigns(EventLoop engine, PeerTransportOptions options) 
             _keptMs = _saidMs = Environment.TickCount64;
         }
 
-        public bool IsDue(long nowMs)
+        public bool IsDue(long nowMs, long quietMs)
         {
-            bool isDue = _length > 0 && nowMs - _saidMs >= QuietMs && nowMs - _keptMs < LongestMs;
+            bool isDue = _length > 0 && nowMs - _saidMs >= quietMs && nowMs - _keptMs < LongestMs;
             _saidMs = isDue ? nowMs : _saidMs;
             return isDue;
         }

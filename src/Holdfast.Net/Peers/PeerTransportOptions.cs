@@ -24,6 +24,9 @@ public sealed record PeerTransportOptions
     /// <summary>How long one attempt to connect may take, proofs included, in microseconds.</summary>
     public long ConnectTimeoutMicros { get; init; } = 2_000_000;
 
+    /// <summary>How often the engine renews the frames that it keeps as signs of life, in microseconds.</summary>
+    public long HeartbeatMicros { get; init; } = 50_000;
+
     /// <summary>
     /// How many bytes may wait on a lane's connection before a frame of that lane is dropped, and its sender told so. A frame is
     /// always taken by an empty queue. Requests and replies are never dropped for that: who sends them looks how much waits.

@@ -28,6 +28,11 @@ internal static class ClusterMetrics
                 view.LeadershipsBegun);
         }
 
+        if (view.Timing is { } timing)
+        {
+            WriteTiming(list, timing);
+        }
+
         WriteBackup(list, view.Backup);
         if (view.Placement is { } placement)
         {
@@ -41,6 +46,19 @@ internal static class ClusterMetrics
                 "Total progress of all replica moves: each move counts from 0 (not started) to 1 (done). "
                 + "If the sum stops changing, the moves are stalled.",
                 placement.Moves.Sum(static move => PercentOf(move.State)) / 100.0);
+        }
+    }
+
+    private static void WriteTiming(MetricsList list, TimingView timing)
+    {
+        list.Gauge("holdfast_election_timeout_seconds",
+            "Shortest election timeout in effect: --election-timeout, or more while the cluster is slow.",
+            timing.ElectionTimeout.Milliseconds / 1e3);
+        list.Begin("holdfast_peer_round_trip_seconds", "gauge",
+            "Round-trip time to another node, including the time that both nodes wait for a CPU. The median of the last five seconds.");
+        foreach (RoundTripView roundTrip in timing.RoundTrips)
+        {
+            list.Add(roundTrip.Micros / 1e6, ("peer", roundTrip.Node.ToString(CultureInfo.InvariantCulture)));
         }
     }
 

@@ -73,8 +73,9 @@ public sealed partial class Engine : IEngine, IMemoryControl
         _controller = recovered.EngineIndex.IsFirst ? new NodeController(_parts, _clock, transport) : null;
         _role = (INodeRole?)_controller ?? new ControllerClient(_parts);
         _driver = new ReplicaDriver(
-            _parts.Node, _groups, _parts.Peers, _parts.Storage, _requests, _parts.Guard, _parts.Totals, _clock.Raft, _controller);
-        var consensus = new ConsensusReceiver(_parts.Node, _groups, _parts.Replicas, _driver, _parts.Relay);
+            _parts.Node, _groups, _parts.Peers, _parts.Storage, _requests, _parts.Guard, _parts.Totals, _parts.Timing, _clock.Raft,
+            _controller);
+        var consensus = new ConsensusReceiver(_parts.Node, _groups, _parts.Replicas, _driver, _parts.Relay, _clock.Raft);
         _frames = new FrameDispatcher(_parts.Node, _parts.Peers, _clock, consensus, _parts.PeerSessions, _requests.Router, _role);
         _status = new EngineStatusExchange(
             _parts.Node, _parts.OtherEngines, _parts.Totals, _parts.Storage, _parts.Memory, _requests, _clock.Raft, _role);
@@ -291,6 +292,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
         {
             case TransportLane.Liveness:
                 peer.Heartbeats.Reset();
+                peer.SuspectedMicros = null;
                 break;
             case TransportLane.Entries:
                 // A leader that loses its followers steps down and forgets their progress, which no other node knows.

@@ -84,6 +84,12 @@ public sealed record EngineOptions
     /// <summary>By how much any node's monotonic clock may run faster than any other's, as a share, 0 to 0.5. Leases are shorter by it.</summary>
     public double MaxClockDrift { get; init; } = 0.05;
 
+    /// <summary>The shortest election timeout, if more than <see cref="RaftOptions.ElectionTicksMin"/>. Leases ignore it.</summary>
+    public int ElectionTimeoutMs { get; init; }
+
+    /// <summary>Whether timeouts and windows follow the measured round trips. Older versions have fixed ones.</summary>
+    public bool AdaptsTiming { get; init; } = true;
+
     /// <summary>How consensus behaves. Each group's log in memory is also bounded by its share of <see cref="MaxLogBytes"/>.</summary>
     public RaftOptions Raft { get; init; } = new();
 

@@ -15,6 +15,7 @@ using Holdfast.Runtime.Durability.Recovery;
 using Holdfast.Runtime.Durability.Space;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.InterEngine;
+using Holdfast.Runtime.Peers.Liveness;
 
 namespace Holdfast.Runtime;
 
@@ -44,11 +45,12 @@ internal sealed class EngineParts : IDisposable
         Peers = new PeerTable(transport, options.Self, clock) { EngineIndex = index };
         Proxies = new ProxyTable(transport, clock);
         Storage = new ReplicaStorage(options, recovered, lanes, Groups, clock);
+        Timing = new TimingMonitor(options, Peers, Storage.Log.Pace, clock);
         Manifest = new ManifestKeeper(recovered.Manifest, Storage.Bulk, index.IsFirst ? null : outbox);
         Node = new LocalNode(options, recovered, Manifest, Groups, clock.Micros);
         Relay = outbox is null ? null : new FrameRelay(Node, outbox);
         Memory = new MemoryManager(options, Groups, recovered.Arena, clock);
-        Totals = new NodeTotals(Node, Groups, OtherEngines, Storage, Memory.Evictor, loadsAtStart: recovered.Loads.Count > 0);
+        Totals = new NodeTotals(Node, Groups, OtherEngines, Storage, Memory.Evictor, Timing, loadsAtStart: recovered.Loads.Count > 0);
         Leadership = new Leadership(Groups, Peers, clock, maxLagBytes: 2 * options.Raft.MaxInflightBytes);
         Proposer = new SystemProposer(Node, Groups, Peers);
 
@@ -105,6 +107,8 @@ internal sealed class EngineParts : IDisposable
     public ProxyTable Proxies { get; }
 
     public ReplicaStorage Storage { get; }
+
+    public TimingMonitor Timing { get; }
 
     public ManifestKeeper Manifest { get; }
 

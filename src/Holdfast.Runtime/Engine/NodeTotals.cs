@@ -4,12 +4,13 @@ using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Durability;
 using Holdfast.Runtime.Durability.Space;
 using Holdfast.Runtime.Peers.InterEngine;
+using Holdfast.Runtime.Peers.Liveness;
 
 namespace Holdfast.Runtime;
 
 /// <summary>Figures for the whole node: this engine's current ones, combined with the last status of each other engine.</summary>
 internal sealed class NodeTotals(
-    LocalNode node, GroupSet groups, OtherEngines others, ReplicaStorage storage, Evictor evictor, bool loadsAtStart)
+    LocalNode node, GroupSet groups, OtherEngines others, ReplicaStorage storage, Evictor evictor, TimingMonitor timing, bool loadsAtStart)
 {
     /// <summary>This engine's partition replicas.</summary>
     public IEnumerable<ReplicaFacts> OwnReplicas => groups.Partitions.Select(static replica => new ReplicaFacts(replica));
@@ -58,6 +59,12 @@ internal sealed class NodeTotals(
     public (long Usual, long InProgress) SyncMicros => others.Statuses.Aggregate(
         (Usual: storage.Log.Pace.UsualMicros, InProgress: storage.Log.Pace.UnderWayMicros),
         static (max, other) => (Math.Max(max.Usual, other.UsualSyncMicros), Math.Max(max.InProgress, other.SyncInProgressMicros)));
+
+    public ElectionTimeoutView OwnElectionTimeout => timing.ElectionTimeout;
+
+    public TimingView Timing => new(
+        others.Statuses.Select(static other => other.ElectionTimeout).Prepend(OwnElectionTimeout).MaxBy(static own => own.Milliseconds),
+        timing.DescribeRoundTrips());
 
     /// <summary>One of this engine's replicas became leader or stopped being one.</summary>
     public void NoteRoleChange(Replica replica)

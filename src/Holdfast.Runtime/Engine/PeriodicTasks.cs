@@ -158,6 +158,12 @@ internal sealed class PeriodicTasks(
             parts.Peers.Beat();
         }
 
+        // Other nodes may have a longer heartbeat interval, and must not seem silent between two of their heartbeats.
+        if (IsDue(Math.Max(parts.Options.Raft.HeartbeatTicks, RetryTicks)))
+        {
+            parts.Peers.RenewAnswers();
+        }
+
         driver.TickReplicas();
     }
 
@@ -201,6 +207,7 @@ internal sealed class PeriodicTasks(
 
     private void EverySecond()
     {
+        parts.Timing.EverySecond();
         parts.PeerTracker.ForgetMemoryOfDownPeers();
         parts.Memory.TrimIdle();
         role.EverySecond();

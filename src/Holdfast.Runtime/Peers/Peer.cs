@@ -41,6 +41,7 @@ internal sealed class Peer
 
         Heartbeats = new HeartbeatSender(transport, handle, header(FrameKind.Heartbeats));
         Answers = new HeartbeatReceiver(transport, handle, header(FrameKind.HeartbeatAnswer));
+        RoundTrip = new RoundTripProbe(transport, handle, header(FrameKind.Heartbeats));
     }
 
     /// <summary>The node as it is on record.</summary>
@@ -96,6 +97,11 @@ internal sealed class Peer
 
     /// <summary>The heartbeats of the groups led there.</summary>
     public HeartbeatReceiver Answers { get; }
+
+    public RoundTripProbe RoundTrip { get; }
+
+    /// <summary>When an election timeout expired for lack of its messages; null once it is heard again, or is gone.</summary>
+    public long? SuspectedMicros { get; set; }
 
     /// <summary>Whether it is reached: there is a connection to it.</summary>
     public bool IsConnected => _transport.Unsent(Handle, TransportLane.Liveness) < long.MaxValue;

@@ -8,7 +8,7 @@ namespace Holdfast.Runtime.Peers;
 /// <summary>The other nodes of the cluster, by id and by connection.</summary>
 internal sealed class PeerTable(ITransport transport, NodeId self, RaftClock clock)
 {
-    /// <summary>A node that was not heard from for so long is taken to be down.</summary>
+    /// <summary>A node that was not heard from for so long is taken to be down. A longer election timeout adds to it.</summary>
     private const long DownMicros = 1_500_000;
 
     private readonly List<Peer> _peers = [];
@@ -82,7 +82,8 @@ internal sealed class PeerTable(ITransport transport, NodeId self, RaftClock clo
     public bool AllKnow(ulong libraries) => _peers.TrueForAll(peer => !IsUp(peer) || peer.Report?.LibraryVersion >= libraries);
 
     /// <inheritdoc cref="IsUp(NodeId)"/>
-    public bool IsUp(Peer? peer) => peer is { LastHeardMicros: >= 0 } && clock.Micros - peer.LastHeardMicros < DownMicros;
+    public bool IsUp(Peer? peer) =>
+        peer is { LastHeardMicros: >= 0 } && clock.Micros - peer.LastHeardMicros < DownMicros + clock.Timing.ExtraElectionMicros;
 
     /// <summary>Whether a node says that the state of its replica differs from the others'.</summary>
     public bool IsQuarantined(GroupId group, ReplicaId replica) => FindState(group, replica) is { IsQuarantined: true };
@@ -106,6 +107,14 @@ internal sealed class PeerTable(ITransport transport, NodeId self, RaftClock clo
         foreach (Peer peer in _peers)
         {
             peer.Heartbeats.Beat();
+        }
+    }
+
+    /// <summary>Renews the heartbeat replies that are kept as signs of life.</summary>
+    public void RenewAnswers()
+    {
+        foreach (Peer peer in _peers)
+        {
             peer.Answers.Beat();
         }
     }

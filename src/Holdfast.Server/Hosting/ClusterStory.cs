@@ -17,6 +17,7 @@ internal sealed class ClusterStory(ILogger log)
     private string? _waitingFor;
     private string? _saidWaitingFor;
     private bool _isReady;
+    private int _electionTimeoutMs;
 
     /// <summary>Looks at what the node knows.</summary>
     public void Look(ClusterView view, DateTimeOffset now)
@@ -53,6 +54,12 @@ internal sealed class ClusterStory(ILogger log)
         _isReady = view.WaitingFor is null;
         _waitingFor = view.WaitingFor;
         LookAtProblems(view, now);
+        if (view.Timing?.ElectionTimeout is { Reason: { } reason } timeout && timeout.Milliseconds != _electionTimeoutMs)
+        {
+            _electionTimeoutMs = timeout.Milliseconds;
+            log.ElectionTimeoutChanged(timeout.Milliseconds, reason);
+        }
+
         if (log.IsEnabled(LogLevel.Debug))
         {
             LogLeaderChanges(view);

@@ -49,7 +49,8 @@ internal sealed class NodeHost : IHost, IEngineChannel
         RecoveredNode recovered = NodeRecovery.Open(
             disk, engineOptions, arena, NodeSettings.SegmentBytesFor(_disk.FreeBytes / engineOptions.Engines), options.Fsync, random, new PoolWorkers(Environment.ProcessorCount));
         RecoveryReport = recovered.Report;
-        var parts = new NodeParts(options, engineOptions, disk, () => _disk.TotalBytes, new PeerTransportOptions { Secret = secret, Tls = tls?.Settings }, log, Fail);
+        PeerTransportOptions transport = NodeSettings.TransportOptionsOf(options.Timing) with { Secret = secret, Tls = tls?.Settings };
+        var parts = new NodeParts(options, engineOptions, disk, () => _disk.TotalBytes, transport, log, Fail);
         var counts = new RequestCounts();
         InterEnginePorts? PortsOf(EngineIndex seat) => seat.Count == 1 ? null : new InterEnginePorts(this, seat.IsFirst ? counts : counts.AddPart());
         _engines = [.. recovered.Others.Prepend(recovered).Select(part => new EngineHost(parts, part, random.Fork(), PortsOf(part.EngineIndex)))];

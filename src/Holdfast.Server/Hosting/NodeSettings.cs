@@ -3,6 +3,7 @@ using Holdfast.Client;
 using Holdfast.Consensus;
 using Holdfast.Net.Linux;
 using Holdfast.Net.Loop;
+using Holdfast.Net.Peers;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
 
@@ -65,9 +66,15 @@ internal static class NodeSettings
             HistoryMs = (ulong)history.Time.TotalMilliseconds,
             ReadsByLease = options.ReadMode == ReadMode.Lease,
             MaxClockDrift = options.MaxClockDriftPercent / 100.0,
+            ElectionTimeoutMs = (int)options.Timing.ElectionTimeout.TotalMilliseconds,
 
             // Whatever this node's read mode is: that of the others may differ, and so leases need not be switched on everywhere at once.
-            Raft = new RaftOptions { KeepsLeases = true, MaxTrailingBytes = MaxTrailingBytes },
+            Raft = new RaftOptions
+            {
+                KeepsLeases = true,
+                MaxTrailingBytes = MaxTrailingBytes,
+                HeartbeatTicks = (int)(options.Timing.HeartbeatInterval.TotalMicroseconds / RaftOptions.TickMicros),
+            },
             MaxFeatureLevel = Math.Min((uint?)options.MaxFeatureLevel ?? uint.MaxValue, FeatureLevels.Newest),
             ProvesPeers = options.ProvesPeers,
             SentinelPort = options.SentinelPort ?? 0,
@@ -76,6 +83,17 @@ internal static class NodeSettings
             FailsOnPurpose = options.DiskFaults is null ? null : "--disk-faults",
             Version = Version,
             UnixOffsetMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - Environment.TickCount64,
+        };
+    }
+
+    /// <summary>The options for connections to other nodes, without the secret and TLS.</summary>
+    public static PeerTransportOptions TransportOptionsOf(TimingOptions timing)
+    {
+        var defaults = new PeerTransportOptions();
+        return defaults with
+        {
+            HeartbeatMicros = Math.Max(defaults.HeartbeatMicros, (long)timing.HeartbeatInterval.TotalMicroseconds),
+            ConnectTimeoutMicros = Math.Max(defaults.ConnectTimeoutMicros, (long)timing.ElectionTimeout.TotalMicroseconds),
         };
     }
 

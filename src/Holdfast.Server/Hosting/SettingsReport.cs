@@ -51,6 +51,8 @@ internal static class SettingsReport
         ("zone", options.Zone),
         ("weight", options.Weight),
         ("dead-after", options.DeadAfter ?? (object)"off"),
+        ("heartbeat-interval", options.Timing.HeartbeatInterval),
+        ("election-timeout", options.Timing.ElectionTimeout),
         ("partitions", options.Partitions),
         ("replicas", options.Replicas),
         ("engines", NodeSettings.EnginesOf(options)),

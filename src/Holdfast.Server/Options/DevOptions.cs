@@ -32,6 +32,9 @@ public sealed record DevOptions
     /// <summary>The level and format of the log.</summary>
     public LogOptions Log { get; init; } = new();
 
+    /// <summary>The heartbeat interval and the election timeout of all nodes.</summary>
+    public TimingOptions Timing { get; init; } = TimingOptions.Default;
+
     /// <summary>The number of partitions, 1 to 1,024; counts when the cluster is created, and never again.</summary>
     public int Partitions { get; init; } = 16;
 

@@ -48,6 +48,9 @@ public sealed record ServerOptions : FrontOptions
     /// <summary>By how many percent any node's clock may run faster than any other's, 0 to 50: leases are shorter by it.</summary>
     public int MaxClockDriftPercent { get; init; } = 5;
 
+    /// <summary>The heartbeat interval and the election timeout.</summary>
+    public TimingOptions Timing { get; init; } = TimingOptions.Default;
+
     /// <summary>Whether writes are synced to disk before they are acknowledged.</summary>
     public bool Fsync { get; init; } = true;
 

@@ -133,6 +133,7 @@ public static class DevProgram
         Log = options.Log,
         Partitions = options.Partitions,
         PartitionBy = options.PartitionBy,
+        Timing = options.Timing,
 
         // Whoever tries what happens without a node wants it back, not replaced.
         DeadAfter = null,

@@ -273,6 +273,30 @@ public sealed class SettingTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_and_a_dev_cluster_take_a_heartbeat_interval_and_an_election_timeout()
+    {
+        var expected = new TimingOptions(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(1));
+        _cli.Variables["HOLDFAST_ELECTION_TIMEOUT"] = "1s";
+
+        Assert.Equal(0, await _cli.RunAsync("server", "--heartbeat-interval", "200ms"));
+        Assert.Equal(expected, _cli.Server!.Timing);
+        Assert.Equal(0, await _cli.RunAsync("dev", "--heartbeat-interval", "200ms"));
+        Assert.Equal(expected, _cli.Dev!.Timing);
+    }
+
+    [Theory]
+    [InlineData("--election-timeout", "150ms", "lease reads on other nodes rely on at least 300ms")]
+    [InlineData("--election-timeout", "11s", "'11s' is not a duration from 300ms to 10s")]
+    [InlineData("--heartbeat-interval", "25ms", "in steps of 10ms")]
+    [InlineData("--heartbeat-interval", "50", "'50' is not a duration from 10ms to 1s")]
+    [InlineData("--heartbeat-interval", "200ms", "raise --election-timeout to at least 600ms")]
+    public async Task Timing_that_is_unsafe_or_unstable_is_refused(string flag, string value, string error)
+    {
+        Assert.Equal(2, await _cli.RunAsync("server", flag, value));
+        Assert.Contains(error, _cli.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Pods_with_the_same_settings_form_a_cluster_of_as_many_as_are_listed_and_later_ones_join_it()
     {
         _cli.Variables["HOLDFAST_ID"] = "my-holdfast-2";

@@ -35,6 +35,23 @@ public sealed class ReplicationTests
         Assert.Equal(6, leader.SentOf(MessageKind.Append).Count());
     }
 
+    [Theory]
+    [InlineData(2, 4)]
+    [InlineData(20, 12)]
+    [InlineData(500, 16)]
+    public void The_window_grows_with_the_round_trip_up_to_four_times(int roundTripMs, int appends)
+    {
+        LoneNode leader = LeadingCommitted(voters: 2, options: new RaftOptions { MaxBytesPerAppend = 60, MaxInflightBytes = 136 });
+        leader.Clock.Timing = new Timing(ExtraElectionTicks: 0, roundTripMs * 1_000L);
+        for (int i = 0; i < 20; i++)
+        {
+            leader.Node.Propose("0123456789"u8, out _);
+        }
+
+        leader.Run();
+        Assert.Equal(appends, leader.SentOf(MessageKind.Append).Count());
+    }
+
     [Fact]
     public void An_entry_larger_than_an_append_goes_alone()
     {

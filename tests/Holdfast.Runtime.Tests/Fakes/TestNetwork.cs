@@ -9,6 +9,11 @@ internal sealed class TestNetwork
 
     private readonly Queue<(TestMachine From, string To, byte[] Frame)> _frames = new();
     private readonly HashSet<string> _cutOff = [];
+    private readonly PriorityQueue<(TestMachine From, string To, byte[] Frame), (long DueMicros, int Order)> _delayed = new();
+    private long _nowMicros;
+
+    /// <summary>How much longer than a step a frame takes from one address to another.</summary>
+    public Func<string, string, int> DelayMs { get; set; } = (_, _) => 0;
 
     /// <summary>The nodes that run, by address.</summary>
     public Dictionary<string, TestNode> Nodes { get; } = [];
@@ -45,7 +50,16 @@ internal sealed class TestNetwork
         Assert.InRange(frame.Length, 1, ITransport.MaxFrameBytes);
         byte[] copy = frame.ToArray();
         Sent.Add((lane, copy.Length));
-        if (!Loses(from, lane, copy) && !LosesBetween(from.Address, to))
+        if (Loses(from, lane, copy) || LosesBetween(from.Address, to))
+        {
+            return true;
+        }
+
+        if (DelayMs(from.Address, to) is > 0 and int delayMs)
+        {
+            _delayed.Enqueue((from, to, copy), (_nowMicros + (delayMs * 1_000L), Sent.Count));
+        }
+        else
         {
             _frames.Enqueue((from, to, copy));
         }
@@ -78,6 +92,12 @@ internal sealed class TestNetwork
     /// <summary>Delivers what was sent before the call.</summary>
     public void Deliver(long nowMicros)
     {
+        _nowMicros = nowMicros;
+        while (_delayed.TryPeek(out _, out (long DueMicros, int Order) next) && next.DueMicros < nowMicros)
+        {
+            _frames.Enqueue(_delayed.Dequeue());
+        }
+
         var arrived = new Dictionary<(string From, string To), long>();
         for (int remaining = _frames.Count; remaining > 0; remaining--)
         {

@@ -17,6 +17,7 @@ internal sealed class TestNode : TestMachine, IDiskLanes
     private readonly Queue<byte[]> _unread = new();
     private bool _hasInput;
     private int _steps;
+    private int _diskSteps;
 
     public TestNode(TestNetwork network, CrashableDisk disk, EngineOptions options, ulong seed, long nowMicros, long segmentBytes)
         : base(network, options.Address)
@@ -51,6 +52,9 @@ internal sealed class TestNode : TestMachine, IDiskLanes
 
     /// <summary>While set, disk work waits: the disk hangs.</summary>
     public bool DiskHangs { get; set; }
+
+    /// <summary>How many steps the disk takes for the work that it has.</summary>
+    public int StepsPerDiskWork { get; set; } = 1;
 
     /// <summary>Whether it has something to do now, or asked to be woken by now.</summary>
     public bool IsAwake(long nowMicros) => _hasInput || (_work.Count > 0 && !DiskHangs) || Engine.NextTickMicros <= nowMicros;
@@ -108,7 +112,8 @@ internal sealed class TestNode : TestMachine, IDiskLanes
         }
 
         _hasInput = false;
-        for (int remaining = DiskHangs ? 0 : _work.Count; remaining > 0; remaining--)
+        _diskSteps = _work.Count == 0 ? 0 : _diskSteps + 1;
+        for (int remaining = DiskHangs || _diskSteps % StepsPerDiskWork != 0 ? 0 : _work.Count; remaining > 0; remaining--)
         {
             DiskWork work = _work.Dequeue();
             try

@@ -34,13 +34,13 @@ internal sealed class OldLeader : IDisposable
 
     private readonly World _world;
     private readonly History _history = new();
-    private readonly SimHost _old;
+    private SimHost _old;
     private LinkFault? _cut;
     private bool _reads = true;
 
-    public OldLeader(ulong seed, PlantedBug bug)
+    public OldLeader(ulong seed, PlantedBug bug, EngineFactory? factory = null)
     {
-        _world = new World(seed, new WorldOptions { Nodes = 3, Partitions = 1, Bug = bug }, new EngineFactory());
+        _world = new World(seed, new WorldOptions { Nodes = 3, Partitions = 1, Bug = bug }, factory ?? new EngineFactory());
         SeedRunner.WatchAll(_world);
         _world.StartFounders();
         Until(() => Convergence.Missing(_world) is null && _world.Hosts.All(host => Facts(host) is not null));
@@ -52,6 +52,15 @@ internal sealed class OldLeader : IDisposable
 
     /// <summary>Whether some order explains what the clients saw.</summary>
     public LinearizabilityResult Linearizability => LinearizabilityChecker.Check(_history.Operations);
+
+    /// <summary>Lets the preferred node take over, and reads there. It then holds a lease, if it uses leases.</summary>
+    public void ReadAtPreferredLeader()
+    {
+        _world.Run(_world.Now + (2 * VirtualTime.Second));
+        _old = _world.Hosts.Single(Leads);
+        ScriptedCall call = ScriptedCall.Get(_world, _history, _old, Key);
+        Until(() => call.Answer is not null);
+    }
 
     /// <summary>Plays it, with the contact that the old leader has until x=2 is acknowledged, and the contact that it has from then on.</summary>
     public void Play(bool paused, Contact before, Contact after)

@@ -25,12 +25,12 @@ internal sealed class Persistence
     private bool _usedUnknownSession;
 
     /// <summary>A write known by a session, or where that is null by a token.</summary>
-    public Persistence(ClientOperation operation, WriteSession? session, string? token, SeededRandom random)
+    public Persistence(ClientOperation operation, WriteSession? session, string? token, SeededRandom random, int slowness)
     {
         _operation = operation;
         _session = session;
         _identity = new WriteIdentity(default, token);
-        _deadlineMs = (operation.InvokedAt / VirtualTime.Millisecond) + PatienceMs;
+        _deadlineMs = (operation.InvokedAt / VirtualTime.Millisecond) + (PatienceMs * slowness);
         _policy = new RetryPolicy(new RetryRules(IsWrite: true, Repeatable: true, RetryUnreachable: true, _deadlineMs), random.NextUInt64());
         _openingPolicy = new RetryPolicy(new RetryRules(IsWrite: false, Repeatable: true, RetryUnreachable: true, _deadlineMs), random.NextUInt64());
     }

@@ -12,9 +12,8 @@ namespace Holdfast.Simulation;
 internal sealed class SimClient : IClient
 {
     // Longer than a transaction whose coordinator was lost keeps keys locked: two seconds, and what it takes to ask its home.
-    private const uint TimeoutMs = 4000;
+    private const uint LocalTimeoutMs = 4000;
     private const uint TimeoutSlackMs = 100;
-    private const long PatienceMicros = 4500 * VirtualTime.Millisecond;
 
     private readonly World _world;
     private readonly History _history;
@@ -51,6 +50,13 @@ internal sealed class SimClient : IClient
 
     /// <summary>It has nothing under way and asks nothing more.</summary>
     public bool IsIdle { get; private set; }
+
+    // On slow links each transaction keeps a hot key locked for about 300 ms, and all clients may be waiting for that key.
+    private int Slowness => _world.Options.HasMixedTiming ? 3 : 1;
+
+    private uint TimeoutMs => LocalTimeoutMs * (uint)Slowness;
+
+    private long PatienceMicros => (TimeoutMs + 500) * VirtualTime.Millisecond;
 
     public void Start() => _world.After(_random.Next(20_000), Next);
 
@@ -99,7 +105,7 @@ internal sealed class SimClient : IClient
 
         bool inSession = operation.Repetition == Repetition.Session;
         string? token = inSession ? null : string.Create(CultureInfo.InvariantCulture, $"c{Number}/{_tokens++}");
-        _persistence = new Persistence(operation, inSession ? SessionFor(operation.Key) : null, token, _random);
+        _persistence = new Persistence(operation, inSession ? SessionFor(operation.Key) : null, token, _random, Slowness);
         TryAgain();
     }
 
@@ -114,7 +120,7 @@ internal sealed class SimClient : IClient
         }
 
         ClientOperation attempt = _persistence!.NextAttempt(out WriteIdentity identity);
-        long timeoutMs = _random.Chance(0.2) ? _random.Next(2, 20) : _random.Spread(100, 3);
+        long timeoutMs = _random.Chance(0.2) ? _random.Next(2, 20) : _random.Spread(100, 3) * Slowness;
         Send(_random.Pick(up), attempt, identity, (uint)timeoutMs + TimeoutSlackMs, timeoutMs * VirtualTime.Millisecond);
     }
 

@@ -13,6 +13,9 @@ public sealed class EngineFactory : ISimNodeFactory
     /// <summary>How much one append carries at most, in bytes, an entry at least; null: as each process draws it, one entry or many.</summary>
     public int? MaxBytesPerAppend { get; init; }
 
+    /// <summary>Changes the options that a process has drawn.</summary>
+    public Func<EngineOptions, EngineOptions> Configure { get; init; } = options => options;
+
     /// <inheritdoc/>
     public bool Supports(FaultKind kind) => true;
 
@@ -54,6 +57,7 @@ public sealed class EngineFactory : ISimNodeFactory
             EvictionPolicy = environment.Bug == PlantedBug.EvictsNothing ? EvictionPolicy.NoEviction : environment.Memory.Policy,
             EvictionSamples = environment.Memory.Samples,
             Bugs = BugsOf(environment.Bug),
+            AdaptsTiming = false,
             Raft = new RaftOptions
             {
                 MaxLogBytes = 16 * 1024,
@@ -65,7 +69,24 @@ public sealed class EngineFactory : ISimNodeFactory
                 MaxTrailingBytes = environment.Random.Chance(0.7) ? 1024 : 0,
             },
         };
-        return new EngineNode(environment, options, SegmentBytes);
+        options = environment.HasMixedTiming ? DrawTiming(options, environment.Random) : options;
+        return new EngineNode(environment, Configure(options), SegmentBytes);
+    }
+
+    /// <summary>One process in four keeps the fixed timeouts of older versions.</summary>
+    private static EngineOptions DrawTiming(EngineOptions options, SeededRandom random)
+    {
+        options = options with { ReadsByLease = random.Chance(0.8), Raft = options.Raft with { KeepsLeases = true } };
+        (int HeartbeatTicks, int TimeoutMs)[] settings = [(5, 300), (1, 300), (10, 500), (5, 2_000), (40, 1_200)];
+        (int heartbeatTicks, int timeoutMs) = random.Pick(settings);
+        return random.Chance(0.25)
+            ? options
+            : options with
+            {
+                AdaptsTiming = true,
+                ElectionTimeoutMs = timeoutMs,
+                Raft = options.Raft with { HeartbeatTicks = heartbeatTicks },
+            };
     }
 
     /// <summary>The switch in the product that plants a bug.</summary>
@@ -115,5 +136,6 @@ public sealed class EngineFactory : ISimNodeFactory
         StartsScriptsEarly = bug == PlantedBug.StartsScriptsEarly,
         ScriptsIgnorePendingWrites = bug == PlantedBug.ScriptsIgnorePendingWrites,
         ForgetsScriptReceipts = bug == PlantedBug.ForgetsScriptReceipts,
+        StretchesLeases = bug == PlantedBug.StretchesLeases,
     };
 }

@@ -29,6 +29,7 @@ public sealed class EngineNode : ISimNode
     private readonly IDisk _disk;
     private readonly bool _hasOlderCopy;
     private readonly bool _appliesAlone;
+    private readonly bool _readsByLease;
     private readonly SeededRandom _random;
     private long _nextLookMicros;
     private long _leavesByMicros;
@@ -44,6 +45,7 @@ public sealed class EngineNode : ISimNode
         _disk = environment.Disk;
         _hasOlderCopy = environment.HasOlderCopy;
         _appliesAlone = environment.Bug == PlantedBug.AppliesAlone;
+        _readsByLease = options.ReadsByLease;
         _random = environment.Random;
         try
         {
@@ -162,6 +164,12 @@ public sealed class EngineNode : ISimNode
     {
         foreach (Engine engine in team.All)
         {
+            if (_readsByLease)
+            {
+                // A lease is checked against a time that was read after the requests (docs/adr/0006).
+                Tick(engine, _clock.MonotonicMicros, looksAtDisk: false);
+            }
+
             engine.SetTime(_clock.MonotonicMicros);
             engine.Flush();
             engine.SubmitLog();

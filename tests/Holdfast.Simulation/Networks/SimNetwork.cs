@@ -13,6 +13,9 @@ public sealed class SimNetwork
     private readonly SimTransport?[] _transports;
     private readonly bool[] _cut;
     private readonly long[] _delay;
+
+    // How far each host is from the middle of the network, in µs.
+    private readonly long[] _distance;
     private readonly List<LinkFault> _faults = [];
     private readonly Dictionary<string, int> _addresses = [];
 
@@ -24,6 +27,8 @@ public sealed class SimNetwork
         _transports = new SimTransport?[hosts];
         _cut = new bool[hosts * hosts * Lanes];
         _delay = new long[hosts * hosts * Lanes];
+        long[] distances = [0, 500, 5_000, 25_000];
+        _distance = [.. Enumerable.Range(0, hosts).Select(_ => world.Options.HasMixedTiming ? random.Pick(distances) : 0)];
     }
 
     /// <summary>How single frames are treated.</summary>
@@ -143,7 +148,8 @@ public sealed class SimNetwork
     }
 
     private long Latency(int from, int to, TransportLane lane) =>
-        Conditions.MinLatencyMicros + _random.LongTailed(Conditions.TypicalExtraMicros) + _delay[Link(from, to, lane)];
+        Conditions.MinLatencyMicros + _random.LongTailed(Conditions.TypicalExtraMicros) + _delay[Link(from, to, lane)]
+        + _distance[from] + _distance[to];
 
     private bool Happens(double probability, FaultKind kind)
     {

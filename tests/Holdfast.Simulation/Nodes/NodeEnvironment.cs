@@ -45,6 +45,9 @@ public sealed record NodeEnvironment
     /// <inheritdoc cref="WorldOptions.LoadsSlowly"/>
     public bool LoadsSlowly { get; init; }
 
+    /// <inheritdoc cref="WorldOptions.HasMixedTiming"/>
+    public bool HasMixedTiming { get; init; }
+
     /// <summary>How many engines it is to run.</summary>
     public required int Engines { get; init; }
 

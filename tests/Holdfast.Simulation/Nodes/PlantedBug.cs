@@ -164,4 +164,7 @@ public enum PlantedBug
 
     /// <summary>A read-only transaction over partitions is answered although its keys have changed while it read them.</summary>
     SkipsReadValidation,
+
+    /// <summary>A leader's lease grows with its own election timeout, although its followers may have shorter ones.</summary>
+    StretchesLeases,
 }

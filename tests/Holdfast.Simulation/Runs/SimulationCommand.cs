@@ -8,7 +8,8 @@ namespace Holdfast.Simulation;
 public static class SimulationCommand
 {
     private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]"
-        + " [--streams yes|no] [--pipelines yes|no] [--eviction yes|no] [--engines N] [--loading yes|no] [--bursts yes|no]";
+        + " [--streams yes|no] [--pipelines yes|no] [--eviction yes|no] [--engines N] [--loading yes|no] [--bursts yes|no]"
+        + " [--timing mixed|fixed]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
@@ -28,6 +29,10 @@ public static class SimulationCommand
 
     // In one of so many, nodes load their partitions while they run.
     private const int LoadingEach = 3;
+
+    // In one of so many, links are slow and nodes have different timeouts. These seeds get no further clients, which
+    // expect a local network.
+    private const int TimingEach = 11;
 
     /// <summary>Runs seeds and prints their counts. 0: all rules held; 1: one was broken, and the report says how to see it again; 2: bad usage.</summary>
     public static int Run(IReadOnlyList<string> args, ISimNodeFactory factory, TextWriter output)
@@ -73,6 +78,11 @@ public static class SimulationCommand
 
         options = IsOpen("--engines") && IsOpen("--plant") && seed % EnginesEach == 1 ? WithEngines(options, MostEngines) : options;
         options = IsOpen("--loading") && IsOpen("--plant") && seed % LoadingEach == 1 ? LoadingSlowly(options) : options;
+        if (options.World.HasMixedTiming || (IsOpen("--timing") && IsOpen("--plant") && seed % TimingEach == 2))
+        {
+            return options.MixingTiming();
+        }
+
         if (options.World.HasEviction || (IsOpen("--eviction") && IsOpen("--plant") && seed % EvictionEach == 0))
         {
             return options.Evicting();
@@ -136,6 +146,9 @@ public static class SimulationCommand
                     break;
                 case "--loading" when value is "yes" or "no":
                     options = value == "yes" ? LoadingSlowly(options) : options;
+                    break;
+                case "--timing" when value is "mixed" or "fixed":
+                    options = value == "mixed" ? options.MixingTiming() : options;
                     break;
                 case "--proxies" when int.TryParse(value, CultureInfo.InvariantCulture, out int proxies):
                     options = options with { World = options.World with { Proxies = proxies } };

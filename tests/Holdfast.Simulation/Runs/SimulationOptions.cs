@@ -43,6 +43,14 @@ public sealed record SimulationOptions
     /// <summary>The same with more clients, which send their transactions in bursts.</summary>
     public SimulationOptions Bursting() => this with { World = World with { HasBursts = true } };
 
+    /// <summary>The same with slow links and nodes that disagree on their timeouts. Elections and all requests take longer.</summary>
+    public SimulationOptions MixingTiming() => this with
+    {
+        World = World with { HasMixedTiming = true },
+        MinOperations = Math.Min(MinOperations, 300),
+        SettleMicros = 10 * VirtualTime.Second,
+    };
+
     /// <summary>How a seed is run to find a bug: with the clients and the faults that bring it to light.</summary>
     public SimulationOptions Planting(PlantedBug bug) => (bug switch
     {
@@ -52,6 +60,7 @@ public sealed record SimulationOptions
         PlantedBug.ForgetsLastStreamId or PlantedBug.DeliversAgain => this with { World = World with { HasStreams = true } },
         PlantedBug.LeaksFailedMembers or PlantedBug.ForgetsMergedRetries or PlantedBug.SkipsReadValidation => Bursting(),
         >= PlantedBug.RetriesOvertakenReads and <= PlantedBug.ForgetsScriptReceipts => Pipelining(),
+        PlantedBug.StretchesLeases => MixingTiming(),
 
         // Other policies seldom choose a key that was just used.
         PlantedBug.EvictsLocks => Evicting(EvictionPolicy.VolatileTtl),
@@ -97,6 +106,7 @@ public sealed record SimulationOptions
                 [FaultKind.ClockJump, FaultKind.LeadershipTransfer, FaultKind.Crash],
             PlantedBug.SkipsChangesOfSnapshots or PlantedBug.LosesEditsOfSnapshots => [FaultKind.ReplicaMove],
             PlantedBug.ChangesSharedBlocks or PlantedBug.SkipsReadIndex => [FaultKind.LeadershipTransfer],
+            PlantedBug.StretchesLeases => [FaultKind.IsolatedLeader, FaultKind.Pause],
             PlantedBug.ReadsWithoutRound => [FaultKind.IsolatedLeader, FaultKind.OneWayPartition, FaultKind.Pause],
             PlantedBug.WipedReplicaVotes => [FaultKind.WipedVoter],
             PlantedBug.FormsInOneRound => [FaultKind.LostFounder],

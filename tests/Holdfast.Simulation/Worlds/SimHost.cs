@@ -134,6 +134,7 @@ public sealed class SimHost
             MoreLanes = () => new SimDiskLanes(_world, this, _random.Fork()),
             Engines = _world.Options.MostEngines == 1 ? 1 : 1 + _random.Next(_world.Options.MostEngines),
             LoadsSlowly = _world.Options.LoadsSlowly,
+            HasMixedTiming = _world.Options.HasMixedTiming,
             Later = (micros, input) => _world.After(micros, () => Input(boot, _ => input())),
             Clock = Clock,
             Random = _random.Fork(),

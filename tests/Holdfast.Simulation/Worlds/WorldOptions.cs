@@ -23,6 +23,11 @@ public sealed record WorldOptions
     /// <summary>Whether nodes load their partitions while they run, and take up to seconds for that; else before.</summary>
     public bool LoadsSlowly { get; init; }
 
+    /// <summary>
+    /// Whether round trips take up to 100 ms, and each process draws its timeouts and its read mode. Otherwise timeouts are fixed.
+    /// </summary>
+    public bool HasMixedTiming { get; init; }
+
     /// <summary>Whether clients work with lists, sets, sorted sets and hashes for the most part; else with strings alone.</summary>
     public bool HasCollections { get; init; }
 
@@ -63,6 +68,7 @@ public sealed record WorldOptions
     internal string Arguments =>
         $"{(Bug == PlantedBug.None ? "" : $" --plant {Bug}")}{(HasCollections ? " --types all" : "")}{(HasLocks ? " --locks yes" : "")}{(HasEviction ? " --eviction yes" : "")}"
         + (HasBursts ? " --bursts yes" : "")
+        + (HasMixedTiming ? " --timing mixed" : "")
         + $"{(HasStreams ? " --streams yes" : "")}{(HasPipelines ? " --pipelines yes" : "")}{(LoadsSlowly ? " --loading yes" : "")}"
         + $"{(MostEngines == 1 ? "" : $" --engines {MostEngines}")}{(Proxies == 0 ? "" : $" --proxies {Proxies}")}{(Faults.Count == 0 ? "" : $" --faults {string.Join(',', Faults)}")}";
 }

@@ -4,6 +4,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.Views;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Replication;
 using Holdfast.Runtime.Durability.Recovery;
 using Holdfast.Runtime.Peers;
 using Holdfast.Wire.Control;
@@ -27,7 +28,7 @@ internal sealed class DirectoryGuard(
     RaftClock clock)
 {
     /// <summary>If all nodes were rolled back, the one that lost least has the longest logs. It gets this head start to lead.</summary>
-    private const long CampaignDelayMicros = 3_000_000;
+    private const long CampaignDelayMicros = 1_000_000;
 
     /// <summary>How long to wait for a peer that is connected but silent: its process may be paused.</summary>
     private const long ReportTimeoutMicros = 3_000_000;
@@ -205,7 +206,7 @@ internal sealed class DirectoryGuard(
             {
                 _isSavingRollback = false;
                 marks.Own = raised;
-                node.CampaignFromMicros = clock.Micros + CampaignDelayMicros;
+                node.CampaignFromMicros = clock.Micros + CampaignDelayMicros + ReplicaDriver.ElectionMicros(clock.Timing);
                 Evaluate();
                 reporter.Broadcast();
             });

@@ -61,7 +61,7 @@ internal sealed class Readiness(
 
     /// <summary>A normal election must not take a node out of service, since the other nodes have no leader either.</summary>
     private bool HasLostLeader(NodeId? leader, long lastLedMicros) =>
-        leader is null && clock.Micros - lastLedMicros > ReplicaDriver.ElectionMicros;
+        leader is null && clock.Micros - lastLedMicros > ReplicaDriver.ElectionMicros(clock.Timing);
 
     /// <summary>The first clients of a new cluster should get the level that its nodes support, unless one of them is down.</summary>
     private bool IsNewClusterBelowItsLevel() =>

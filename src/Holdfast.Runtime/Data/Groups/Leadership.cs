@@ -102,7 +102,7 @@ internal sealed class Leadership(GroupSet groups, PeerTable peers, RaftClock clo
             {
                 return progress is { RecentlyActive: true, State: ProgressState.Replicate, IsVoter: true }
                     && progress.Match.Value + 1000 >= replica.Raft.Commit.Value
-                    && progress.InflightBytes < maxLagBytes;
+                    && progress.InflightBytes < maxLagBytes * clock.Timing.WindowScale;
             }
         }
 

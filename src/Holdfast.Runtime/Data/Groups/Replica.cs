@@ -48,6 +48,9 @@ internal abstract class Replica(GroupId group, RaftNode raft)
     /// <summary>When this replica last knew a leader, in the engine's time; zero when it never did.</summary>
     public long LastLedMicros { get; set; }
 
+    /// <summary>The last term that this replica saw, and how many terms in a row it has seen start without a leader.</summary>
+    public (Term Last, int Count) LeaderlessTerms { get; set; } = (raft.Term, 0);
+
     /// <summary>When this replica last became leader, in the engine's time.</summary>
     public long LeaderSinceMicros { get; set; }
 

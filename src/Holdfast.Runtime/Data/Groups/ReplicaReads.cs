@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 
@@ -72,12 +73,12 @@ internal sealed class ReplicaReads
     }
 
     /// <summary>A question is asked now, under this number, for all that wait.</summary>
-    public void Ask(ulong question)
+    public void Ask(ulong question, Timing timing)
     {
         (_asked, _waiting) = (_waiting, _asked);
         _wantsAnswer = false;
         _askedMicros = _nowMicros;
-        _patientUntilMicros = _isSilent ? _patientUntilMicros : _nowMicros + PatienceMicros;
+        _patientUntilMicros = _isSilent ? _patientUntilMicros : _nowMicros + timing.Extend(PatienceMicros, roundTrips: 3);
         Question = question;
     }
 

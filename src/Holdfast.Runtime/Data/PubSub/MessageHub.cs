@@ -245,7 +245,7 @@ internal sealed class MessageHub(
         if (question.Outstanding > 0)
         {
             _open.Add(request.Id, question);
-            _due.Enqueue((request.Id, clock.Micros + patienceMicros));
+            _due.Enqueue((request.Id, clock.Micros + clock.Timing.Extend(patienceMicros, roundTrips: 1)));
         }
     }
 }

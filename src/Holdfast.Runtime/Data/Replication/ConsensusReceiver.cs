@@ -10,7 +10,8 @@ using Holdfast.Wire.Messages;
 namespace Holdfast.Runtime.Data.Replication;
 
 /// <summary>Decodes the Raft messages and heartbeats of other nodes, and steps the replicas that they are for.</summary>
-internal sealed class ConsensusReceiver(LocalNode node, GroupSet groups, ReplicaHost host, ReplicaDriver driver, FrameRelay? relay)
+internal sealed class ConsensusReceiver(
+    LocalNode node, GroupSet groups, ReplicaHost host, ReplicaDriver driver, FrameRelay? relay, RaftClock clock)
 {
     private readonly MessageReader _reader = new();
 
@@ -95,6 +96,11 @@ internal sealed class ConsensusReceiver(LocalNode node, GroupSet groups, Replica
             || relay?.TrySendHeartbeatReply(HeartbeatSender.EngineOf(epoch), peer, body) == true)
         {
             return;
+        }
+
+        if (!isKnown)
+        {
+            peer.RoundTrip.OnUnknownEpoch(epoch, clock.Micros);
         }
 
         foreach (ref readonly GroupHeartbeat heartbeat in peer.Heartbeats.Answered(epoch, isKnown))

@@ -6,6 +6,7 @@ using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Durability;
 using Holdfast.Runtime.Durability.Checksums;
 using Holdfast.Runtime.Peers;
+using Holdfast.Runtime.Peers.Liveness;
 
 namespace Holdfast.Runtime.Data.Replication;
 
@@ -28,20 +29,21 @@ internal sealed class ReplicaDriver(
     RequestPath requests,
     StateGuard guard,
     NodeTotals totals,
+    TimingMonitor timing,
     RaftClock clock,
     IReplicaListener? listener)
 {
-    /// <summary>The longest that an election normally takes: half a second, or a second if the first round fails.</summary>
-    public const long ElectionMicros = 2_000_000;
-
-    /// <summary>After this long without a leader, a node with a slow disk campaigns anyway: its log may be the longest.</summary>
-    private const long SlowDiskDelayMicros = 3_000_000;
+    /// <summary>If nobody is elected for this much longer, a node with a slow disk campaigns anyway: its log may be the longest.</summary>
+    private const long SlowDiskDelayMicros = 1_000_000;
 
     /// <summary>How many <see cref="Ready"/>s of one replica are executed before the other replicas run.</summary>
     private const int MaxReadiesInARow = 32;
 
     private readonly Router _router = requests.Router;
     private readonly List<Replica> _due = [];
+
+    /// <summary>The longest that an election normally takes: four of the longest timeouts, which are 5/3 of the shortest.</summary>
+    public static long ElectionMicros(Timing timing) => 2_000_000 + (timing.ExtraElectionMicros * 4 * 5 / 3);
 
     /// <summary>Ticks the replicas whose timers are due.</summary>
     public void TickReplicas()
@@ -51,7 +53,7 @@ internal sealed class ReplicaDriver(
         {
             if (node.Participates && clock.Micros >= node.CampaignFromMicros && !DefersForSlowDisk(replica) && !DefersForLoad(replica))
             {
-                replica.Raft.Tick();
+                Tick(replica);
             }
 
             if (replica.Raft.HasReady)
@@ -128,8 +130,18 @@ internal sealed class ReplicaDriver(
         }
     }
 
+    private void Tick(Replica replica)
+    {
+        ReplicaId? before = replica.Raft.Leader;
+        replica.Raft.Tick();
+        if (before is { } leader && replica.Raft.Leader is null)
+        {
+            timing.OnLeaderTimedOut(replica, leader);
+        }
+    }
+
     private bool DefersForSlowDisk(Replica replica) =>
-        node.IsDiskBehind && !replica.IsLeader && clock.Micros - replica.LastLedMicros < SlowDiskDelayMicros;
+        node.IsDiskBehind && !replica.IsLeader && clock.Micros - replica.LastLedMicros < ElectionMicros(clock.Timing) + SlowDiskDelayMicros;
 
     /// <summary>
     /// A replica that is loading could serve nothing as leader. But if its log is longer than those of the replicas that could, none
@@ -137,7 +149,7 @@ internal sealed class ReplicaDriver(
     /// </summary>
     private bool DefersForLoad(Replica replica) =>
         replica is { IsLoading: true, IsLeader: false }
-        && (clock.Micros - Math.Max(replica.LastLedMicros, node.StartedMicros) < ElectionMicros || !CanAnotherServe(replica));
+        && (clock.Micros - Math.Max(replica.LastLedMicros, node.StartedMicros) < ElectionMicros(clock.Timing) || !CanAnotherServe(replica));
 
     private bool CanAnotherServe(Replica replica) => replica.Raft.Configuration.Voters.Any(voter => peers.CanServe(replica.Group, voter));
 
@@ -277,6 +289,7 @@ internal sealed class ReplicaDriver(
     private void OnRoleChanged(Replica replica)
     {
         totals.NoteRoleChange(replica);
+        timing.OnRoleChanged(replica);
         if (replica.IsLeader)
         {
             replica.LeaderSinceMicros = clock.Micros;

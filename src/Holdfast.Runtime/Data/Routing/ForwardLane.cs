@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Holdfast.Api;
+using Holdfast.Consensus;
 using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Routing;
@@ -8,16 +9,16 @@ namespace Holdfast.Runtime.Data.Routing;
 /// What is forwarded to one partition. It goes to one node at a time, in order. What comes back is sent again once nothing else is in
 /// flight, in its old order and before anything that came later. Polls for changes go beside that order.
 /// </summary>
-internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
+internal sealed class ForwardLane(PartitionId partition, SeededRandom random, RaftClock clock)
 {
     /// <summary>
     /// How many bytes are in flight when more has to wait. It is far more than small requests need, and bounds what large ones put before the
     /// entries on the same connection, and what they make the leader refuse and them bring again.
     /// </summary>
-    private const int MaxInFlightBytes = 1 << 20;
+    private const int LocalInFlightBytes = 1 << 20;
 
     /// <summary>How long what came back waits for the answers to the rest before that is sent again too: it may be lost.</summary>
-    private const long MaxDrainMicros = 200_000;
+    private const long LocalDrainMicros = 200_000;
 
     private readonly SortedDictionary<ulong, Forwarded> _returned = [];
     private readonly Dictionary<ulong, Forwarded> _writesAfterReads = [];
@@ -78,6 +79,11 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
             _ => false,
         };
 
+    private int MaxInFlightBytes => LocalInFlightBytes * clock.Timing.WindowScale;
+
+    /// <summary>A forwarded write takes one round trip to the leader, and one from there to a follower.</summary>
+    private long DrainMicros => clock.Timing.Extend(LocalDrainMicros, roundTrips: 2);
+
     /// <summary>Whether a request must wait which would now be carried out by <paramref name="leader"/>.</summary>
     public bool HoldsBack(NodeId? leader, NodeId self)
     {
@@ -112,15 +118,15 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random)
         _leaderChangedMicros = InFlight > 0 && leader != Target ? _leaderChangedMicros ?? nowMicros : null;
 
         // A former leader that handed over is about to reply, and only it can answer a read that a write has followed.
-        bool hasLeftTarget = leader != Target && (!HasWritesAfterReads || nowMicros - _leaderChangedMicros >= MaxDrainMicros);
-        return InFlight > 0 && (hasLeftTarget || (_returned.Count > 0 && nowMicros - _returnedSinceMicros >= MaxDrainMicros));
+        bool hasLeftTarget = leader != Target && (!HasWritesAfterReads || nowMicros - _leaderChangedMicros >= DrainMicros);
+        return InFlight > 0 && (hasLeftTarget || (_returned.Count > 0 && nowMicros - _returnedSinceMicros >= DrainMicros));
     }
 
     /// <summary>
     /// Whether a retry waits for the reply to a later write of its client. If that write is refused too, both can be retried in order.
     /// </summary>
     public bool WaitsForLaterWrites(long nowMicros) =>
-        nowMicros - _returnedSinceMicros < MaxDrainMicros && _returned.Values.Any(static request => request.HasLaterWriteInFlight);
+        nowMicros - _returnedSinceMicros < DrainMicros && _returned.Values.Any(static request => request.HasLaterWriteInFlight);
 
     /// <summary>Notes a write in the lane's session that directly follows a read of its client.</summary>
     public void AddWriteAfterRead(Forwarded write) => _writesAfterReads[write.Sequence] = write;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers;
@@ -20,8 +21,9 @@ namespace Holdfast.Runtime.Data.Routing;
 /// </param>
 /// <param name="router">Routes the requests held back behind forwarded ones, and those that this node now leads.</param>
 /// <param name="outbox">Takes the replies that are for another engine; null if the node has no others.</param>
+/// <param name="clock">Has the round-trip time.</param>
 internal sealed partial class Forwarder(
-    EngineOptions options, PeerTable peers, RoutingTable table, SeededRandom random, Router router, EngineOutbox? outbox)
+    EngineOptions options, PeerTable peers, RoutingTable table, SeededRandom random, Router router, EngineOutbox? outbox, RaftClock clock)
     : IReplySink, IForwardedRequests
 {
     private const int LargeBytes = 64 * 1024;
@@ -120,7 +122,7 @@ internal sealed partial class Forwarder(
             Array.Resize(ref _lanes, Math.Max((int)partition.Value + 1, table.Ranges?.Partitions ?? 0));
         }
 
-        return _lanes[partition.Value] ??= new ForwardLane(partition, random);
+        return _lanes[partition.Value] ??= new ForwardLane(partition, random, clock);
     }
 
     /// <inheritdoc/>

@@ -104,7 +104,7 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
             _ready.Clear();
             if (replica.ReplicaReads.WantsQuestion)
             {
-                replica.ReplicaReads.Ask(++_lastRequestId);
+                replica.ReplicaReads.Ask(++_lastRequestId, clock.Timing);
                 RequestReadIndex(replica.Group.Partition, _lastRequestId);
             }
 

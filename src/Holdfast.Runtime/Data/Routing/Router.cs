@@ -59,8 +59,8 @@ internal sealed partial class Router : IRequestRouter
         _otherEngines = setup.Outbox is { } outbox
             ? new EngineDispatcher(_options, _table, systemRequests, outbox, this, setup.Clock)
             : null;
-        Forwarder = new Forwarder(_options, setup.Peers, _table, setup.Random, this, setup.Outbox);
-        Transactions = new Coordinator(_options, setup.Outbox?.Sender ?? default, _table, _clock, setup.Random, this, setup.NewScratch, Again);
+        Forwarder = new Forwarder(_options, setup.Peers, _table, setup.Random, this, setup.Outbox, setup.Clock);
+        Transactions = new Coordinator(setup, this, Again);
         var reads = new ReadOnlyTransactions(_options, _table, this, () => _nowMicros, Again);
         _batches = new BatchDispatcher(_options, _table, reads, partition => _otherEngines?.Owns(partition) ?? true, Again);
         Scripts = new ScriptRunner(ScriptServices.Of(setup, this), Again, ResumeWaiting);

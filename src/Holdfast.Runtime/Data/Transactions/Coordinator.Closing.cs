@@ -33,7 +33,7 @@ internal sealed partial class Coordinator
 
     private void Finish(Transaction transaction, IEnumerable<SpreadBatch.Part> parts)
     {
-        transaction.NextMicros = _nowMicros + AskAgainMicros;
+        transaction.NextMicros = _nowMicros + _raftClock.Timing.Extend(AskAgainMicros, roundTrips: 2);
         foreach (SpreadBatch.Part part in parts)
         {
             if (!part.IsDone)

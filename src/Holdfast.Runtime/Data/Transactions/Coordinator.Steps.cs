@@ -24,7 +24,8 @@ internal sealed partial class Coordinator
         long leftMicros = transaction.Clients.Min(static client => client.Request.DeadlineMicros) - _nowMicros;
 
         // A script's 100,000 keys take seconds to prepare, and a timeout would only repeat that work. So each byte gets a microsecond.
-        long firstMicros = Math.Max(FirstPatienceMicros, transaction.Clients.Sum(static client => (long)client.Request.Bytes.Length));
+        long bytes = transaction.Clients.Sum(static client => (long)client.Request.Bytes.Length);
+        long firstMicros = _raftClock.Timing.Extend(Math.Max(FirstPatienceMicros, bytes), roundTrips: 6);
         transaction.AttemptMicros = firstMicros << Math.Min(transaction.Attempts++, 6);
         transaction.NextMicros = _nowMicros + Math.Min(transaction.AttemptMicros, leftMicros);
         transaction.IsPlanned = transaction.Plan is { } plan

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
@@ -44,34 +45,23 @@ internal sealed partial class Coordinator : IReplySink
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
     private readonly ClusterClock _clock;
+    private readonly RaftClock _raftClock;
     private readonly SeededRandom _random;
     private readonly Func<KeyspaceState> _newScratch;
     private readonly Action<PendingRequest> _routeAgain;
     private long _nowMicros;
 
     /// <summary>A coordinator without transactions.</summary>
-    /// <param name="options">What the node was started with.</param>
-    /// <param name="engine">Which of the node's engines this is.</param>
-    /// <param name="table">The replicas on this node.</param>
-    /// <param name="clock">The cluster's time.</param>
-    /// <param name="random">Gives each attempt its id.</param>
+    /// <param name="setup">The engine's components.</param>
     /// <param name="router">Brings steps to their partitions.</param>
-    /// <param name="newScratch">Makes an empty keyspace to try things out in.</param>
     /// <param name="routeAgain">Brings a request to another node, since its home partition is not led here any more.</param>
-    public Coordinator(
-        EngineOptions options,
-        EngineIndex engine,
-        RoutingTable table,
-        ClusterClock clock,
-        SeededRandom random,
-        IRequestRouter router,
-        Func<KeyspaceState> newScratch,
-        Action<PendingRequest> routeAgain)
+    public Coordinator(RequestPathSetup setup, IRequestRouter router, Action<PendingRequest> routeAgain)
     {
-        (_options, _table, _clock, _random, _newScratch, _routeAgain) = (options, table, clock, random, newScratch, routeAgain);
-        _ageOrigin = ((ulong)options.Self.Value << 32) | ((ulong)engine.Number << AgeCounterBits);
-        _replies = new TransactionReplies(options.Self);
-        Recovery = new TransactionRecovery(options.Bugs, table, clock, router, id => _all.Exists(transaction => transaction.Id == id));
+        (_options, _table, _clock, _raftClock, _random) = (setup.Options, setup.Table, setup.WallClock, setup.Clock, setup.Random);
+        (_newScratch, _routeAgain) = (setup.NewScratch, routeAgain);
+        _ageOrigin = ((ulong)_options.Self.Value << 32) | ((ulong)(setup.Outbox?.Sender.Number ?? 0) << AgeCounterBits);
+        _replies = new TransactionReplies(_options.Self);
+        Recovery = new TransactionRecovery(_options.Bugs, _table, _clock, router, id => _all.Exists(transaction => transaction.Id == id));
         Session = new EngineSession(router, this, isForwarder: false) { IsCounted = false, IsOfTransactions = true };
     }
 

@@ -54,6 +54,7 @@ internal sealed class EngineStatusExchange(
         Replicas = [.. totals.OwnReplicas],
         Groups = role.DescribeGroups(),
         ElectionsWon = totals.OwnElectionsWon,
+        ElectionTimeout = totals.OwnElectionTimeout,
         StampedMs = requests.WallClock.StampedMs,
         WatchedAgoMs = memory.Watches.AgoMs(clock.Micros),
         MemoryBytes = _sentMemoryBytes,

@@ -8,8 +8,15 @@ namespace Holdfast.Runtime.Peers.Liveness;
 /// </summary>
 internal sealed class HeartbeatLists(int limit)
 {
+    private readonly int _usualLimit = limit;
     private readonly Queue<ulong> _order = new(limit);
     private readonly Dictionary<ulong, HeartbeatList> _byEpoch = new(limit);
+
+    /// <summary>How many lists are remembered. It may be raised until the next <see cref="Clear"/>.</summary>
+    public int Limit { get; set; } = limit;
+
+    /// <summary>The <see cref="HeartbeatList.Number"/> of the newest list.</summary>
+    public long Newest { get; private set; }
 
     /// <summary>The list of an epoch; null when it is not remembered. Valid until the next call of <see cref="Remember"/>.</summary>
     public HeartbeatList? Find(ulong epoch) => _byEpoch.GetValueOrDefault(epoch);
@@ -17,8 +24,8 @@ internal sealed class HeartbeatLists(int limit)
     /// <summary>Remembers a copy of a list under an epoch that has none.</summary>
     public HeartbeatList Remember(ulong epoch, ReadOnlySpan<GroupHeartbeat> heartbeats)
     {
-        HeartbeatList list = _order.Count < limit ? new HeartbeatList() : ForgetOldest();
-        list.Write(heartbeats);
+        HeartbeatList list = _order.Count < Limit ? new HeartbeatList() : ForgetOldest();
+        list.Write(++Newest, heartbeats, trims: Limit > _usualLimit);
         _byEpoch.Add(epoch, list);
         _order.Enqueue(epoch);
         return list;
@@ -29,6 +36,7 @@ internal sealed class HeartbeatLists(int limit)
     {
         _byEpoch.Clear();
         _order.Clear();
+        Limit = _usualLimit;
     }
 
     private HeartbeatList ForgetOldest()
@@ -41,6 +49,8 @@ internal sealed class HeartbeatLists(int limit)
 /// <summary>Heartbeats that went in one frame.</summary>
 internal sealed class HeartbeatList
 {
+    private const int MaxUnusedHeartbeats = 64;
+
     private GroupHeartbeat[] _heartbeats = [];
     private int _count;
 
@@ -50,9 +60,14 @@ internal sealed class HeartbeatList
     /// <summary>Of a list that was sent: the other node has said that it knows it.</summary>
     public bool IsKnown { get; set; }
 
-    internal void Write(ReadOnlySpan<GroupHeartbeat> heartbeats)
+    /// <summary>Lists are numbered in the order in which they were remembered.</summary>
+    public long Number { get; private set; }
+
+    internal void Write(long number, ReadOnlySpan<GroupHeartbeat> heartbeats, bool trims)
     {
-        if (_heartbeats.Length < heartbeats.Length)
+        // Among many lists, each must not keep the capacity for all groups.
+        Number = number;
+        if (_heartbeats.Length < heartbeats.Length || (trims && _heartbeats.Length > heartbeats.Length + MaxUnusedHeartbeats))
         {
             _heartbeats = new GroupHeartbeat[heartbeats.Length];
         }

@@ -14,12 +14,16 @@ internal sealed class HeartbeatSender(ITransport transport, PeerHandle peer, Pee
     /// <summary>How many lists are remembered: besides the one of all groups there are those of groups whose reads ask for a round.</summary>
     private const int Remembered = 16;
 
+    /// <summary>A reply is useless once its list is forgotten, and on a slow link many lists are in flight.</summary>
+    private const int MaxRemembered = 1024;
+
     private readonly List<GroupHeartbeat> _pending = [];
     private readonly HeartbeatLists _sent = new(Remembered);
     private readonly ArrayBufferWriter<byte> _frame = new(1024);
 
     private bool _isBeat;
     private bool _isKept;
+    private long _newestAnswered;
 
     /// <summary>Whether a list is sent each time: one engine there hears several of this node, whose lists may push this one's out.</summary>
     public bool RepeatsLists { get; set; }
@@ -45,8 +49,10 @@ internal sealed class HeartbeatSender(ITransport transport, PeerHandle peer, Pee
         // The order in which groups had their turn must not make another list of the same heartbeats.
         _pending.Sort(static (left, right) => left.Group.CompareTo(right.Group));
         ulong epoch = (Digest(_pending) / EngineIndex.MaxEngines * EngineIndex.MaxEngines) + (ulong)header.EngineIndex.Number;
+        _sent.Limit = (int)Math.Clamp(2 * (_sent.Newest - _newestAnswered), _sent.Limit, MaxRemembered);
         HeartbeatList list = _sent.Find(epoch) ?? _sent.Remember(epoch, CollectionsMarshal.AsSpan(_pending));
-        WriteFrame(epoch, list.IsKnown && !RepeatsLists ? default : CollectionsMarshal.AsSpan(_pending));
+        bool isKnown = list.IsKnown && _sent.Newest - list.Number < Remembered;
+        WriteFrame(epoch, isKnown && !RepeatsLists ? default : CollectionsMarshal.AsSpan(_pending));
         transport.Send(peer, TransportLane.Liveness, _frame.WrittenSpan);
         Keep(epoch);
         _pending.Clear();
@@ -62,11 +68,16 @@ internal sealed class HeartbeatSender(ITransport transport, PeerHandle peer, Pee
         }
 
         list.IsKnown = isKnown;
+        _newestAnswered = Math.Max(_newestAnswered, list.Number);
         return isKnown ? list.Heartbeats : default;
     }
 
     /// <summary>The connection broke: what the other node knows is no longer sure.</summary>
-    public void Reset() => _sent.Clear();
+    public void Reset()
+    {
+        _sent.Clear();
+        _newestAnswered = _sent.Newest;
+    }
 
     private void WriteFrame(ulong epoch, ReadOnlySpan<GroupHeartbeat> heartbeats)
     {

@@ -28,4 +28,7 @@ internal static partial class ClusterEvents
 
     [LoggerMessage(3007, LogLevel.Debug, "partition {Partition} is led by node {Node} in term {Term}")]
     public static partial void LeaderChanged(this ILogger log, uint partition, uint node, ulong term);
+
+    [LoggerMessage(3008, LogLevel.Information, "the election timeout is now {Milliseconds} ms, because {Reason}")]
+    public static partial void ElectionTimeoutChanged(this ILogger log, int milliseconds, string reason);
 }

@@ -138,7 +138,7 @@ public sealed class ReplicaReadsTests : IDisposable
         bool asks = _reads.WantsQuestion;
         if (asks)
         {
-            _reads.Ask(++_questions);
+            _reads.Ask(++_questions, timing: default);
         }
 
         return asks;

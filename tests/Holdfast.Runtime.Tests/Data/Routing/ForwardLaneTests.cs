@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
@@ -11,7 +12,7 @@ public class ForwardLaneTests
 {
     private static readonly NodeId Self = new(0);
     private static readonly NodeId Leader = new(1);
-    private readonly ForwardLane _lane = new(new PartitionId(3), new SeededRandom(1));
+    private readonly ForwardLane _lane = new(new PartitionId(3), new SeededRandom(1), new RaftClock());
 
     [Fact]
     public void While_the_first_write_is_not_answered_others_wait()

@@ -113,6 +113,17 @@ public class HeartbeatTests
     }
 
     [Fact]
+    public void A_reply_counts_although_hundreds_of_other_lists_were_sent_before_it_arrived()
+    {
+        byte[][] inFlight = [.. Enumerable.Range(1, 300).Select(term => Beat((ulong)term))];
+
+        Expand(inFlight[0]);
+        AnswerAll(term: 1);
+
+        Assert.Equal(2, Answered());
+    }
+
+    [Fact]
     public void After_a_broken_connection_the_list_goes_out_whole()
     {
         byte[] whole = Beat(term: 1);

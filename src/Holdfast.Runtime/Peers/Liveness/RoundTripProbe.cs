@@ -1,0 +1,39 @@
+using System.Buffers;
+using Holdfast.Primitives;
+using Holdfast.Wire.Frames;
+
+namespace Holdfast.Runtime.Peers.Liveness;
+
+/// <summary>
+/// Measures the round trip to another node's engine, including the time that both wait for a CPU. A probe is a heartbeat frame without a
+/// list, whose epoch is the send time. Nodes of all versions reply that they don't know that epoch, and thereby echo it.
+/// </summary>
+internal sealed class RoundTripProbe(ITransport transport, PeerHandle peer, PeerFrame header)
+{
+    private readonly ArrayBufferWriter<byte> _frame = new(64);
+    private readonly RecentMedian _samples = new();
+    private long _lastReplyMicros;
+
+    /// <summary>The recent round-trip time; zero until three probes have returned.</summary>
+    public long Micros => _samples.Value;
+
+    public void Send(long nowMicros)
+    {
+        _frame.ResetWrittenCount();
+        header.Write(_frame);
+        HeartbeatFrame.Write(_frame, ((ulong)nowMicros * EngineIndex.MaxEngines) + (ulong)header.EngineIndex.Number, default);
+        transport.Send(peer, TransportLane.Liveness, _frame.WrittenSpan);
+    }
+
+    /// <summary>The other node didn't know an epoch. The digest of a list is practically never a recent time, and is ignored.</summary>
+    public void OnUnknownEpoch(ulong epoch, long nowMicros)
+    {
+        // A node that was paused replies to all waiting probes together. Only the first counts, so that one pause is one sample.
+        long sentMicros = (long)(epoch / EngineIndex.MaxEngines);
+        if (sentMicros > _lastReplyMicros && sentMicros <= nowMicros)
+        {
+            _samples.Add(nowMicros - sentMicros);
+            _lastReplyMicros = nowMicros;
+        }
+    }
+}

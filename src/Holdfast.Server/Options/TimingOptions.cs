@@ -1,0 +1,10 @@
+namespace Holdfast.Server;
+
+/// <summary>How quickly a node detects a failed leader. Nodes may differ in this. Ranges are checked by whoever makes it.</summary>
+/// <param name="HeartbeatInterval">How often leaders send heartbeats.</param>
+/// <param name="ElectionTimeout">The shortest election timeout.</param>
+public sealed record TimingOptions(TimeSpan HeartbeatInterval, TimeSpan ElectionTimeout)
+{
+    /// <summary>The defaults. No node may have a shorter election timeout, since leases rely on it (docs/adr/0068).</summary>
+    public static TimingOptions Default { get; } = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(300));
+}
