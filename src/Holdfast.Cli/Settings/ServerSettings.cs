@@ -11,8 +11,6 @@ namespace Holdfast.Cli.Settings;
 internal static class ServerSettings
 {
     private const string PortText = "a port from 1 to 65535";
-    private const int MaxPartitions = 1024;
-    private static readonly TimeSpan DefaultDeadAfter = TimeSpan.FromMinutes(10);
 
     /// <summary>Less is a unit that was left out.</summary>
     private const long LeastMemory = 1L << 20;
@@ -53,7 +51,7 @@ internal static class ServerSettings
         "dead-after",
         new(Subject.Cluster, "time",
             "How long a node can be unreachable before its replicas are rebuilt on other nodes; off means never", "10m"),
-        DefaultDeadAfter, Parsers.DeadAfter, "a duration of at least 5s, such as 10m, or off");
+        TimeSpan.FromMinutes(10), Parsers.DeadAfter, "a duration of at least 5s, such as 10m, or off");
 
     private static readonly Setting<IReadOnlyList<Endpoint>> Cluster = new(
         "join",
@@ -73,7 +71,7 @@ internal static class ServerSettings
 
     private static readonly Setting<int> Partitions = new(
         "partitions", new(Subject.NewCluster, "n", "Number of partitions, 1 to 1024", "16"),
-        16, Parsers.Between(1, MaxPartitions), "a number from 1 to 1024");
+        16, Parsers.Between(1, 1024), "a number from 1 to 1024");
 
     private static readonly Setting<int> Replicas = new(
         "replicas", new(Subject.NewCluster, "n", "Number of replicas per partition; must be odd", "3"),
