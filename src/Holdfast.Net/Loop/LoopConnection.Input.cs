@@ -54,6 +54,12 @@ public sealed partial class LoopConnection
             return;
         }
 
+        if (_isRedeliveryQueued && WantsDelivery && _input.Length >= Math.Max(_awaited, Loop.Options.ReadBytes))
+        {
+            // A full portion is about to be delivered. A handler that pauses within each portion would fall ever further behind.
+            return;
+        }
+
         int received = WantsDelivery && _input.Length <= EventLoop.SharedInputHeadroom ? ReceiveShared() : ReceiveOwn();
         if (received > 0)
         {

@@ -171,6 +171,51 @@ public sealed class BackPressureTests
     }
 
     [Fact]
+    public async Task Input_does_not_pile_up_while_a_handler_pauses_within_each_portion()
+    {
+        const int total = 10_000_000;
+        using var test = new TestLoop();
+        int taken = 0;
+        int buffered = 0;
+        bool hasProbed = false;
+        var handler = new TestHandler
+        {
+            InputLimit = total,
+            Data = (connection, data) =>
+            {
+                buffered = Math.Max(buffered, data.Length);
+                if (taken > total / 10 && !hasProbed)
+                {
+                    // A handler that consumes nothing is given all that is buffered.
+                    hasProbed = true;
+                    return 0;
+                }
+
+                int consumed = Math.Min(data.Length, 10_000);
+                taken += consumed;
+                if (taken == total)
+                {
+                    connection.Output.Write("."u8);
+                }
+
+                // As a session does whose pipeline is full: its replies then make the connection listen again before the redelivery.
+                connection.Pause();
+                connection.Resume();
+                connection.ReadAheadBytes ^= 1;
+                return consumed;
+            },
+        };
+        using PortListener listener = test.Listen(handler);
+        using Socket client = TestClient.Connect(listener);
+        byte[] all = new byte[total];
+        all[0] = (byte)'*';
+        Task sending = Task.Run(() => client.Send(all));
+        Assert.Equal("."u8, client.ReceiveExactly(1));
+        await sending.WaitAsync(Eventually.Patience);
+        Assert.InRange(buffered, 1, 256 * 1024);
+    }
+
+    [Fact]
     public void A_paused_connection_delivers_nothing_and_a_resumed_one_delivers_what_was_left()
     {
         using var test = new TestLoop();
