@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Holdfast.Primitives;
 
@@ -8,7 +9,7 @@ namespace Holdfast.Keyspace;
 internal unsafe struct TreeLeaf
 {
     /// <summary>Chosen so that a leaf fills a size class.</summary>
-    public const int Capacity = 69;
+    public const int Capacity = 83;
 
     /// <summary>A leaf with fewer keys looks for a neighbour to merge with.</summary>
     public const int MergeBelow = Capacity / 4;
@@ -16,10 +17,14 @@ internal unsafe struct TreeLeaf
     /// <summary>Leaves merge when they have so many keys together, at most, so that they aren't split again at once.</summary>
     public const int MergedAtMost = Capacity * 3 / 4;
 
+    // An address has 48 bits, stored little-endian. It is read as 8 bytes, so the last one is followed by padding.
+    private const int AddressBytes = 6;
+    private const ulong AddressMask = (1UL << (8 * AddressBytes)) - 1;
+
     public TreeNode Node;
     public TreeLeaf* Next;
     private fixed uint _heads[Capacity];
-    private fixed ulong _records[Capacity];
+    private fixed byte _records[((Capacity - 1) * AddressBytes) + sizeof(ulong)];
 
     public static TreeLeaf* Create(SlabHeap heap)
     {
@@ -33,8 +38,12 @@ internal unsafe struct TreeLeaf
 
     public Record this[int index]
     {
-        readonly get => new((byte*)_records[index]);
-        set => _records[index] = (ulong)value.Address;
+        readonly get => new((byte*)(Unsafe.ReadUnaligned<ulong>(in _records[index * AddressBytes]) & AddressMask));
+        set
+        {
+            Unsafe.WriteUnaligned(ref _records[index * AddressBytes], (uint)value.Address);
+            Unsafe.WriteUnaligned(ref _records[(index * AddressBytes) + sizeof(uint)], (ushort)((ulong)value.Address >> 32));
+        }
     }
 
     /// <summary>The index of the first key that is not below <paramref name="key"/>, and whether it is that key.</summary>
@@ -134,5 +143,6 @@ internal unsafe struct TreeLeaf
     // Leaves lie in native memory, so their parts stay where they are.
     private Span<uint> Heads(int start, int count) => MemoryMarshal.CreateSpan(ref _heads[start], count);
 
-    private Span<ulong> Addresses(int start, int count) => MemoryMarshal.CreateSpan(ref _records[start], count);
+    private Span<byte> Addresses(int start, int count) =>
+        MemoryMarshal.CreateSpan(ref _records[start * AddressBytes], count * AddressBytes);
 }

@@ -42,7 +42,7 @@ public sealed class OrderedTreeTests : IDisposable
 
         Check();
         long records = Count * (Record.HeadSize + 16L);
-        Assert.InRange((double)(_heap.Bytes - records) / Count, 12, 17);
+        Assert.InRange((double)(_heap.Bytes - records) / Count, 10, 15);
     }
 
     [Theory]
