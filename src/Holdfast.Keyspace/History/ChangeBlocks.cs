@@ -3,14 +3,14 @@ using Holdfast.Primitives;
 namespace Holdfast.Keyspace;
 
 /// <summary>
-/// A queue of changes in pages of the arena, each change whole in one page. A position names a place in it for as long as the change
+/// A queue of changes in pages, each change whole in one page. A position names a place in it for as long as the change
 /// there is not released: the number of the page since the beginning, and the offset within. Positions only ever compare as changes do.
 /// </summary>
+/// <remarks>
+/// The pages are large pieces of the arena. In the chunks that hold keys, a page that is freed could not be returned to the system.
+/// </remarks>
 internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
 {
-    // The arena keeps its own at a page's beginning.
-    private const int Start = Page.Size - Page.Room;
-
     private const int SmallestRing = 4;
 
     // A ring, whose size is a power of two.
@@ -23,7 +23,7 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
     public long Bytes => ((_next - _first) * Page.Size) + (_ringSize * sizeof(Block));
 
     /// <summary>Where the next change is going to be, or before it: after all that there are.</summary>
-    public long End => _first == _next ? PositionOf(_next, Start) : PositionOf(_next - 1, BlockOf(_next - 1).Used);
+    public long End => _first == _next ? PositionOf(_next, 0) : PositionOf(_next - 1, BlockOf(_next - 1).Used);
 
     /// <summary>Makes room for a change after all others. A page's last byte stays free, so that an end never is the next one's beginning.</summary>
     public byte* Append(int size, Revision revision)
@@ -50,7 +50,7 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
     {
         long block = position / Page.Size;
         bool isPassed = block < _next - 1 && (block < _first || position % Page.Size >= BlockOf(block).Used);
-        return isPassed ? PositionOf(Math.Max(block + 1, _first), Start) : position;
+        return isPassed ? PositionOf(Math.Max(block + 1, _first), 0) : position;
     }
 
     /// <summary>A position from which on are all changes after a revision, and few others.</summary>
@@ -72,15 +72,15 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
             }
         }
 
-        return PositionOf(low, Start);
+        return PositionOf(low, 0);
     }
 
     /// <summary>Takes away all from a position on.</summary>
     public void CutBack(long end)
     {
-        while (_next > _first && PositionOf(_next - 1, Start) >= end)
+        while (_next > _first && PositionOf(_next - 1, 0) >= end)
         {
-            arena.ReturnPage((Page*)BlockOf(--_next).Page);
+            Free(BlockOf(--_next));
         }
 
         FreeRingIfEmpty();
@@ -96,7 +96,7 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
     {
         while (_first < _next && PositionOf(_first, BlockOf(_first).Used) <= position)
         {
-            arena.ReturnPage((Page*)BlockOf(_first++).Page);
+            Free(BlockOf(_first++));
         }
 
         FreeRingIfEmpty();
@@ -113,8 +113,10 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
             Enlarge();
         }
 
-        BlockOf(_next++) = new Block { Page = (byte*)arena.TakePage(), FirstRevision = revision, Used = Start };
+        BlockOf(_next++) = new Block { Page = arena.TakeLarge(Page.Size), FirstRevision = revision, WasRestored = arena.IsRestoring };
     }
+
+    private void Free(in Block block) => arena.ReturnLarge(block.Page, Page.Size, block.WasRestored);
 
     private void Enlarge()
     {
@@ -153,5 +155,6 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
         public byte* Page;
         public Revision FirstRevision;
         public int Used;
+        public bool WasRestored;
     }
 }

@@ -40,6 +40,21 @@ public sealed class KeyspaceArenaTests
         Assert.False(arena.Trim(leastBytes: 0));
     }
 
+    [Fact]
+    public void A_history_that_shrinks_returns_its_memory_although_it_grew_together_with_the_keys()
+    {
+        using var arena = new KeyspaceArena();
+        using var keyspace = new KeyspaceState(arena, Collect.Options);
+        for (int key = 0; key < 10_000; key++)
+        {
+            keyspace.Put(new Slot(0), BitConverter.GetBytes(key), new byte[1_000]);
+        }
+
+        keyspace.KeepHistory(0);
+        Assert.False(keyspace.Reclaim(long.MaxValue));
+        Assert.InRange(arena.AllocatedBytes, keyspace.UsedBytes, keyspace.UsedBytes + (2 * Chunk.Size));
+    }
+
     private static void PutAll(KeyspaceState keyspace, int valueBytes)
     {
         for (byte key = 0; key < Keys; key++)
