@@ -113,6 +113,9 @@ public sealed partial class KeyspaceState : IDisposable
     public long UsedBytes =>
         _state.UsedBytes - (_walk is { Keys.IsDetached: false } walk ? walk.Keys.PendingBytes : 0) - (_shown.IsNone ? 0 : _shown.Size);
 
+    /// <summary>The parts of <see cref="MemoryBytes"/> that hold the history, and the results that are stored for retries.</summary>
+    public (long History, long Results) OverheadBytes => (_history.MemoryBytes, _sessions.State.Heap.Bytes);
+
     /// <summary>The bytes of native memory held, what waits for <see cref="Reclaim"/> or a snapshot included.</summary>
     public long MemoryBytes
     {
@@ -182,9 +185,7 @@ public sealed partial class KeyspaceState : IDisposable
         return _walk = new SnapshotWalk(this, keys, _sessions.Walk, _history.BeginWalk(), header);
     }
 
-    /// <summary>
-    /// Gives memory back that a flush or a snapshot left behind, about so many bytes at most. Returns whether there is more.
-    /// </summary>
+    /// <summary>Frees up to about this many bytes that a flush or a snapshot left behind. Returns whether there is more.</summary>
     public bool Reclaim(long maxBytes) => Reclaim(ref maxBytes);
 
     /// <summary>The same, of a budget that several keyspaces share.</summary>

@@ -24,6 +24,14 @@ public sealed class EntryBlockPool(long maxIdleBytes)
     /// <summary>What waits to be used again, in bytes.</summary>
     public long IdleBytes { get; private set; }
 
+    /// <summary>Leaves all idle blocks to the collector.</summary>
+    public void Clear()
+    {
+        _idle.Clear();
+        _idleLarge.Clear();
+        IdleBytes = 0;
+    }
+
     /// <summary>A block of at least so many bytes, which are no fewer than <see cref="BlockBytes"/>.</summary>
     internal EntryBlocks.Block Rent(int bytes)
     {

@@ -268,7 +268,7 @@ internal sealed class RaftLog
     {
         if (_entries.Length > SmallestCapacity * 16 && _count < _entries.Length / 8)
         {
-            Resize(_entries.Length / 2);
+            Resize(Math.Max(SmallestCapacity * 16, _count * 4));
         }
     }
 

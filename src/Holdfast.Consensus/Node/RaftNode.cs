@@ -65,6 +65,9 @@ public sealed class RaftNode
     /// <summary>Up to where the log is durable here.</summary>
     public LogIndex Durable => _replica.Writes.Durable;
 
+    /// <summary>The last entry that is applied here, and that all replicas are known to have stored.</summary>
+    public LogIndex HeldByAll => LogIndex.Min(_replica.HeldByAll, Applied);
+
     /// <summary>How much the entries in memory count for, in bytes.</summary>
     public long LogBytes => _replica.Log.Bytes;
 

@@ -6,9 +6,7 @@ namespace Holdfast.Keyspace;
 /// <content>What changed, for watches.</content>
 public sealed partial class KeyspaceState
 {
-    /// <summary>
-    /// Keeps so many bytes of changes from now on, unless the options allow less. <see cref="Reclaim(ref long)"/> frees what is beyond.
-    /// </summary>
+    /// <summary>Limits the history, unless the options allow less. <see cref="Reclaim(ref long)"/> frees the excess.</summary>
     public void KeepHistory(long maxBytes) => _history.Keep(maxBytes);
 
     /// <summary>

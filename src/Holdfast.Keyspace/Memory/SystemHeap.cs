@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Holdfast.Keyspace;
 
 /// <summary>The allocator behind <see cref="NativeMemory"/>, which keeps for itself what is freed between pieces that are in use.</summary>
-internal static partial class SystemHeap
+public static partial class SystemHeap
 {
     private static bool _cannotTrim;
 

@@ -84,6 +84,13 @@ public sealed partial class EventLoop
         }
     }
 
+    /// <summary>Leaves the unused output buffers to the garbage collector.</summary>
+    public void ReleaseBuffers()
+    {
+        RequireOwnThread();
+        Chunks.Clear();
+    }
+
     internal void QueueDirty(LoopConnection connection) => _dirty.Add(connection);
 
     internal void QueueResumed(LoopConnection connection) => _resumed.Add(connection);

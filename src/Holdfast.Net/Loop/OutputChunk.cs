@@ -67,4 +67,6 @@ internal sealed class OutputChunkPool(int maxIdleBytes)
         _idle = chunk;
         _idleCount++;
     }
+
+    internal void Clear() => (_idle, _idleCount) = (null, 0);
 }

@@ -63,6 +63,7 @@ internal sealed class MemoryReport
         ("mem_clients_normal", _clients),
         ("mem_clients_slaves", 0),
         ("mem_replication_backlog", 0),
+        .. _server.Identity.MemoryParts().Select(static part => ("mem_resident_" + part.Name, (object)part.Bytes)),
         ("mem_allocator", "holdfast"),
         ("active_defrag_running", 0),
         ("number_of_cached_scripts", _server.Scripts.Count),
@@ -79,6 +80,7 @@ internal sealed class MemoryReport
             ("peak.allocated", _peak), ("total.allocated", _used), ("replication.backlog", 0), ("clients.slaves", 0),
             ("clients.normal", _clients), ("keys.count", keys), ("keys.bytes-per-key", keys == 0 ? 0 : _used / keys),
             ("dataset.bytes", _used), ("allocator.resident", _resident), ("fragmentation.bytes", _resident - _used),
+            .. _server.Identity.MemoryParts().Select(static part => ("resident." + part.Name, part.Bytes)),
         ];
         (string Name, double Value)[] ratios = [("peak.percentage", 100 * Ratio(_used, _peak)), ("fragmentation", Ratio(_resident, _used))];
         writer.Map(counts.Length + ratios.Length);

@@ -75,13 +75,18 @@ public sealed class NodeMetrics
         return text.Families;
     }
 
-    private static void WriteProcess(MetricsList text, ClusterView view)
+    private void WriteProcess(MetricsList text, ClusterView view)
     {
         text.Begin("holdfast_build_info", "gauge", "Always 1. The label gives the Holdfast version.").Add(1, ("version", view.Version));
         text.Gauge("holdfast_ready", "1 if the process can serve requests, as reported by /health/ready?writes=false.",
             view.WaitingFor is null ? 1 : 0);
         text.Counter("process_cpu_seconds_total", "CPU time used by the process.", Environment.CpuUsage.TotalTime.TotalSeconds);
         text.Gauge("process_resident_memory_bytes", "Resident memory of the process.", Environment.WorkingSet);
+        text.Begin("holdfast_resident_memory_bytes", "gauge", "Resident memory of the process, by what it holds.");
+        foreach (MemoryPart part in _options.MemoryParts())
+        {
+            text.Add(part.Bytes, ("part", part.Name));
+        }
     }
 
     private static void WriteNode(MetricsList text, ClusterView view, NodeView self)

@@ -160,6 +160,9 @@ public sealed partial class Engine : IEngine, IMemoryControl
     /// <inheritdoc/>
     public long UsedMemoryBytes => _parts.Memory.Budget.UsedBytes;
 
+    /// <summary>This engine's memory, up to a second ago. Thread-safe.</summary>
+    public EngineMemory MeasuredMemory => _parts.Memory.Measured;
+
     /// <inheritdoc/>
     public long EvictedKeys => _parts.Totals.EvictedKeys;
 
@@ -366,6 +369,13 @@ public sealed partial class Engine : IEngine, IMemoryControl
     /// disk thread earlier would take the core that sends that message.
     /// </summary>
     public void SubmitLog() => _log.Submit(_clock.Raft.Micros);
+
+    /// <inheritdoc/>
+    public void ReleaseBuffers()
+    {
+        _parts.Memory.EntryBlocks.Clear();
+        _requests.Router.Buffers.Clear();
+    }
 
     /// <summary>Starts a clean stop: transfers leadership of all groups, and seals the log.</summary>
     public void PrepareStop()

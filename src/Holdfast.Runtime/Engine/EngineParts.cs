@@ -79,7 +79,10 @@ internal sealed class EngineParts : IDisposable
         RoutingTable table = Requests.Table;
         var quarantined = new QuarantineMarks([.. recovered.Manifest.SpoiledStates], Manifest.TrySave);
         Guard = new StateGuard(table, Requests.Router, Storage.Snapshots, Storage.Sender, quarantined, options.CompareMicros);
-        var starter = new GroupStarter(options, recovered, Manifest, recovered.Arena, Storage.Log, table, clock, WallClock, random);
+        var starter = new GroupStarter(options, recovered, Manifest, recovered.Arena, Storage.Log, table, clock, WallClock, random)
+        {
+            EntryBlocks = Memory.EntryBlocks,
+        };
         Replicas = new ReplicaHost(Node, recovered, Manifest, Groups, starter, Storage, Memory, Requests, Guard, OtherEngines, clock);
         PeerSessions = new PeerSessions(Requests.Router);
         PeerTracker = new PeerTracker(Node, Peers, Proxies, PeerSessions, Requests, Memory, Guard, Replicas, Totals);

@@ -91,6 +91,9 @@ public interface IEngine : IDisposable
     /// <summary>To be called after <see cref="Flush"/>, when the messages have left: what is for the disk goes there.</summary>
     void SubmitLog();
 
+    /// <summary>Leaves the buffers that it keeps for reuse to the garbage collector.</summary>
+    void ReleaseBuffers();
+
     /// <summary>It is to stop: hands over what others can do.</summary>
     void PrepareStop();
 }

@@ -210,6 +210,7 @@ internal sealed class PeriodicTasks(
         parts.Timing.EverySecond();
         parts.PeerTracker.ForgetMemoryOfDownPeers();
         parts.Memory.TrimIdle();
+        parts.Memory.Measure();
         role.EverySecond();
         parts.Storage.Space.LetLogGo();
         _router.Transactions.Recovery.FinishLeftBehind();

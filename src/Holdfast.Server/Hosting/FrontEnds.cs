@@ -91,11 +91,13 @@ internal sealed class FrontEnds : IAsyncDisposable
         engine.EventSource = story;
         var worker = new SlowWorker(engine.Requests.Incidents);
         _access = new AccessControl(() => configured.Current, clock, story) { TakesStrangers = options.Insecure, Worker = worker };
+        var resident = new ResidentMemory([.. engines.Select(static running => running.Engine).OfType<Engine>()]);
         var identity = new RespIdentity
         {
             RunId = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20)),
             Port = options.Port,
             Memory = memory,
+            MemoryParts = resident.Measure,
             MaxClients = clients.Most,
             LegacyEventNames = options.LegacyEventNames,
             MasterNames = options.SentinelMasterNames,
@@ -134,6 +136,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             Traffic = resp.Traffic,
             CommandTotals = resp.ReadCommandTotals,
             Clients = () => (clients.Count, clients.Most),
+            MemoryParts = resident.Measure,
             DroppedLogLines = log.DroppedLines,
             Settings = () => ReadSettingsAsync(loop, resp, engine.View),
             CertificateEnd = () => tls is null ? null : new DateTimeOffset(tls.Identity.Certificate.NotAfter),
@@ -193,6 +196,16 @@ internal sealed class FrontEnds : IAsyncDisposable
         IConnectionHandler? Handle(Protocol protocol) =>
             protocol == Protocol.Resp && isOffered() ? new RespConnection(options, _loops, NextEngine(), address) : null;
         Listen(port, Handle, new HashSet<Protocol> { Protocol.Resp });
+    }
+
+    /// <inheritdoc cref="IHost.ReleaseBuffers"/>
+    public void ReleaseBuffers()
+    {
+        foreach (RunningEngine running in _engines)
+        {
+            running.Loop.Post(new LoopWork(running.Loop.ReleaseBuffers));
+            running.Loop.Post(new LoopWork(running.Engine.ReleaseBuffers));
+        }
     }
 
     /// <summary>Starts to serve HTTP; the rest is served once the loop runs.</summary>

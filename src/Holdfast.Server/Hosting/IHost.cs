@@ -14,6 +14,9 @@ internal interface IHost : IAsyncDisposable
     /// <summary>Ends when it can't go on, with the reason.</summary>
     Task<Exception> Failed { get; }
 
+    /// <summary>Asks each loop to leave the buffers that it keeps for reuse to the garbage collector.</summary>
+    void ReleaseBuffers();
+
     /// <summary>Takes no more, answers what is under way and lets its clients go.</summary>
     Task StopAsync();
 }

@@ -98,6 +98,9 @@ internal sealed class NodeHost : IHost, IEngineChannel
     }
 
     /// <inheritdoc/>
+    public void ReleaseBuffers() => _front.ReleaseBuffers();
+
+    /// <inheritdoc/>
     public Task StopAsync() => _front.StopAsync(() => _failed.Task is { IsCompletedSuccessfully: true, Result: not NodeStoppedException { IsRemoved: true } });
 
     /// <inheritdoc/>

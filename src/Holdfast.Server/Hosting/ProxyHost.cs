@@ -50,6 +50,9 @@ internal sealed class ProxyHost : IHost
     }
 
     /// <inheritdoc/>
+    public void ReleaseBuffers() => _front.ReleaseBuffers();
+
+    /// <inheritdoc/>
     public Task StopAsync() => _front.StopAsync(() => _link.Failed.IsCompleted);
 
     /// <inheritdoc/>

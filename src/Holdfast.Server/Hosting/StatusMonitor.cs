@@ -1,12 +1,16 @@
 namespace Holdfast.Server.Hosting;
 
-/// <summary>Runs a check every second until it is disposed. It doesn't depend on the event loop or on the log's reader.</summary>
+/// <summary>Runs a periodic check until it is disposed. It doesn't depend on the event loop or on the log's reader.</summary>
 internal sealed class StatusMonitor : IAsyncDisposable
 {
-    private readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(1));
+    private readonly PeriodicTimer _timer;
     private readonly Task _running;
 
-    public StatusMonitor(Action<DateTimeOffset> check) => _running = RunAsync(check);
+    public StatusMonitor(Action<DateTimeOffset> check, int seconds = 1)
+    {
+        _timer = new PeriodicTimer(TimeSpan.FromSeconds(seconds));
+        _running = RunAsync(check);
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

@@ -15,6 +15,9 @@ namespace Holdfast.Server;
 /// <summary>Runs a cluster in one process, to try Holdfast with one command.</summary>
 public static class DevProgram
 {
+    /// <summary>How often the heap is checked if nothing else needs a timer. Each check wakes the thread pool.</summary>
+    private const int TrimSeconds = 5;
+
     private static readonly TimeSpan ReadyPoll = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Runs the nodes until told to stop. Gives the exit status: 0 stopped as asked, 1 failed.</summary>
@@ -66,8 +69,10 @@ public static class DevProgram
         // Several nodes that each report the same changes would bury the instructions, so they do so only on request.
         Dictionary<NodeHost, ClusterStory> stories = hosts.Where(host => logOf[host].IsEnabled(LogLevel.Debug))
             .ToDictionary(host => host, host => new ClusterStory(logOf[host]));
-        await using StatusMonitor? monitor = stories.Count == 0 ? null : new StatusMonitor(now =>
+        var trimmer = new HeapTrimmer(hosts);
+        await using var monitor = new StatusMonitor(seconds: stories.Count == 0 ? TrimSeconds : 1, check: now =>
         {
+            trimmer.Check();
             foreach ((NodeHost host, ClusterStory story) in stories)
             {
                 story.Look(host.View.Latest, now);

@@ -89,11 +89,13 @@ public static class ServerProgram
     {
         var story = new ClusterStory(log);
         var manager = ServiceManager.OfProcess(log);
+        var trimmer = new HeapTrimmer([host]);
         void Check(DateTimeOffset now)
         {
             ClusterView view = host.View.Latest;
             story.Look(view, now);
             manager.Look(view.WaitingFor, now, view.IsLoading);
+            trimmer.Check();
         }
 
         await using CancellationTokenRegistration stopping = cancellationToken.Register(manager.Stops);

@@ -68,6 +68,15 @@ public sealed class ServerCommandTests : IDisposable
     }
 
     [Fact]
+    public void The_memory_reports_list_the_parts_of_the_resident_memory()
+    {
+        FakeNode node = new() { MemoryParts = { new("history", 7) } };
+        using FakeConnection client = node.Connect();
+        Assert.Contains("\nmem_resident_history:7\r", client.Call("INFO", "memory"));
+        Assert.Contains("\nresident.history\r\n:7\r", client.Call("MEMORY", "STATS"));
+    }
+
+    [Fact]
     public void Info_gives_only_the_sections_asked_for()
     {
         Assert.Equal("$33\r\n# Cluster\r\ncluster_enabled:0\r\n".Length - 5 + 2, _client.Call("INFO", "cluster").Length - 5);

@@ -57,6 +57,7 @@ public sealed class FakeNode
     {
         Gate = new FakeGate(partitions) { NowMs = () => Clock.UnixTimeMicroseconds / 1_000 };
         var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000, Memory = memory, ClientIdBase = clientIdBase };
+        identity = identity with { MemoryParts = () => MemoryParts };
         Server = new RespServer(Gate, cluster ?? new FakeCluster(), Clock, identity with { SyncsWrites = syncsWrites })
         {
             Access = access ?? AccessControl.Open,
@@ -68,6 +69,8 @@ public sealed class FakeNode
     }
 
     public FakeGate Gate { get; }
+
+    public List<MemoryPart> MemoryParts { get; } = [];
 
     public FakeWorker Worker { get; } = new();
 

@@ -7,7 +7,11 @@ namespace Holdfast.Rest.Tests.Metrics;
 
 public sealed partial class MetricsTests : HostedTest
 {
-    protected override RestOptions Options { get; } = new() { Clients = static () => (3, 900) };
+    protected override RestOptions Options { get; } = new()
+    {
+        Clients = static () => (3, 900),
+        MemoryParts = static () => [new("history", 7)],
+    };
 
     [Fact]
     public async Task Every_sample_stands_under_the_help_and_type_of_its_family()
@@ -40,6 +44,10 @@ public sealed partial class MetricsTests : HostedTest
             }
         }
     }
+
+    [Fact]
+    public async Task The_resident_memory_is_labelled_by_part() =>
+        Has((await Host.SendAsync("GET", "/metrics")).Text, "holdfast_resident_memory_bytes{part=\"history\"} 7");
 
     [Fact]
     public async Task A_request_is_in_all_buckets_that_are_long_enough_for_it()

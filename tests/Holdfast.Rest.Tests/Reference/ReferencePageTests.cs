@@ -12,7 +12,11 @@ public sealed partial class ReferencePageTests : HostedTest
     private const string MetricsPage = "docs/reference/metrics.md";
     private const string ErrorsPage = "docs/reference/errors.md";
 
-    protected override RestOptions Options { get; } = new() { CertificateEnd = static () => DateTimeOffset.UnixEpoch };
+    protected override RestOptions Options { get; } = new()
+    {
+        CertificateEnd = static () => DateTimeOffset.UnixEpoch,
+        MemoryParts = static () => [new("keys", 1)],
+    };
 
     [Theory]
     [InlineData("/metrics")]

@@ -42,6 +42,9 @@ internal sealed class RequestBuffers
         }
     }
 
+    /// <summary>Leaves all free arrays to the collector.</summary>
+    public void Clear() => Array.ForEach(_free, static free => free.Clear());
+
     // Storing a struct needs no check for array covariance.
     private readonly record struct FreeArray(byte[] Bytes);
 }

@@ -18,6 +18,8 @@ internal sealed class MemoryManager
     private readonly KeyspaceArena _arena;
     private readonly RaftClock _clock;
     private readonly long _startedMicros;
+    private readonly IdlePartitions _idle = new();
+    private volatile EngineMemory _measured = new();
 
     public MemoryManager(EngineOptions options, GroupSet groups, KeyspaceArena arena, RaftClock clock)
     {
@@ -25,6 +27,7 @@ internal sealed class MemoryManager
         Budget = new MemoryBudget(options.Self, groups.Partitions);
         Evictor = new Evictor(options.Self, groups, Budget);
         Watches = new WatchInterest((long)options.HistoryMs);
+        EntryBlocks = new EntryBlockPool(options.MaxLogBytes / 4);
         Settings = new MemorySettings(options.MaxMemoryBytes, options.EvictionPolicy, options.EvictionSamples);
     }
 
@@ -36,6 +39,11 @@ internal sealed class MemoryManager
 
     /// <summary>Whether the last <see cref="Reclaim"/> used up its budget, so that more may be left to free.</summary>
     public bool IsReclaiming { get; private set; }
+
+    public EntryBlockPool EntryBlocks { get; }
+
+    /// <summary>The result of the last <see cref="Measure"/>. Thread-safe.</summary>
+    public EngineMemory Measured => _measured;
 
     public MemorySettings Settings
     {
@@ -84,8 +92,29 @@ internal sealed class MemoryManager
         _arena.Trim(4 * ReclaimBytes);
     }
 
-    /// <summary>Returns most of the free memory that <see cref="Reclaim"/> keeps for reuse.</summary>
-    public void TrimIdle() => _arena.Trim(ReclaimBytes / 2);
+    /// <summary>Shrinks idle partitions, and returns most of the free memory that <see cref="Reclaim"/> keeps for reuse.</summary>
+    public void TrimIdle()
+    {
+        _idle.Shrink(_groups.Partitions, Watches.KeptBytes(_clock.Micros), _clock.Micros);
+        _arena.Trim(ReclaimBytes / 2);
+    }
+
+    /// <summary>Updates <see cref="Measured"/>.</summary>
+    public void Measure()
+    {
+        (long keys, long history, long results, long log) = (0, 0, 0, 0);
+        foreach (PartitionReplica replica in _groups.Partitions)
+        {
+            KeyspaceState state = replica.Machine.State;
+            (long ofHistory, long ofResults) = state.OverheadBytes;
+            keys += state.UsedBytes;
+            history += ofHistory;
+            results += ofResults;
+            log += replica.Raft.LogBytes;
+        }
+
+        _measured = new EngineMemory(keys, history, results, _arena.AllocatedBytes - keys - history - results, log);
+    }
 
     /// <summary>Evicts keys if memory is short. Returns true if other nodes should get a report now.</summary>
     public bool Evict(bool mayPropose)
@@ -122,5 +151,6 @@ internal sealed class MemoryManager
     {
         Budget.Forget(partition);
         Evictor.ForgetReplica();
+        _idle.Forget(partition);
     }
 }

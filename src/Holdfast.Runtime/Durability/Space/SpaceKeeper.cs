@@ -27,7 +27,7 @@ internal sealed class SpaceKeeper(
     /// A group's log that is small is written again rather than snapshotted, to free the segment that holds its beginning. That needs it in
     /// memory, so this is less than <see cref="RaftOptions.MinLogBytes"/>.
     /// </summary>
-    private const long RewriteBytes = 256 * 1024;
+    public const long RewriteBytes = 256 * 1024;
 
     private const int SegmentsAtEase = 4;
 

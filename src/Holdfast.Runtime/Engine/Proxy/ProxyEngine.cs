@@ -286,6 +286,9 @@ public sealed class ProxyEngine : IEngine
     }
 
     /// <inheritdoc/>
+    public void ReleaseBuffers() => _requests.Router.Buffers.Clear();
+
+    /// <inheritdoc/>
     public void Dispose()
     {
         _requests.Router.Scripts.Dispose();
