@@ -66,7 +66,7 @@ public sealed class RaftNode
     public LogIndex Durable => _replica.Writes.Durable;
 
     /// <summary>The last entry that is applied here, and that all replicas are known to have stored.</summary>
-    public LogIndex HeldByAll => LogIndex.Min(_replica.HeldByAll, Applied);
+    public LogIndex HeldByAll => LogIndex.Min(LogIndex.Min(_replica.HeldByAll, _replica.HeldByLearners ?? Applied), Applied);
 
     /// <summary>How much the entries in memory count for, in bytes.</summary>
     public long LogBytes => _replica.Log.Bytes;

@@ -21,6 +21,9 @@ internal sealed class HeapTrimmer(IReadOnlyList<IHost> hosts)
     /// <summary>The collector would let the youngest generation grow to most of the CPU's cache size, which is tens of MB.</summary>
     private const long MaxYoungBytes = 2 << 20;
 
+    /// <summary>The CPU time that marking may take without cancelling the compaction. Real load still cancels it.</summary>
+    private static readonly TimeSpan MarkAllowance = TimeSpan.FromMilliseconds(200);
+
     private readonly long _started = Stopwatch.GetTimestamp();
     private readonly TrimSchedule _schedule = new();
     private long _allocatedBytes;
@@ -36,7 +39,8 @@ internal sealed class HeapTrimmer(IReadOnlyList<IHost> hosts)
     /// <summary>Call it every few seconds, or more often.</summary>
     public void Check()
     {
-        _schedule.Advance(Stopwatch.GetElapsedTime(_started), Environment.CpuUsage.TotalTime);
+        TimeSpan allowance = _next == Step.Compact ? MarkAllowance : TimeSpan.Zero;
+        _schedule.Advance(Stopwatch.GetElapsedTime(_started), Environment.CpuUsage.TotalTime, allowance);
         if (!_schedule.IsIdle)
         {
             _next = Step.Wait;

@@ -23,11 +23,12 @@ internal sealed class TrimSchedule
     public bool IsIdle => _now - _busyAt >= IdleTime;
 
     /// <summary>Takes the time since the start, and the CPU time that the process has used so far.</summary>
-    public void Advance(TimeSpan now, TimeSpan cpuTime)
+    /// <remarks>The allowance is CPU time since the last call that does not count as load.</remarks>
+    public void Advance(TimeSpan now, TimeSpan cpuTime, TimeSpan allowance = default)
     {
         // A full collection takes CPU time too, but must not restart its own schedule.
         bool isTrimming = now - _trimmedAt < IdleTime;
-        if (cpuTime - _cpuTime > (now - _now) * BusyShare)
+        if (cpuTime - _cpuTime - allowance > (now - _now) * BusyShare)
         {
             _busyAt = now;
             _interval = isTrimming || _interval < MinInterval ? _interval : MinInterval;

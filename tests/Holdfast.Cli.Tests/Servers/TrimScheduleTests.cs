@@ -29,6 +29,16 @@ public sealed class TrimScheduleTests
         Assert.Equal([1_181], Run(seconds: 60, cpuShare: 0));
     }
 
+    [Theory]
+    [InlineData(0.25, true)]
+    [InlineData(0.5, false)]
+    public void Only_CPU_time_beyond_the_allowance_counts_as_load(double cpuSeconds, bool isIdle)
+    {
+        Run(seconds: 16, cpuShare: 0);
+        _schedule.Advance(TimeSpan.FromSeconds(17), TimeSpan.FromSeconds(cpuSeconds), allowance: TimeSpan.FromSeconds(0.2));
+        Assert.Equal(isIdle, _schedule.IsIdle);
+    }
+
     private List<int> Run(int seconds, double cpuShare, double trimSeconds = 0)
     {
         List<int> trims = [];
