@@ -5,6 +5,12 @@ using BenchmarkDotNet.Running;
 using BenchmarkDotNet.Toolchains.InProcess.Emit;
 using Holdfast.Bench.Micro;
 
+if (args.Contains("--counted"))
+{
+    CountedRounds.Run();
+    return;
+}
+
 if (args.Contains("--processor"))
 {
     ProcessorTime.Print();

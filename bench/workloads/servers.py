@@ -1,6 +1,7 @@
 """Starts, observes and stops the servers that are compared."""
 
 import binascii
+import contextlib
 import http.client
 import itertools
 import os
@@ -87,6 +88,15 @@ class Server:
     def cpu_seconds(self) -> float:
         stats = [Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split() for process in self._processes]
         return sum(int(fields[11]) + int(fields[12]) for fields in stats) / os.sysconf("SC_CLK_TCK")
+
+    def thread_nanos(self) -> dict[str, int]:
+        """The CPU time of each live thread, except for .NET's JIT compiler, which stays busy for minutes after the start."""
+        nanos = {}
+        for thread in (thread for process in self._processes for thread in Path(f"/proc/{process.pid}/task").iterdir()):
+            with contextlib.suppress(OSError):  # The thread has just ended.
+                if not (thread / "comm").read_text().startswith(".NET Tiered"):
+                    nanos[thread.name] = int((thread / "schedstat").read_text().split()[0])
+        return nanos
 
     def ports_with_leader_last(self, tag: bytes) -> list[int]:
         """The ports, ending with that of the node that leads the keys of a hash tag."""

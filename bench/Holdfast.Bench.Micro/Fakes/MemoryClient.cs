@@ -23,6 +23,7 @@ internal sealed class MemoryClient : IDisposable
     private readonly byte[][] _gets;
     private readonly byte[] _allSets;
     private readonly byte[] _allGets;
+    private int _awaitedBytes;
 
     public MemoryClient(MemoryCluster cluster, int node)
     {
@@ -47,6 +48,30 @@ internal sealed class MemoryClient : IDisposable
     /// <summary>Gets all keys at once.</summary>
     public long GetAll() => Run(_allGets, Keys * GetReplyBytes);
 
+    /// <summary>Sends a SET of one key. <see cref="AwaitReplies"/> follows this and the other calls that only send.</summary>
+    public void SendSet(int key) => Send(_sets[key], SetReplyBytes);
+
+    public void SendGet(int key) => Send(_gets[key], GetReplyBytes);
+
+    public void SendAllSets() => Send(_allSets, Keys * SetReplyBytes);
+
+    public void SendAllGets() => Send(_allGets, Keys * GetReplyBytes);
+
+    /// <summary>Runs the cluster until the commands that were sent have their replies.</summary>
+    public void AwaitReplies()
+    {
+        for (int round = 0; _output.Count < _awaitedBytes; round++)
+        {
+            _cluster.Step();
+            Invariant.Require(round < 10_000, "a cluster that has formed answers soon");
+        }
+
+        if (_output.Count != _awaitedBytes)
+        {
+            throw new InvalidOperationException(Encoding.UTF8.GetString(_output.Written));
+        }
+    }
+
     public void Dispose() => _session.Dispose();
 
     private long RunEach(byte[][] commands, int replyBytes)
@@ -62,16 +87,16 @@ internal sealed class MemoryClient : IDisposable
 
     private long Run(byte[] commands, int replyBytes)
     {
-        _output.Clear();
-        int used = 0;
-        for (int round = 0; used < commands.Length || _output.Count < replyBytes; round++)
-        {
-            used += used < commands.Length ? _session.Consume(commands.AsSpan(used)) : 0;
-            _cluster.Step();
-            Invariant.Require(round < 10_000, "a cluster that has formed answers soon");
-        }
+        Send(commands, replyBytes);
+        AwaitReplies();
+        return commands.Length;
+    }
 
-        return _output.Count == replyBytes ? used : throw new InvalidOperationException(Encoding.UTF8.GetString(_output.Written));
+    private void Send(byte[] commands, int replyBytes)
+    {
+        _output.Clear();
+        _awaitedBytes = replyBytes;
+        Invariant.Require(_session.Consume(commands) == commands.Length, "an idle session takes a short pipeline at once");
     }
 
     /// <summary>As many keys, taken from the partitions in turn.</summary>

@@ -1,3 +1,4 @@
+using Holdfast.Consensus;
 using Holdfast.Primitives;
 
 namespace Holdfast.Bench.Micro.Fakes;
@@ -5,10 +6,12 @@ namespace Holdfast.Bench.Micro.Fakes;
 /// <summary>Nodes whose clock, disks and network are memory, on one thread. A step is one iteration of each node's loop.</summary>
 internal sealed class MemoryCluster : IDisposable
 {
+    private const long StartMicros = 1_000_000;
+
     private readonly long _stepMicros;
     private readonly int _partitions;
     private readonly MemoryNode[] _nodes;
-    private long _nowMicros = 1_000_000;
+    private long _nowMicros = StartMicros;
 
     public MemoryCluster(int nodes, int partitions, long stepMicros)
     {
@@ -32,6 +35,9 @@ internal sealed class MemoryCluster : IDisposable
 
     /// <summary>One iteration of each node's loop.</summary>
     public void Step() => Step(_stepMicros);
+
+    /// <summary>One iteration of each node's loop, at the time of the next tick.</summary>
+    public void StepToNextTick() => Step(RaftOptions.TickMicros - ((_nowMicros - StartMicros) % RaftOptions.TickMicros));
 
     public void Dispose()
     {
