@@ -76,11 +76,13 @@ public sealed partial class LoopConnection
 
     private sealed class Following(LoopConnection connection, ILoopWork work) : ILoopWork
     {
+        private readonly Action _execute = work.Execute;
+
         public void Execute()
         {
             if (connection.Loop.IsLoopThread && !connection._isUnderWay)
             {
-                connection.Guard(work.Execute);
+                connection.Guard(_execute);
             }
             else
             {

@@ -38,6 +38,11 @@ public sealed partial class LoopConnection
             return;
         }
 
+        if (WaitsForMoreOutput())
+        {
+            return;
+        }
+
         // A handler may have paused because of much output, however quickly the other side reads it.
         _tellsDrained |= _output.Pending > OutputChunk.StandardBytes;
         if (!_isWaitingToWrite && HasOutput && !TrySend())

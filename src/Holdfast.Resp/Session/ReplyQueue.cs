@@ -30,6 +30,10 @@ internal sealed class ReplyQueue(SessionContext context)
     private long _pendingRequestBytes;
     private ulong? _exclusive;
 
+    // The last pending command whose reply was written.
+    private long _lastTakenMicros;
+    private bool _wasWrite;
+
     // CLIENT REPLY.
     private bool _repliesOff;
     private bool _skipNext;
@@ -61,6 +65,24 @@ internal sealed class ReplyQueue(SessionContext context)
     /// <summary>The blocking command that the client waits in, if any.</summary>
     public WaitingReply? Blocked =>
         _pending.Count == 1 && _pending[_pending.First].Gathered is WaitingReply { IsWaiting: true } waiting ? waiting : null;
+
+    /// <summary>
+    /// Whether the next reply should follow the last one soon: their commands arrived together, and it has one request that doesn't block.
+    /// A write after a read doesn't count, because it takes much longer.
+    /// </summary>
+    public bool ExpectsNextSoon
+    {
+        get
+        {
+            if (_pending.Count == 0)
+            {
+                return false;
+            }
+
+            ref PendingCommand next = ref _pending[_pending.First];
+            return next.TakenMicros == _lastTakenMicros && next.Gathered is null && (_wasWrite || !next.Is(PendingFlags.Write));
+        }
+    }
 
     /// <summary>The memory to reserve for pending replies. A blocked client may wait forever, so it reserves none.</summary>
     public long ExpectedBytes =>
@@ -259,6 +281,7 @@ internal sealed class ReplyQueue(SessionContext context)
             _output.Writer.Write(command.Held.Bytes);
         }
 
+        (_lastTakenMicros, _wasWrite) = (command.TakenMicros, command.Is(PendingFlags.Write));
         RemoveFirst(command);
         return true;
     }

@@ -155,6 +155,7 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
 
     private void Settle()
     {
+        Connection.ExpectsMoreOutput = Session.ExpectsMoreReplies;
         if (Session.CloseAfterFlush || (_inputEnded && Session.IsIdle))
         {
             Connection.Close();

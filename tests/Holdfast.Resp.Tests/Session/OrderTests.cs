@@ -29,6 +29,25 @@ public sealed class OrderTests
     }
 
     [Theory]
+    [InlineData("GET a\r\nGET b\r\n", true)]
+    [InlineData("SET a 1\r\nSET b 2\r\n", true)]
+    [InlineData("GET a\r\nSET b 2\r\n", false)]
+    [InlineData("GET a\r\nBLPOP b 0\r\n", false)]
+    [InlineData("GET a\r\n", false)]
+    public void More_replies_are_expected_only_while_the_rest_of_a_pipeline_is_about_as_fast(string pipeline, bool expected)
+    {
+        FakeNode node = new();
+        using FakeConnection client = node.Connect();
+        client.Feed(pipeline);
+        node.Gate.Deliver(1);
+        Assert.NotEmpty(client.Take());
+        Assert.Equal(expected, client.Session.ExpectsMoreReplies);
+
+        node.Gate.DeliverAll();
+        Assert.False(client.Session.ExpectsMoreReplies);
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(3)]
     [InlineData(17)]
