@@ -27,11 +27,11 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "epoll_ctl", SetLastError = true)]
     internal static partial int EpollControl(int epoll, int operation, int fd, byte* change);
 
-    [LibraryImport(Library, EntryPoint = "epoll_wait", SetLastError = true)]
+    [LibraryImport(Library, EntryPoint = "epoll_wait")]
     internal static partial int EpollWait(int epoll, byte* events, int maxEvents, int timeoutMillis);
 
     // Not every C library has a name for it.
-    [LibraryImport(Library, EntryPoint = "syscall", SetLastError = true)]
+    [LibraryImport(Library, EntryPoint = "syscall")]
     internal static partial nint EpollWaitPrecisely(nint number, int epoll, byte* events, int maxEvents, TimeSpec* timeout, void* mask, nint maskBytes);
 
     [LibraryImport(Library, EntryPoint = "eventfd", SetLastError = true)]
@@ -67,17 +67,14 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "shutdown", SetLastError = true)]
     internal static partial int Shutdown(int fd, int how);
 
-    [LibraryImport(Library, EntryPoint = "recv", SetLastError = true)]
+    [LibraryImport(Library, EntryPoint = "recv")]
     internal static partial nint Receive(int fd, byte* buffer, nint length, int flags);
 
-    [LibraryImport(Library, EntryPoint = "send", SetLastError = true)]
+    [LibraryImport(Library, EntryPoint = "send")]
     internal static partial nint Send(int fd, byte* buffer, nint length, int flags);
 
-    [LibraryImport(Library, EntryPoint = "sendmsg", SetLastError = true)]
+    [LibraryImport(Library, EntryPoint = "sendmsg")]
     internal static partial nint SendMessage(int fd, MessageHeader* message, int flags);
-
-    [LibraryImport(Library, EntryPoint = "read", SetLastError = true)]
-    internal static partial nint Read(int fd, void* buffer, nint length);
 
     [LibraryImport(Library, EntryPoint = "write", SetLastError = true)]
     internal static partial nint Write(int fd, void* buffer, nint length);
@@ -90,6 +87,12 @@ internal static unsafe partial class Libc
 
     /// <summary>The error of the last failed call of this thread.</summary>
     internal static int LastError => Marshal.GetLastPInvokeError();
+
+    /// <summary>
+    /// The error of a frequent call, to be read directly after it has failed. Those calls don't use SetLastError, which adds three
+    /// calls into the runtime even when they succeed.
+    /// </summary>
+    internal static int ImmediateError => Marshal.GetLastSystemError();
 
     /// <summary><c>struct rlimit</c>.</summary>
     [StructLayout(LayoutKind.Sequential)]

@@ -108,7 +108,7 @@ internal sealed unsafe class Poller : IDisposable
         // Rounded up, so that what is due is due when the loop wakes.
         int millis = timeoutMicros == Forever ? -1 : (int)Math.Min((timeoutMicros + 999) / 1000, int.MaxValue);
         int count = Libc.EpollWait(_epoll, _first, MaxEvents, millis);
-        return count >= 0 ? count : Interrupted("epoll_wait");
+        return count >= 0 ? count : Interrupted("epoll_wait", Libc.ImmediateError);
     }
 
     internal void Dispatch(int index)
@@ -142,18 +142,18 @@ internal sealed unsafe class Poller : IDisposable
         }
 
         // Containers' filters refuse calls that they don't know.
-        if (Libc.LastError is Errno.NotImplemented or Errno.NotPermitted)
+        int errno = Libc.ImmediateError;
+        if (errno is Errno.NotImplemented or Errno.NotPermitted)
         {
             _isPrecise = false;
             return Wait(timeoutMicros);
         }
 
-        return Interrupted("epoll_pwait2");
+        return Interrupted("epoll_pwait2", errno);
     }
 
-    private static int Interrupted(string call)
+    private static int Interrupted(string call, int errno)
     {
-        int errno = Libc.LastError;
         Invariant.Require(errno == Errno.Interrupted, $"{call} fails only when interrupted, not with {errno}");
         return 0;
     }

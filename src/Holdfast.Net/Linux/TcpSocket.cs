@@ -24,6 +24,7 @@ internal static unsafe class TcpSocket
     private const int TcpKeepIdle = 4;
     private const int TcpKeepInterval = 5;
     private const int TcpKeepCount = 6;
+    private const int TcpQuickAck = 12;
     private const int TcpUserTimeout = 18;
     private const int IpProtoIpv6 = 41;
     private const int Ipv6Only = 26;
@@ -136,6 +137,9 @@ internal static unsafe class TcpSocket
         _ = Libc.SetOption(fd, SolSocket, SoAttachFilter, (int*)&filter, (uint)sizeof(Libc.Filter));
     }
 
+    /// <summary>Acknowledges every second small segment instead of each one, until the connection is idle (TCP_QUICKACK, tcp(7)).</summary>
+    internal static void DelayAcks(int fd) => Set(fd, IpProtoTcp, TcpQuickAck, 0);
+
     internal static int ConnectError(int fd)
     {
         int errno = 0;
@@ -173,7 +177,7 @@ internal static unsafe class TcpSocket
     internal static int Send(int fd, byte* buffer, int length)
     {
         nint sent = Libc.Send(fd, buffer, length, NoSignal);
-        return sent < 0 ? -Libc.LastError : (int)sent;
+        return sent < 0 ? -Libc.ImmediateError : (int)sent;
     }
 
     /// <summary>As above, of memory that may move.</summary>
@@ -190,7 +194,7 @@ internal static unsafe class TcpSocket
     {
         var message = new Libc.MessageHeader { Vectors = vectors, VectorCount = count };
         nint sent = Libc.SendMessage(fd, &message, NoSignal);
-        return sent < 0 ? -Libc.LastError : (int)sent;
+        return sent < 0 ? -Libc.ImmediateError : (int)sent;
     }
 
     internal static void EndOutput(int fd) => _ = Libc.Shutdown(fd, ShutWrite);
@@ -212,7 +216,7 @@ internal static unsafe class TcpSocket
         fixed (byte* pointer = buffer)
         {
             nint received = Libc.Receive(fd, pointer, buffer.Length, flags);
-            return received < 0 ? -Libc.LastError : (int)received;
+            return received < 0 ? -Libc.ImmediateError : (int)received;
         }
     }
 

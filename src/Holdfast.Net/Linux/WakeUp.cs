@@ -18,7 +18,7 @@ internal sealed unsafe class WakeUp : IPollSource, IDisposable
             throw Errno.ToException(Libc.LastError, "eventfd");
         }
 
-        poller.Register(_fd, PollEvents.Readable, this);
+        poller.Register(_fd, PollEvents.Readable | PollEvents.EdgeTriggered, this);
     }
 
     internal void Signal()
@@ -36,8 +36,7 @@ internal sealed unsafe class WakeUp : IPollSource, IDisposable
 
     void IPollSource.OnReady(PollEvents events)
     {
-        ulong count;
-        _ = Libc.Read(_fd, &count, sizeof(ulong));
+        // Each write is a new edge, so the counter needs no read to reset it. It takes 2^64 writes to fill.
     }
 
     void IPollSource.OnLoopStopped()

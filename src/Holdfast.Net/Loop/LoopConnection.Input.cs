@@ -35,6 +35,9 @@ public sealed partial class LoopConnection
         TellEndOfInput();
     }
 
+    /// <inheritdoc cref="TcpSocket.DelayAcks"/>
+    internal void DelayAcks() => TcpSocket.DelayAcks(_fd);
+
     private void QueueRedelivery()
     {
         if (!_isRedeliveryQueued)

@@ -14,10 +14,13 @@ namespace Holdfast.Net.Peers;
 /// <param name="certificateName">The name that the other side's certificate must have if it speaks TLS; null when it needs none.</param>
 public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret? secret, string? certificateName = null) : IConnectionHandler
 {
+    private const int ReadsPerDelayRequest = 64;
+
     private PeerGreeting _greeting = new(secret, certificate: null);
     private IFrameReceiver _receiver = receiver;
     private PeerHandle? _peer;
     private bool _isPlaced;
+    private uint _reads;
 
     /// <summary>Says by a connection's first frame on which loop it belongs, and who takes its frames there; null leaves it where it is.</summary>
     public Func<ReadOnlySpan<byte>, (EventLoop Loop, IFrameReceiver Receiver)>? Place { get; init; }
@@ -63,6 +66,12 @@ public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret
             }
 
             consumed += taken;
+        }
+
+        // Nothing is sent back here, so the kernel would follow each read with a packet of its own. It forgets the request when idle.
+        if (++_reads % ReadsPerDelayRequest == 0)
+        {
+            connection.DelayAcks();
         }
 
         return consumed + Deliver(connection, data[consumed..]);
