@@ -123,6 +123,29 @@ public class NativeFormatTests
     }
 
     [Fact]
+    public void A_read_that_is_forwarded_with_a_witness_is_frozen()
+    {
+        var output = new ArrayBufferWriter<byte>();
+        new Request { Operation = Operation.Get, Id = 1, TimeoutMs = 9, Key = "key"u8 }.Write(output);
+        byte[] plain = output.WrittenSpan.ToArray();
+        Assert.True(ReadWitness.Fits(plain));
+        Assert.False(ReadWitness.TryRead(plain, out _));
+
+        output.ResetWrittenCount();
+        var witness = new ReadWitness(new ReplicaId(new NodeId(2), generation: 1), new Term(7));
+        witness.Forward(plain, id: 2, timeoutMs: 8, output);
+        Assert.Equal(
+            Hex("42000000 01 01 0000 0200000000000000 08000000 00000000 0000000000000000 0000000000000000 0300 1300 00000000"
+                + "82 1000 0100000002000000 0700000000000000 6b6579"),
+            Convert.ToHexStringLower(output.WrittenSpan));
+        Assert.True(ReadWitness.TryRead(output.WrittenSpan, out ReadWitness read));
+        Assert.Equal(witness, read);
+        Assert.False(ReadWitness.Fits(output.WrittenSpan));
+        Assert.Equal(OperationStatus.Done, Request.TryRead(output.WrittenSpan, out Request forwarded, out _));
+        Assert.Equal((Operation.Get, plain.Length), (forwarded.Operation, forwarded.EncodedBytes));
+    }
+
+    [Fact]
     public void The_items_of_a_batch_are_frozen_and_read_one_after_the_other()
     {
         var output = new ArrayBufferWriter<byte>();

@@ -87,8 +87,8 @@ public ref struct Request
     public readonly void Write(IBufferWriter<byte> output)
     {
         Invariant.Require(Key.Length <= ushort.MaxValue, "a request's key fits its length field");
-        int size = EncodedBytes;
         int extension = RequestExtension.SizeOf(this);
+        int size = HeaderBytes + extension + Key.Length + Value.Length;
         Span<byte> span = output.GetSpan(size);
         BinaryPrimitives.WriteUInt32LittleEndian(span, (uint)(size - sizeof(uint)));
         span[4] = FormatVersion;
@@ -120,22 +120,18 @@ public ref struct Request
     public static void Forward(
         ReadOnlySpan<byte> encoded, ulong id, uint timeoutMs, in SessionNumber session, IBufferWriter<byte> output)
     {
-        int added = session.IsNone ? 0 : RequestExtension.SessionFieldBytes;
-        Span<byte> span = output.GetSpan(encoded.Length + added)[..(encoded.Length + added)];
-        encoded[..HeaderBytes].CopyTo(span);
-        encoded[HeaderBytes..].CopyTo(span[(HeaderBytes + added)..]);
-        BinaryPrimitives.WriteUInt64LittleEndian(span[8..], id);
-        BinaryPrimitives.WriteUInt32LittleEndian(span[16..], timeoutMs);
-        if (added > 0)
+        Span<byte> span = CopyWithRoom(encoded, id, timeoutMs, session.IsNone ? 0 : RequestExtension.SessionFieldBytes, output);
+        if (!session.IsNone)
         {
-            int extension = BinaryPrimitives.ReadUInt16LittleEndian(encoded[42..]);
-            BinaryPrimitives.WriteUInt32LittleEndian(span, (uint)(span.Length - sizeof(uint)));
-            BinaryPrimitives.WriteUInt16LittleEndian(span[42..], (ushort)(extension + added));
             RequestExtension.WriteForwarder(session, span[HeaderBytes..]);
         }
 
         output.Advance(span.Length);
     }
+
+    /// <summary>The key of an encoded request.</summary>
+    public static ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> encoded) =>
+        encoded.Slice(HeaderBytes + ExtensionOf(encoded).Length, BinaryPrimitives.ReadUInt16LittleEndian(encoded[40..]));
 
     /// <summary>Changes the argument of an encoded request.</summary>
     public static void SetArgument(Span<byte> encoded, long argument) => BinaryPrimitives.WriteInt64LittleEndian(encoded[32..], argument);
@@ -169,6 +165,23 @@ public ref struct Request
 
         consumed = sizeof(uint) + (int)length;
         return Decode(input[..consumed], ref request) ? OperationStatus.Done : OperationStatus.InvalidData;
+    }
+
+    /// <summary>The extension of an encoded request.</summary>
+    internal static ReadOnlySpan<byte> ExtensionOf(ReadOnlySpan<byte> encoded) =>
+        encoded.Slice(HeaderBytes, BinaryPrimitives.ReadUInt16LittleEndian(encoded[42..]));
+
+    /// <summary>Copies an encoded request with another id and timeout, and with room for a first field. The caller advances.</summary>
+    internal static Span<byte> CopyWithRoom(ReadOnlySpan<byte> encoded, ulong id, uint timeoutMs, int room, IBufferWriter<byte> output)
+    {
+        Span<byte> span = output.GetSpan(encoded.Length + room)[..(encoded.Length + room)];
+        encoded[..HeaderBytes].CopyTo(span);
+        encoded[HeaderBytes..].CopyTo(span[(HeaderBytes + room)..]);
+        BinaryPrimitives.WriteUInt32LittleEndian(span, (uint)(span.Length - sizeof(uint)));
+        BinaryPrimitives.WriteUInt64LittleEndian(span[8..], id);
+        BinaryPrimitives.WriteUInt32LittleEndian(span[16..], timeoutMs);
+        BinaryPrimitives.WriteUInt16LittleEndian(span[42..], (ushort)(BinaryPrimitives.ReadUInt16LittleEndian(encoded[42..]) + room));
+        return span;
     }
 
     private static bool Decode(ReadOnlySpan<byte> frame, ref Request request)

@@ -13,13 +13,18 @@ namespace Holdfast.Api;
 /// 5 cut: high u64, low u64
 /// 128 how stale a read may be: milliseconds u32
 /// 129 what a page tells of collections: whether all elements u8, the element to go on at i64, its key's revision u64
+/// 130 the follower that forwards a read (<see cref="ReadWitness"/>): replica u64, term u64
 /// </code>
 /// A field of an unknown type is skipped when the type is 128 or above. Below, it could change what the request means: the request is
 /// then one for an operation that this version does not know.
 /// </summary>
 internal static class RequestExtension
 {
-    private const int FieldHeaderBytes = 3;
+    public const int FieldHeaderBytes = 3;
+
+    /// <summary>A version that skips it confirms the read with a round of heartbeats.</summary>
+    public const byte WitnessType = 130;
+
     private const byte FirstSkippableType = 128;
     private const byte ExpiryType = 1;
     private const int ExpiryBytes = 9;
@@ -128,7 +133,8 @@ internal static class RequestExtension
         BinaryPrimitives.WriteUInt64LittleEndian(field[16..], session.LowestOpen);
     }
 
-    private static Span<byte> Field(ref Span<byte> output, byte type, int length)
+    /// <summary>Writes the head of a field, and returns the span for its content.</summary>
+    public static Span<byte> Field(ref Span<byte> output, byte type, int length)
     {
         output[0] = type;
         BinaryPrimitives.WriteUInt16LittleEndian(output[1..], (ushort)length);

@@ -142,7 +142,14 @@ public sealed class RaftNode
     }
 
     /// <summary>Asks for a linearizable read. <paramref name="context"/> comes back in a grant or a rejection.</summary>
-    public ReadResult RequestRead(ulong context) => (_replica.Role as Leader)?.RequestRead(context) ?? ReadResult.NotLeader;
+    /// <param name="context">Identifies the read.</param>
+    /// <param name="isWitnessed">Whether <see cref="IsQuorumWith"/> held for a follower and its term after the read began.</param>
+    public ReadResult RequestRead(ulong context, bool isWitnessed = false) =>
+        (_replica.Role as Leader)?.RequestRead(context, isWitnessed) ?? ReadResult.NotLeader;
+
+    /// <summary>Whether this replica leads in a term, and forms a quorum together with one follower.</summary>
+    public bool IsQuorumWith(ReplicaId follower, Term term) =>
+        term == Term && _replica.Role is Leader && Quorum.IsFormedBy(Configuration, Id, follower);
 
     /// <summary>The term of an entry that is in memory, or that precedes <see cref="FirstIndex"/>.</summary>
     public Term TermAt(LogIndex index) => _replica.Log.IdAt(index).Term;

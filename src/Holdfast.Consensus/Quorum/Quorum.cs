@@ -25,7 +25,35 @@ internal static class Quorum
         return configuration.IsJoint ? Math.Min(incoming, ReachedBy(configuration.OutgoingSpan, value)) : incoming;
     }
 
+    /// <summary>Whether two replicas are a quorum of <paramref name="configuration"/> by themselves.</summary>
+    public static bool IsFormedBy(Configuration configuration, ReplicaId one, ReplicaId other) =>
+        AreMajority(configuration.VoterSpan, one, other) && (!configuration.IsJoint || AreMajority(configuration.OutgoingSpan, one, other));
+
+    private static bool AreMajority(ReadOnlySpan<ReplicaId> voters, ReplicaId one, ReplicaId other)
+    {
+        int count = 0;
+        foreach (ReplicaId voter in voters)
+        {
+            count += voter == one || voter == other ? 1 : 0;
+        }
+
+        return count > voters.Length / 2;
+    }
+
     private static ulong ReachedBy<TValue>(ReadOnlySpan<ReplicaId> voters, TValue value)
+        where TValue : struct, IVoterValue
+    {
+        if (voters.Length != 3)
+        {
+            return ReachedBySorting(voters, value);
+        }
+
+        // The usual case, once for each acknowledgement: the median.
+        (ulong first, ulong second, ulong third) = (value.Of(voters[0]), value.Of(voters[1]), value.Of(voters[2]));
+        return Math.Max(Math.Min(first, second), Math.Min(Math.Max(first, second), third));
+    }
+
+    private static ulong ReachedBySorting<TValue>(ReadOnlySpan<ReplicaId> voters, TValue value)
         where TValue : struct, IVoterValue
     {
         Span<ulong> numbers = voters.Length <= StackLimit ? stackalloc ulong[StackLimit] : new ulong[voters.Length];

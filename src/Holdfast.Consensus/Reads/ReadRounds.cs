@@ -45,8 +45,8 @@ internal sealed class ReadRounds(RaftOptions options, RaftClock clock)
         _floor = commit;
     }
 
-    /// <summary>Takes a read; grants it at once when a lease holds.</summary>
-    public ReadResult Request(ulong context, LogIndex commit, long nowMicros, Ready ready)
+    /// <summary>Takes a read. It needs no round if a lease holds, or if a quorum has witnessed it.</summary>
+    public ReadResult Request(ulong context, LogIndex commit, long nowMicros, bool isWitnessed, Ready ready)
     {
         if (LeaseLeft(nowMicros) is long left and > 0)
         {
@@ -55,9 +55,16 @@ internal sealed class ReadRounds(RaftOptions options, RaftClock clock)
             return ReadResult.Accepted;
         }
 
-        if (options.Bugs.GrantsReadsWithoutRound && _open)
+        if (_open && ((isWitnessed && _waiting.Count == 0) || options.Bugs.GrantsReadsWithoutRound))
         {
             ready.GrantList.Add(new ReadGrant(context, commit, LeaseMicros: 0));
+            return ReadResult.Accepted;
+        }
+
+        if (_open && isWitnessed && !_gathering)
+        {
+            // A grant covers all earlier reads, for which the witness says nothing. So this one waits for their round.
+            _waiting.Enqueue(new Waiting(context, commit, Round));
             return ReadResult.Accepted;
         }
 

@@ -25,10 +25,10 @@ internal sealed partial class Leader
     }
 
     /// <summary>Takes a linearizable read.</summary>
-    public ReadResult RequestRead(ulong context)
+    public ReadResult RequestRead(ulong context, bool isWitnessed)
     {
         _hasWork = true;
-        return _reads.Request(context, Replica.Log.Commit, Replica.Clock.Micros, Replica.Effects);
+        return _reads.Request(context, Replica.Log.Commit, Replica.Clock.Micros, isWitnessed, Replica.Effects);
     }
 
     /// <summary>Bytes of a snapshot that was asked for.</summary>

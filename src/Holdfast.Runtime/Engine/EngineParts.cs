@@ -59,7 +59,7 @@ internal sealed class EngineParts : IDisposable
         Requests = new RequestPath(new RequestPathSetup
         {
             Options = options,
-            Table = new RoutingTable(Groups),
+            Table = new RoutingTable(Groups) { Node = Node },
             Peers = Peers,
             Clock = clock,
             WallClock = WallClock,

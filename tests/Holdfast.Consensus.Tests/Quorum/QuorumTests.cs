@@ -23,6 +23,21 @@ public sealed class QuorumTests
     }
 
     [Fact]
+    public void Two_replicas_are_a_quorum_when_the_definition_says_so()
+    {
+        var random = new SeededRandom(42);
+        for (int round = 0; round < 2_000; round++)
+        {
+            Configuration configuration = Draw(random);
+            ReplicaId[] voters = [.. configuration.Voters.Concat(configuration.OutgoingVoters)];
+            (ReplicaId one, ReplicaId other) = (voters[random.Next(voters.Length)], voters[random.Next(voters.Length)]);
+
+            bool expected = SlowQuorum.Holds(configuration, voter => voter == one || voter == other);
+            Assert.Equal(expected, Quorum.IsFormedBy(configuration, one, other));
+        }
+    }
+
+    [Fact]
     public void An_election_is_decided_as_the_definition_says()
     {
         var random = new SeededRandom(43);

@@ -39,6 +39,53 @@ public sealed class ReadTests
     }
 
     [Fact]
+    public void A_witnessed_read_is_granted_without_a_round()
+    {
+        LoneNode leader = LeadingCommitted();
+        leader.Node.RequestRead(7, isWitnessed: true);
+        leader.Run();
+        Assert.Equal("read 7 at 1", Assert.Single(leader.Grants).ToString());
+        Assert.Empty(leader.SentOf(MessageKind.Heartbeat));
+    }
+
+    [Fact]
+    public void A_witnessed_read_does_not_overtake_reads_that_wait_for_a_round()
+    {
+        LoneNode leader = LeadingCommitted();
+        ulong first = Round(leader, 1);
+        leader.Node.RequestRead(2, isWitnessed: true);
+        leader.Node.RequestRead(3);
+        leader.Node.RequestRead(4, isWitnessed: true);
+        leader.Run();
+        Assert.Empty(leader.Grants);
+        Answer(leader, 2, first);
+        Assert.Equal([1UL, 2UL], leader.Grants.Select(grant => grant.Context));
+        Answer(leader, 2, first + 1);
+        Assert.Equal([1UL, 2UL, 3UL, 4UL], leader.Grants.Select(grant => grant.Context));
+    }
+
+    [Fact]
+    public void A_witnessed_read_waits_until_the_leader_committed_an_entry_of_its_term()
+    {
+        LoneNode leader = Leading(log: [1, 1]);
+        Assert.Equal(ReadResult.NotYet, leader.Node.RequestRead(9, isWitnessed: true));
+        leader.Run();
+        Assert.Empty(leader.Grants);
+    }
+
+    [Fact]
+    public void Only_another_voter_in_the_leaders_term_completes_its_quorum()
+    {
+        RaftNode leader = LeadingCommitted(log: [1, 1]).Node;
+        Assert.True(leader.IsQuorumWith(Id(2), leader.Term));
+        Assert.False(leader.IsQuorumWith(Id(2), new(leader.Term.Value - 1)));
+        Assert.False(leader.IsQuorumWith(Id(2), new(leader.Term.Value + 1)));
+        Assert.False(leader.IsQuorumWith(Id(1), leader.Term));
+        Assert.False(leader.IsQuorumWith(new ReplicaId(new NodeId(2), generation: 1), leader.Term));
+        Assert.False(new LoneNode(term: 1).Node.IsQuorumWith(Id(2), new(1)));
+    }
+
+    [Fact]
     public void A_follower_learns_what_is_committed_from_the_very_entry_that_another_has_applied()
     {
         var follower = new LoneNode(term: 3, log: [1, 3, 3]);

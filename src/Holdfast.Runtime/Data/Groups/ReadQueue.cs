@@ -22,6 +22,7 @@ internal sealed class ReadQueue
     private ulong _granted;
     private LogIndex _grantedIndex;
     private bool _hasUnrequested;
+    private bool _hasUnwitnessed;
 
     /// <summary>How many wait.</summary>
     public int Count => _plain.Count + _ordered.Count + _stranded.Count;
@@ -36,7 +37,8 @@ internal sealed class ReadQueue
     /// <param name="request">The read.</param>
     /// <param name="arrival">The last entry of the log, and the leader's term, at the read's arrival.</param>
     /// <param name="own">The session's last unapplied entry here, or the one that advances the time for the read; else zero.</param>
-    public void Add(in PendingRequest request, EntryId arrival, LogIndex own)
+    /// <param name="isWitnessed">Whether the follower that forwarded it has confirmed the leadership (docs/adr/0067).</param>
+    public void Add(in PendingRequest request, EntryId arrival, LogIndex own, bool isWitnessed = false)
     {
         var read = new WaitingRead(request, arrival, own, OpenContext);
         if (own > LogIndex.Zero || request.Session.OrderedReads > 0)
@@ -50,18 +52,21 @@ internal sealed class ReadQueue
         }
 
         _hasUnrequested = true;
+        _hasUnwitnessed |= !isWitnessed;
     }
 
     /// <summary>Whether reads arrived since the last call, for which a confirmation under <paramref name="context"/> is to be requested.</summary>
-    public bool TryClose(out ulong context)
+    /// <param name="context">Their context.</param>
+    /// <param name="areWitnessed">Whether each of them is witnessed.</param>
+    public bool TryClose(out ulong context, out bool areWitnessed)
     {
-        context = OpenContext;
+        (context, areWitnessed) = (OpenContext, !_hasUnwitnessed);
         if (!_hasUnrequested)
         {
             return false;
         }
 
-        _hasUnrequested = false;
+        _hasUnrequested = _hasUnwitnessed = false;
         OpenContext++;
         return true;
     }

@@ -81,8 +81,8 @@ internal sealed class ReplicaDriver(
         int budget = groups.DirtyCount * 2;
         while (budget-- > 0 && groups.TryTakeDirty(out Replica? replica))
         {
-            if (replica is PartitionReplica partition && partition.Reads.TryClose(out ulong context)
-                && replica.Raft.RequestRead(context) == ReadResult.NotLeader)
+            if (replica is PartitionReplica partition && partition.Reads.TryClose(out ulong context, out bool areWitnessed)
+                && replica.Raft.RequestRead(context, areWitnessed) == ReadResult.NotLeader)
             {
                 _router.ResumeWaiting(partition);
             }

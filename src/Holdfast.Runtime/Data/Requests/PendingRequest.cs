@@ -35,6 +35,9 @@ internal readonly struct PendingRequest
     /// <summary>When it must be answered, in the engine's time.</summary>
     public long DeadlineMicros { get; }
 
+    /// <summary>The slot of its key. Reads in a leader's queue have it, so that it is computed only once.</summary>
+    public Slot? Slot { get; init; }
+
     /// <summary>The encoded request.</summary>
     public Span<byte> Bytes => _bytes.AsSpan(0, _length);
 

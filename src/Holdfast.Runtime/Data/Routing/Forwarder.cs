@@ -307,6 +307,14 @@ internal sealed partial class Forwarder(
     private void Encode(Forwarded forwarded, ulong number, ArrayBufferWriter<byte> output)
     {
         PendingRequest request = forwarded.Request;
+        uint timeoutMs = (uint)Math.Max(1, (request.DeadlineMicros - _nowMicros) / 1000);
+        if (forwarded.Kind == ForwardKind.Read && ReadWitness.Fits(request.Bytes)
+            && table.WitnessFor(forwarded.Lane.Partition, forwarded.To) is { } witness)
+        {
+            witness.Forward(request.Bytes, number, timeoutMs, output);
+            return;
+        }
+
         SessionNumber session = forwarded.Kind == ForwardKind.InSession
             ? forwarded.Lane.Session.NumberOf(forwarded.Session, forwarded.Sequence)
             : default;
@@ -320,7 +328,7 @@ internal sealed partial class Forwarder(
             Request.SetArgument(request.Bytes, 0);
         }
 
-        Request.Forward(request.Bytes, number, (uint)Math.Max(1, (request.DeadlineMicros - _nowMicros) / 1000), session, output);
+        Request.Forward(request.Bytes, number, timeoutMs, session, output);
     }
 
     private void Entered(Forwarded forwarded)

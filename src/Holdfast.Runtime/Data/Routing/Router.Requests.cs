@@ -39,8 +39,11 @@ internal sealed partial class Router
             LogIndex own = session.LastProposed(replica.Group.Partition, replica.Raft.Term);
             own = LogIndex.Max(own, replica.Expiry.AdvanceFor(request));
             var arrival = new EntryId(replica.Raft.Term, replica.Raft.LastIndex);
-            replica.Reads.Add(
-                PendingRequest.Keep(session, encoded, request, deadlineMicros), arrival, own > replica.Raft.Applied ? own : LogIndex.Zero);
+            bool isWitnessed = session.IsForwarder && ReadWitness.TryRead(encoded, out ReadWitness witness)
+                && replica.Raft.IsQuorumWith(witness.Follower, witness.Term);
+            own = own > replica.Raft.Applied ? own : LogIndex.Zero;
+            PendingRequest read = PendingRequest.Keep(session, encoded, request, deadlineMicros) with { Slot = slot };
+            replica.Reads.Add(read, arrival, own, isWitnessed);
             _table.MarkDirty(replica);
             return;
         }

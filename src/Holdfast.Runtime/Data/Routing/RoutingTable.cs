@@ -1,3 +1,5 @@
+using Holdfast.Api;
+using Holdfast.Consensus;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Views;
@@ -14,6 +16,9 @@ internal sealed class RoutingTable(GroupSet groups)
 
     private readonly HashSet<PartitionId> _redirected = [];
     private Direction[] _directions = [];
+
+    /// <summary>This node; null on a proxy.</summary>
+    public LocalNode? Node { get; init; }
 
     /// <summary>The slots of each partition; null until the map is known.</summary>
     public SlotRanges? Ranges { get; private set; }
@@ -109,6 +114,12 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>The node to ask for a partition: its leader, else, where only others have replicas, each of them in turn.</summary>
     public NodeId? NodeToAsk(PartitionId partition) =>
         LocalReplica(partition) is null ? _directions[partition.Value].NodeToAsk : LeaderOf(partition);
+
+    /// <summary>What the replica here can add to a read for a node; null unless it would reply to a heartbeat from that node.</summary>
+    public ReadWitness? WitnessFor(PartitionId partition, NodeId leader) =>
+        Node is { Participates: true } && LocalReplica(partition)?.Raft is { Role: RoleKind.Follower } raft && raft.Leader?.Node == leader
+            ? new ReadWitness(raft.Id, raft.Term)
+            : null;
 
     /// <summary>The nodes that hold a partition, in the order of the map.</summary>
     public IReadOnlyList<NodeId> ReplicasOf(PartitionId partition) => _directions[partition.Value].Replicas;

@@ -23,7 +23,7 @@ public sealed class ReadQueueTests : IDisposable
     public void A_read_waits_for_the_confirmation_of_its_context_and_for_its_index()
     {
         Add(1, arrival: 5);
-        Assert.True(_queue.TryClose(out ulong context));
+        Assert.True(_queue.TryClose(out ulong context, out _));
         Assert.Null(TakeReady(applied: 9));
 
         _queue.Grant(new ReadGrant(context, new LogIndex(6), LeaseMicros: 0));
@@ -36,13 +36,13 @@ public sealed class ReadQueueTests : IDisposable
     public void A_confirmation_does_not_serve_reads_that_came_after_it_was_requested()
     {
         Add(1, arrival: 5);
-        _queue.TryClose(out ulong context);
+        _queue.TryClose(out ulong context, out _);
         Add(2, arrival: 5);
         _queue.Grant(new ReadGrant(context, new LogIndex(5), LeaseMicros: 0));
 
         Assert.Equal(1UL, TakeReady(applied: 5));
         Assert.Null(TakeReady(applied: 5));
-        Assert.True(_queue.TryClose(out ulong next));
+        Assert.True(_queue.TryClose(out ulong next, out _));
         Assert.True(next > context);
     }
 
@@ -52,15 +52,15 @@ public sealed class ReadQueueTests : IDisposable
         Add(1, arrival: 5);
         Add(2, arrival: 5);
 
-        Assert.True(_queue.TryClose(out _));
-        Assert.False(_queue.TryClose(out _));
+        Assert.True(_queue.TryClose(out _, out _));
+        Assert.False(_queue.TryClose(out _, out _));
     }
 
     [Fact]
     public void A_read_waits_for_what_its_session_proposed_before()
     {
         Add(1, arrival: 8, own: 8);
-        _queue.TryClose(out ulong context);
+        _queue.TryClose(out ulong context, out _);
         _queue.Grant(new ReadGrant(context, new LogIndex(5), LeaseMicros: 0));
 
         Assert.Null(TakeReady(applied: 7));
@@ -87,7 +87,7 @@ public sealed class ReadQueueTests : IDisposable
         Add(1, arrival: 20, own: 20, _other);
         Add(2, arrival: 20, own: 10);
         Add(3, arrival: 20);
-        _queue.TryClose(out ulong context);
+        _queue.TryClose(out ulong context, out _);
         _queue.Grant(new ReadGrant(context, new LogIndex(12), LeaseMicros: 0));
 
         Assert.Null(TakeReady(applied: 12));
@@ -98,13 +98,13 @@ public sealed class ReadQueueTests : IDisposable
     public void Once_they_are_answered_the_sessions_next_read_waits_for_nobody()
     {
         Add(1, arrival: 10, own: 10);
-        _queue.TryClose(out ulong context);
+        _queue.TryClose(out ulong context, out _);
         _queue.Grant(new ReadGrant(context, new LogIndex(9), LeaseMicros: 0));
         Assert.Equal(1UL, TakeReady(applied: 10));
 
         Add(2, arrival: 20, own: 20, _other);
         Add(3, arrival: 20);
-        _queue.TryClose(out context);
+        _queue.TryClose(out context, out _);
         _queue.Grant(new ReadGrant(context, new LogIndex(10), LeaseMicros: 0));
         Assert.Equal(3UL, TakeReady(applied: 10));
     }
