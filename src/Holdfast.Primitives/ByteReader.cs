@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace Holdfast.Primitives;
 
@@ -20,15 +21,19 @@ public ref struct ByteReader(ReadOnlySpan<byte> source)
     public readonly int Remaining => _rest.Length;
 
     /// <summary>A byte.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte Byte() => TryTake(sizeof(byte), out ReadOnlySpan<byte> bytes) ? bytes[0] : (byte)0;
 
     /// <summary>A u16.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ushort UInt16() => TryTake(sizeof(ushort), out ReadOnlySpan<byte> bytes) ? BinaryPrimitives.ReadUInt16LittleEndian(bytes) : (ushort)0;
 
     /// <summary>A u32.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public uint UInt32() => TryTake(sizeof(uint), out ReadOnlySpan<byte> bytes) ? BinaryPrimitives.ReadUInt32LittleEndian(bytes) : 0;
 
     /// <summary>A u64.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ulong UInt64() => TryTake(sizeof(ulong), out ReadOnlySpan<byte> bytes) ? BinaryPrimitives.ReadUInt64LittleEndian(bytes) : 0;
 
     /// <summary>An unsigned number in 7 bits a byte, the lowest first.</summary>
@@ -68,6 +73,7 @@ public ref struct ByteReader(ReadOnlySpan<byte> source)
     /// <summary>A u32 length and so many bytes.</summary>
     public ReadOnlySpan<byte> Bytes32() => Bytes(UInt32());
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryTake(ulong count, out ReadOnlySpan<byte> taken)
     {
         if (Failed || count > (uint)_rest.Length)

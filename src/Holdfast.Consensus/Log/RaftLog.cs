@@ -29,7 +29,7 @@ internal sealed class RaftLog
     public LogIndex First => Base.Index.Next;
 
     /// <summary>The last entry.</summary>
-    public EntryId Last => _count == 0 ? Base : _entries[_head + _count - 1].Id;
+    public EntryId Last { get; private set; }
 
     /// <summary>Up to where the log is known to be committed.</summary>
     public LogIndex Commit { get; private set; }
@@ -82,6 +82,7 @@ internal sealed class RaftLog
         EnsureRoom();
         var entry = new Entry(id, kind, _blocks.Copy(id.Index, data));
         _entries[_head + _count++] = entry;
+        Last = id;
         Bytes += entry.Size;
         UncommittedBytes += entry.Size;
     }
@@ -100,6 +101,7 @@ internal sealed class RaftLog
 
         Array.Clear(_entries, _head + keep, _count - keep);
         _count = keep;
+        Last = keep == 0 ? Base : _entries[_head + keep - 1].Id;
         _blocks.Truncate(index);
     }
 
@@ -217,7 +219,7 @@ internal sealed class RaftLog
         _count = 0;
         Bytes = 0;
         UncommittedBytes = 0;
-        Base = start;
+        Base = Last = start;
         Commit = Delivered = Applied = start.Index;
         _blocks.Release(new LogIndex(ulong.MaxValue));
     }

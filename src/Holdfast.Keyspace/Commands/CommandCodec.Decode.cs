@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -10,7 +11,7 @@ public static partial class CommandCodec
     public static bool TryDecode(ReadOnlySpan<byte> source, out Command command, out CommandError error)
     {
         command = default;
-        error = Decode(source, inBatch: false, ref command);
+        error = TryDecodePlainPut(source, ref command) ? CommandError.None : Decode(source, inBatch: false, ref command);
         return Succeeds(error, ref command);
     }
 
@@ -21,7 +22,8 @@ public static partial class CommandCodec
     public static bool TryDecodeOuter(ReadOnlySpan<byte> source, out Command command)
     {
         command = default;
-        return Succeeds(Decode(source, inBatch: false, ref command, validatesContent: false), ref command);
+        return TryDecodePlainPut(source, ref command)
+            || Succeeds(Decode(source, inBatch: false, ref command, validatesContent: false), ref command);
     }
 
     /// <summary>Reads exactly one operation of a batch, in place.</summary>
@@ -41,6 +43,63 @@ public static partial class CommandCodec
 
         command = default;
         return false;
+    }
+
+    /// <summary>
+    /// A shortcut for the most common entry, which each replica decodes twice: a valid put without a condition, an expiry or a token.
+    /// For anything else it returns false and leaves the command as it is.
+    /// </summary>
+    private static bool TryDecodePlainPut(ReadOnlySpan<byte> source, ref Command command)
+    {
+        const int StampAndSessionBytes = 4 * sizeof(ulong);
+        const int BytesBeforeKey = sizeof(ushort) + sizeof(ConditionKind) + sizeof(ushort);
+        if (source is not [Version, (byte)CommandKind.Put, _, _, ..])
+        {
+            return false;
+        }
+
+        var flags = (CommandFlags)BinaryPrimitives.ReadUInt16LittleEndian(source[2..]);
+        ReadOnlySpan<byte> rest = source[HeaderSize..];
+        ulong stampMs = 0;
+        CommandOrigin origin = default;
+        if (flags == (CommandFlags.HasStamp | CommandFlags.HasSession) && rest.Length >= StampAndSessionBytes)
+        {
+            stampMs = BinaryPrimitives.ReadUInt64LittleEndian(rest);
+            ulong session = BinaryPrimitives.ReadUInt64LittleEndian(rest[8..]);
+            ulong sequence = BinaryPrimitives.ReadUInt64LittleEndian(rest[16..]);
+            ulong lowestOpen = BinaryPrimitives.ReadUInt64LittleEndian(rest[24..]);
+            rest = rest[StampAndSessionBytes..];
+            if (stampMs == 0 || !CommandOrigin.TryMakeSession(session, sequence, lowestOpen, out origin))
+            {
+                return false;
+            }
+        }
+        else if (flags != CommandFlags.None)
+        {
+            return false;
+        }
+
+        if (rest is not [_, _, (byte)ConditionKind.None, _, _, ..])
+        {
+            return false;
+        }
+
+        ushort slot = BinaryPrimitives.ReadUInt16LittleEndian(rest);
+        int keyEnd = BytesBeforeKey + BinaryPrimitives.ReadUInt16LittleEndian(rest[3..]);
+        int valueBytes = rest.Length - keyEnd - sizeof(uint);
+        if (slot >= Slot.Count || valueBytes < 0 || BinaryPrimitives.ReadUInt32LittleEndian(rest[keyEnd..]) != valueBytes)
+        {
+            return false;
+        }
+
+        command.Kind = CommandKind.Put;
+        command.Flags = flags;
+        command.StampMs = stampMs;
+        command.Origin = origin;
+        command.Slot = new Slot(slot);
+        command.Key = rest[BytesBeforeKey..keyEnd];
+        command.Value = rest[^valueBytes..];
+        return true;
     }
 
     private static CommandError Decode(ReadOnlySpan<byte> source, bool inBatch, ref Command command, bool validatesContent = true)

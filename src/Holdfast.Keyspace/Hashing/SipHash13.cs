@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Holdfast.Keyspace;
 
@@ -39,6 +40,7 @@ internal readonly struct SipHash13(ulong key0, ulong key1, ulong mask = ulong.Ma
         private ulong _v2 = key0 ^ 0x6C79_6765_6E65_7261;
         private ulong _v3 = key1 ^ 0x7465_6462_7974_6573;
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public void Absorb(ulong word)
         {
             _v3 ^= word;
@@ -46,6 +48,7 @@ internal readonly struct SipHash13(ulong key0, ulong key1, ulong mask = ulong.Ma
             _v0 ^= word;
         }
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public ulong Finish()
         {
             _v2 ^= 0xFF;
@@ -55,6 +58,7 @@ internal readonly struct SipHash13(ulong key0, ulong key1, ulong mask = ulong.Ma
             return _v0 ^ _v1 ^ _v2 ^ _v3;
         }
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         private void Round()
         {
             _v0 += _v1;

@@ -69,6 +69,11 @@ internal static class StateSum
             piece = piece[16..];
         }
 
+        return piece.IsEmpty ? Fold(state, seed) : FoldRest(state, seed, piece);
+    }
+
+    private static ulong FoldRest(ulong state, ulong seed, ReadOnlySpan<byte> piece)
+    {
         Span<byte> rest = stackalloc byte[16];
         rest.Clear();
         piece.CopyTo(rest);

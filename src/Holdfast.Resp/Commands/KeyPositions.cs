@@ -68,7 +68,11 @@ internal readonly record struct KeyPositions(int First, int Last, int Step, stri
     /// <summary>The keys' arguments in a command. One that says wrongly how many there are has none, or fewer.</summary>
     /// <param name="command">The command.</param>
     /// <param name="skipped">How many arguments stand before it.</param>
-    public KeyArguments In(in RespCommand command, int skipped = 0)
+    public KeyArguments In(in RespCommand command, int skipped = 0) => Last == First && CountAt == 0 && Options is null
+        ? new KeyArguments(First, First + Step, Step, First == 0 ? 0 : 1)
+        : FindSeveral(command, skipped);
+
+    private KeyArguments FindSeveral(in RespCommand command, int skipped)
     {
         int count = command.Count - skipped;
         if (Options?.Find(command, skipped) is { } option)

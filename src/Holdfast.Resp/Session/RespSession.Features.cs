@@ -125,7 +125,7 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     void ICommandHost.Execute(CommandSpec spec, in RespCommand command) => Execute(spec, command, command);
 
     /// <inheritdoc/>
-    void ICommandHost.SendBatch(Request batch, bool isOverPartitions) => SendOrdered(batch, isOverPartitions);
+    void ICommandHost.SendBatch(Request batch, bool isOverPartitions) => SendOrdered(ref batch, isOverPartitions);
 
     /// <inheritdoc/>
     void IPushHost.Abort(DisconnectReason reason) => Abort(reason);

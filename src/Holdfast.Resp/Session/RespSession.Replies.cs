@@ -49,7 +49,7 @@ public sealed partial class RespSession
 
         // A batch counts as a write operation, but a read-only command can use one too.
         Replies.Add(request.Operation.IsWrite() && Replies.Spec!.IsWrite).Shape = shape;
-        SendOrdered(request, HasKeysOverPartitions);
+        SendOrdered(ref request, HasKeysOverPartitions);
     }
 
     /// <summary>Sends the current command's operations as one atomic batch. In a transaction, they join its batch.</summary>
@@ -88,8 +88,11 @@ public sealed partial class RespSession
     /// <param name="request">The request.</param>
     /// <param name="mayBeStale">Whether any replica may serve it, if the client allows stale reads.</param>
     /// <param name="waitMs">How long it may block, in addition to the usual timeout.</param>
-    /// <param name="isPacked">Whether it is a batch over partitions that the packer keeps in order.</param>
-    internal void Send(Request request, bool mayBeStale = true, uint waitMs = 0, bool isPacked = false)
+    internal void Send(Request request, bool mayBeStale = true, uint waitMs = 0) =>
+        Send(ref request, mayBeStale, waitMs, isPacked: false);
+
+    // A packed request is a batch over partitions that the packer keeps in order.
+    private void Send(ref Request request, bool mayBeStale, uint waitMs, bool isPacked)
     {
         request.TimeoutMs = Options.RequestTimeoutMs + waitMs + ExtraTimeoutMs(request);
         if (Tracking is not null)
@@ -115,14 +118,14 @@ public sealed partial class RespSession
     }
 
     // The engine keeps order only within a partition. Across partitions, either the packer does or later commands wait.
-    private void SendOrdered(Request request, bool isOverPartitions)
+    private void SendOrdered(ref Request request, bool isOverPartitions)
     {
         if (isOverPartitions && !_isPacked)
         {
             Replies.HoldBackUntil(RequestId.Command(request.Id));
         }
 
-        Send(request, isPacked: isOverPartitions && _isPacked);
+        Send(ref request, mayBeStale: true, waitMs: 0, isOverPartitions && _isPacked);
     }
 
     // Hundreds of thousands of keys or elements take seconds on a busy node, so each MiB of them gets two more.

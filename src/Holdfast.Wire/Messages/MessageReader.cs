@@ -40,20 +40,10 @@ public sealed class MessageReader
         var reader = new ByteReader(_rest.Span);
         group = new GroupId(reader.UInt32());
         uint kindAndFlags = reader.UInt32();
-        var head = new Message
-        {
-            Kind = (MessageKind)(byte)kindAndFlags,
-            From = new ReplicaId(reader.UInt64()),
-            To = new ReplicaId(reader.UInt64()),
-            Term = new Term(reader.UInt64()),
-            LogPosition = new EntryId(new Term(reader.UInt64()), new LogIndex(reader.UInt64())),
-            Reject = (kindAndFlags >> 8 & MessageWriter.RejectFlag) != 0,
-            Transfer = (kindAndFlags >> 8 & MessageWriter.TransferFlag) != 0,
-            Last = (kindAndFlags >> 8 & MessageWriter.LastFlag) != 0,
-        };
-        ulong x = reader.UInt64();
-        ulong y = reader.UInt64();
-        uint length = reader.UInt32();
+        var kind = (MessageKind)(byte)kindAndFlags;
+        (ulong from, ulong to, ulong term) = (reader.UInt64(), reader.UInt64(), reader.UInt64());
+        var position = new EntryId(new Term(reader.UInt64()), new LogIndex(reader.UInt64()));
+        (ulong x, ulong y, uint length) = (reader.UInt64(), reader.UInt64(), reader.UInt32());
         if (reader.Failed || length > reader.Remaining)
         {
             malformed = true;
@@ -62,33 +52,42 @@ public sealed class MessageReader
 
         ReadOnlyMemory<byte> payload = _rest.Slice(MessageWriter.HeaderBytes, (int)length);
         _rest = _rest[(MessageWriter.HeaderBytes + (int)length)..];
-        malformed = !TryReadPayload(head, x, y, payload, out message);
+        bool hasCommit = kind is MessageKind.Append or MessageKind.AppendResponse;
+        bool hasOffset = kind is MessageKind.SnapshotChunk or MessageKind.SnapshotChunkResponse;
+        bool isValid = true;
+
+        // A message is a large struct, so the common kinds are built in one step.
+        message = new Message
+        {
+            Kind = kind,
+            From = new ReplicaId(from),
+            To = new ReplicaId(to),
+            Term = new Term(term),
+            LogPosition = position,
+            Reject = (kindAndFlags >> 8 & MessageWriter.RejectFlag) != 0,
+            Transfer = (kindAndFlags >> 8 & MessageWriter.TransferFlag) != 0,
+            Last = (kindAndFlags >> 8 & MessageWriter.LastFlag) != 0,
+            Commit = new LogIndex(hasCommit ? x : 0),
+            Offset = hasOffset ? x : 0,
+            Round = hasCommit || hasOffset ? 0 : x,
+            HeldByAll = new LogIndex(kind == MessageKind.Append ? y : 0),
+            Entries = kind == MessageKind.Append ? ReadEntries(payload, out isValid) : default,
+        };
+        malformed = !(kind switch
+        {
+            MessageKind.Append => isValid,
+            MessageKind.AppendResponse when message.Reject => TryReadHint(payload.Span, ref message),
+            MessageKind.SnapshotChunk => TryReadSnapshotChunk(y, payload, ref message),
+            _ => payload.IsEmpty && kind is >= MessageKind.PreVote and <= MessageKind.TimeoutNow,
+        });
         return !malformed;
     }
 
-    private bool TryReadPayload(in Message head, ulong x, ulong y, ReadOnlyMemory<byte> payload, out Message message)
+    private static bool TryReadHint(ReadOnlySpan<byte> payload, ref Message message)
     {
-        message = head;
-        switch (head.Kind)
-        {
-            case MessageKind.Append:
-                message = head with { Commit = new LogIndex(x), HeldByAll = new LogIndex(y), Entries = ReadEntries(payload, out bool ok) };
-                return ok;
-            case MessageKind.AppendResponse:
-                var reader = new ByteReader(payload.Span);
-                message = head.Reject
-                    ? head with { Commit = new LogIndex(x), Hint = new EntryId(new Term(reader.UInt64()), new LogIndex(reader.UInt64())) }
-                    : head with { Commit = new LogIndex(x) };
-                return !reader.Failed && reader.Remaining == 0;
-            case MessageKind.SnapshotChunk:
-                return TryReadSnapshotChunk(head, x, y, payload, out message);
-            case MessageKind.SnapshotChunkResponse:
-                message = head with { Offset = x };
-                return payload.IsEmpty;
-            default:
-                message = head with { Round = x };
-                return payload.IsEmpty && head.Kind is >= MessageKind.PreVote and <= MessageKind.TimeoutNow;
-        }
+        var reader = new ByteReader(payload);
+        message = message with { Hint = new EntryId(new Term(reader.UInt64()), new LogIndex(reader.UInt64())) };
+        return !reader.Failed && reader.Remaining == 0;
     }
 
     private ReadOnlyMemory<Entry> ReadEntries(ReadOnlyMemory<byte> payload, out bool ok)
@@ -104,16 +103,15 @@ public sealed class MessageReader
         return _entryArray.AsMemory(0, _entries.Count);
     }
 
-    private static bool TryReadSnapshotChunk(in Message head, ulong offset, ulong configurationLength, ReadOnlyMemory<byte> payload, out Message message)
+    private static bool TryReadSnapshotChunk(ulong configurationLength, ReadOnlyMemory<byte> payload, ref Message message)
     {
-        message = head;
         if (configurationLength > (ulong)payload.Length
             || !Configuration.TryDecode(payload.Span[..(int)configurationLength], out Configuration? configuration))
         {
             return false;
         }
 
-        message = head with { Offset = offset, Configuration = configuration, Data = payload[(int)configurationLength..] };
+        message = message with { Configuration = configuration, Data = payload[(int)configurationLength..] };
         return true;
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 
@@ -28,46 +29,38 @@ public static class MessageWriter
     /// <summary>Encodes a message of a group.</summary>
     public static void Write(IBufferWriter<byte> output, GroupId group, in Message message)
     {
-        output.UInt32(group.Value);
-        byte flags = (byte)((message.Reject ? RejectFlag : 0) | (message.Transfer ? TransferFlag : 0) | (message.Last ? LastFlag : 0));
-        output.UInt32((uint)((byte)message.Kind | (flags << 8)));
-        output.UInt64(message.From.Value);
-        output.UInt64(message.To.Value);
-        output.UInt64(message.Term.Value);
-        output.UInt64(message.LogPosition.Term.Value);
-        output.UInt64(message.LogPosition.Index.Value);
         switch (message.Kind)
         {
             case MessageKind.Append:
-                WriteAppend(output, message);
+                WriteAppend(output, group, message);
                 break;
             case MessageKind.AppendResponse:
-                WriteAppendResponse(output, message);
+                WriteAppendResponse(output, group, message);
                 break;
             case MessageKind.SnapshotChunk:
-                WriteSnapshotChunk(output, message);
+                WriteSnapshotChunk(output, group, message);
                 break;
             case MessageKind.SnapshotChunkResponse:
-                WriteTail(output, message.Offset, 0, 0);
+                WriteHeader(output, group, message, message.Offset, 0, 0);
                 break;
             default:
-                WriteTail(output, message.Round, 0, 0);
+                WriteHeader(output, group, message, message.Round, 0, 0);
                 break;
         }
     }
 
-    private static void WriteAppend(IBufferWriter<byte> output, in Message message)
+    private static void WriteAppend(IBufferWriter<byte> output, GroupId group, in Message message)
     {
         ReadOnlySpan<Entry> entries = message.Entries.Span;
         int size = EntryBlock.SizeOf(entries);
-        WriteTail(output, message.Commit.Value, message.HeldByAll.Value, size);
+        WriteHeader(output, group, message, message.Commit.Value, message.HeldByAll.Value, size);
         EntryBlock.Encode(entries, output.GetSpan(size));
         output.Advance(size);
     }
 
-    private static void WriteAppendResponse(IBufferWriter<byte> output, in Message message)
+    private static void WriteAppendResponse(IBufferWriter<byte> output, GroupId group, in Message message)
     {
-        WriteTail(output, message.Commit.Value, 0, message.Reject ? 2 * sizeof(ulong) : 0);
+        WriteHeader(output, group, message, message.Commit.Value, 0, message.Reject ? 2 * sizeof(ulong) : 0);
         if (message.Reject)
         {
             output.UInt64(message.Hint.Term.Value);
@@ -75,18 +68,28 @@ public static class MessageWriter
         }
     }
 
-    private static void WriteSnapshotChunk(IBufferWriter<byte> output, in Message message)
+    private static void WriteSnapshotChunk(IBufferWriter<byte> output, GroupId group, in Message message)
     {
         byte[] configuration = message.Configuration?.Encode() ?? throw Invariant.Unreachable("a snapshot chunk carries its configuration");
-        WriteTail(output, message.Offset, (ulong)configuration.Length, configuration.Length + message.Data.Length);
+        WriteHeader(output, group, message, message.Offset, (ulong)configuration.Length, configuration.Length + message.Data.Length);
         output.Write(configuration);
         output.Write(message.Data.Span);
     }
 
-    private static void WriteTail(IBufferWriter<byte> output, ulong x, ulong y, int length)
+    private static void WriteHeader(IBufferWriter<byte> output, GroupId group, in Message message, ulong x, ulong y, int length)
     {
-        output.UInt64(x);
-        output.UInt64(y);
-        output.UInt32((uint)length);
+        Span<byte> header = output.GetSpan(HeaderBytes)[..HeaderBytes];
+        int flags = (message.Reject ? RejectFlag : 0) | (message.Transfer ? TransferFlag : 0) | (message.Last ? LastFlag : 0);
+        BinaryPrimitives.WriteUInt32LittleEndian(header, group.Value);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[4..], (uint)((byte)message.Kind | (flags << 8)));
+        BinaryPrimitives.WriteUInt64LittleEndian(header[8..], message.From.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(header[16..], message.To.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(header[24..], message.Term.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(header[32..], message.LogPosition.Term.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(header[40..], message.LogPosition.Index.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(header[48..], x);
+        BinaryPrimitives.WriteUInt64LittleEndian(header[56..], y);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[64..], (uint)length);
+        output.Advance(HeaderBytes);
     }
 }

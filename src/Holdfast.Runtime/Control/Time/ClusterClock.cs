@@ -24,7 +24,7 @@ internal sealed class ClusterClock
     /// <summary>How long a node that starts waits for the last clocks once it has heard most, in case one of those is wrong.</summary>
     private const long GraceMicros = 2_000_000;
 
-    // Read in each iteration, in any order: only their median counts.
+    // Read in any order: only their median counts.
     private readonly Dictionary<NodeId, Told> _told = [];
     private readonly List<long> _offsets = [];
     private long? _ownOffsetMs;
@@ -116,7 +116,14 @@ internal sealed class ClusterClock
     public void Advance(long nowMicros, long unixMs)
     {
         long elapsedMicros = Math.Max(0, nowMicros - _nowMicros);
+        bool isSameMs = nowMicros / 1_000 == _nowMicros / 1_000 && unixMs == OwnMs;
         _nowMicros = nowMicros;
+        if (isSameMs && IsSettled && !IsSlewing && !_hasNews)
+        {
+            // A busy node gets here many times per ms.
+            return;
+        }
+
         _ownOffsetMs = unixMs - (nowMicros / 1_000);
         Gather(static told => told.OffsetMs, _ownOffsetMs.Value);
         int heard = _offsets.Count;

@@ -34,7 +34,9 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     /// <param name="output">Where it is written.</param>
     public void Translate(in Request request, Slot slot, PartitionBy partitionBy, ulong stampMs, IBufferWriter<byte> output)
     {
-        Command command = request.Operation == Operation.Batch ? Gather(request, partitionBy)
+        // CommandOf clears the locals of all its cases, which costs more than a put itself.
+        Command command = request.Operation == Operation.Put ? PutOf(request, slot)
+            : request.Operation == Operation.Batch ? Gather(request, partitionBy)
             : request.Operation.Row().IsStep ? StepOf(request, partitionBy)
             : CommandOf(request, slot, partitionBy);
         command.StampMs = stampMs;
@@ -93,7 +95,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
 
     private Command CommandOf(in Request request, Slot slot, PartitionBy partitionBy) => request.Operation switch
     {
-        Operation.Put => Command.Put(slot, request.Key, request.Value, ConditionOf(request), ExpiryOf(request), FlagsOf(request)),
+        Operation.Put => PutOf(request, slot),
         Operation.Append => Command.Append(slot, request.Key, request.Value),
         Operation.Delete => Command.Delete(slot, request.Key, ConditionOf(request), FlagsOf(request)),
         Operation.Increment => Command.Increment(slot, request.Key, request.Argument),
@@ -125,6 +127,9 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         effects.Write(_effects);
         return Command.Effects(_effects.WrittenSpan);
     }
+
+    private static Command PutOf(in Request request, Slot slot) =>
+        Command.Put(slot, request.Key, request.Value, ConditionOf(request), ExpiryOf(request), FlagsOf(request));
 
     private static Command CopyOf(in Request request, Slot slot, Slot destination)
     {

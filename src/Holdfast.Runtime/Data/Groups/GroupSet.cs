@@ -9,7 +9,6 @@ internal sealed class GroupSet
 {
     private readonly List<Replica> _all = [];
     private readonly List<PartitionReplica> _partitions = [];
-    private readonly Dictionary<GroupId, Replica> _byGroup = [];
     private PartitionReplica?[] _byPartition = [];
     private readonly Queue<Replica> _dirty = new();
     private readonly TickSchedule _schedule = new();
@@ -32,8 +31,8 @@ internal sealed class GroupSet
     /// <summary>Adds a replica, which has something to do at once.</summary>
     public void Add(Replica replica)
     {
+        Invariant.Require(Find(replica.Group) is null, "an engine has one replica of a group");
         _all.Add(replica);
-        _byGroup.Add(replica.Group, replica);
         if (replica is PartitionReplica partition)
         {
             int id = (int)replica.Group.Partition.Value;
@@ -54,12 +53,11 @@ internal sealed class GroupSet
         replica.ScheduledTick = long.MaxValue;
         _all.Remove(replica);
         _partitions.Remove(replica);
-        _byGroup.Remove(replica.Group);
         _byPartition[replica.Group.Partition.Value] = null;
     }
 
     /// <summary>The replica of a group; null when there is none here.</summary>
-    public Replica? Find(GroupId group) => _byGroup.GetValueOrDefault(group);
+    public Replica? Find(GroupId group) => group.IsSystem ? System : Find(group.Partition);
 
     /// <summary>The replica of a partition; null when there is none here.</summary>
     public PartitionReplica? Find(PartitionId partition) =>

@@ -55,14 +55,15 @@ internal sealed class LongWork(PartitionReplica replica)
             return true;
         }
 
-        if (EarlyRuns.IsNotice(entry.Data.Span))
+        ReadOnlySpan<byte> command = entry.Data.Span;
+        if (EarlyRuns.IsNotice(command))
         {
             ExtendTimeouts(Scheduler.TurnMicros);
             return true;
         }
 
         CommandLookahead? early = Early.Take(entry.Id);
-        bool hasWork = replica.Machine.State.Lookahead.Begin(entry.Data.Span, early);
+        bool hasWork = replica.Machine.State.Lookahead.Begin(command, early);
         early?.Clear();
         if (!hasWork)
         {

@@ -47,6 +47,13 @@ internal sealed partial class PartitionMachine(
     /// <summary>Whether the last command had been applied before, so that its kept result was returned.</summary>
     public bool WasRepeated { get; private set; }
 
+    /// <summary>Applies a command whose reply nobody here waits for.</summary>
+    public void Apply(ReadOnlySpan<byte> command)
+    {
+        var result = default(ApplyResult);
+        State.Apply(command, ref result);
+    }
+
     /// <summary>Applies a command; gives the reply for the kind of request that it came from.</summary>
     public Reply Apply(ReadOnlySpan<byte> command, Operation operation, bool returnsOld)
     {

@@ -1,4 +1,3 @@
-using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
@@ -40,11 +39,11 @@ internal sealed partial class PartitionReplica
         reads.AddRange(Locks.TakeFreed());
     }
 
-    private void Compare(in Entry entry)
+    private void Compare(LogIndex index, ReadOnlySpan<byte> command)
     {
-        if (CommandCodec.IsCompare(entry.Data.Span))
+        if (CommandCodec.IsCompare(command))
         {
-            Comparison.Sums.NoteOwn(Raft.Id, entry.Id.Index, Machine.State.Checksum);
+            Comparison.Sums.NoteOwn(Raft.Id, index, Machine.State.Checksum);
         }
     }
 }

@@ -133,7 +133,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     protected override void Apply(in Entry entry)
     {
         AppliedTerm = entry.Id.Term;
-        bool mine = Writes.TryTake(entry.Id, _taken, out PendingWrite write);
+        ReadOnlySpan<byte> data = entry.Data.Span;
+        PendingWrite write = default;
+        bool mine = Writes.Count > 0 && Writes.TryTake(entry.Id, _taken, out write);
         if (mine)
         {
             write.Session.AnswerBeforeWrite(this);
@@ -153,7 +155,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
         if (entry.Kind == EntryKind.Command)
         {
-            if (BeforeSessionWrite is not null && IsSound && CommandCodec.TryDecodeOuter(entry.Data.Span, out Command command)
+            if (BeforeSessionWrite is not null && IsSound && CommandCodec.TryDecodeOuter(data, out Command command)
                 && command.Origin.Kind == CommandOriginKind.Session)
             {
                 BeforeSessionWrite(this, new SessionNumber(command.Origin.SessionId, command.Origin.Sequence, command.Origin.LowestOpen));
@@ -161,11 +163,13 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
             bool isDone = false;
             Cuts.Expect(mine);
-            Reply reply = mine
-                ? Machine.Apply(entry.Data.Span, write.Operation, (write.Flags & RequestFlags.ReturnOld) != RequestFlags.None)
-                : Machine.Apply(entry.Data.Span, Operation.Put, returnsOld: false);
-            if (mine)
+            if (!mine)
             {
+                Machine.Apply(data);
+            }
+            else
+            {
+                Reply reply = Machine.Apply(data, write.Operation, (write.Flags & RequestFlags.ReturnOld) != RequestFlags.None);
                 reply.Id = write.Id;
                 if (Machine.WasRepeated && write.Session.IsForwarder && !write.Operation.Row().IsStep)
                 {
@@ -179,8 +183,8 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 write.Session.ReplyToWrite(reply);
             }
 
-            Compare(entry);
-            if (StoredNames.TryFindStep(entry.Data.Span, out CommandKind kind, out TransactionBody step))
+            Compare(entry.Id.Index, data);
+            if (StoredNames.TryFindStep(data, out CommandKind kind, out TransactionBody step))
             {
                 Locks.Applied(step.Id);
                 if (step.Is(TransactionFlags.Cuts) && isDone && kind is CommandKind.Prepare or CommandKind.Decide)
@@ -194,6 +198,14 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             }
         }
 
+        if (_taken.Count > 0)
+        {
+            RefuseLost();
+        }
+    }
+
+    private void RefuseLost()
+    {
         foreach (PendingWrite lost in _taken)
         {
             lost.Session.RefuseNotLeader(
@@ -225,7 +237,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         Request request = read.Decode();
         if (Machine.IsReadable(request))
         {
-            Answer(read.Session, request, SlotOf(request));
+            Answer(read.Session, request, read.Slot ?? SlotOf(request));
             read.Release();
         }
         else if (IsBlocked(read))
@@ -321,8 +333,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             {
                 if (read.Operation.HasKey())
                 {
-                    Request request = read.Decode();
-                    keys.Add(SlotOf(request), request.Key);
+                    keys.Add(read.Slot.GetValueOrDefault(), Request.KeyOf(read.Bytes));
                 }
             }
 

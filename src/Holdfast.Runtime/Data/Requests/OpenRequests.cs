@@ -10,13 +10,31 @@ internal sealed class OpenRequests
 
     private Dictionary<Number, OpenRequest> _open = [];
 
+    // Most clients have one request open at a time, which then needs no dictionary.
+    private ulong? _firstId;
+    private OpenRequest _first;
+
     /// <summary>A request came.</summary>
-    public void Add(ulong id, Operation operation, long nowMicros) => _open[new Number(id)] = new OpenRequest(operation, nowMicros);
+    public void Add(ulong id, Operation operation, long nowMicros)
+    {
+        if (_firstId is null)
+        {
+            (_firstId, _first) = (id, new OpenRequest(operation, nowMicros));
+        }
+        else
+        {
+            _open[new Number(id)] = new OpenRequest(operation, nowMicros);
+        }
+    }
 
     /// <summary>A request is carried out over several partitions from now on.</summary>
     public void BeginSteps(ulong id, long nowMicros)
     {
-        if (_open.TryGetValue(new Number(id), out OpenRequest request))
+        if (_firstId == id)
+        {
+            _first = _first with { StepsMicros = nowMicros };
+        }
+        else if (_open.TryGetValue(new Number(id), out OpenRequest request))
         {
             _open[new Number(id)] = request with { StepsMicros = nowMicros };
         }
@@ -25,6 +43,12 @@ internal sealed class OpenRequests
     /// <summary>A request is answered; false when it is not known.</summary>
     public bool TryTake(ulong id, out OpenRequest request)
     {
+        if (_firstId == id)
+        {
+            (_firstId, request) = (null, _first);
+            return true;
+        }
+
         bool isKnown = _open.Remove(new Number(id), out request);
         if (_open is { Count: 0, Capacity: > MostKept })
         {
