@@ -1,6 +1,6 @@
 namespace Holdfast.Net.Loop;
 
-/// <summary>How a little output waits for the rest. Sending the replies of a pipeline in pieces costs a system call for each piece.</summary>
+/// <summary>How a little output waits for the rest, so that the replies to a pipeline take one system call.</summary>
 public sealed partial class LoopConnection
 {
     private const long MaxHoldMicros = 2_000;

@@ -19,6 +19,9 @@ public sealed partial class RespSession
     // Whether the current command spans partitions, and the packer keeps it in order.
     private bool _isPacked;
 
+    /// <summary>Whether only a part of a pipeline has its replies so far. The host may wait briefly, to send them all together.</summary>
+    public bool ExpectsMoreReplies => Replies.ExpectsNextSoon;
+
     /// <summary>Writes the reply of a command that needs no request. In a transaction, the reply is kept for EXEC.</summary>
     internal RespWriter Writer => QueuingInto is { } transaction ? transaction.Writer(Client.Resp3) : Replies.Writer;
 

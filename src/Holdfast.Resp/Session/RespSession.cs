@@ -54,9 +54,6 @@ public sealed partial class RespSession : IClientSink, IDisposable
     /// <summary>Whether every consumed command has its reply, except for one that is blocked.</summary>
     public bool IsIdle => (Replies.Count == 0 && !Access.IsCheckingPassword) || IsBlocked;
 
-    /// <summary>Whether only a part of a pipeline has its replies so far. The host may wait briefly, to send them all together.</summary>
-    public bool ExpectsMoreReplies => Replies.ExpectsNextSoon;
-
     /// <summary>
     /// The least length of input, with what was not consumed, at which the next <see cref="Consume"/> can make progress; at
     /// least 1. The host sizes its buffer by it, and need not call earlier.
