@@ -90,7 +90,7 @@ class Server:
         return sum(int(fields[11]) + int(fields[12]) for fields in stats) / os.sysconf("SC_CLK_TCK")
 
     def thread_nanos(self) -> dict[str, int]:
-        """The CPU time of each live thread, except for .NET's JIT compiler, which stays busy for minutes after the start."""
+        """The CPU time of each live thread, except for .NET's JIT compiler, which stays busy long after the start."""
         nanos = {}
         for thread in (thread for process in self._processes for thread in Path(f"/proc/{process.pid}/task").iterdir()):
             with contextlib.suppress(OSError):  # The thread has just ended.
