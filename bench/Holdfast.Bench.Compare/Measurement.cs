@@ -5,7 +5,7 @@ namespace Holdfast.Bench.Compare;
 /// <summary>What was asked for on the command line, and how it is done.</summary>
 internal abstract record Measurement
 {
-    /// <summary>The published program, a <c>holdfast.dll</c>.</summary>
+    /// <summary>The published program: an executable or a <c>holdfast.dll</c>.</summary>
     public required string Program { get; init; }
 
     /// <summary>Below it the systems have their data while they run.</summary>

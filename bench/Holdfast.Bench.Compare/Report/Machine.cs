@@ -17,10 +17,11 @@ internal sealed record Machine(
 {
     public static async Task<Machine> ReadAsync(Measurement measurement, CancellationToken stop)
     {
+        ProcessCommand version = ProcessCommand.OfFile(measurement.Program).Append("--version");
         var versions = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
             ["runtime"] = RuntimeInformation.FrameworkDescription,
-            ["holdfast"] = await FirstLineAsync("dotnet", [measurement.Program, "--version"], stop) ?? "unknown",
+            ["holdfast"] = (await Tool.RunAsync(version, stop)).Succeeded().Out.Trim(),
         };
         foreach (string tool in (string[])["redis-server", "redis-benchmark", "etcd", "wrk", "perf"])
         {

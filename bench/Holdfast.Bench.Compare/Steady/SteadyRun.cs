@@ -62,7 +62,7 @@ internal sealed class SteadyRun(SteadyOptions options, string directory, Action<
     {
         string endpoints = string.Join(',', holdfast.Ports.Select(port => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{port}")));
         string[] load = ["bench", "--endpoint", endpoints, "--workload", "set", "--clients", Text(Clients), "--value-bytes", Text(Scale.ValueBytes)];
-        return (await Tool.RunAsync(new ProcessCommand("dotnet", [options.Program, .. load, .. amount, "--json"]), stop)).Succeeded();
+        return (await Tool.RunAsync(ProcessCommand.OfFile(options.Program).Append([.. load, .. amount, "--json"]), stop)).Succeeded();
     }
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);

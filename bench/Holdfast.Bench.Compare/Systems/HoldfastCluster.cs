@@ -48,7 +48,8 @@ internal sealed class HoldfastCluster(string program, string directory, int memb
         return leaders.Sum() == cluster.RootElement.GetProperty("partitions").GetInt32() && leaders.Max() - leaders.Min() <= 1;
     }
 
-    protected override ProcessCommand CommandOf(int member) => new("dotnet", [program, .. Processes.ServerArguments(member), .. settings]);
+    protected override ProcessCommand CommandOf(int member) =>
+        ProcessCommand.OfFile(program).Append([.. Processes.ServerArguments(member), .. settings]);
 
     protected override Task<bool> IsReadyAsync(CancellationToken stop) => AllSucceedAsync("/health/ready", stop);
 }

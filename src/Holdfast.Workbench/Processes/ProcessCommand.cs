@@ -11,6 +11,9 @@ public sealed record ProcessCommand(string Program, IReadOnlyList<string> Argume
     /// <summary>Whether a kill includes child processes, as it must for a wrapper such as a tracer. Finding them takes a while.</summary>
     public bool KillsChildren { get; init; }
 
+    /// <summary>The command that starts a program file, which is either an executable or a .NET assembly.</summary>
+    public static ProcessCommand OfFile(string path) => Path.GetExtension(path) == ".dll" ? new("dotnet", [path]) : new(path, []);
+
     /// <summary>The same command with more arguments.</summary>
     public ProcessCommand Append(params IEnumerable<string> arguments) => this with { Arguments = [.. Arguments, .. arguments] };
 

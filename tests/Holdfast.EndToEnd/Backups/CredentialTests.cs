@@ -91,7 +91,7 @@ public sealed class CredentialTests : IAsyncLifetime, IDisposable
             $"HTTP_PROXY={mock}",
             "NO_PROXY=127.0.0.1", .. variables.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Expand),
         ];
-        return await Tool.RunAsync("env", [.. environment, "dotnet", Repository.Program, "backup", "verify", "--backups", "s3://bucket"]);
+        return await Tool.RunAsync("env", [.. environment, .. Repository.Command, "backup", "verify", "--backups", "s3://bucket"]);
     }
 
     private async Task<string> ReplyToAsync(HttpRequest request)

@@ -20,7 +20,7 @@ public sealed class ImportTests(ITestOutputHelper output)
         string[] words = Words();
         await using Cluster cluster = await Cluster.StartAsync(output);
         string all = string.Join(',', cluster.Ids.Select(cluster.AddressOf));
-        using Process import = Tool.Start("dotnet", [Repository.Program, "import", "-", "--endpoint", all]);
+        using Process import = Tool.StartHoldfast(["import", "-", "--endpoint", all]);
         Task<string> said = import.StandardOutput.ReadToEndAsync();
         Task<string> error = import.StandardError.ReadToEndAsync();
         int half = (words.Length / Crashes / 2) + 1;

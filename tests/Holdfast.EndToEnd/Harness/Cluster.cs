@@ -55,10 +55,10 @@ internal sealed class Cluster : IAsyncDisposable
     }
 
     /// <summary>Starts a node's process, and returns at once.</summary>
-    public NodeProcess Start(int id, IReadOnlyList<string>? wrapper = null) => Run(id, [.. wrapper ?? [], "dotnet", Repository.Program], []);
+    public NodeProcess Start(int id, IReadOnlyList<string>? wrapper = null) => Run(id, [.. wrapper ?? [], .. Repository.Command], []);
 
     /// <summary>Starts a node's process with another version of the program or with further flags, and returns at once.</summary>
-    public NodeProcess Start(int id, string program, params string[] flags) => Run(id, ["dotnet", program], flags);
+    public NodeProcess Start(int id, string program, params string[] flags) => Run(id, Repository.CommandOf(program), flags);
 
     /// <summary>Starts all, and waits until each is ready.</summary>
     public async Task StartAllAsync()

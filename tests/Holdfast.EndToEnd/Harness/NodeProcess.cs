@@ -16,7 +16,7 @@ internal sealed class NodeProcess(ServerProcess process) : IAsyncDisposable
 
     /// <summary>Starts the program with arguments; <paramref name="wrapper"/> is a command that starts it, such as a tracer.</summary>
     public static NodeProcess Start(IEnumerable<string> arguments, IReadOnlyList<string>? wrapper = null, string? folder = null) =>
-        Run([.. wrapper ?? [], "dotnet", Repository.Program, .. arguments], folder);
+        Run([.. wrapper ?? [], .. Repository.Command, .. arguments], folder);
 
     /// <summary>Starts a command that runs the program in another way.</summary>
     public static NodeProcess Run(string[] command, string? folder = null) => new(new ServerProcess(CommandOf(command, folder)));

@@ -1,3 +1,5 @@
+using Holdfast.Workbench.Processes;
+
 namespace Holdfast.EndToEnd.Harness;
 
 /// <summary>Where the program under test is.</summary>
@@ -6,12 +8,27 @@ internal static class Repository
     /// <summary>The root of the sources.</summary>
     public static string Root { get; } = FindRoot();
 
-    /// <summary>The program that test.sh published for the extended tier, or else the one from the build of these tests.</summary>
-    public static string Program { get; } =
-        Environment.GetEnvironmentVariable("HOLDFAST_TEST_PROGRAM") ?? OutputOf("src", "Holdfast.Cli", "holdfast.dll");
+    /// <summary>The program from the build of these tests, in a folder with all its assemblies.</summary>
+    public static string BuiltProgram { get; } = OutputOf("src", "Holdfast.Cli", "holdfast.dll");
+
+    /// <summary>The executable that test.sh published for the extended tier, or else <see cref="BuiltProgram"/>.</summary>
+    public static string Program { get; } = Environment.GetEnvironmentVariable("HOLDFAST_TEST_PROGRAM") ?? BuiltProgram;
+
+    /// <summary>The words that start <see cref="Program"/>.</summary>
+    public static string[] Command { get; } = CommandOf(Program);
+
+    /// <summary><see cref="Command"/> for a shell script.</summary>
+    public static string ShellCommand { get; } = string.Join(' ', Command.Select(word => $"'{word}'"));
 
     /// <summary>The comparison with other stores, from the same build.</summary>
     public static string Comparison { get; } = OutputOf("bench", "Holdfast.Bench.Compare", "Holdfast.Bench.Compare.dll");
+
+    /// <summary>The words that start a program file.</summary>
+    public static string[] CommandOf(string program)
+    {
+        var command = ProcessCommand.OfFile(program);
+        return [command.Program, .. command.Arguments];
+    }
 
     private static string OutputOf(string folder, string project, string file) =>
         Path.Combine(Root, folder, project, "bin", ConfigurationOf(AppContext.BaseDirectory), "net10.0", file);

@@ -45,8 +45,12 @@ internal static class Tool
     }
 
     /// <summary>Runs <c>holdfast</c> with arguments, against the endpoint in its environment.</summary>
-    public static Task<Ended> HoldfastAsync(string[] arguments, string? input = null) =>
-        RunAsync("dotnet", [Repository.Program, .. arguments], input);
+    public static Task<Ended> HoldfastAsync(string[] arguments, string? input = null, TimeSpan? patience = null) =>
+        RunAsync(Repository.Command[0], [.. Repository.Command[1..], .. arguments], input, patience: patience);
+
+    /// <summary>Starts <c>holdfast</c>, or another version of it, with all its streams redirected.</summary>
+    public static Process StartHoldfast(string[] arguments, string? program = null) =>
+        Process.Start(ProcessCommand.OfFile(program ?? Repository.Program).Append(arguments).StartInfo())!;
 
     /// <summary>Waits for a program and what it says.</summary>
     public static async Task<Ended> EndOfAsync(Process process, Task<string> output, Task<string> error, TimeSpan? patience = null)

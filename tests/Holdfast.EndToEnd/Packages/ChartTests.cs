@@ -113,7 +113,8 @@ public sealed partial class ChartTests : IAsyncLifetime, IDisposable
             .Where(argument => argument is not ("--bind=::" or "--insecure"))
             .Select(argument => argument.Replace("$(HOLDFAST_ID)", name, StringComparison.Ordinal).Replace("=/data", $"={DataOf(pod)}", StringComparison.Ordinal))
             .Select(argument => PodAddress().Replace(argument, match => $"localhost:{_port + int.Parse(match.Groups["pod"].ValueSpan, CultureInfo.InvariantCulture)}"));
-        _pods[pod] = NodeProcess.Run(["env", $"HOLDFAST_ID={name}", "dotnet", Repository.Program, .. here, $"--port={_port + pod}", "--resp-cluster-port=off"]);
+        _pods[pod] = NodeProcess.Run(
+            ["env", $"HOLDFAST_ID={name}", .. Repository.Command, .. here, $"--port={_port + pod}", "--resp-cluster-port=off"]);
     }
 
     private async Task ReadyAsync(params int[] pods)

@@ -82,7 +82,8 @@ public sealed class CommandLineTests(SteadyCluster steady)
         Assert.Equal((9, 0), (first.ExitCode, second.ExitCode));
         Assert.Equal(["begun", "ended", "next"], await File.ReadAllLinesAsync(folder["log"]));
 
-        Process Lock(string script) => Tool.Start("dotnet", [Repository.Program, "lock", "cli/lock", "--endpoint", steady.Nodes.AddressOf(0), "--", "/bin/sh", "-c", $"exec >> '{folder["log"]}'; {script}"]);
+        Process Lock(string script) => Tool.StartHoldfast(
+            ["lock", "cli/lock", "--endpoint", steady.Nodes.AddressOf(0), "--", "/bin/sh", "-c", $"exec >> '{folder["log"]}'; {script}"]);
     }
 
     private async Task<Ended> RunAsync(int status, params string[] arguments)

@@ -32,7 +32,7 @@ public sealed partial class TutorialTests
         // Replaces the script that builds the program, and moves the default endpoint along with the ports.
         await File.WriteAllTextAsync(folder["holdfast"], string.Create(CultureInfo.InvariantCulture, $"""
             #!/bin/sh
-            HOLDFAST_ENDPOINT=localhost:{firstPort} exec dotnet '{Repository.Program}' "$@"
+            HOLDFAST_ENDPOINT=localhost:{firstPort} exec {Repository.ShellCommand} "$@"
             """));
         await File.WriteAllLinesAsync(folder["tutorial.sh"], [Prelude, .. steps.Select(step => $"{step.Command}\necho '{EndOfStep}'")]);
 

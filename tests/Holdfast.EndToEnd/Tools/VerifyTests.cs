@@ -67,7 +67,7 @@ public sealed class VerifyTests(ITestOutputHelper output)
 
     private async Task<Ended> VerifyAsync(params string[] arguments)
     {
-        Ended ended = await Tool.RunAsync("dotnet", [Repository.Program, "verify", .. arguments], patience: Longest);
+        Ended ended = await Tool.HoldfastAsync(["verify", .. arguments], patience: Longest);
         output.WriteLine(ended.Out + ended.Error);
         return ended;
     }

@@ -17,7 +17,7 @@ public sealed class WorkloadsTests
         string[] arguments =
         [
             Workloads, "--only", string.Join(',', names), "--seconds", "0.2", "--warm", "0.1", "--pairs", "1", "--nodes", "2",
-            "--program", $"dotnet '{Repository.Program}'", "--peer", Tool.Find("redis-server")!,
+            "--program", Repository.ShellCommand, "--peer", Tool.Find("redis-server")!,
             "--port", FreePorts.Take(3).ToString(CultureInfo.InvariantCulture), "--directory", folder.Path,
         ];
         Ended ended = (await Tool.RunAsync("python3", arguments, null, null, TimeSpan.FromMinutes(4))).Succeeded();

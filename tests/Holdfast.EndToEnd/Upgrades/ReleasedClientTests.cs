@@ -80,7 +80,7 @@ public sealed class ReleasedClientTests(ReleasedProgram released, ITestOutputHel
         Directory.CreateDirectory(folder["present"]);
         foreach (string file in Directory.GetFiles(folder["released"]))
         {
-            string present = Path.Combine(Path.GetDirectoryName(Repository.Program)!, Path.GetFileName(file));
+            string present = Path.Combine(Path.GetDirectoryName(Repository.BuiltProgram)!, Path.GetFileName(file));
             File.Copy(File.Exists(present) ? present : file, Path.Combine(folder["present"], Path.GetFileName(file)));
         }
 

@@ -10,8 +10,8 @@ internal sealed class ShellClient(Cluster cluster, string program, string key, T
     /// <summary>For how long the client retries.</summary>
     private const string Timeout = "60s";
 
-    private readonly Process _shell = Tool.Start(
-        "dotnet", [program, "shell", "--timeout", Timeout, "--endpoint", string.Join(',', cluster.Ids.Select(cluster.AddressOf))]);
+    private readonly Process _shell = Tool.StartHoldfast(
+        ["shell", "--timeout", Timeout, "--endpoint", string.Join(',', cluster.Ids.Select(cluster.AddressOf))], program);
 
     public string Key => key;
 

@@ -49,7 +49,7 @@ public sealed class UsersTests
         int port = FreePorts.Take(1);
         string[] variable = ["env", $"HOLDFAST_ADMIN_SECRET={secret}"];
         string[] arguments = ["server", "--port", $"{port}", "--resp-cluster-port", "off", "--data", folder["data"]];
-        Ended open = await Tool.RunAsync(variable[0], [variable[1], "dotnet", Repository.Program, .. arguments]);
+        Ended open = await Tool.RunAsync(variable[0], [variable[1], .. Repository.Command, .. arguments]);
         Assert.Equal(2, open.Status);
         Assert.Contains("add --cluster-secret-file", open.Error, StringComparison.Ordinal);
 
