@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Builds a self-contained archive and a Debian package, for Linux machines without .NET. ../../pack.sh calls it.
-#   deploy/linux/pack.sh FOLDER RUNTIME [-p:PROPERTY=VALUE...]     RUNTIME is linux-x64 or linux-arm64
+#   deploy/linux/pack.sh FOLDER RUNTIME [-p:PROPERTY=VALUE...]     RUNTIME is linux-x64, linux-arm64 or linux-x64-native
+# linux-x64-native makes only an archive, with a Native AOT executable. It must be built on x64 Linux, with gcc or clang.
 # COMPRESSION=1 builds faster but makes larger files. They use gzip, because xz takes a minute longer and saves only a fifth.
 set -euo pipefail
 
@@ -15,12 +16,17 @@ umask 022
 
 name=holdfast-$version-$runtime
 archive=$work/$name
-dotnet publish src/Holdfast.Cli -c Release -o "$archive" -p:ProgramRuntime="$runtime" -p:WithRuntime=true -nologo -v quiet "${@:3}"
-rm "$archive"/*.pdb # A single-file application cannot load them.
+case "$runtime" in
+  linux-x64-native) kind=(-p:ProgramRuntime=linux-x64 -p:Native=true) ;;
+  *) kind=(-p:ProgramRuntime="$runtime" -p:WithRuntime=true) ;;
+esac
+dotnet publish src/Holdfast.Cli -c Release -o "$archive" "${kind[@]}" -nologo -v quiet "${@:3}"
+rm "$archive"/*.pdb # Neither kind of executable can load them.
 install -m 0644 LICENSE README.md deploy/linux/holdfast.service deploy/linux/holdfast.json "$archive"
 mkdir -p "$folder"
 tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner -c "$name" | gzip "-$compression" >"$folder/$name.tar.gz"
 
+[ "$runtime" != linux-x64-native ] || exit 0
 if ! command -v dpkg-deb >/dev/null; then
   echo "skipped the Debian package for $runtime: dpkg-deb is not installed" >&2
   exit

@@ -12,6 +12,7 @@ internal static class VerifyHosts
     private static ProcessCommand ThisProgram()
     {
         string path = Environment.ProcessPath!;
-        return new ProcessCommand(path, Path.GetFileNameWithoutExtension(path) == "dotnet" ? [typeof(CliHost).Assembly.Location] : []);
+        bool isHosted = Path.GetFileNameWithoutExtension(path) == "dotnet";
+        return new ProcessCommand(path, isHosted ? [Path.Combine(AppContext.BaseDirectory, "holdfast.dll")] : []);
     }
 }

@@ -29,5 +29,5 @@ internal static class FieldConstraints
         }
     }
 
-    private static JsonArray ArrayOf(IEnumerable<string?> values) => [.. values.Select(static value => JsonValue.Create(value))];
+    private static JsonArray ArrayOf(IEnumerable<string?> values) => new([.. values.Select(static value => JsonValue.Create(value))]);
 }
