@@ -114,13 +114,15 @@ build_projects() {
   dotnet build "$solution" -c Release -v quiet -nologo -clp:NoSummary -p:RunAnalyzers=$analyze
 }
 
-# The extended tier starts hundreds of processes. Compiled ahead of time, as it is for users, a node needs 40 % less CPU time to start.
-# The package tests need the same shipping build, and reuse its intermediate files.
+# The extended tier runs the executable of the native archive, because code that Native AOT breaks fails only at run time. The tier starts
+# hundreds of processes, and a native node needs a ninth of the CPU time to start. The default tier and the package tests cover the JIT.
 publish_program() {
   local target=$PWD/.build/test-program
   [ "$(uname -s)-$(uname -m)" = Linux-x86_64 ] || return 0
-  export HOLDFAST_TEST_PROGRAM=$target/holdfast.dll
-  dotnet publish src/Holdfast.Cli -c Release -o "$target" -v quiet -nologo -clp:NoSummary -p:ProgramRuntime=linux-x64 -p:RunAnalyzers=false
+  export HOLDFAST_TEST_PROGRAM=$target/holdfast
+  rm -rf "$target"
+  COMPRESSION=1 deploy/linux/pack.sh "$target" linux-x64-native -p:RunAnalyzers=false &&
+    tar -xzf "$target"/*.tar.gz -C "$target" --strip-components=1
 }
 
 assembly_of() { echo "tests/$1/bin/Release/net10.0/$1.dll"; }

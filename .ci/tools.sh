@@ -75,6 +75,8 @@ install_default_tools() {
 install_extended_tools() {
   local missing=() folder
   command -v chromium >/dev/null || missing+=(chromium)
+  # Links the native executable.
+  command -v gcc >/dev/null || missing+=(gcc libc6-dev)
   command -v ip >/dev/null || missing+=(iproute2)
   /usr/bin/python3 -c 'import redis' 2>/dev/null || missing+=(python3-redis)
   /usr/bin/python3 -c 'import rq' 2>/dev/null || missing+=(python3-rq)
