@@ -154,7 +154,11 @@ public sealed partial class Engine : IEngine, IMemoryControl
     public MemorySettings MemorySettings
     {
         get => _parts.Memory.Settings;
-        set => Controller.ChangeMemorySettings(value);
+        set
+        {
+            _clock.NoteActivity();
+            Controller.ChangeMemorySettings(value);
+        }
     }
 
     /// <inheritdoc/>

@@ -57,6 +57,11 @@ internal sealed class EngineClock
         long counted = Math.Min(due, _hasInput ? EngineOptions.MaxTicksWithinInputs - _ticksSinceInput : MaxTicksAtOnce);
         _ticksSinceInput += counted;
         Raft.Advance(counted, nowMicros);
+        if (due > 2 * SecondMicros / EngineOptions.TickMicros)
+        {
+            // Timeouts may have passed during the pause, which therefore doesn't count as idle time.
+            NoteActivity();
+        }
     }
 
     /// <summary>

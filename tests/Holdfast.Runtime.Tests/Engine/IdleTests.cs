@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Tests.Data.Scripting;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.EngineLife;
@@ -47,6 +48,21 @@ public sealed class IdleTests : IDisposable
         _session.Submit(Requests.Put(1, "key", "value"));
         _cluster.Steps(70);
         Assert.DoesNotContain(_cluster.Nodes, node => node.Engine.IsIdle);
+    }
+
+    [Fact]
+    public void A_script_without_keys_makes_its_node_active()
+    {
+        Assert.True(_session.TryRun(1, CountingScript.Parse(new CountingLoader(), ["!key"]), [], timeoutMs: 0));
+        _cluster.Steps(70);
+        Assert.False(Leader.IsIdle);
+    }
+
+    [Fact]
+    public void A_change_of_the_memory_limit_makes_the_node_active()
+    {
+        Leader.MemorySettings = Leader.MemorySettings with { MaxBytes = 1L << 30 };
+        Assert.False(Leader.IsIdle);
     }
 
     [Fact]

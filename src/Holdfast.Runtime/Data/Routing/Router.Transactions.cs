@@ -13,6 +13,7 @@ internal sealed partial class Router
     /// <inheritdoc/>
     public void Run(EngineSession session, ulong id, IKeyProgram program, IReadOnlyList<byte[]> keys, uint timeoutMs)
     {
+        _wasUsed = true;
         session.Asked(new Request { Id = id, Operation = Operation.Batch }, _nowMicros);
         if (_table.Ranges is null)
         {
