@@ -15,9 +15,11 @@ internal sealed class KeyMissLookup(List<byte[]> keys, KeyMissBatch? ofScript) :
     /// <summary>Starts the lookups for a command that is about to run, if it reads keys.</summary>
     public static void Start(RespSession session, CommandSpec spec, in RespCommand command)
     {
-        if (KeyMisses.KeysReadBy(spec, command) is { Count: > 0 } keys)
+        // Outside a script, lookups beyond the first window would run after the connection's later commands, and hold memory meanwhile.
+        KeyMissBatch? ofScript = (session.Server.Gate as CopiesGate)?.Misses;
+        if (KeyMisses.KeysReadBy(spec, command, ofScript is null ? KeyScatter.Window : int.MaxValue) is { Count: > 0 } keys)
         {
-            var lookup = new KeyMissLookup(keys, (session.Server.Gate as CopiesGate)?.Misses) { Number = session.NextNumber };
+            var lookup = new KeyMissLookup(keys, ofScript) { Number = session.NextNumber };
             session.Gather(lookup, exclusive: false);
             lookup.Continue(session);
         }

@@ -16,12 +16,12 @@ internal static class KeyMisses
     public static bool AreOn(RespServer server) =>
         server.Gate is CopiesGate script ? script.Misses is not null : server.KeyEvents.WantsMisses;
 
-    /// <summary>The keys that Redis looks up for reading in a command.</summary>
-    public static List<byte[]> KeysReadBy(CommandSpec spec, in RespCommand command)
+    /// <summary>The keys that Redis looks up for reading in a command, up to a limit.</summary>
+    public static List<byte[]> KeysReadBy(CommandSpec spec, in RespCommand command, int limit = int.MaxValue)
     {
         List<byte[]> read = [];
         KeyArguments keys = spec.Keys.AreKeys ? spec.Keys.In(command) : default;
-        for (int i = 0; i < keys.Count; i++)
+        for (int i = 0; i < keys.Count && read.Count < limit; i++)
         {
             ReadOnlySpan<byte> key = command[keys[i]];
             if (key.Length <= Limits.MaxKeyBytes && !AbsentKey.Is(key) && Reads(spec, command, i))

@@ -44,6 +44,13 @@ public sealed class KeyMissTests
         Assert.Equal(keys, Run(Subscribe, commands.Replace(";", "\r\n", StringComparison.Ordinal)).Published);
 
     [Fact]
+    public void Only_the_first_keys_of_a_long_command_are_looked_up()
+    {
+        string[] keys = [.. Enumerable.Range(100, 300).Select(static number => $"k{number}")];
+        Assert.Equal(string.Join(' ', keys[..256]), Run(Subscribe, "MGET " + string.Join(' ', keys)).Published);
+    }
+
+    [Fact]
     public void Subscribers_of_other_nodes_get_the_event_with_its_database()
     {
         (FakeNode here, FakeNode there) = FakeNode.Pair();
