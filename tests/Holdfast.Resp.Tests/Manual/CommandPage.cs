@@ -60,7 +60,7 @@ internal static class CommandPage
         | --- | --- |
         | Redis counts expired fields until it removes them, but Holdfast doesn't | `Lazy Expire - …` (6), `RENAME hash with fields …` (2) |
         | Expired fields are removed within moments, so `HSCAN` returns no empty page | `HSCAN with mostly expired fields …` |
-        | A read removes expired fields as the background expiry does, so they count as `expired_subkeys_active` | `Statistics - Lazy expire …` |
+        | Expired fields that a read removes also count as `expired_subkeys_active` | `Statistics - Lazy expire …` |
         | `HSETEX` accepts Valkey's `NX` | `HSETEX - input validation` (2) |
 
         """;
