@@ -36,6 +36,32 @@ public sealed class FollowEdgeTests
     }
 
     [SourceFact(SourceKind.Redis7)]
+    public async Task A_follower_resumes_although_the_last_transaction_of_its_predecessor_commits_late()
+    {
+        using var source = new SourceServer(SourceKind.Redis7);
+        await (await source.OpenAsync()).DisposeAsync();
+        await using var node = new HostedNode();
+        await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
+        await using (var first = new RunningFollower(source.Address, node))
+        {
+            await first.SaysAsync("follows");
+        }
+
+        // Without its source, the next follower waits between reading the record and writing it.
+        await source.StopAsync("SAVE");
+        await using var follower = new RunningFollower(source.Address, node);
+        await follower.SaysAsync("retrying in");
+        Migration read = Migration.Parse(Encoding.UTF8.GetBytes(await cluster.AskAsync("GET", "holdfast:migration")));
+        await cluster.AskAsync("SET", "holdfast:migration", Encoding.UTF8.GetString((read with { Step = read.Step + 1 }).ToBytes()));
+
+        source.Start();
+        await using ServerKeys old = await source.OpenAsync();
+        await old.GiveAsync("SET later 1");
+        await follower.SaysAsync("follows");
+        await UntilAsync(cluster, "1", "GET", "later");
+    }
+
+    [SourceFact(SourceKind.Redis7)]
     public async Task A_last_id_below_the_highest_deleted_id_is_followed()
     {
         using var source = new SourceServer(SourceKind.Redis7);

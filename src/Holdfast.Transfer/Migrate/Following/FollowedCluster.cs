@@ -31,6 +31,9 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
     /// <summary>The error of the last transaction that was refused.</summary>
     public string Refusal { get; private set; } = "";
 
+    /// <summary>Whether this follower has written the record, and so has taken the migration over from any earlier follower.</summary>
+    public bool HasWritten { get; private set; }
+
     /// <summary>The record as it is now, which the next <see cref="ApplyAsync"/> expects.</summary>
     /// <exception cref="IOException">No node could be reached.</exception>
     public async Task<Migration?> ReadAsync(CancellationToken cancellationToken)
@@ -69,6 +72,7 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
                     await ReadAsync(cancellationToken);
                     if (_watched.AsSpan().SequenceEqual(record))
                     {
+                        HasWritten = true;
                         return new ReplayOutcome([]);
                     }
                 }
@@ -80,6 +84,7 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
 
                 ReplayOutcome outcome = await TryApplyAsync(_link!, commands, record, cancellationToken);
                 Trouble = null;
+                HasWritten |= _watched.AsSpan().SequenceEqual(record);
                 if (outcome.Replies is null || _watched.AsSpan().SequenceEqual(record))
                 {
                     return outcome;

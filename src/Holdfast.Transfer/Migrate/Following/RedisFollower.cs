@@ -39,22 +39,16 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
     /// <param name="cancellationToken">Ends it; it can go on later.</param>
     public async Task RunAsync(bool replace, CancellationToken cancellationToken)
     {
-        var applier = new ChangeApplier(_cluster, await BeginAsync(replace, cancellationToken), _skipReport, clock);
-        _skipReport.Missing.Load(applier.Record.Missing);
         try
         {
-            while (applier.Record.State != MigrationState.Switched)
+            try
             {
-                try
-                {
-                    await using ReplicationLink link = await _server.FollowAsync(applier.Record, NowMs, cancellationToken);
-                    await FollowAsync(link, applier, cancellationToken);
-                }
-                catch (Exception lost) when (lost is IOException or RedisErrorException
-                    || (lost is HoldfastException refusal && refusal.Code.Row().IsPassing))
-                {
-                    await AwaitServerAsync(applier, lost.Message, cancellationToken);
-                }
+                await FollowUntilSwitchAsync(replace, cancellationToken);
+            }
+            catch (MigrationChangedException) when (!_cluster.HasWritten)
+            {
+                // A follower that was just stopped can leave one transaction in flight, which commits after this one has read the record.
+                await FollowUntilSwitchAsync(replace, cancellationToken);
             }
         }
         catch (MigrationChangedException changed)
@@ -75,6 +69,25 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+
+    private async Task FollowUntilSwitchAsync(bool replace, CancellationToken cancellationToken)
+    {
+        var applier = new ChangeApplier(_cluster, await BeginAsync(replace, cancellationToken), _skipReport, clock);
+        _skipReport.Missing.Load(applier.Record.Missing);
+        while (applier.Record.State != MigrationState.Switched)
+        {
+            try
+            {
+                await using ReplicationLink link = await _server.FollowAsync(applier.Record, NowMs, cancellationToken);
+                await FollowAsync(link, applier, cancellationToken);
+            }
+            catch (Exception lost) when (lost is IOException or RedisErrorException
+                || (lost is HoldfastException refusal && refusal.Code.Row().IsPassing))
+            {
+                await AwaitServerAsync(applier, lost.Message, cancellationToken);
+            }
+        }
+    }
 
     /// <summary>Finds out whether the cluster may be changed, and what it has already.</summary>
     private async Task<Migration> BeginAsync(bool replace, CancellationToken cancellationToken)
