@@ -115,6 +115,12 @@ internal sealed class ClusterStory(ILogger log)
         }
     }
 
+    /// <summary>A new cluster needs about three election timeouts to elect all its leaders.</summary>
+    private static TimeSpan DelayOf(ProblemView problem, ClusterView view) =>
+        problem.Code is "no-leader" or "no-system-leader" && view.Timing is { } timing
+            ? TimeSpan.FromMilliseconds(Math.Max(Lasting.TotalMilliseconds, 4 * timing.ElectionTimeout.Milliseconds))
+            : Lasting;
+
     private void LookAtProblems(ClusterView view, DateTimeOffset now)
     {
         var lasting = new HashSet<string>();
@@ -122,7 +128,7 @@ internal sealed class ClusterStory(ILogger log)
         {
             // How many partitions it concerns may change; it is the same problem.
             string subject = problem.What.TrimStart([.. "0123456789"]);
-            if (_problems.ContainsKey(subject) || now - problem.Since >= Lasting)
+            if (_problems.ContainsKey(subject) || now - problem.Since >= DelayOf(problem, view))
             {
                 lasting.Add(subject);
                 if (_problems.TryAdd(subject, problem))
