@@ -23,7 +23,7 @@ public sealed record RestOptions
     /// <summary>How many clients are connected to the process, by whatever protocol, and the most that may be. Any thread asks.</summary>
     public Func<(int Count, int Most)> Clients { get; init; } = static () => default;
 
-    /// <summary>What the resident memory of the process holds. Thread-safe.</summary>
+    /// <summary>The parts of the resident memory. Thread-safe.</summary>
     public Func<IReadOnlyList<MemoryPart>> MemoryParts { get; init; } = static () => [];
 
     /// <summary>When the certificate of the node's TLS ends; null where it has none. Any thread asks.</summary>

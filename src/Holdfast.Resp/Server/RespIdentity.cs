@@ -20,7 +20,7 @@ public sealed record RespIdentity
     /// <summary>The memory of its keys; null for a proxy, which has none.</summary>
     public IMemoryControl? Memory { get; init; }
 
-    /// <summary>What the resident memory of the process holds.</summary>
+    /// <summary>The parts of the resident memory.</summary>
     public Func<IReadOnlyList<MemoryPart>> MemoryParts { get; init; } = static () => [];
 
     /// <summary>Whether a write is synced to disk before it is acknowledged.</summary>

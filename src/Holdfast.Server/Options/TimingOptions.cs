@@ -1,6 +1,6 @@
 namespace Holdfast.Server;
 
-/// <summary>How quickly a node detects a failed leader. Nodes may differ in this. Ranges are checked by whoever makes it.</summary>
+/// <summary>How quickly a node detects a failed leader. Nodes may have different values. The caller checks the ranges.</summary>
 /// <param name="HeartbeatInterval">How often leaders send heartbeats.</param>
 /// <param name="ElectionTimeout">The shortest election timeout.</param>
 public sealed record TimingOptions(TimeSpan HeartbeatInterval, TimeSpan ElectionTimeout)

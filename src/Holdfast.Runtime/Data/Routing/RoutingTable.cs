@@ -115,7 +115,7 @@ internal sealed class RoutingTable(GroupSet groups)
     public NodeId? NodeToAsk(PartitionId partition) =>
         LocalReplica(partition) is null ? _directions[partition.Value].NodeToAsk : LeaderOf(partition);
 
-    /// <summary>What the replica here can add to a read for a node; null unless it would reply to a heartbeat from that node.</summary>
+    /// <summary>The witness for a read sent to a node; null unless the local replica would reply to its heartbeats.</summary>
     public ReadWitness? WitnessFor(PartitionId partition, NodeId leader) =>
         Node is { Participates: true } && LocalReplica(partition)?.Raft is { Role: RoleKind.Follower } raft && raft.Leader?.Node == leader
             ? new ReadWitness(raft.Id, raft.Term)
