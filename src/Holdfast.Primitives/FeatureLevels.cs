@@ -7,7 +7,10 @@ namespace Holdfast.Primitives;
 public static class FeatureLevels
 {
     /// <summary>The highest level that this program knows.</summary>
-    public const uint Newest = 16;
+    public const uint Newest = 17;
+
+    /// <summary>The first level at which keys may hold spaces, the keyspaces of the etcd API.</summary>
+    public const uint Spaces = 17;
 
     /// <summary>The first level at which calls may carry a node's stream settings, and XSETID checks the highest deleted ID.</summary>
     public const uint StreamSettings = 16;

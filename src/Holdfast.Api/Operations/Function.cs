@@ -383,4 +383,20 @@ public enum Function : ushort
     XCfgSet = 236,
     [Write("xidmprecord", NewerRedis, keys: 1, arguments: 3, Access = KeyAccess.Write, NeedsTime = true, Event = KeyEvent.None)]
     XIdmpRecord = 237,
+
+    // Spaces. These are not Redis commands: SpaceCalls encodes their one argument and decodes their results.
+    [Read("space read", Spaces, keys: 1, arguments: 1, ShowsValues = true)] SpaceRead = 300,
+    [Write("space txn", Spaces, keys: 1, arguments: 1, NeedsTime = true, Event = KeyEvent.None)] SpaceTxn = 301,
+    [Write("space delete", Spaces, keys: 1, arguments: 1, Needs = WriteNeed.Nothing, NeedsTime = true, Event = KeyEvent.None)]
+    SpaceDelete = 302,
+    [Write("space compact", Spaces, keys: 1, arguments: 1, Needs = WriteNeed.Nothing, Event = KeyEvent.None)] SpaceCompact = 303,
+    [Write("space grant", Spaces, keys: 1, arguments: 1, NeedsTime = true, Event = KeyEvent.None)] SpaceGrant = 304,
+    [Write("space renew", Spaces, keys: 1, arguments: 1, Needs = WriteNeed.Nothing, NeedsTime = true, Event = KeyEvent.None)]
+    SpaceRenew = 305,
+    [Write("space revoke", Spaces, keys: 1, arguments: 1, Needs = WriteNeed.Nothing, NeedsTime = true, Event = KeyEvent.None)]
+    SpaceRevoke = 306,
+    [Read("space lease", Spaces, keys: 1, arguments: 1, ShowsValues = true)] SpaceLease = 307,
+    [Read("space leases", Spaces, keys: 1, arguments: 1, ShowsValues = true)] SpaceLeases = 308,
+    [Read("space size", Spaces, keys: 1, arguments: 1)] SpaceSize = 309,
+    [Read("space changes", Spaces, keys: 1, arguments: 1, ShowsValues = true)] SpaceChanges = 310,
 }

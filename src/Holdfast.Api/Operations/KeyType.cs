@@ -22,6 +22,9 @@ public enum KeyType : byte
 
     /// <summary>Entries in the order of their IDs, and the groups that consume them.</summary>
     Stream = 5,
+
+    /// <summary>An etcd keyspace: keys with their history, and leases.</summary>
+    Space = 6,
 }
 
 /// <summary>The names of types.</summary>
@@ -36,6 +39,7 @@ public static class KeyTypeNames
         KeyType.SortedSet => "zset",
         KeyType.Hash => "hash",
         KeyType.Stream => "stream",
+        KeyType.Space => "etcd",
         _ => throw Invariant.Unreachable("every type has a name"),
     };
 

@@ -1,0 +1,37 @@
+using Holdfast.Primitives;
+
+namespace Holdfast.Api;
+
+/// <summary>An encoded call on a space, and the way to decode its reply. <see cref="SpaceCalls"/> creates them.</summary>
+/// <typeparam name="TResult">The result.</typeparam>
+public sealed class SpaceCall<TResult>
+{
+    private readonly SpaceName _space;
+    private readonly Function _function;
+    private readonly byte[] _body;
+    private readonly Func<SpaceDecoder, TResult> _read;
+
+    internal SpaceCall(SpaceName space, Function function, ReadOnlySpan<byte> argument, Func<SpaceDecoder, TResult> read)
+    {
+        (_space, _function, _read) = (space, function, read);
+        _body = new byte[CallBody.HeaderBytes + CallBodyWriter.SizeOf(space.Key.Span) + CallBodyWriter.SizeOf(argument)];
+        var writer = new CallBodyWriter(_body, function, keys: 1, arguments: 2);
+        writer.Add(space.Key.Span);
+        writer.Add(argument);
+    }
+
+    /// <summary>Whether it goes through the log.</summary>
+    public bool IsWrite => _function.Row().IsWrite;
+
+    /// <summary>The request, without an ID or options.</summary>
+    public Request ToRequest() => new() { Operation = _function.Operation(), Key = _space.Key.Span, Value = _body };
+
+    /// <summary>Decodes the payload of a reply without a fault. The result refers to the payload's memory.</summary>
+    public SpaceReply<TResult> Read(ReadOnlyMemory<byte> payload)
+    {
+        var input = new SpaceDecoder(payload);
+        var reply = new SpaceReply<TResult>(SpaceResultReader.Header(input), _read(input));
+        Invariant.Require(input.IsComplete, "the result of a call on a space is well formed");
+        return reply;
+    }
+}

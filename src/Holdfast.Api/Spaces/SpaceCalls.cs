@@ -1,0 +1,89 @@
+using System.Buffers;
+
+namespace Holdfast.Api;
+
+/// <summary>The calls on a space. A space that does not exist reads as empty, and its first write creates it.</summary>
+public static class SpaceCalls
+{
+    /// <summary>Runs a transaction. It is a read if it has no writes, and is allowed at the memory limit if it has no puts.</summary>
+    public static SpaceCall<SpaceTxnResult> Txn(SpaceName space, SpaceTxn txn) => Create(
+        space,
+        txn.Has<SpacePut>() ? Function.SpaceTxn : txn.Has<SpaceDelete>() ? Function.SpaceDelete : Function.SpaceRead,
+        output => SpaceTxnCodec.Write(txn, output),
+        SpaceResultReader.Txn);
+
+    /// <summary>Discards the history below a revision.</summary>
+    public static SpaceCall<bool> Compact(SpaceName space, long revision) =>
+        Create(space, Function.SpaceCompact, output => output.Number(revision), static _ => true);
+
+    /// <summary>Creates a lease. The caller chooses the ID, which must not be zero.</summary>
+    public static SpaceCall<SpaceLease> Grant(SpaceName space, long id, long seconds) => Create(
+        space,
+        Function.SpaceGrant,
+        output =>
+        {
+            output.Number(id);
+            output.Number(seconds);
+        },
+        SpaceResultReader.Lease);
+
+    /// <summary>Restarts the TTLs of up to <see cref="SpaceLimits.MaxOperations"/> leases, and returns them in the same order.</summary>
+    public static SpaceCall<IReadOnlyList<SpaceLease>> Renew(SpaceName space, IReadOnlyList<long> ids) => Create(
+        space,
+        Function.SpaceRenew,
+        output =>
+        {
+            output.Number(ids.Count);
+            foreach (long id in ids)
+            {
+                output.Number(id);
+            }
+        },
+        static input => input.List(SpaceResultReader.Lease));
+
+    /// <summary>Removes a lease, and deletes its keys in one revision.</summary>
+    public static SpaceCall<bool> Revoke(SpaceName space, long id) =>
+        Create(space, Function.SpaceRevoke, output => output.Number(id), static _ => true);
+
+    /// <summary>Reads a lease. An unknown one is no error: its TTL is zero.</summary>
+    public static SpaceCall<SpaceLeaseState> Lease(SpaceName space, long id, bool withKeys) => Create(
+        space,
+        Function.SpaceLease,
+        output =>
+        {
+            output.Number(id);
+            output.Flag(withKeys);
+        },
+        SpaceResultReader.LeaseState);
+
+    /// <summary>Lists the IDs of all leases.</summary>
+    public static SpaceCall<IReadOnlyList<long>> Leases(SpaceName space) =>
+        Create(space, Function.SpaceLeases, static _ => { }, static input => input.List(static id => id.Number()));
+
+    /// <summary>Reads the header and the size, in logarithmic time.</summary>
+    public static SpaceCall<SpaceSize> Size(SpaceName space) => Create(space, Function.SpaceSize, static _ => { }, SpaceResultReader.Size);
+
+    /// <summary>
+    /// Reads a page of the events of some keys. A page does bounded work, so it may be empty although later events exist. If the position
+    /// is below <see cref="SpaceHeader.Compacted"/>, the page is empty and does not advance.
+    /// </summary>
+    public static SpaceCall<SpaceChanges> Changes(SpaceName space, SpacePosition from, SpaceKeys keys, bool withPrevious) => Create(
+        space,
+        Function.SpaceChanges,
+        output =>
+        {
+            output.Number(from.Revision);
+            output.Number(from.Index);
+            output.Keys(keys);
+            output.Flag(withPrevious);
+        },
+        SpaceResultReader.Changes);
+
+    private static SpaceCall<TResult> Create<TResult>(
+        SpaceName space, Function function, Action<SpaceEncoder> write, Func<SpaceDecoder, TResult> read)
+    {
+        var argument = new ArrayBufferWriter<byte>();
+        write(new SpaceEncoder(argument));
+        return new SpaceCall<TResult>(space, function, argument.WrittenSpan, read);
+    }
+}
