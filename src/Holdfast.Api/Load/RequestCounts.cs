@@ -77,7 +77,7 @@ public sealed class RequestCounts
 
     private static RequestKind KindOf(Operation operation) => operation.Row() switch
     {
-        { IsRequest: false } or { IsAdmin: true } or { IsOfChannels: true } => RequestKind.Other,
+        { IsRequest: false } or { IsAdmin: true, HasKey: false } or { IsOfChannels: true } => RequestKind.Other,
 
         // Polls wait by intent, and the others are what nodes and connections ask for themselves.
         _ when operation is Operation.Changes or Operation.Await or Operation.AwaitAbsence or Operation.ReadIndex or Operation.LogIn or Operation.Cut or Operation.EndCut => RequestKind.Other,

@@ -385,18 +385,16 @@ public enum Function : ushort
     XIdmpRecord = 237,
 
     // Spaces. These are not Redis commands: SpaceCalls encodes their one argument and decodes their results.
-    [Read("space read", Spaces, keys: 1, arguments: 1, ShowsValues = true)] SpaceRead = 300,
-    [Write("space txn", Spaces, keys: 1, arguments: 1, NeedsTime = true, Event = KeyEvent.None)] SpaceTxn = 301,
-    [Write("space delete", Spaces, keys: 1, arguments: 1, Needs = WriteNeed.Nothing, NeedsTime = true, Event = KeyEvent.None)]
-    SpaceDelete = 302,
-    [Write("space compact", Spaces, keys: 1, arguments: 1, Needs = WriteNeed.Nothing, Event = KeyEvent.None)] SpaceCompact = 303,
-    [Write("space grant", Spaces, keys: 1, arguments: 1, NeedsTime = true, Event = KeyEvent.None)] SpaceGrant = 304,
-    [Write("space renew", Spaces, keys: 1, arguments: 1, Needs = WriteNeed.Nothing, NeedsTime = true, Event = KeyEvent.None)]
-    SpaceRenew = 305,
-    [Write("space revoke", Spaces, keys: 1, arguments: 1, Needs = WriteNeed.Nothing, NeedsTime = true, Event = KeyEvent.None)]
-    SpaceRevoke = 306,
-    [Read("space lease", Spaces, keys: 1, arguments: 1, ShowsValues = true)] SpaceLease = 307,
-    [Read("space leases", Spaces, keys: 1, arguments: 1, ShowsValues = true)] SpaceLeases = 308,
-    [Read("space size", Spaces, keys: 1, arguments: 1)] SpaceSize = 309,
-    [Read("space changes", Spaces, keys: 1, arguments: 1, ShowsValues = true)] SpaceChanges = 310,
+    [SpaceRead("space read", ShowsValues = true)] SpaceRead = 300,
+    [SpaceWrite("space txn", NeedsTime = true)] SpaceTxn = 301,
+    [SpaceWrite("space delete", Needs = WriteNeed.Nothing, NeedsTime = true)] SpaceDelete = 302,
+    [SpaceWrite("space compact", Needs = WriteNeed.Nothing)] SpaceCompact = 303,
+    [SpaceWrite("space grant", NeedsTime = true)] SpaceGrant = 304,
+    [SpaceWrite("space renew", Needs = WriteNeed.Nothing, NeedsTime = true)] SpaceRenew = 305,
+    [SpaceWrite("space revoke", Needs = WriteNeed.Nothing, NeedsTime = true)] SpaceRevoke = 306,
+    [SpaceRead("space lease", ShowsValues = true)] SpaceLease = 307,
+    [SpaceRead("space leases", ShowsValues = true)] SpaceLeases = 308,
+    [SpaceRead("space size")] SpaceSize = 309,
+    [SpaceRead("space changes", ShowsValues = true)] SpaceChanges = 310,
+    [SpaceWrite("space advance", Needs = WriteNeed.Nothing, NeedsTime = true)] SpaceAdvance = 311,
 }

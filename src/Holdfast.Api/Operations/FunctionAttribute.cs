@@ -1,3 +1,5 @@
+using Holdfast.Primitives;
+
 namespace Holdfast.Api;
 
 /// <summary>
@@ -36,7 +38,7 @@ internal abstract class FunctionAttribute(string name, uint level, int keys, int
 
 /// <summary>Defines a function that changes nothing.</summary>
 [AttributeUsage(AttributeTargets.Field)]
-internal sealed class ReadAttribute(string name, uint level, int keys, int arguments) : FunctionAttribute(name, level, keys, arguments)
+internal class ReadAttribute(string name, uint level, int keys, int arguments) : FunctionAttribute(name, level, keys, arguments)
 {
     public KeyAccess Access = KeyAccess.Read;
 
@@ -56,7 +58,7 @@ internal sealed class ReadAttribute(string name, uint level, int keys, int argum
 
 /// <summary>Defines a function that may change its keys, and therefore goes through the log.</summary>
 [AttributeUsage(AttributeTargets.Field)]
-internal sealed class WriteAttribute(string name, uint level, int keys, int arguments) : FunctionAttribute(name, level, keys, arguments)
+internal class WriteAttribute(string name, uint level, int keys, int arguments) : FunctionAttribute(name, level, keys, arguments)
 {
     public KeyAccess Access = KeyAccess.Both;
 
@@ -78,4 +80,21 @@ internal sealed class WriteAttribute(string name, uint level, int keys, int argu
         NeedsTime = NeedsTime,
         Refuses = ~RequestFlags.None,
     };
+}
+
+/// <summary>
+/// Defines a read of a space. The etcd front end checks rights on the keys within a space, so other callers must be admins. Batches and
+/// scripts can't contain calls on spaces.
+/// </summary>
+[AttributeUsage(AttributeTargets.Field)]
+internal sealed class SpaceReadAttribute(string name) : ReadAttribute(name, FeatureLevels.Spaces, keys: 1, arguments: 1)
+{
+    public override OperationRow ToRow() => base.ToRow() with { IsAdmin = true, Place = OperationPlace.Request };
+}
+
+/// <summary>Defines a write to a space, with the same restrictions as a <see cref="SpaceReadAttribute"/>.</summary>
+[AttributeUsage(AttributeTargets.Field)]
+internal sealed class SpaceWriteAttribute(string name) : WriteAttribute(name, FeatureLevels.Spaces, keys: 1, arguments: 1)
+{
+    public override OperationRow ToRow() => base.ToRow() with { IsAdmin = true, Place = OperationPlace.Request };
 }

@@ -30,7 +30,8 @@ public sealed class SpaceCall<TResult>
     public SpaceReply<TResult> Read(ReadOnlyMemory<byte> payload)
     {
         var input = new SpaceDecoder(payload);
-        var reply = new SpaceReply<TResult>(SpaceResultReader.Header(input), _read(input));
+        TResult result = _read(input);
+        var reply = new SpaceReply<TResult>(SpaceResultReader.Header(input), result);
         Invariant.Require(input.IsComplete, "the result of a call on a space is well formed");
         return reply;
     }

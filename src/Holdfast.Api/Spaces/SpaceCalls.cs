@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
@@ -78,6 +79,19 @@ public static class SpaceCalls
             output.Flag(withPrevious);
         },
         SpaceResultReader.Changes);
+
+    /// <summary>The revision that the body of a <see cref="Changes"/> call starts at; zero if the body is malformed.</summary>
+    public static long FirstRevisionOf(ReadOnlySpan<byte> body)
+    {
+        if (!CallBody.TryRead(body, out CallBody call) || call.ArgumentCount != 2)
+        {
+            return 0;
+        }
+
+        ArgumentReader arguments = call.Arguments;
+        arguments.Next();
+        return new ByteReader(arguments.Next()).SignedVarint();
+    }
 
     private static SpaceCall<TResult> Create<TResult>(
         SpaceName space, Function function, Action<SpaceEncoder> write, Func<SpaceDecoder, TResult> read)

@@ -16,6 +16,9 @@ public readonly record struct SpaceKeys(ReadOnlyMemory<byte> Key, ReadOnlyMemory
     /// <summary>Whether it has all keys from the first on.</summary>
     public bool IsOpenEnded => End.Span is [0];
 
+    /// <summary>Whether neither end is too long. An end may be the longest key followed by a zero byte.</summary>
+    public bool IsWithinLimits => Math.Max(Key.Length, End.Length) <= SpaceLimits.MaxKeyBytes + 1;
+
     /// <summary>Whether a key is in it.</summary>
     public bool Contains(ReadOnlySpan<byte> key) => IsSingle
         ? key.SequenceEqual(Key.Span)

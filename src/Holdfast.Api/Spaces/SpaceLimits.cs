@@ -6,6 +6,9 @@ public static class SpaceLimits
     /// <summary>The longest key, in bytes.</summary>
     public const int MaxKeyBytes = 4096;
 
+    /// <summary>The longest value, in bytes. An event with its previous value always fits a reply.</summary>
+    public const int MaxValueBytes = MaxRequestBytes - (2 * MaxKeyBytes);
+
     /// <summary>The longest request, in bytes.</summary>
     public const int MaxRequestBytes = 16 * 1024 * 1024;
 

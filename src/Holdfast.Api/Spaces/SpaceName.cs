@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Holdfast.Primitives;
@@ -12,6 +13,7 @@ public sealed class SpaceName : IEquatable<SpaceName>
 
     private const int MaxLength = 63;
 
+    private static readonly SearchValues<byte> Letters = SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789-"u8);
     private static readonly byte[] PrefixBytes = [.. KeyDatabase.Others, .. "16:"u8];
 
     private readonly string _text;
@@ -30,15 +32,16 @@ public sealed class SpaceName : IEquatable<SpaceName>
     /// <summary>Parses a name; false if it breaks the <see cref="Rule"/>.</summary>
     public static bool TryParse(string text, [NotNullWhen(true)] out SpaceName? name)
     {
-        bool isValid = text is { Length: > 0 and <= MaxLength } and not ['-', ..]
-            && text.All(static letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-');
+        bool isValid = IsName(Encoding.UTF8.GetBytes(text));
         name = isValid ? new SpaceName(text) : null;
         return isValid;
     }
 
+    /// <summary>Whether a stored key names a space.</summary>
+    public static bool IsKey(ReadOnlySpan<byte> key) => key.StartsWith(Prefix) && IsName(key[Prefix.Length..]);
+
     /// <summary>The space that a stored key names; null for other keys.</summary>
-    public static SpaceName? OfKey(ReadOnlySpan<byte> key) =>
-        key.StartsWith(Prefix) && TryParse(Encoding.Latin1.GetString(key[Prefix.Length..]), out SpaceName? name) ? name : null;
+    public static SpaceName? OfKey(ReadOnlySpan<byte> key) => IsKey(key) ? new(Encoding.ASCII.GetString(key[Prefix.Length..])) : null;
 
     /// <inheritdoc/>
     public bool Equals(SpaceName? other) => string.Equals(_text, other?._text, StringComparison.Ordinal);
@@ -51,4 +54,7 @@ public sealed class SpaceName : IEquatable<SpaceName>
 
     /// <inheritdoc/>
     public override string ToString() => _text;
+
+    private static bool IsName(ReadOnlySpan<byte> text) =>
+        text is { Length: > 0 and <= MaxLength } and not [(byte)'-', ..] && !text.ContainsAnyExcept(Letters);
 }

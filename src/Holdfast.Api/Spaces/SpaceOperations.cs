@@ -77,6 +77,9 @@ public sealed record SpacePut(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Val
 
     /// <summary>Whether the key, which must exist, keeps its lease.</summary>
     public bool KeepsLease { get; init; }
+
+    /// <summary>Whether a missing lease is reported before a missing key, as etcd does for a put outside a transaction.</summary>
+    public bool ChecksLeaseFirst { get; init; }
 }
 
 /// <summary>Deletes keys.</summary>
@@ -90,8 +93,9 @@ public sealed record SpaceDelete(SpaceKeys Keys) : SpaceOperation
 public sealed record SpaceTxn(
     IReadOnlyList<SpaceCompare> Compares, IReadOnlyList<SpaceOperation> Success, IReadOnlyList<SpaceOperation> Failure) : SpaceOperation
 {
-    /// <summary>A transaction of one operation.</summary>
-    public static SpaceTxn Of(SpaceOperation operation) => new([], [operation], []);
+    /// <summary>The transaction for an operation that a client sends on its own.</summary>
+    public static SpaceTxn Of(SpaceOperation operation) =>
+        new([], [operation is SpacePut { KeepsValue: true } put ? put with { ChecksLeaseFirst = true } : operation], []);
 
     /// <summary>Whether either branch, or a nested transaction, has an operation of a kind.</summary>
     public bool Has<TOperation>()

@@ -1,6 +1,6 @@
 namespace Holdfast.Api;
 
-/// <summary>The state of a space after a call. Every reply starts with it.</summary>
+/// <summary>The state of a space after a call. Every reply has it.</summary>
 /// <param name="Revision">The current revision. A space that was never written is at 1.</param>
 /// <param name="Compacted">The lowest revision that can be read; zero if the space was never compacted.</param>
 /// <param name="Restores">How often the space was restored or imported.</param>

@@ -5,6 +5,9 @@ namespace Holdfast.Api;
 /// <summary>Encodes transactions. The encoding is in the log, so it never changes.</summary>
 public static class SpaceTxnCodec
 {
+    // This encoding has more fixed fields than etcd's.
+    private const int MaxEncodedBytes = SpaceLimits.MaxRequestBytes + (SpaceLimits.MaxOperations * 32);
+
     /// <summary>The number before an operation, and before its result.</summary>
     public enum Kind
     {
@@ -38,13 +41,13 @@ public static class SpaceTxnCodec
         WriteBranch(txn.Failure, output);
     }
 
-    /// <summary>Reads exactly one transaction; null if it is malformed, too deep or has too many operations.</summary>
+    /// <summary>Reads exactly one transaction; null if it is malformed or exceeds the <see cref="SpaceLimits"/>.</summary>
     public static SpaceTxn? Read(ReadOnlyMemory<byte> source)
     {
         var input = new SpaceDecoder(source);
         int left = SpaceLimits.MaxOperations;
         SpaceTxn txn = ReadTxn(input, depth: 1, ref left);
-        return input.IsComplete ? txn : null;
+        return input.IsComplete && source.Length <= MaxEncodedBytes ? txn : null;
     }
 
     private static void WriteBranch(IReadOnlyList<SpaceOperation> branch, SpaceEncoder output)
@@ -66,6 +69,7 @@ public static class SpaceTxnCodec
                     output.Flag(put.ReturnsPrevious);
                     output.Flag(put.KeepsValue);
                     output.Flag(put.KeepsLease);
+                    output.Flag(put.ChecksLeaseFirst);
                     break;
                 case SpaceDelete delete:
                     output.Number((long)Kind.Delete);
@@ -110,7 +114,7 @@ public static class SpaceTxnCodec
         for (int i = 0; i < compares.Length; i++)
         {
             compares[i] = new SpaceCompare(
-                input.Keys(),
+                ReadKeys(input),
                 (SpaceCompareField)input.NumberUpTo((int)SpaceCompareField.Lease),
                 (SpaceRelation)input.NumberUpTo((int)SpaceRelation.NotEqual))
             {
@@ -130,14 +134,8 @@ public static class SpaceTxnCodec
             branch[i] = (Kind)input.NumberUpTo((int)Kind.Txn) switch
             {
                 Kind.Range => ReadRange(input),
-                Kind.Put => new SpacePut(input.Bytes(), input.Bytes())
-                {
-                    Lease = input.Number(),
-                    ReturnsPrevious = input.Flag(),
-                    KeepsValue = input.Flag(),
-                    KeepsLease = input.Flag(),
-                },
-                Kind.Delete => new SpaceDelete(input.Keys()) { ReturnsPrevious = input.Flag() },
+                Kind.Put => ReadPut(input),
+                Kind.Delete => new SpaceDelete(ReadKeys(input)) { ReturnsPrevious = input.Flag() },
                 _ => ReadTxn(input, depth + 1, ref left),
             };
         }
@@ -145,7 +143,36 @@ public static class SpaceTxnCodec
         return branch;
     }
 
-    private static SpaceRange ReadRange(SpaceDecoder input) => new(input.Keys())
+    private static SpaceKeys ReadKeys(SpaceDecoder input)
+    {
+        SpaceKeys keys = input.Keys();
+        if (!keys.IsWithinLimits)
+        {
+            input.Fail();
+        }
+
+        return keys;
+    }
+
+    private static SpacePut ReadPut(SpaceDecoder input)
+    {
+        var put = new SpacePut(input.Bytes(), input.Bytes())
+        {
+            Lease = input.Number(),
+            ReturnsPrevious = input.Flag(),
+            KeepsValue = input.Flag(),
+            KeepsLease = input.Flag(),
+            ChecksLeaseFirst = input.Flag(),
+        };
+        if (put.Key.Length is 0 or > SpaceLimits.MaxKeyBytes || put.Value.Length > SpaceLimits.MaxValueBytes)
+        {
+            input.Fail();
+        }
+
+        return put;
+    }
+
+    private static SpaceRange ReadRange(SpaceDecoder input) => new(ReadKeys(input))
     {
         Revision = input.Number(),
         Limit = input.Number(),

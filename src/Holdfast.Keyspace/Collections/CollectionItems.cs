@@ -31,6 +31,11 @@ internal static unsafe class CollectionItems
             name = item[..length];
             value = item[length..];
         }
+        else if (type == KeyType.Space)
+        {
+            name = item[..SpaceItems.NameSizeOf(item)];
+            value = item[name.Length..];
+        }
         else if (type != KeyType.List)
         {
             MapEdit.Split(item, out name, out value);
@@ -55,6 +60,15 @@ internal static unsafe class CollectionItems
     public static long DescribePart(Record record, ulong timeMs, long from, int maxBytes, ArrayBufferWriter<byte> output) =>
         Describe(record, timeMs, from, maxBytes, atLeastOne: true, output, meter: null) ?? 0;
 
+    // If an item belongs to an index that follows from the other items, the end of that index.
+    private static long? EndOfDerived(Record record, ReadOnlySpan<byte> name) => record.Type switch
+    {
+        KeyType.Stream when (StreamPart)name[0] == StreamPart.Owned => StreamView.Of(record).AllOf(StreamPart.Owned).End,
+        KeyType.Stream when (StreamPart)name[0] == StreamPart.ProducedByAge => CountOf(record),
+        KeyType.Space when SpaceItems.IsDerived(name) => SpaceView.Of(record).AllOf(SpacePart.Version).Start,
+        _ => null,
+    };
+
     // Gives the first element that is left out; null when none is. Fields that have expired by the time are skipped.
     private static long? Describe(
         Record record, ulong timeMs, long from, int maxBytes, bool atLeastOne, ArrayBufferWriter<byte> output, WorkMeter? meter)
@@ -77,15 +91,9 @@ internal static unsafe class CollectionItems
                 value = score;
             }
 
-            if (record.Type == KeyType.Stream && (StreamPart)name[0] is StreamPart.Owned or StreamPart.ProducedByAge)
+            if (EndOfDerived(record, name) is { } next)
             {
-                // These indexes follow from the other items.
-                if ((StreamPart)name[0] == StreamPart.ProducedByAge)
-                {
-                    break;
-                }
-
-                cursor = Of(record, StreamView.Of(record).AllOf(StreamPart.Owned).End);
+                cursor = Of(record, next);
                 continue;
             }
 

@@ -17,6 +17,7 @@ internal static class EditReplay
             bool mayExpire = isAtLevel15 && reader.Type == KeyType.Hash;
             isSound = item.Step switch
             {
+                EditStep.Add or EditStep.Put or EditStep.Take or EditStep.Trim when reader.Type == KeyType.Space => SpaceLog.IsValid(item),
                 EditStep.Add or EditStep.Put or EditStep.Take or EditStep.Trim when reader.Type == KeyType.Stream =>
                     StreamItem.TryRead(item, out StreamItem part) && (isAtLevel15 || !part.NeedsNewerRedis),
                 EditStep.Insert => isList && item.Index >= 0 && item.Index <= count++,
@@ -81,6 +82,9 @@ internal static class EditReplay
                     break;
                 case StreamEdit stream when StreamItem.TryRead(item, out StreamItem part):
                     Apply(item.Step, part, stream);
+                    break;
+                case SpaceEdit space when !item.Name.IsEmpty:
+                    SpaceLog.Apply(item, space);
                     break;
                 default:
                     // A collection that is cleared was opened anew.

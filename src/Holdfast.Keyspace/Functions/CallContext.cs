@@ -50,6 +50,9 @@ internal ref struct CallContext
     /// <summary>Whether the partition has reached <see cref="FeatureLevels.StreamSettings"/>.</summary>
     public readonly bool HasStreamSettings => _keyspace.FeatureLevel >= FeatureLevels.StreamSettings;
 
+    /// <summary>Whether the partition has reached <see cref="FeatureLevels.Spaces"/>.</summary>
+    public readonly bool AllowsSpaces => _keyspace.FeatureLevel >= FeatureLevels.Spaces;
+
     /// <summary>The longest value, in bytes.</summary>
     public readonly int MaxValueBytes => _keyspace.MaxValueBytes;
 
@@ -61,6 +64,9 @@ internal ref struct CallContext
 
     /// <summary>The result, for the function to write once it is sure to succeed.</summary>
     public readonly ResultWriter Result => new(_result);
+
+    /// <summary>The buffer of the result, for a function with its own encoding.</summary>
+    public readonly ArrayBufferWriter<byte> Output => _result;
 
     /// <summary>The same call, whose result goes elsewhere.</summary>
     public readonly CallContext WithResult(ArrayBufferWriter<byte> result)
@@ -174,8 +180,9 @@ internal ref struct CallContext
     public readonly bool TryOpen<TEdit>(in CallKey key, KeyType type, out TEdit edit)
         where TEdit : CollectionEdit, new() => _keyspace.TryOpen(key, type, out edit);
 
-    /// <summary>An empty sorted set that no key has: it goes when the function ends.</summary>
-    public readonly SortedSetEdit NewSortedSet() => _keyspace.OpenUnkept<SortedSetEdit>(KeyType.SortedSet);
+    /// <summary>An empty collection that no key has: it goes when the function ends.</summary>
+    public readonly TEdit NewUnkept<TEdit>(KeyType type)
+        where TEdit : CollectionEdit, new() => _keyspace.OpenUnkept<TEdit>(type);
 
     /// <summary>Describes what a key holds (<see cref="Function.Describe"/>); whether that is whole in about so many bytes, or null when the key is absent.</summary>
     public readonly bool? Describe(in CallKey key, int maxBytes, ArrayBufferWriter<byte> output) => _keyspace.Describe(key, maxBytes, output);

@@ -15,7 +15,7 @@ internal static class FunctionBodies
         .. ClaimFunctions.All, .. EntryFunctions.All, .. GroupFunctions.All, .. InfoFunctions.All, .. PendingFunctions.All,
         .. FieldExpiryFunctions.All,
         .. ReadFunctions.All, .. ConditionalWrites.All, .. BoundedIncrement.All, .. DeletionFunctions.All, .. ReleaseFunction.All,
-        .. IdempotencyFunctions.All,
+        .. IdempotencyFunctions.All, .. SpaceKeyFunctions.All, .. SpaceLeaseFunctions.All, SpaceAdvance.Implementation,
     ]);
 
     /// <summary>The implementation of a function that was validated when its request or log entry was read.</summary>

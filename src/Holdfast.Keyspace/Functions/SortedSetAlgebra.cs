@@ -49,7 +49,7 @@ internal static class SortedSetAlgebra
             return status;
         }
 
-        SortedSetEdit result = call.NewSortedSet();
+        SortedSetEdit result = call.NewUnkept<SortedSetEdit>(KeyType.SortedSet);
         Combine(call, join, sources, aggregate, result);
         if (withScores)
         {

@@ -69,7 +69,7 @@ internal sealed class JoinSource
             return this;
         }
 
-        SortedSetEdit copy = call.NewSortedSet();
+        SortedSetEdit copy = call.NewUnkept<SortedSetEdit>(KeyType.SortedSet);
         for (MemberWalk walk = Walk(); walk.MoveNext();)
         {
             copy.Put(walk.Member, walk.Score);

@@ -35,6 +35,7 @@ internal sealed class CollectionLoader(ElementHasher hasher, BlockHeap blocks)
             KeyType.Hash => _edits.Take<HashEdit>(),
             KeyType.SortedSet => _edits.Take<SortedSetEdit>(),
             KeyType.Stream => _edits.Take<StreamEdit>(),
+            KeyType.Space => _edits.Take<SpaceEdit>(),
             _ => throw SnapshotFormatException.Because(
                 $"it contains a collection of type {(byte)head.Type}, which this version does not support"),
         };

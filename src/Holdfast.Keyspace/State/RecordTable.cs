@@ -64,6 +64,9 @@ internal sealed class RecordTable
     /// <summary>How many records hold something else than a string.</summary>
     public long Collections { get; private set; }
 
+    /// <summary>How many of those are spaces.</summary>
+    public long Spaces { get; private set; }
+
     /// <summary>About what the blocks of evicted collections take that a snapshot or a cut still has, or that wait to be freed.</summary>
     public long EvictedBytes { get; set; }
 
@@ -239,7 +242,7 @@ internal sealed class RecordTable
     public void Include(KeyPlace place, Record record)
     {
         LogicalBytes += record.LogicalBytes;
-        Collections += record.Type == KeyType.String ? 0 : 1;
+        CountType(record.Type, 1);
         record.Sum = SumOf(place, record);
         Checksum += record.Sum;
     }
@@ -248,7 +251,7 @@ internal sealed class RecordTable
     public void Exclude(Record record)
     {
         LogicalBytes -= record.LogicalBytes;
-        Collections -= record.Type == KeyType.String ? 0 : 1;
+        CountType(record.Type, -1);
         Checksum -= record.Sum;
     }
 
@@ -375,25 +378,19 @@ internal sealed class RecordTable
         return sum;
     }
 
+    private void CountType(KeyType type, int change)
+    {
+        if (type != KeyType.String)
+        {
+            Collections += change;
+            Spaces += type == KeyType.Space ? change : 0;
+        }
+    }
+
     private ulong SumOf(KeyPlace place, Record record) =>
         _ofSessions ? SessionSum.Of(place.Hash, record) : StateSum.Of(place.Hash, record);
 
     private static ulong SumOfEnd(KeyPlace place, Record record, int from) => record.IsTree
         ? StateSum.OfCollection(place.Hash, record)
         : StateSum.OfHead(place.Hash, record) + StateSum.OfValue(place.Hash, record.Value, from);
-}
-
-/// <summary>The references of the indexes to one record; of the deadlines' when it has one.</summary>
-internal readonly struct RecordLinks(HashLink hash, TreeCursor key, TreeCursor deadline)
-{
-    /// <summary>Points all at a record that takes the place of the other, with the same key and deadline.</summary>
-    public void PointTo(Record record)
-    {
-        hash.PointTo(record);
-        key.PointTo(record);
-        if (record.HasDeadline)
-        {
-            deadline.PointTo(record);
-        }
-    }
 }

@@ -15,6 +15,9 @@ internal sealed class EngineClock
     /// <summary>How long an engine must see nothing but heartbeats and routine reports before it is idle.</summary>
     private const long IdleAfterMicros = 5_000_000;
 
+    /// <summary>Half a second without a turn is a pause.</summary>
+    private const int PauseTicks = 50;
+
     private const long SecondMicros = 1_000_000;
 
     private long _lastTickMicros;
@@ -33,6 +36,9 @@ internal sealed class EngineClock
 
     /// <summary>Whether nothing has happened for a while, so that most periodic tasks would find no work (docs/adr/0014).</summary>
     public bool IsIdle => Raft.Micros - _lastActivityMicros >= IdleAfterMicros;
+
+    /// <summary>When the engine last continued after a pause, during which it served no client.</summary>
+    public long ResumedMicros { get; private set; }
 
     /// <summary>Something happened, or is pending, that may give the periodic tasks work.</summary>
     public void NoteActivity() => _lastActivityMicros = Raft.Micros;
@@ -57,6 +63,7 @@ internal sealed class EngineClock
         long counted = Math.Min(due, _hasInput ? EngineOptions.MaxTicksWithinInputs - _ticksSinceInput : MaxTicksAtOnce);
         _ticksSinceInput += counted;
         Raft.Advance(counted, nowMicros);
+        ResumedMicros = due > PauseTicks ? nowMicros : ResumedMicros;
         if (due > 2 * SecondMicros / EngineOptions.TickMicros)
         {
             // Timeouts may have passed during the pause, which therefore doesn't count as idle time.

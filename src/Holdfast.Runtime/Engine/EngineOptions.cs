@@ -75,6 +75,9 @@ public sealed record EngineOptions
     /// <summary>How long a partition keeps a change for watches, in ms of its own time.</summary>
     public ulong HistoryMs { get; init; } = 600_000;
 
+    /// <summary>How long the spaces that are led here keep old revisions, in ms; zero until a client compacts them.</summary>
+    public long SpaceHistoryMs { get; init; } = 3_600_000;
+
     /// <summary>
     /// Whether leaders here answer reads by their lease instead of a round of messages. Trusts the clocks of all nodes, as far as
     /// <see cref="MaxClockDrift"/>, and all of them to have <see cref="RaftOptions.KeepsLeases"/>.

@@ -148,6 +148,18 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         smove: writer admin
         sort store: writer admin
         sort: reader writer admin
+        space advance: admin
+        space changes: admin
+        space compact: admin
+        space delete: admin
+        space grant: admin
+        space lease: admin
+        space leases: admin
+        space read: admin
+        space renew: admin
+        space revoke: admin
+        space size: admin
+        space txn: admin
         spop: writer admin
         srandmember: reader writer admin
         srem: writer admin

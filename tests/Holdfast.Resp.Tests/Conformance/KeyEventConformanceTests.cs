@@ -79,7 +79,7 @@ public sealed partial class KeyEventConformanceTests
     {
         string[] commands = [.. Sections.SelectMany(section => section).Select(step => step.Command + " ")];
         Function[] notInRedis = [Function.Edit, Function.Notify, Function.Lock, Function.Renew, Function.Unlock, Function.DelIfEq];
-        Assert.All(FunctionTable.All.Where(function => function.Row().IsWrite).Except(notInRedis), function =>
+        Assert.All(FunctionTable.All.Where(function => function.Row() is { IsWrite: true, IsAdmin: false }).Except(notInRedis), function =>
         {
             string name = function.Row().Command.Replace('|', ' ') + " ";
             Assert.Contains(commands, command => command.StartsWith(name, StringComparison.OrdinalIgnoreCase));

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 
@@ -55,7 +56,11 @@ internal sealed class ChangeWaiters
 /// <param name="Request">What is asked.</param>
 /// <param name="Seen">The revision up to which nothing that it asks for is there.</param>
 /// <param name="UntilMicros">When it is answered in any case, in the engine's time.</param>
-internal readonly record struct ChangeWaiter(PendingRequest Request, Revision Seen, long UntilMicros);
+internal readonly record struct ChangeWaiter(PendingRequest Request, Revision Seen, long UntilMicros)
+{
+    /// <summary>For a poll of a space, its header when the request arrived.</summary>
+    public SpaceHeader Space { get; init; }
+}
 
 /// <summary>Answers a waiting request and returns true, or moves on what it has seen.</summary>
 internal delegate bool ChangeJudge(ref ChangeWaiter waiter);

@@ -262,6 +262,7 @@ internal sealed partial class PartitionMachine(
                 KeyType.Set => "the key holds a set; read it with SMEMBERS or SSCAN"u8,
                 KeyType.SortedSet => "the key holds a sorted set; read it with ZRANGE"u8,
                 KeyType.Stream => "the key holds a stream; read it with XRANGE"u8,
+                KeyType.Space => "the key holds an etcd keyspace; read it with an etcd client"u8,
                 _ => "the key holds a hash; read it with HGETALL or HSCAN"u8,
             };
             return;

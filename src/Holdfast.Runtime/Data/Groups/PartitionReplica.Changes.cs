@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 
@@ -24,8 +25,14 @@ internal sealed partial class PartitionReplica
     /// </summary>
     public void TellChanges(EngineSession session, ReadOnlySpan<byte> encoded, in Request request, long nowMicros, long deadlineMicros)
     {
+        long until = Math.Min(nowMicros + (Math.Clamp(request.Argument, 0, uint.MaxValue) * 1_000), deadlineMicros - WayBackMicros);
+        if (request.Operation == Operation.Query)
+        {
+            PollSpace(PendingRequest.Keep(session, encoded, request, deadlineMicros) with { Slot = SlotOf(request) }, nowMicros, until);
+            return;
+        }
+
         Reply reply = Machine.ReadChanges(request, request.Revision);
-        long until = Math.Min(nowMicros + (Math.Max(request.Argument, 0) * 1_000), deadlineMicros - WayBackMicros);
         bool waits = (request.Flags & RequestFlags.FromNow) == RequestFlags.None && IsNothing(reply) && until > nowMicros;
         if (!waits || _changeWaiters.IsFull)
         {
@@ -81,8 +88,50 @@ internal sealed partial class PartitionReplica
 
     private bool TellNew(ref ChangeWaiter waiter) => Tell(ref waiter, evenOfNothing: false);
 
+    /// <summary>Replies with the events of a space, or waits until the space reaches the first revision that the request names.</summary>
+    private void PollSpace(in PendingRequest poll, long nowMicros, long untilMicros)
+    {
+        var waiter = new ChangeWaiter(poll, default, untilMicros) { Space = SpaceHeaderFor(poll) };
+        if (TryReplyToSpacePoll(waiter, isLate: untilMicros <= nowMicros))
+        {
+            poll.Release();
+        }
+        else if (_changeWaiters.IsFull)
+        {
+            poll.Session.Refuse(_self, poll.Id, FaultCode.Overloaded, Outcome.NotApplied, "too many watches wait here; retry later", 1_000);
+            poll.Release();
+        }
+        else
+        {
+            TellNewChanges();
+            _changeWaiters.Add(waiter);
+        }
+    }
+
+    private bool TryReplyToSpacePoll(in ChangeWaiter waiter, bool isLate)
+    {
+        Request request = waiter.Request.Decode();
+        SpaceHeader now = SpaceHeaderFor(waiter.Request);
+        bool wasReplaced = now.Restores != waiter.Space.Restores || now.Revision < waiter.Space.Revision;
+        bool isDue = isLate || wasReplaced || now.Revision >= SpaceCalls.FirstRevisionOf(request.Value);
+        if (isDue)
+        {
+            Answer(waiter.Request.Session, request, waiter.Request.Slot.GetValueOrDefault());
+        }
+
+        return isDue;
+    }
+
+    private SpaceHeader SpaceHeaderFor(in PendingRequest poll) =>
+        Machine.State.SpaceHeaderOf(poll.Slot.GetValueOrDefault(), Request.KeyOf(poll.Bytes));
+
     private bool Tell(ref ChangeWaiter waiter, bool evenOfNothing)
     {
+        if (waiter.Request.Operation == Operation.Query)
+        {
+            return TryReplyToSpacePoll(waiter, isLate: evenOfNothing);
+        }
+
         Revision after = Machine.Bugs.TellsLastChangeAlone && !evenOfNothing ? new Revision(Machine.State.Revision.Value - 1) : waiter.Seen;
         Reply reply = Machine.ReadChanges(waiter.Request.Decode(), after);
         if (IsNothing(reply) && !evenOfNothing)

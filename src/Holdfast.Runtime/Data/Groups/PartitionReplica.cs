@@ -71,6 +71,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>The last entry proposed to move group time; another follows once it is applied, or lost with its term.</summary>
     public EntryId LastAdvance { get; set; }
 
+    /// <summary>The same for spaces, and when this replica was last seen unable to renew their leases.</summary>
+    public (EntryId LastAdvance, long BlockedMicros) Spaces { get; set; }
+
     /// <summary>Since when a raise of the feature level has waited for prepared transactions; null if none waits.</summary>
     public long? RaiseWaitsSinceMicros { get; set; }
 

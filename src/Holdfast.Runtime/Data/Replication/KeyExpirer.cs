@@ -9,7 +9,7 @@ namespace Holdfast.Runtime.Data.Replication;
 /// Expires keys in the partitions that are led here, by proposing entries that advance group time: at most one per tick, and one
 /// at a time. A partition without due deadlines writes nothing.
 /// </summary>
-internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock)
+internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkeep spaces)
 {
     /// <summary>Limits the work of one entry, so that it doesn't delay the entries behind it.</summary>
     private const uint MaxKeysPerEntry = 1_000;
@@ -38,6 +38,12 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock)
             }
 
             clock.Stamped(replica.Machine.State.TimeMs);
+            if (replica.Machine.State.HasSpaces())
+            {
+                _earliestMs = Math.Min(_earliestMs, spaces.Tick(replica));
+                IsDueSoon |= _earliestMs <= nowMs + MaxSleepMs;
+            }
+
             ulong deadlineMs = clock.IsSettled && replica.IsLeader ? replica.Machine.State.NextDeadlineMs : 0;
             if (deadlineMs == 0)
             {

@@ -28,7 +28,7 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
     /// Whether a request polls any replica for changes. It may wait for seconds and needs no order: if no replica is reachable it is
     /// refused, and the watcher polls again.
     /// </summary>
-    public static bool IsPoll(in Request request) => request.Operation == Operation.Changes && IsStale(request);
+    public static bool IsPoll(in Request request) => ReadsChanges(request) && IsStale(request);
 
     /// <summary>Has a replica serve a read, here or at another node. Returns false if the leader has to.</summary>
     public bool TryRead(
@@ -53,7 +53,7 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
                 && router.Forwarder.TryForwardToReplica(partition, session, encoded, request, deadlineMicros);
         }
 
-        if (request.Operation == Operation.Changes)
+        if (IsPoll(request))
         {
             bool serves = ServesChanges(replica, request);
             if (serves)
@@ -142,7 +142,10 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
 
     /// <summary>Whether any replica that is not too stale may serve a request.</summary>
     private static bool HasStalenessBound(in Request request) =>
-        request.MaxStalenessMs is not null && !request.Operation.IsWrite() && request.Operation != Operation.Changes;
+        request.MaxStalenessMs is not null && !request.Operation.IsWrite() && !ReadsChanges(request);
+
+    private static bool ReadsChanges(in Request request) => request.Operation == Operation.Changes
+        || (request.Operation == Operation.Query && CallBody.FunctionOf(request.Value) == Function.SpaceChanges);
 
     /// <summary>Whether any replica may serve a request from what it has.</summary>
     private static bool IsStale(in Request request) =>

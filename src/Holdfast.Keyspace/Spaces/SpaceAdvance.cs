@@ -1,0 +1,142 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using Holdfast.Api;
+using Holdfast.Primitives;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>
+/// The entry with which a leader ends due leases, compacts old history and frees compacted versions, a bounded amount at a time. All
+/// that the leader decides is in the entry. The constants are part of what the log means, and never change.
+/// </summary>
+/// <param name="NowMs">The leader's time.</param>
+/// <param name="ServingSinceMs">Since when the leader has been able to renew leases without a break.</param>
+/// <param name="HistoryMs">How long revisions stay readable; zero for ever.</param>
+/// <param name="IsMemoryShort">
+/// Whether to also free what the compacted revision replaced, as etcd always does. Its events then lack their previous values, but
+/// deleting keys and compacting at that revision is enough to get below the memory limit.
+/// </param>
+public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long HistoryMs, bool IsMemoryShort)
+{
+    /// <summary>After a break, a lease lasts for its TTL or this long, whichever is less.</summary>
+    private const long MaxGraceMs = 10_000;
+
+    /// <summary>No further lease is started after this many leases and keys.</summary>
+    private const int MaxLeaseWork = 500;
+
+    private const long MaxSweptBytes = 4 << 20;
+
+    /// <summary>Compaction waits until the history is longer by this fraction, so that it doesn't follow every write.</summary>
+    private const int HistorySlack = 10;
+
+    internal static FunctionImplementation Implementation { get; } = SpaceFunction.Of(Function.SpaceAdvance, Run, EffortOf);
+
+    /// <summary>When the next entry is due for any space of a partition; <see cref="long.MaxValue"/> if none ever is.</summary>
+    /// <param name="state">The partition.</param>
+    /// <param name="slot">The slot of that space.</param>
+    /// <param name="key">Its key, valid until the next change.</param>
+    public long FindDue(KeyspaceState state, out Slot slot, out ReadOnlySpan<byte> key)
+    {
+        long earliestMs = long.MaxValue;
+        slot = default;
+        key = default;
+        TreeCursor cursor = state.Table.Seek(SpaceName.Prefix, exclusive: false);
+        for (; cursor.Current is { IsNone: false } record && record.Key.StartsWith(SpaceName.Prefix); cursor.MoveNext())
+        {
+            if (record.Type == KeyType.Space && DueMsOf(SpaceView.Of(record)) is var dueMs && dueMs < earliestMs)
+            {
+                (earliestMs, slot) = (dueMs, record.Slot);
+                key = record.Key;
+            }
+        }
+
+        return earliestMs;
+    }
+
+    /// <summary>Encodes the entry for a space.</summary>
+    public void Encode(Slot slot, ReadOnlySpan<byte> key, IBufferWriter<byte> output)
+    {
+        var argument = new ArrayBufferWriter<byte>();
+        var fields = new SpaceEncoder(argument);
+        fields.Number(NowMs);
+        fields.Number(ServingSinceMs);
+        fields.Number(HistoryMs);
+        fields.Flag(IsMemoryShort);
+        byte[] body = new byte[CallBody.HeaderBytes + CallBodyWriter.SizeOf(key) + CallBodyWriter.SizeOf(argument.WrittenSpan)];
+        var writer = new CallBodyWriter(body, Function.SpaceAdvance, keys: 1, arguments: 2);
+        writer.Add(key);
+        writer.Add(argument.WrittenSpan);
+        byte[] slots = new byte[sizeof(ushort)];
+        BinaryPrimitives.WriteUInt16LittleEndian(slots, slot.Value);
+        CommandCodec.Encode(Command.Call(body, slots) with { StampMs = (ulong)NowMs }, output);
+    }
+
+    private static SpaceAdvance? Decode(ReadOnlyMemory<byte> argument)
+    {
+        var input = new SpaceDecoder(argument);
+        var advance = new SpaceAdvance(input.Number(), input.Number(), input.Number(), input.Flag());
+        return input.IsComplete && advance is { NowMs: <= VersionId.MaxRevision, ServingSinceMs: >= 0, HistoryMs: >= 0 }
+            && advance.ServingSinceMs <= advance.NowMs ? advance : null;
+    }
+
+    private static SpaceError Run(in CallContext call, SpaceEdit space, ReadOnlyMemory<byte> argument, SpaceOutput output)
+    {
+        if (Decode(argument) is not { } advance)
+        {
+            return SpaceError.Malformed;
+        }
+
+        for (long work = 0; work < MaxLeaseWork && advance.TryGetDue(space.View, rank: 0, out StoredLease lease); work++)
+        {
+            long graceEndMs = advance.ServingSinceMs + Math.Min(lease.Seconds * 1000, MaxGraceMs);
+            if (graceEndMs > advance.NowMs)
+            {
+                space.SetLease(lease with { DeadlineMs = graceEndMs });
+            }
+            else
+            {
+                work += space.Revoke(lease, (long)call.NowMs);
+            }
+        }
+
+        if (advance.CompactionDueMsOf(space.View) <= advance.NowMs
+            && space.View.RevisionAt(advance.NowMs - advance.HistoryMs) is > 0 and var revision)
+        {
+            space.Compact(revision);
+        }
+
+        if (advance.SweepEndOf(space.View.Head) is { } end)
+        {
+            space.Sweep(end, MaxSweptBytes);
+        }
+
+        return SpaceError.None;
+    }
+
+    private static long EffortOf(SpaceView view, ReadOnlyMemory<byte> argument)
+    {
+        long work = 0;
+        SpaceAdvance advance = Decode(argument) ?? default;
+        for (long rank = 0; work < MaxLeaseWork && advance.TryGetDue(view, rank, out StoredLease lease); rank++)
+        {
+            work += 1 + view.KeysOf(lease.Id).Count;
+        }
+
+        // Leases in their grace period take little work, so a large one may follow those that were counted.
+        return work >= MaxLeaseWork ? int.MaxValue : work;
+    }
+
+    private bool TryGetDue(SpaceView view, long rank, out StoredLease lease) => view.TryGetDue(rank, out lease) && lease.DeadlineMs <= NowMs;
+
+    private long DueMsOf(SpaceView view) => Math.Min(
+        view.TryGetDue(rank: 0, out StoredLease lease) ? lease.DeadlineMs : long.MaxValue,
+        SweepEndOf(view.Head) is null ? CompactionDueMsOf(view) : NowMs);
+
+    private long CompactionDueMsOf(SpaceView view) =>
+        HistoryMs is > 0 and < VersionId.MaxRevision / 2 && view.VersionsFrom(new VersionId(view.Head.Compacted + 1)) is { Count: > 0 } kept
+            ? view.VersionAt(kept.Start).TimeMs + HistoryMs + (HistoryMs / HistorySlack)
+            : long.MaxValue;
+
+    private VersionId? SweepEndOf(SpaceHead head) =>
+        new VersionId(head.Compacted + (IsMemoryShort ? 1 : 0)) is var end && head.Compacted > 1 && head.Swept.IsBefore(end) ? end : null;
+}

@@ -1,0 +1,46 @@
+using System.Buffers;
+using Holdfast.Keyspace;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Durability.Space;
+
+namespace Holdfast.Runtime.Data.Replication;
+
+/// <summary>
+/// Proposes the entries that end leases, compact and sweep in the spaces that are led here (<see cref="SpaceAdvance"/>), one at a time for
+/// each partition. They go straight into the log, so a deposed leader's decision is never forwarded to its successor.
+/// </summary>
+internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, EngineClock clock, MemoryBudget memory, long historyMs)
+{
+    /// <summary>The history when memory is short. Kubernetes compacts to a revision that is five to ten minutes old.</summary>
+    private const long ShortHistoryMs = 600_000;
+
+    private readonly ArrayBufferWriter<byte> _command = new();
+
+    /// <summary>Proposes an entry if one is due. Returns when the next one is, in ms of cluster time.</summary>
+    public ulong Tick(PartitionReplica replica)
+    {
+        long nowMicros = clock.Raft.Micros;
+        if (!replica.Serves || replica.AppliedTerm != replica.Raft.Term || !wallClock.IsSettled)
+        {
+            replica.Spaces = replica.Spaces with { BlockedMicros = nowMicros };
+            return ulong.MaxValue;
+        }
+
+        long nowMs = (long)wallClock.UnixMs;
+        long sinceMicros = Math.Max(Math.Max(replica.LeaderSinceMicros, replica.Spaces.BlockedMicros), clock.ResumedMicros);
+        bool isShort = memory.Limit is not null && memory.FindFullest(replica) is { } node && node.ExcessBytes >= -node.MaxBytes / 10;
+        var advance = new SpaceAdvance(
+            nowMs, Math.Max(0, nowMs - ((nowMicros - sinceMicros) / 1_000)), isShort ? Math.Min(historyMs, ShortHistoryMs) : historyMs, isShort);
+        long dueMs = advance.FindDue(replica.Machine.State, out Slot slot, out ReadOnlySpan<byte> key);
+        if (dueMs <= nowMs && !replica.Locks.IsHeld(key))
+        {
+            _command.ResetWrittenCount();
+            advance.Encode(slot, key, _command);
+            replica.Spaces = replica.Spaces with { LastAdvance = groups.ProposeOnce(replica, replica.Spaces.LastAdvance, _command.WrittenSpan) };
+        }
+
+        return (ulong)dueMs;
+    }
+}
