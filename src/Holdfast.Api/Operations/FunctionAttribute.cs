@@ -94,7 +94,10 @@ internal sealed class SpaceReadAttribute(string name) : ReadAttribute(name, Feat
 
 /// <summary>Defines a write to a space, with the same restrictions as a <see cref="SpaceReadAttribute"/>.</summary>
 [AttributeUsage(AttributeTargets.Field)]
-internal sealed class SpaceWriteAttribute(string name) : WriteAttribute(name, FeatureLevels.Spaces, keys: 1, arguments: 1)
+internal sealed class SpaceWriteAttribute : WriteAttribute
 {
+    public SpaceWriteAttribute(string name)
+        : base(name, FeatureLevels.Spaces, keys: 1, arguments: 1) => Event = KeyEvent.None;
+
     public override OperationRow ToRow() => base.ToRow() with { IsAdmin = true, Place = OperationPlace.Request };
 }

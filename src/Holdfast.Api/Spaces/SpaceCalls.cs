@@ -65,8 +65,9 @@ public static class SpaceCalls
     public static SpaceCall<SpaceSize> Size(SpaceName space) => Create(space, Function.SpaceSize, static _ => { }, SpaceResultReader.Size);
 
     /// <summary>
-    /// Reads a page of the events of some keys. A page does bounded work, so it may be empty although later events exist. If the position
-    /// is below <see cref="SpaceHeader.Compacted"/>, the page is empty and does not advance.
+    /// Reads a page of the events of some keys. A page does bounded work, so it may be empty although later events exist. Events below
+    /// <see cref="SpaceHeader.Compacted"/> can be read until they are swept, at least five seconds after they were written, or until the
+    /// space is restored. After that, the page is empty and does not advance.
     /// </summary>
     public static SpaceCall<SpaceChanges> Changes(SpaceName space, SpacePosition from, SpaceKeys keys, bool withPrevious) => Create(
         space,

@@ -26,6 +26,9 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
 
     private const long MaxSweptBytes = 4 << 20;
 
+    /// <summary>Younger events are not swept, so that a compaction doesn't cancel the watches that are just about to read them.</summary>
+    private const long MinEventAgeMs = 5_000;
+
     /// <summary>Compaction waits until the history is longer by this fraction, so that it doesn't follow every write.</summary>
     private const int HistorySlack = 10;
 
@@ -105,9 +108,9 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
             space.Compact(revision);
         }
 
-        if (advance.SweepEndOf(space.View.Head) is { } end)
+        if (advance.SweepDueMsOf(space.View) <= advance.NowMs)
         {
-            space.Sweep(end, MaxSweptBytes);
+            space.Sweep(advance.SweepEndOf(space.View), MaxSweptBytes, advance.NowMs - MinEventAgeMs);
         }
 
         return SpaceError.None;
@@ -128,15 +131,21 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
 
     private bool TryGetDue(SpaceView view, long rank, out StoredLease lease) => view.TryGetDue(rank, out lease) && lease.DeadlineMs <= NowMs;
 
+    // A sweep is never overdue, so that the leases of all spaces come first.
     private long DueMsOf(SpaceView view) => Math.Min(
         view.TryGetDue(rank: 0, out StoredLease lease) ? lease.DeadlineMs : long.MaxValue,
-        SweepEndOf(view.Head) is null ? CompactionDueMsOf(view) : NowMs);
+        Math.Min(CompactionDueMsOf(view), Math.Max(SweepDueMsOf(view), NowMs)));
 
     private long CompactionDueMsOf(SpaceView view) =>
         HistoryMs is > 0 and < VersionId.MaxRevision / 2 && view.VersionsFrom(new VersionId(view.Head.Compacted + 1)) is { Count: > 0 } kept
             ? view.VersionAt(kept.Start).TimeMs + HistoryMs + (HistoryMs / HistorySlack)
             : long.MaxValue;
 
-    private VersionId? SweepEndOf(SpaceHead head) =>
-        new VersionId(head.Compacted + (IsMemoryShort ? 1 : 0)) is var end && head.Compacted > 1 && head.Swept.IsBefore(end) ? end : null;
+    private long SweepDueMsOf(SpaceView view) =>
+        view.VersionsFrom(view.Head.Swept) is { Count: > 0 } left && view.VersionAt(left.Start) is var next
+        && next.Id.IsBefore(SweepEndOf(view))
+            ? next.TimeMs + MinEventAgeMs
+            : long.MaxValue;
+
+    private VersionId SweepEndOf(SpaceView view) => new(view.Head.Compacted + (IsMemoryShort ? 1 : 0));
 }

@@ -119,14 +119,16 @@ internal sealed class SpaceEdit : CollectionEdit
     /// <summary>Visits versions up to an ID. Each frees the version that it replaced, and a compacted deletion also frees itself.</summary>
     /// <param name="end">The first ID not to visit.</param>
     /// <param name="maxBytes">About how many bytes to free at most. Each visit counts as 4 KiB more.</param>
-    public void Sweep(VersionId end, long maxBytes)
+    /// <param name="throughMs">The sweep stops at a version that was written later.</param>
+    public void Sweep(VersionId end, long maxBytes, long throughMs)
     {
         const int VisitBytes = 4096;
         Create();
         SpaceHead head = View.Head;
-        for (long index = View.IndexOf(head.Swept, out _); index < Count && View.VersionAt(index) is var version && version.Id.IsBefore(end);)
+        long index = View.IndexOf(head.Swept, out _);
+        while (index < Count && View.VersionAt(index) is var version && version.Id.IsBefore(end))
         {
-            if (maxBytes <= 0)
+            if (maxBytes <= 0 || version.TimeMs > throughMs)
             {
                 end = version.Id;
                 break;

@@ -63,7 +63,9 @@ internal static class SpaceKeyFunctions
         }
 
         SpaceView view = space.View;
-        if (next.Revision >= view.Head.Compacted && next.Revision <= view.Revision)
+        SpaceHead head = view.Head;
+        bool isKept = next.Revision >= head.Compacted || (next.Revision >= head.MinRevision && !next.IsBefore(head.Swept));
+        if (isKept && next.Revision <= view.Revision)
         {
             next = WriteEvents(view, next, keys, withPrevious, output);
         }

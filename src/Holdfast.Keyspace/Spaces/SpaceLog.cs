@@ -91,7 +91,7 @@ internal static class SpaceLog
                 space.Revoke(lease, SpaceItems.Number(name, 1 + sizeof(long)));
                 break;
             case (EditStep.Trim, _):
-                space.Sweep(VersionId.Read(name[1..]), long.MaxValue);
+                space.Sweep(VersionId.Read(name[1..]), maxBytes: long.MaxValue, throughMs: long.MaxValue);
                 break;
             default:
                 break;

@@ -26,6 +26,7 @@ public sealed class SpaceTests : IDisposable
 
         _space.Run(SpaceCalls.Compact(Name, 4));
         Assert.Equal(SpaceError.Compacted, _space.ErrorOf(Txn(new SpaceRange(SpaceKeys.All) { Revision = 3 })));
+        _space.NowMs += 5_000;
         Assert.Equal((1, 3), (_space.Advance(), _space.Size.Versions));
         Assert.Equal(Bytes("2"), Assert.Single(_space.Range(new(SpaceKeys.All)).Items).Value.ToArray());
     }
