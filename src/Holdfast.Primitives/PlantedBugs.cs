@@ -89,6 +89,12 @@ public sealed record PlantedBugs
     /// <summary>A watch that waits is told of the last change alone.</summary>
     public bool TellsLastChangeAlone { get => Enabled && field; init; }
 
+    /// <summary>An etcd watch stream reports the current revision as its progress, although events before it are still to come.</summary>
+    public bool ReportsProgressEarly { get => Enabled && field; init; }
+
+    /// <summary>An etcd watcher joins the shared feed although the feed is one revision ahead of it.</summary>
+    public bool LosesEventsOnRejoin { get => Enabled && field; init; }
+
     /// <summary>A field of a large collection gets its value in a block that others have, too.</summary>
     public bool ChangesSharedBlocks { get => Enabled && field; init; }
 

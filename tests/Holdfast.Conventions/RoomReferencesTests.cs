@@ -20,6 +20,7 @@ public sealed class RoomReferencesTests
         ["Backup"] = ["Api", "Primitives"],
         ["Verify"] = ["Api", "Primitives"],
         ["Redis"] = ["Api", "Primitives"],
+        ["EtcdWatch"] = ["Api", "Primitives"],
         ["Runtime"] = BelowRuntime,
         ["Lua"] = [],
         ["Net"] = ["Primitives"],
@@ -37,7 +38,7 @@ public sealed class RoomReferencesTests
         ["Cli"] = ["Client", "Api", "Backup", "Primitives", "Redis", "RedisClient", "Rest", "Server", "Transfer", "Workbench"],
     };
 
-    private static readonly string[] PureRooms = ["Primitives", "Consensus", "Keyspace", "Placement", "Wire", "Storage", "Api", "Access", "Lua", "Redis", "Verify", "Runtime"];
+    private static readonly string[] PureRooms = [.. BelowRuntime, "Lua", "Redis", "Verify", "EtcdWatch", "Runtime"];
 
     public static TheoryData<string> Rooms() => [.. Repository.Projects("src").Select(RoomOf).Order()];
 
