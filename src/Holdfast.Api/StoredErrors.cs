@@ -34,6 +34,12 @@ public static class StoredErrors
     /// <summary>The name of a stream's group or consumer exceeds the limit.</summary>
     public static ReadOnlySpan<byte> NameTooLong => "the name of a group or consumer has at most 1024 bytes"u8;
 
+    /// <summary>An ordinary command would write a key under <see cref="SpaceName.Prefix"/>.</summary>
+    public static ReadOnlySpan<byte> ReservedKey => @"keys that start with \xffdb16: are reserved for etcd keyspaces"u8;
+
+    /// <summary>A <see cref="SpaceDraft"/> doesn't exist.</summary>
+    public static ReadOnlySpan<byte> DraftExpired => "the restore or import was idle for 10 minutes, or has ended; start it again"u8;
+
     /// <summary>Returns the text to show for the detail of an error: the explanation of a stored text, or else the detail itself.</summary>
     public static ReadOnlySpan<byte> Explain(ReadOnlySpan<byte> detail) =>
         detail.SequenceEqual(ResultTooLong) ? "the reply would be longer than the limit of 32 MiB; request fewer elements at a time"u8

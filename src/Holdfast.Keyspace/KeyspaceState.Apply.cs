@@ -143,7 +143,14 @@ public sealed partial class KeyspaceState
             return;
         }
 
-        var target = new Target(this, command.Slot, command.Key);
+        if (SpaceGuard.Refuses(this, command))
+        {
+            result.Status = ApplyStatus.InvalidArgument;
+            result.Payload = StoredErrors.ReservedKey;
+            return;
+        }
+
+        var target = new Target(this, command.Slot, command.Key, hidesSpace: true);
         if (command.Kind is not (CommandKind.Measure or CommandKind.Call))
         {
             // A check, too: it is all that the leader sees of a key that a script has read at another replica.
@@ -287,13 +294,13 @@ public sealed partial class KeyspaceState
     /// <summary>The key that a command is about: its place and its record, if there is one.</summary>
     private readonly ref struct Target
     {
-        public Target(KeyspaceState keyspace, Slot slot, ReadOnlySpan<byte> key)
+        public Target(KeyspaceState keyspace, Slot slot, ReadOnlySpan<byte> key, bool hidesSpace = false)
         {
             Slot = slot;
             Key = key;
             Place = keyspace._state.PlaceOf(slot, key);
             Stored = keyspace._state.Find(Place, slot, key);
-            Record = !Stored.IsNone && keyspace.IsPast(Stored) ? Record.None : Stored;
+            Record = !Stored.IsNone && (keyspace.IsPast(Stored) || (hidesSpace && Stored.Type == KeyType.Space)) ? Record.None : Stored;
         }
 
         public Slot Slot { get; }

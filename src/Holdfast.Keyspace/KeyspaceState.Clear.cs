@@ -24,12 +24,12 @@ public sealed partial class KeyspaceState
         long keys = Count;
         bool revisionPerKey = (command.Flags & CommandFlags.RevisionPerKey) != CommandFlags.None;
         TreeCursor cursor = _state.Seek(command.Key, exclusive: false);
-        while (left > 0 && IsBefore(cursor.Current, command.End))
+        while (left > 0 && cursor.Current.IsBefore(command.End))
         {
             int count = 0;
-            for (; left > 0 && count < ClearBatch && IsBefore(cursor.Current, command.End); left--, cursor.MoveNext())
+            for (; left > 0 && count < ClearBatch && cursor.Current.IsBefore(command.End); left--, cursor.MoveNext())
             {
-                if (cursor.Current.Revision <= bound)
+                if (cursor.Current.Revision <= bound && cursor.Current.Type != KeyType.Space)
                 {
                     doomed[count++] = cursor.Current;
                 }
@@ -50,7 +50,7 @@ public sealed partial class KeyspaceState
 
         result.Revision = Revision;
         result.Bound = bound;
-        result.More = IsBefore(cursor.Current, command.End);
+        result.More = cursor.Current.IsBefore(command.End);
         result.NextKey = result.More ? ClearPosition.Of(cursor.Current.Key, command.Key, hasDeleted: Revision != before) : default;
         if (command.Bound == Revision.None)
         {
@@ -104,6 +104,12 @@ public sealed partial class KeyspaceState
 
     private void Flush(ref ApplyResult result)
     {
+        if (_state.Spaces > 0)
+        {
+            DatabaseFlush.RunAll(this, ref result);
+            return;
+        }
+
         result.Deleted = _state.Count;
         if (_state.Count > 0)
         {

@@ -12,11 +12,11 @@ public sealed partial class KeyspaceState
     /// <summary>A key that is looked at comes from anywhere in memory, which takes as long as copying so many bytes.</summary>
     private const int CountedWork = 512;
 
-    /// <summary>Looks a key up.</summary>
+    /// <summary>Looks an ordinary key up. Spaces are hidden here, and from all listings and counts.</summary>
     public bool TryGet(Slot slot, ReadOnlySpan<byte> key, out ValueView value)
     {
         Record record = _found = _state.Find(_state.PlaceOf(slot, key), slot, key);
-        bool found = !record.IsNone && !IsPast(record);
+        bool found = !record.IsNone && !IsPast(record) && record.Type != KeyType.Space;
         value = found ? record.ViewAt(_actingMs) : default;
         return found;
     }
@@ -65,7 +65,7 @@ public sealed partial class KeyspaceState
             }
 
             Record record = placed.Record;
-            if (!record.IsPast(asOfMs) && record.Revision <= through)
+            if (!record.IsPast(asOfMs) && record.Revision <= through && record.Type != KeyType.Space)
             {
                 visitor.Visit(new PairView(record.Slot, record.Key, record.ViewAt(asOfMs)));
             }
@@ -80,43 +80,7 @@ public sealed partial class KeyspaceState
     /// <summary>Gives pairs in the order of unsigned key bytes.</summary>
     public ListResult List<TVisitor>(in ListQuery query, ref TVisitor visitor)
         where TVisitor : IPairVisitor, allows ref struct =>
-        List(_state.Seek(query.Start, query.StartExclusive && !query.Start.IsEmpty), Revision, _actingMs, query, ref visitor);
-
-    // Gives the records up to a revision whose deadline is after a time.
-    private static ListResult List<TCursor, TVisitor>(TCursor cursor, Revision through, ulong asOfMs, in ListQuery query, ref TVisitor visitor)
-        where TCursor : struct, IRecordCursor
-        where TVisitor : IPairVisitor, allows ref struct
-    {
-        (int count, int skipped, int lastKeyBytes) = (0, 0, 0);
-        long bytes = 0;
-        for (Record record = cursor.Current; IsBefore(record, query.End); record = cursor.Current)
-        {
-            if (query.IsFull(count, bytes, lastKeyBytes))
-            {
-                return new ListResult(count, bytes, More: true);
-            }
-
-            bool passes = record.IsPast(asOfMs) || record.Revision > through || (query.StringsOnly && record.Type != KeyType.String);
-            if (passes && skipped++ >= Math.Max(query.MaxSkipped, 1))
-            {
-                return new ListResult(count, bytes, More: true) { NextKey = record.Key.ToArray() };
-            }
-
-            if (!passes)
-            {
-                ValueView value = query.KeysOnly && record.Type == KeyType.String
-                    ? new ValueView(record.Revision, record.DeadlineMs, default)
-                    : record.ViewAt(asOfMs);
-                visitor.Visit(new PairView(record.Slot, record.Key, value));
-                (count, lastKeyBytes) = (count + 1, record.Key.Length);
-                bytes += record.Key.Length + (!query.WithElements ? Math.Min(value.Value.Length, query.ShownBytes) : value.IsLong ? query.MaxBytes : value.Bytes);
-            }
-
-            cursor.MoveNext();
-        }
-
-        return new ListResult(count, bytes, More: false);
-    }
+        RecordListing.List(_state.Seek(query.Start, query.StartExclusive && !query.Start.IsEmpty), Revision, _actingMs, query, ref visitor);
 
     /// <summary>Counts keys in the order of unsigned bytes: a step, which looks at a bounded number of them.</summary>
     /// <param name="start">The first key; empty for the first there is.</param>
@@ -129,9 +93,9 @@ public sealed partial class KeyspaceState
         int left = Math.Max(1, MaxCounted / (1 + counted.PatternCount));
         _frame.Work = 0;
         TreeCursor cursor = _state.Seek(start, afterStart && !start.IsEmpty);
-        for (Record record = cursor.Current; IsBefore(record, counted.End); record = cursor.Current)
+        for (Record record = cursor.Current; record.IsBefore(counted.End); record = cursor.Current)
         {
-            bool counts = !IsPast(record) && counted.Match(record.Key);
+            bool counts = !IsPast(record) && record.Type != KeyType.Space && counted.Match(record.Key);
             if (left-- == 0 || (counts && count.Keys >= limit))
             {
                 return count with { Next = record.Key.ToArray(), HasNext = counts };
@@ -153,7 +117,4 @@ public sealed partial class KeyspaceState
 
         return count;
     }
-
-    private static bool IsBefore(Record record, ReadOnlySpan<byte> end) =>
-        !record.IsNone && (end.IsEmpty || record.Key.SequenceCompareTo(end) < 0);
 }

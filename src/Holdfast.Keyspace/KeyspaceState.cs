@@ -60,8 +60,8 @@ public sealed partial class KeyspaceState : IDisposable
     {
     }
 
-    /// <summary>The number of keys, those included whose deadline has passed and that were not removed yet.</summary>
-    public long Count => _state.Count;
+    /// <summary>The number of keys without spaces, those included whose deadline has passed and that were not removed yet.</summary>
+    public long Count => _state.Count - _state.Spaces;
 
     /// <summary>Applies the effects of scripts, and finds their receipts.</summary>
     public EffectsRunner Effects { get; }
@@ -102,7 +102,7 @@ public sealed partial class KeyspaceState : IDisposable
     /// <summary>The bytes that a snapshot of the state as it is now has, about; hardly ever less than it turns out to have.</summary>
     public long SnapshotBytes =>
         SnapshotFormat.FixedBytes
-        + LogicalBytes + (Count * SnapshotFormat.RecordHeadSize) + (_state.Collections * SnapshotFormat.AddedByCollections)
+        + LogicalBytes + (_state.Count * SnapshotFormat.RecordHeadSize) + (_state.Collections * SnapshotFormat.AddedByCollections)
         + _sessions.State.LogicalBytes + (_sessions.State.Count * SnapshotFormat.RecordHeadSize)
         + _history.Bytes + (_history.Count * (SnapshotFormat.ChangeHeadSize - Change.HeadSize));
 

@@ -33,6 +33,11 @@ public static class RequestRights
             return RefuseBatch(user, request.Value);
         }
 
+        if (request.Collections is { WithSpaces: true })
+        {
+            return "may not read etcd keyspaces as a whole";
+        }
+
         OperationRow row = request.Row();
         return !user.Commands.Allows(CommandWord.Of(row)) ? $"may not use '{row.Command}'"
             : request.Operation is Operation.Publish or Operation.Subscribe && !user.MayUseChannel(request.Key, (ChannelKind)request.Argument) ? "may not use this channel"

@@ -95,7 +95,7 @@ internal static class RequestExtension
         if (request.Collections is { } collections)
         {
             Span<byte> field = Field(ref output, CollectionsType, CollectionsBytes);
-            field[0] = (byte)(!collections.WithElements ? 0 : collections.IsFromOlderClient ? 1 : 2);
+            field[0] = (byte)(!collections.WithElements ? 0 : collections.IsFromOlderClient ? 1 : collections.WithSpaces ? 3 : 2);
             BinaryPrimitives.WriteInt64LittleEndian(field[1..], collections.From);
             BinaryPrimitives.WriteUInt64LittleEndian(field[9..], collections.Of.Value);
         }
@@ -229,6 +229,7 @@ internal static class RequestExtension
         request.Collections = new CollectionsAsked(field[0] != 0, from, new Revision(BinaryPrimitives.ReadUInt64LittleEndian(field[9..])))
         {
             IsFromOlderClient = field[0] == 1,
+            WithSpaces = field[0] == 3,
         };
         return from >= 0;
     }

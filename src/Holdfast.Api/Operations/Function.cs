@@ -397,4 +397,11 @@ public enum Function : ushort
     [SpaceRead("space size")] SpaceSize = 309,
     [SpaceRead("space changes", ShowsValues = true)] SpaceChanges = 310,
     [SpaceWrite("space advance", Needs = WriteNeed.Nothing, NeedsTime = true)] SpaceAdvance = 311,
+
+    // Replacing a space as a whole (SpaceAdminCalls).
+    [SpaceWrite("space load", NeedsTime = true)] SpaceLoad = 320,
+    [SpaceWrite("space import", NeedsTime = true)] SpaceImport = 321,
+    [SpaceWrite("space publish", OtherAccess = KeyAccess.Both, Needs = WriteNeed.Nothing, NeedsTime = true)] SpacePublish = 322,
+    [SpaceWrite("space bump", Needs = WriteNeed.Nothing, NeedsTime = true)] SpaceBump = 323,
+    [SpaceWrite("space remove", Needs = WriteNeed.Nothing)] SpaceRemove = 324,
 }

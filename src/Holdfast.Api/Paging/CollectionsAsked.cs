@@ -16,4 +16,7 @@ public readonly record struct CollectionsAsked(bool WithElements, long From = 0,
 {
     /// <summary>Whether the client can't read the stream items of feature level 15, and gets streams without them.</summary>
     public bool IsFromOlderClient { get; init; }
+
+    /// <summary>Whether a listing with elements, or a page of changes, includes spaces. Only backups request them.</summary>
+    public bool WithSpaces { get; init; }
 }

@@ -6,17 +6,33 @@ namespace Holdfast.Api;
 /// <typeparam name="TResult">The result.</typeparam>
 public sealed class SpaceCall<TResult>
 {
-    private readonly SpaceName _space;
+    private readonly ReadOnlyMemory<byte> _key;
     private readonly Function _function;
     private readonly byte[] _body;
     private readonly Func<SpaceDecoder, TResult> _read;
 
     internal SpaceCall(SpaceName space, Function function, ReadOnlySpan<byte> argument, Func<SpaceDecoder, TResult> read)
+        : this([space.Key], function, argument, read)
     {
-        (_space, _function, _read) = (space, function, read);
-        _body = new byte[CallBody.HeaderBytes + CallBodyWriter.SizeOf(space.Key.Span) + CallBodyWriter.SizeOf(argument)];
-        var writer = new CallBodyWriter(_body, function, keys: 1, arguments: 2);
-        writer.Add(space.Key.Span);
+    }
+
+    internal SpaceCall(
+        ReadOnlySpan<ReadOnlyMemory<byte>> keys, Function function, ReadOnlySpan<byte> argument, Func<SpaceDecoder, TResult> read)
+    {
+        (_key, _function, _read) = (keys[0], function, read);
+        int size = CallBody.HeaderBytes + CallBodyWriter.SizeOf(argument);
+        foreach (ReadOnlyMemory<byte> key in keys)
+        {
+            size += CallBodyWriter.SizeOf(key.Span);
+        }
+
+        _body = new byte[size];
+        var writer = new CallBodyWriter(_body, function, keys.Length, keys.Length + 1);
+        foreach (ReadOnlyMemory<byte> key in keys)
+        {
+            writer.Add(key.Span);
+        }
+
         writer.Add(argument);
     }
 
@@ -24,7 +40,7 @@ public sealed class SpaceCall<TResult>
     public bool IsWrite => _function.Row().IsWrite;
 
     /// <summary>The request, without an ID or options.</summary>
-    public Request ToRequest() => new() { Operation = _function.Operation(), Key = _space.Key.Span, Value = _body };
+    public Request ToRequest() => new() { Operation = _function.Operation(), Key = _key.Span, Value = _body };
 
     /// <summary>Decodes the payload of a reply without a fault. The result refers to the payload's memory.</summary>
     public SpaceReply<TResult> Read(ReadOnlyMemory<byte> payload)

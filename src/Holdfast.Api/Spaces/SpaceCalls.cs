@@ -6,6 +6,13 @@ namespace Holdfast.Api;
 /// <summary>The calls on a space. A space that does not exist reads as empty, and its first write creates it.</summary>
 public static class SpaceCalls
 {
+    /// <summary>Whether a function works on a space. No other function sees one.</summary>
+    public static bool IsOnSpace(this Function function) => function is >= Function.SpaceRead and <= Function.SpaceRemove;
+
+    /// <summary>Whether a request is a call on a space.</summary>
+    public static bool IsOnSpace(this in Request request) =>
+        request.Operation is Operation.Call or Operation.Query && CallBody.FunctionOf(request.Value).IsOnSpace();
+
     /// <summary>Runs a transaction. It is a read if it has no writes, and is allowed at the memory limit if it has no puts.</summary>
     public static SpaceCall<SpaceTxnResult> Txn(SpaceName space, SpaceTxn txn) => Create(
         space,

@@ -37,6 +37,9 @@ public sealed class SpaceName : IEquatable<SpaceName>
         return isValid;
     }
 
+    /// <summary>Whether a stored key has the <see cref="Prefix"/>, under which no ordinary key can be created.</summary>
+    public static bool IsReserved(ReadOnlySpan<byte> key) => key is [byte.MaxValue, ..] && key.StartsWith(Prefix);
+
     /// <summary>Whether a stored key names a space.</summary>
     public static bool IsKey(ReadOnlySpan<byte> key) => key.StartsWith(Prefix) && IsName(key[Prefix.Length..]);
 

@@ -52,7 +52,11 @@ public sealed record SpaceLeaseState(SpaceLease Lease, long RemainingSeconds, IR
 /// <param name="Versions">The number of stored versions, including deletions.</param>
 /// <param name="Leases">The number of leases.</param>
 /// <param name="Bytes">The bytes that it takes in a snapshot.</param>
-public readonly record struct SpaceSize(bool Exists, long Keys, long Versions, long Leases, long Bytes);
+public readonly record struct SpaceSize(bool Exists, long Keys, long Versions, long Leases, long Bytes)
+{
+    /// <summary>Whether it has keys or leases, which clients would miss if it were replaced.</summary>
+    public bool IsInUse => Keys + Leases > 0;
+}
 
 /// <summary>A put or a deletion, with the replaced version if there was one and it was requested.</summary>
 public sealed record SpaceEvent(SpaceKeyValue Item, SpaceKeyValue? Previous)

@@ -134,6 +134,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
                 Revision = new Revision(after),
                 Argument = WaitMs,
                 Value = ChangeItem.AndFieldExpiry(filter.AddTo(ChangeItem.AskForEdits)),
+                Collections = ListPlace.Everything,
             },
             cancellation);
         Reply reply = ReplyOf(answer);
@@ -162,6 +163,14 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
         request.Write(encoded);
         return AskAsync(encoded.WrittenMemory, cancellation);
+    }
+
+    /// <summary>Makes a call on a space. A write needs a session to be applied only once.</summary>
+    /// <exception cref="BackupRefusedException">It was refused.</exception>
+    public async Task<SpaceReply<T>> CallAsync<T>(SpaceCall<T> call, SessionNumber session, CancellationToken cancellation)
+    {
+        byte[] answer = await AskAsync(call.ToRequest() with { Session = session }, cancellation);
+        return call.Read(ReplyOf(answer).Payload.ToArray());
     }
 
     /// <summary>A reply that was read whole.</summary>

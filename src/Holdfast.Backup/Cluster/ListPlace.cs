@@ -8,8 +8,11 @@ namespace Holdfast.Backup.Cluster;
 /// <param name="Collections">How far its collection was read.</param>
 internal readonly record struct ListPlace(byte[] Key, bool IsAfter, CollectionsAsked Collections)
 {
+    /// <summary>Requests all types with their elements.</summary>
+    public static CollectionsAsked Everything => new(WithElements: true) { WithSpaces = true };
+
     /// <summary>At a key.</summary>
-    public static ListPlace At(byte[] key) => new(key, IsAfter: false, new CollectionsAsked(WithElements: true));
+    public static ListPlace At(byte[] key) => new(key, IsAfter: false, Everything);
 
     /// <summary>After a key.</summary>
     public static ListPlace After(byte[] key) => At(key) with { IsAfter = true };
@@ -17,5 +20,5 @@ internal readonly record struct ListPlace(byte[] Key, bool IsAfter, CollectionsA
     /// <summary>After the last item of a page, or what it has of a collection.</summary>
     public static ListPlace After(in PageItem last) => last.Next == 0
         ? After(last.Key.ToArray())
-        : new ListPlace(last.Key.ToArray(), IsAfter: false, new CollectionsAsked(WithElements: true, last.Next, last.Revision));
+        : new ListPlace(last.Key.ToArray(), IsAfter: false, Everything with { From = last.Next, Of = last.Revision });
 }

@@ -26,10 +26,13 @@ public enum BackupKind
 public sealed record BackupManifest
 {
     /// <summary>The newest format that this version reads.</summary>
-    public const int NewestFormat = 4;
+    public const int NewestFormat = 5;
 
     /// <summary>The first format whose data needs feature level 15.</summary>
     public const int NewerRedisFormat = 4;
+
+    /// <summary>The first format with spaces.</summary>
+    public const int SpacesFormat = 5;
 
     /// <summary>The oldest format that can hold the files' changes, so that older versions refuse what they can't restore.</summary>
     public int Format { get; init; } = 1;

@@ -80,6 +80,11 @@ internal sealed class DataWriter(IBackupStore store, string cluster, string id) 
 
     private static int FormatOf(in ChangeItem change)
     {
+        if (change.IsOfSpace())
+        {
+            return BackupManifest.SpacesFormat;
+        }
+
         bool isEdit = change.Kind == ChangeKind.Edit;
         if (change.Key.Length > Limits.MaxShortKeyBytes || change.Key.SequenceEqual(KeyDatabase.EmptyKey)
             || (isEdit && (EditLog.HasFieldExpiry(change.Value) || EditLog.HasNewerStreamItems(change.Value))))

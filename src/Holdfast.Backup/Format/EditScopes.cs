@@ -21,6 +21,9 @@ internal enum EditScope : byte
 /// <summary>Tells the changes of a backup apart.</summary>
 internal static class EditScopes
 {
+    /// <summary>Whether it is a change of a space. Those are all edits.</summary>
+    public static bool IsOfSpace(this in ChangeItem change) => change is { Kind: ChangeKind.Edit, Value: [(byte)KeyType.Space, ..] };
+
     /// <summary>What a change tells.</summary>
     public static EditScope Of(in ChangeItem change)
     {

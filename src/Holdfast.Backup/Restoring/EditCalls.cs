@@ -20,16 +20,23 @@ internal static class EditCalls
             return [Call(name, log, deadlineMs)];
         }
 
-        var calls = new List<byte[]>();
-        var part = new ArrayBufferWriter<byte>(MostBytes);
+        // The key must not go before its last part has come.
+        List<byte[]> parts = Split(log);
+        return [.. parts.Select((part, index) => Call(name, part, index == parts.Count - 1 ? deadlineMs : 0))];
+    }
+
+    /// <summary>Splits an <see cref="EditLog"/> into logs of a size that a request can take.</summary>
+    public static List<byte[]> Split(ReadOnlySpan<byte> log)
+    {
+        var parts = new List<byte[]>();
+        var part = new ArrayBufferWriter<byte>(Math.Min(log.Length, MostBytes));
         var reader = new EditReader(log);
         EditLog.Begin(reader.Type, part);
         while (reader.TryRead(out EditItem item))
         {
             if (part.WrittenCount > 1 && part.WrittenCount + item.Name.Length + item.Value.Length > MostBytes)
             {
-                // The key must not go before its last part has come.
-                calls.Add(Call(name, part.WrittenSpan, deadlineMs: 0));
+                parts.Add(part.WrittenSpan.ToArray());
                 part.ResetWrittenCount();
                 EditLog.Begin(reader.Type, part);
             }
@@ -37,8 +44,8 @@ internal static class EditCalls
             EditLog.Add(item, part);
         }
 
-        calls.Add(Call(name, part.WrittenSpan, deadlineMs));
-        return calls;
+        parts.Add(part.WrittenSpan.ToArray());
+        return parts;
     }
 
     private static byte[] Call(ReadOnlySpan<byte> name, ReadOnlySpan<byte> log, ulong deadlineMs)

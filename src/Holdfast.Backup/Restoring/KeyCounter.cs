@@ -11,11 +11,15 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now)
 {
     private readonly ulong _nowMs = (ulong)Math.Max(0, now.ToUnixTimeMilliseconds());
     private readonly Dictionary<UInt128, bool> _changed = [];
+    private readonly HashSet<SpaceName> _spaces = [];
     private byte[] _lastCopied = [];
     private bool _isLastCounted;
 
     /// <summary>The number of keys.</summary>
     public long Count { get; private set; }
+
+    /// <summary>The spaces, which don't count as keys.</summary>
+    public IReadOnlyList<SpaceName> Spaces => [.. _spaces.OrderBy(static space => space.ToString(), StringComparer.Ordinal)];
 
     /// <summary>Takes the next block.</summary>
     /// <exception cref="Cluster.BackupRefusedException">A key would be too long under its new name.</exception>
@@ -24,7 +28,12 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now)
         ReadOnlySpan<byte> rest = read.Block.Changes.Span;
         while (ChangeItem.TryRead(ref rest, out ChangeItem change))
         {
-            if (!read.Includes(change) || wanted.NameOf(change.Key) is not { } name)
+            if (read.Includes(change) && wanted.SpaceOf(change) is { } space)
+            {
+                _spaces.Add(space);
+            }
+
+            if (!read.Includes(change) || wanted.NameOf(change) is not { } name)
             {
                 continue;
             }

@@ -9,8 +9,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, TimeProvider clock)
     private const int MostOperations = 1_000;
     private const int MostBytes = 1 << 20;
 
-    /// <summary>The partition forgets a session when it was quiet for ten minutes.</summary>
-    private static readonly TimeSpan SessionLife = TimeSpan.FromMinutes(5);
+    private readonly WriteSession _session = new(clock);
 
     // Each with one of its keys, and whether it does something to collections.
     private readonly Queue<(BatchBuilder Batch, byte[] Key, bool HasEdits)> _full = new();
@@ -18,8 +17,6 @@ internal sealed class PartitionWriter(ClusterCalls calls, TimeProvider clock)
     private byte[] _key = [];
     private bool _hasEdits;
     private Task _sent = Task.CompletedTask;
-    private SessionNumber _session;
-    private long _used;
 
     /// <summary>How many were added.</summary>
     public long Count { get; private set; }
@@ -95,15 +92,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, TimeProvider clock)
     private Request RequestOf(BatchBuilder batch, byte[] key, bool hasEdits)
     {
         Request request = batch.ToRequest(key, anySlot: true);
-        if (hasEdits)
-        {
-            bool isNew = _session.IsNone || clock.GetElapsedTime(_used) > SessionLife;
-            ulong sequence = isNew ? 1 : _session.Sequence + 1;
-            _session = new SessionNumber(isNew ? (ulong)Random.Shared.NextInt64(1, long.MaxValue) : _session.Session, sequence, sequence);
-            _used = clock.GetTimestamp();
-            request.Session = _session;
-        }
-
+        request.Session = hasEdits ? _session.Next() : default;
         return request;
     }
 }

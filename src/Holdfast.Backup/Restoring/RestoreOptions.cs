@@ -1,3 +1,5 @@
+using Holdfast.Api;
+
 namespace Holdfast.Backup.Restoring;
 
 /// <summary>What is to be restored, and where to.</summary>
@@ -23,6 +25,12 @@ public sealed record RestoreOptions
 
     /// <summary>Whether keys that are where the restored ones go are deleted first. Else they are a reason to refuse.</summary>
     public bool Replaces { get; init; }
+
+    /// <summary>The one space to restore, without any keys; null to restore keys, and all spaces if there is no prefix.</summary>
+    public SpaceName? Space { get; init; }
+
+    /// <summary>Whether to leave out all spaces.</summary>
+    public bool SkipsSpaces { get; init; }
 
     /// <summary>Whether the users, and the cluster's name and label, are restored, too.</summary>
     public bool WithSettings { get; init; }

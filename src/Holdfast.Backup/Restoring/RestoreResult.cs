@@ -14,6 +14,9 @@ public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Key
     /// <summary>The number of puts and deletions that were replayed.</summary>
     public long Written { get; init; }
 
+    /// <summary>The names of the spaces restored.</summary>
+    public IReadOnlyList<string> Spaces { get; init; } = [];
+
     /// <summary>The named restore point that was restored, if any.</summary>
     public string? Point { get; init; }
 
@@ -40,6 +43,7 @@ public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Key
             options.Prefix.IsEmpty ? null : $"prefix '{Encoding.UTF8.GetString(options.Prefix.Span)}'",
             options.Into.IsEmpty ? null : $"into '{Encoding.UTF8.GetString(options.Into.Span)}'",
             string.Create(CultureInfo.InvariantCulture, $"keys restored: {Keys}, deleted: {Deleted}"),
+            Spaces.Count == 0 ? null : $"etcd keyspaces: {string.Join(", ", Spaces)}",
             Users.Count == 0 ? null : $"users: {string.Join(", ", Users)}",
             UndoPoint is null ? $"the restore can't be undone, because no restore point was saved: {UndoProblem}"
                 : $"undo with {UndoPoint}",

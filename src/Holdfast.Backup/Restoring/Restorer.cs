@@ -19,6 +19,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
 
     private readonly ClusterCalls _calls = new(cluster, clock);
     private readonly EditedKeys _edited = new();
+    private Dictionary<SpaceName, SpaceWriter> _spaces = [];
 
     /// <summary>Runs after all checks and before the first change. It gets the expected result, and may add to it.</summary>
     public Func<RestoreResult, Task<RestoreResult>> BeforeChange { get; init; } = Task.FromResult;
@@ -42,26 +43,13 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
                 + $"as it was before an earlier deletion, use the restore point {newest}");
         }
 
-        if (cluster.View.FeatureLevel is { Active: < FeatureLevels.NewerRedis }
-            && plan.Parts.Any(static part => part.Manifest.Format >= BackupManifest.NewerRedisFormat))
-        {
-            throw new BackupRefusedException(new Fault(
-                FaultCode.Unsupported, Outcome.NotApplied, "the backup needs feature level 15; upgrade all nodes first"));
-        }
-
-        long inTheWay = await SumAsync(partition => CountAsync(partition, place, stopAtFirst: !options.Replaces, cancellation));
-        if (inTheWay > 0 && !options.Replaces)
-        {
-            throw new BackupRefusedException(new Fault(
-                FaultCode.AlreadyExists,
-                Outcome.NotApplied,
-                "keys already exist where the backup would be restored: restore under another prefix with --into, "
-                + "or delete them first with --replace"));
-        }
-
+        RequireFeatureLevel(plan, keys.Spaces);
+        await CheckSpacesAsync(keys.Spaces, options, cancellation);
+        long inTheWay = place.HasKeys ? await CountExistingAsync(place, options.Replaces, cancellation) : 0;
         IReadOnlyList<UserChange> users = (options.WithSettings ? plan.Users?.Users : null) ?? [];
         var result = new RestoreResult(source, plan.Time, keys.Count, inTheWay, [.. users.Select(static user => user.Name)])
         {
+            Spaces = [.. keys.Spaces.Select(static space => space.ToString())],
             Point = plan.Point,
             IsExact = plan.IsExact,
         };
@@ -71,14 +59,16 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         result = await BeforeChange(result);
-        long deleted = options.Replaces ? await ClearAsync(place, cancellation) : 0;
-        if (source != cluster.View.Id)
+        long deleted = options.Replaces && place.HasKeys ? await ClearAsync(place, cancellation) : 0;
+        if (source != cluster.View.Id && place.HasKeys)
         {
             // Whoever remembers a revision of the old cluster, as a condition or in a cache, must not find it here with another value.
             await RaiseRevisionsAsync(plan.Positions.Max(), cancellation);
         }
 
+        _spaces = keys.Spaces.ToDictionary(static space => space, space => new SpaceWriter(_calls, clock, space));
         long written = await WriteAsync(plan, place, cancellation);
+        await PublishSpacesAsync(options.Replaces, cancellation);
         if (place.AreAll && plan.Libraries is { All.Count: > 0 } libraries)
         {
             await RestoreLibrariesAsync(libraries, cancellation);
@@ -91,6 +81,53 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         return result with { Written = written, Deleted = deleted };
+    }
+
+    private static BackupRefusedException Refusal(FaultCode code, string detail) => new(new Fault(code, Outcome.NotApplied, detail));
+
+    private void RequireFeatureLevel(RestorePlan plan, IReadOnlyList<SpaceName> spaces)
+    {
+        uint needed = spaces.Count > 0 ? FeatureLevels.Spaces
+            : plan.Parts.Any(static part => part.Manifest.Format >= BackupManifest.NewerRedisFormat) ? FeatureLevels.NewerRedis
+            : 0;
+        if (cluster.View.FeatureLevel?.Active < needed)
+        {
+            throw Refusal(FaultCode.Unsupported, $"the backup needs feature level {needed}; upgrade all nodes first");
+        }
+    }
+
+    private async Task CheckSpacesAsync(IReadOnlyList<SpaceName> spaces, RestoreOptions options, CancellationToken cancellation)
+    {
+        if (options.Space is { } wanted && spaces.Count == 0)
+        {
+            throw new NoBackupException($"the backup has no etcd keyspace named '{wanted}' at that time");
+        }
+
+        foreach (SpaceName space in options.Replaces ? [] : spaces)
+        {
+            if ((await _calls.CallAsync(SpaceCalls.Size(space), session: default, cancellation)).Result.IsInUse)
+            {
+                throw Refusal(
+                    FaultCode.AlreadyExists,
+                    $"the etcd keyspace '{space}' is not empty: overwrite it with --replace, or leave it out with --no-etcd");
+            }
+        }
+    }
+
+    private async Task<long> CountExistingAsync(RestoredKeys place, bool replaces, CancellationToken cancellation)
+    {
+        long count = await SumAsync(partition => CountAsync(partition, place, stopAtFirst: !replaces, cancellation));
+        return count == 0 || replaces ? count : throw Refusal(
+            FaultCode.AlreadyExists,
+            "keys already exist where the backup would be restored: restore under another prefix with --into, "
+            + "or delete them first with --replace");
+    }
+
+    private async Task PublishSpacesAsync(bool replaces, CancellationToken cancellation)
+    {
+        // No space is replaced until all drafts are complete.
+        await Task.WhenAll(_spaces.Values.Select(space => space.SendAsync(cancellation)));
+        await Task.WhenAll(_spaces.Values.Select(space => space.PublishAsync(replaces, cancellation)));
     }
 
     private async Task<long> SumAsync(Func<PartitionId, Task<long>> work) =>
@@ -159,6 +196,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         await foreach (ReplayedBlock read in Replay.ReadAsync(store, plan, copyLast: false, cancellation))
         {
             await WriteAsync(read, place, writers, cancellation);
+            await Task.WhenAll(_spaces.Values.Where(static space => space.IsDue).Select(space => space.SendAsync(cancellation)));
             progress.Report(new BackupProgress("restoring", read.Done, all, "files"));
         }
 
@@ -186,10 +224,14 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         full = null;
         while (full is null && ChangeItem.TryRead(ref changes, out ChangeItem change))
         {
-            if (read.Includes(change) && place.NameOf(change.Key) is { } name && _edited.Counts(ref change))
+            if (read.Includes(change) && place.NameOf(change) is { } name && _edited.Counts(ref change))
             {
                 PartitionWriter writer = writers[cluster.PartitionOf(name)];
                 full = writer.Add(name, change) ? writer : null;
+            }
+            else if (read.Includes(change) && place.SpaceOf(change) is { } space && _edited.Counts(ref change))
+            {
+                _spaces[space].Add(change);
             }
         }
 

@@ -122,7 +122,8 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
         {
             operations.Read(out Command operation);
             if (operation.Kind != CommandKind.Put || operation.Condition != default || operation.ReturnsOldValue
-                || !keyspace.IsValidKey(operation.Key) || operation.Value.Length > keyspace.MaxValueBytes)
+                || !keyspace.IsValidKey(operation.Key) || SpaceName.IsReserved(operation.Key)
+                || operation.Value.Length > keyspace.MaxValueBytes)
             {
                 return false;
             }

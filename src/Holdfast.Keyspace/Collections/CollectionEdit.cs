@@ -180,6 +180,13 @@ internal abstract class CollectionEdit
         BecomeLarge();
     }
 
+    /// <summary>Leaves all further steps out of the log. A backup then reads the collection whole.</summary>
+    public void OmitSteps()
+    {
+        Tell(new EditItem { Step = EditStep.Untold });
+        _isUntold = true;
+    }
+
     /// <summary>Begins to add many items at the end of one of its trees.</summary>
     public TreeAppender AppendTo(BlockTree tree) => new(tree, Blocks);
 

@@ -8,6 +8,9 @@ public sealed partial class KeyspaceState
 {
     private bool _hasBorrowed;
 
+    /// <summary>Set while a scratch keyspace gets its copies, which may be of keys from before their prefix was reserved.</summary>
+    public bool TakesReservedKeys { get; set; }
+
     /// <summary>Gives a key another keyspace's value. Without a loan, that must not change until <see cref="GiveBack"/>.</summary>
     public void Borrow(Slot slot, ReadOnlySpan<byte> key, scoped in ValueView lent, ulong deadlineMs)
     {

@@ -38,7 +38,7 @@ public sealed partial class KeyspaceState
             return open.Type == type;
         }
 
-        Record record = FindInCall(key);
+        Record record = FindInCall(key, isOnSpace: type == KeyType.Space);
         bool isOfType = record.IsNone || record.Type == type;
         edit = isOfType ? _frame.Edits.Take<TEdit>() : null!;
         edit?.Begin(this, BlocksOfCall, type, key, record, replaces: false);

@@ -26,7 +26,7 @@ public sealed partial class KeyspaceState
     {
         if (!_cuts.ContainsKey(id))
         {
-            _cuts.Add(id, new KeyspaceCut(_arena, Revision, TimeMs, _state.Count - CountPast(), _state.Records.Blocks));
+            _cuts.Add(id, new KeyspaceCut(_arena, Revision, TimeMs, Count - CountPast(), _state.Records.Blocks));
         }
     }
 
@@ -55,7 +55,8 @@ public sealed partial class KeyspaceState
         }
 
         bool exclusive = query.StartExclusive && !query.Start.IsEmpty;
-        result = List(cut.Seek((cut.Left ?? _state).Seek(query.Start, exclusive), query.Start, exclusive), cut.Revision, cut.TimeMs, query, ref visitor);
+        CutCursor cursor = cut.Seek((cut.Left ?? _state).Seek(query.Start, exclusive), query.Start, exclusive);
+        result = RecordListing.List(cursor, cut.Revision, cut.TimeMs, query, ref visitor);
         return null;
     }
 
@@ -75,7 +76,7 @@ public sealed partial class KeyspaceState
         {
             Record record = kept.Current;
             ulong at = _state.PlaceOf(record).Order >> KeyPlace.CursorShift;
-            if (at >= from.Value && at < before && !record.IsPast(cut.TimeMs))
+            if (at >= from.Value && at < before && !record.IsPast(cut.TimeMs) && record.Type != KeyType.Space)
             {
                 visitor.Visit(new PairView(record.Slot, record.Key, record.ViewAt(cut.TimeMs)));
             }
@@ -183,7 +184,7 @@ public sealed partial class KeyspaceState
         long past = 0;
         for (TreeCursor next = _state.ByDeadline(); past < MaxCounted && !next.Current.IsNone && IsPast(next.Current); next.MoveNext())
         {
-            past++;
+            past += next.Current.Type == KeyType.Space ? 0 : 1;
         }
 
         return past;

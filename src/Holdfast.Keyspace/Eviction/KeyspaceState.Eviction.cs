@@ -27,7 +27,9 @@ public sealed partial class KeyspaceState
     /// <summary>Draws a key at random, of a keyspace that has some for the policy; false when that key is spared.</summary>
     public bool TrySample(EvictionPolicy policy, SeededRandom random, out EvictionCandidate candidate)
     {
-        Record record = policy.IsVolatile() ? _state.AnyWithDeadline(random) : _state.Hashes.At((long)(random.NextUInt64() % (ulong)Count));
+        Record record = policy.IsVolatile()
+            ? _state.AnyWithDeadline(random)
+            : _state.Hashes.At((long)(random.NextUInt64() % (ulong)_state.Count));
         if (record.IsNone || IsSpared(record))
         {
             candidate = default;
@@ -72,7 +74,8 @@ public sealed partial class KeyspaceState
         };
     }
 
-    private bool IsSpared(Record record) => (IsLock(record) && !Bugs.EvictsLocks) || KeptKeys.Contain(record.Key) || IsOfTransaction(record.Key);
+    private bool IsSpared(Record record) =>
+        record.Type == KeyType.Space || (IsLock(record) && !Bugs.EvictsLocks) || KeptKeys.Contain(record.Key) || IsOfTransaction(record.Key);
 
     private static bool IsLock(Record record) =>
         record.HasDeadline && record.IsPlain(KeyType.String) && LockValue.TryRead(record.Value, out LockValue held) && LockHolder.IsOfAttempt(held.Holder);
@@ -87,7 +90,8 @@ public sealed partial class KeyspaceState
         while (victims.MoveNext())
         {
             var target = new Target(this, victims.Slot, victims.Key);
-            if (!target.Stored.IsNone && target.Stored.Revision == victims.Revision && !IsOfTransaction(target.Key))
+            if (target.Stored is { IsNone: false, Type: not KeyType.Space } && target.Stored.Revision == victims.Revision
+                && !IsOfTransaction(target.Key))
             {
                 bool hasExpired = Expired.CountIfExpired(target.Stored, target.Record);
                 RemoveVictim(target, ref budget);

@@ -50,9 +50,6 @@ internal ref struct CallContext
     /// <summary>Whether the partition has reached <see cref="FeatureLevels.StreamSettings"/>.</summary>
     public readonly bool HasStreamSettings => _keyspace.FeatureLevel >= FeatureLevels.StreamSettings;
 
-    /// <summary>Whether the partition has reached <see cref="FeatureLevels.Spaces"/>.</summary>
-    public readonly bool AllowsSpaces => _keyspace.FeatureLevel >= FeatureLevels.Spaces;
-
     /// <summary>The longest value, in bytes.</summary>
     public readonly int MaxValueBytes => _keyspace.MaxValueBytes;
 

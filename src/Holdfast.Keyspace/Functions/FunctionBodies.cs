@@ -16,6 +16,7 @@ internal static class FunctionBodies
         .. FieldExpiryFunctions.All,
         .. ReadFunctions.All, .. ConditionalWrites.All, .. BoundedIncrement.All, .. DeletionFunctions.All, .. ReleaseFunction.All,
         .. IdempotencyFunctions.All, .. SpaceKeyFunctions.All, .. SpaceLeaseFunctions.All, SpaceAdvance.Implementation,
+        .. SpaceAdminFunctions.All,
     ]);
 
     /// <summary>The implementation of a function that was validated when its request or log entry was read.</summary>

@@ -164,9 +164,12 @@ public sealed partial class KeyspaceState
         _touchedBytes += steps;
     }
 
-    /// <summary>What a key holds for the call that is running; none if it is absent.</summary>
-    internal Record FindInCall(in CallKey key) =>
-        _frame.Owner is { } call ? call.Find(key.Key) : new Target(this, key.Slot, key.Key).Record;
+    /// <summary>What a key holds for the call that is running; none if it is absent. Other functions don't see a space.</summary>
+    internal Record FindInCall(in CallKey key, bool isOnSpace = false)
+    {
+        Record record = _frame.Owner is { } call ? call.Find(key.Key) : new Target(this, key.Slot, key.Key).Record;
+        return record.IsNone || isOnSpace || record.Type != KeyType.Space ? record : Record.None;
+    }
 
     /// <summary>Whether a write is valid and, by an estimate, may take more than a slice.</summary>
     internal bool MayTakeLong(in Command write, WriteEffort.Estimate estimate)

@@ -45,7 +45,7 @@ internal static class WholeFunctions
         ReadOnlySpan<byte> deadline = call.Next();
         var reader = new EditReader(log);
         bool isNew = reader.TryRead(out EditItem first) && first.Step == EditStep.Clear;
-        if (!IsCollection(reader.Type) && !(reader.Type == KeyType.Space && call.AllowsSpaces))
+        if (!IsCollection(reader.Type))
         {
             return call.Refuse(StoredErrors.EditTypeUnknown);
         }
@@ -55,8 +55,7 @@ internal static class WholeFunctions
             return ApplyStatus.WrongType;
         }
 
-        bool isMisplaced = reader.Type == KeyType.Space && (!SpaceName.IsKey(key.Key) || deadline.ContainsAnyExcept((byte)0));
-        if (isMisplaced || deadline.Length is not (0 or sizeof(ulong)) || !EditReplay.IsSound(log, edit.Count, call.HasFieldExpiry))
+        if (deadline.Length is not (0 or sizeof(ulong)) || !EditReplay.IsSound(log, edit.Count, call.HasFieldExpiry))
         {
             return call.Refuse(StoredErrors.EditMismatch);
         }
@@ -160,7 +159,6 @@ internal static class WholeFunctions
         KeyType.List => Open<ListEdit>(call, key, type, isNew),
         KeyType.SortedSet => Open<SortedSetEdit>(call, key, type, isNew),
         KeyType.Stream => Open<StreamEdit>(call, key, type, isNew),
-        KeyType.Space => Open<SpaceEdit>(call, key, type, isNew),
         KeyType.Hash => Open<HashEdit>(call, key, type, isNew),
         _ => Open<MapEdit>(call, key, type, isNew),
     };

@@ -77,6 +77,6 @@ internal sealed record WriteEffort(WriteEffort.Estimate Elements, bool GrowsWith
         const int BytesOfElement = 8;
         call.NextKey();
         ReadOnlySpan<byte> log = call.Next();
-        return log is [(byte)KeyType.String, ..] ? 0 : SpaceLog.HasBulkSteps(log) ? int.MaxValue : log.Length / BytesOfElement;
+        return log is [(byte)KeyType.String, ..] ? 0 : log.Length / BytesOfElement;
     }
 }

@@ -41,6 +41,9 @@ public readonly ref struct ListQuery
     /// <summary>Whether keys that hold no string are passed over.</summary>
     public bool StringsOnly { get; init; }
 
+    /// <summary>Whether spaces are included. Their drafts never are.</summary>
+    public bool WithSpaces { get; init; }
+
     /// <summary>Whether what collections hold counts as values do. After a long one it stops (<see cref="ValueView.IsLong"/>).</summary>
     public bool WithElements { get; init; }
 

@@ -46,7 +46,8 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
         TreeCursor cursor = state.Table.Seek(SpaceName.Prefix, exclusive: false);
         for (; cursor.Current is { IsNone: false } record && record.Key.StartsWith(SpaceName.Prefix); cursor.MoveNext())
         {
-            if (record.Type == KeyType.Space && DueMsOf(SpaceView.Of(record)) is var dueMs && dueMs < earliestMs)
+            if (record.Type == KeyType.Space && SpaceName.IsKey(record.Key)
+                && DueMsOf(SpaceView.Of(record)) is var dueMs && dueMs < earliestMs)
             {
                 (earliestMs, slot) = (dueMs, record.Slot);
                 key = record.Key;

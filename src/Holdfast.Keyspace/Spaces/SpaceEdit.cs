@@ -23,7 +23,7 @@ internal sealed class SpaceEdit : CollectionEdit
     {
         BlockHeap.Share(other.Items.Root);
         Items.Open(Blocks, other.Items.Root, other.Count);
-        IsLarge = true;
+        (IsLarge, Bytes, Sum) = (true, other.Bytes, other.Sum);
     }
 
     /// <summary>Sets the counters, and creates the space if it is absent.</summary>

@@ -22,6 +22,20 @@ internal static unsafe class SpaceFunction
             Effort = estimate is null ? null : new WriteEffort(call => EffortOf(call, estimate)),
         };
 
+    /// <summary>Ends the result with the header.</summary>
+    public static ApplyStatus Complete(in CallContext call, SpaceEdit space)
+    {
+        SpaceHeader header = space.View.Header;
+        var fields = new SpaceEncoder(call.Output);
+        fields.Number(header.Revision);
+        fields.Number(header.Compacted);
+        fields.Number(header.Restores);
+        call.CountWork(call.Output.WrittenCount);
+        return ApplyStatus.Applied;
+    }
+
+    public static ApplyStatus Refuse(in CallContext call, SpaceError error) => call.Refuse(Encoding.UTF8.GetBytes(error.Text()));
+
     private static ApplyStatus Run(ref CallContext call, Body body)
     {
         CallKey key = call.NextKey();
@@ -46,12 +60,7 @@ internal static unsafe class SpaceFunction
             }
         }
 
-        SpaceHeader header = space.View.Header;
-        output.Fields.Number(header.Revision);
-        output.Fields.Number(header.Compacted);
-        output.Fields.Number(header.Restores);
-        call.CountWork(output.Bytes);
-        return ApplyStatus.Applied;
+        return Complete(call, space);
     }
 
     private static long EffortOf(CallContext call, Estimate estimate)
@@ -68,8 +77,6 @@ internal static unsafe class SpaceFunction
             return estimate(space.View, pinned.Memory);
         }
     }
-
-    private static ApplyStatus Refuse(in CallContext call, SpaceError error) => call.Refuse(Encoding.UTF8.GetBytes(error.Text()));
 
     /// <summary>Lets decoded operations refer to the log entry, so that values are not copied.</summary>
     private sealed class PinnedBytes(byte* start, int length) : MemoryManager<byte>

@@ -43,12 +43,12 @@ internal static class SpaceKeyFunctions
 
     private static SpaceError Size(in CallContext call, SpaceEdit space, ReadOnlyMemory<byte> argument, SpaceOutput output)
     {
-        SpaceView view = space.View;
-        output.Fields.Flag(view.Exists);
-        output.Fields.Number(view.AllOf(SpacePart.Key).Count);
-        output.Fields.Number(view.AllOf(SpacePart.Version).Count);
-        output.Fields.Number(view.AllOf(SpacePart.Lease).Count);
-        output.Fields.Number(space.Head.Bytes);
+        SpaceSize size = space.View.SizeWith(space.Head.Bytes);
+        output.Fields.Flag(size.Exists);
+        output.Fields.Number(size.Keys);
+        output.Fields.Number(size.Versions);
+        output.Fields.Number(size.Leases);
+        output.Fields.Number(size.Bytes);
         return argument.IsEmpty ? SpaceError.None : SpaceError.Malformed;
     }
 

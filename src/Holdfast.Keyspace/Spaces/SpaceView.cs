@@ -27,6 +27,10 @@ internal readonly struct SpaceView(Block root, long count)
     /// <summary>The space that a record holds. A space is always a tree.</summary>
     public static unsafe SpaceView Of(Record record) => new(new Block(record.Collection.Items), record.Collection.Count);
 
+    /// <summary>The size, given the bytes that the collection's head counts.</summary>
+    public SpaceSize SizeWith(long bytes) =>
+        new(Exists, AllOf(SpacePart.Key).Count, AllOf(SpacePart.Version).Count, AllOf(SpacePart.Lease).Count, bytes);
+
     /// <summary>Goes through the items from an index on, up or down.</summary>
     public ItemCursor From(long index, int step = 1) => new(root, count, index, step);
 

@@ -3,7 +3,9 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>Counts the keys and deadlines of each numbered database as they change, so that no query has to scan.</summary>
+/// <summary>
+/// Counts the keys and deadlines of each numbered database as they change, so that no query has to scan. Spaces are in no database.
+/// </summary>
 internal sealed class DatabaseCounts
 {
     private readonly (long Keys, long Expiring, Int128 DeadlineSum)[] _counts = new (long, long, Int128)[KeyDatabase.Count];
@@ -19,13 +21,18 @@ internal sealed class DatabaseCounts
     /// <summary>Counts a key in (1) or out (-1).</summary>
     public void CountKey(Record record, int change)
     {
-        _counts[KeyDatabase.Of(record.Key)].Keys += change;
+        _counts[KeyDatabase.Of(record.Key)].Keys += record.Type == KeyType.Space ? 0 : change;
         _sizes = null;
     }
 
     /// <summary>Counts a key's deadline in (1) or out (-1).</summary>
     public void CountDeadline(Record record, int change)
     {
+        if (record.Type == KeyType.Space)
+        {
+            return;
+        }
+
         ref (long Keys, long Expiring, Int128 DeadlineSum) counts = ref _counts[KeyDatabase.Of(record.Key)];
         counts.Expiring += change;
         counts.DeadlineSum += change > 0 ? record.DeadlineMs : -(Int128)record.DeadlineMs;

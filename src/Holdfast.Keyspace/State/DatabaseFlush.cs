@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
@@ -6,6 +7,15 @@ namespace Holdfast.Keyspace;
 internal static unsafe class DatabaseFlush
 {
     private const int BatchKeys = 64;
+
+    /// <summary>Deletes the keys of all databases, for a table that can't be replaced because it also holds spaces.</summary>
+    public static void RunAll(KeyspaceState keyspace, ref ApplyResult result)
+    {
+        for (int database = 0; database < KeyDatabase.Count; database++)
+        {
+            Run(keyspace, database, ref result);
+        }
+    }
 
     /// <summary>Deletes all keys of the database.</summary>
     public static void Run(KeyspaceState keyspace, int database, ref ApplyResult result)
@@ -21,7 +31,7 @@ internal static unsafe class DatabaseFlush
             for (int i = 0; i < count; cursor.MoveNext())
             {
                 Invariant.Require(!cursor.Current.IsNone, "a database has as many keys as were counted");
-                if (KeyDatabase.Of(cursor.Current.Key) == database)
+                if (KeyDatabase.Of(cursor.Current.Key) == database && cursor.Current.Type != KeyType.Space)
                 {
                     (batch[i], places[i]) = (cursor.Current, table.PlaceOf(cursor.Current));
                     i++;

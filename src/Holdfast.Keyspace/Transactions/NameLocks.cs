@@ -106,18 +106,26 @@ public sealed class NameLocks
     /// <param name="gone">Others who aren't any more.</param>
     public TransactionAge? OldestInTheWay(ReadOnlySpan<byte> name, bool writes, TransactionId except = default, IReadOnlySet<TransactionId>? gone = null)
     {
-        TransactionAge? oldest = null;
-        if (_byName.TryGetValue(name, out Claims claims))
+        TransactionAge? oldest = OldestHolderOf(name, writes, except, gone);
+        foreach ((byte[] start, byte[] end, Claim claim) in _ranges)
         {
-            foreach (Claim claim in claims.All)
+            if (IsWithin(name, start, end))
             {
                 claim.Judge(writes, except, gone, ref oldest);
             }
         }
 
-        foreach ((byte[] start, byte[] end, Claim claim) in _ranges)
+        return oldest;
+    }
+
+    /// <summary>The same, without those who hold only a range around the name.</summary>
+    public TransactionAge? OldestHolderOf(
+        ReadOnlySpan<byte> name, bool writes, TransactionId except = default, IReadOnlySet<TransactionId>? gone = null)
+    {
+        TransactionAge? oldest = null;
+        if (_byName.TryGetValue(name, out Claims claims))
         {
-            if (IsWithin(name, start, end))
+            foreach (Claim claim in claims.All)
             {
                 claim.Judge(writes, except, gone, ref oldest);
             }

@@ -149,13 +149,18 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         sort store: writer admin
         sort: reader writer admin
         space advance: admin
+        space bump: admin
         space changes: admin
         space compact: admin
         space delete: admin
         space grant: admin
+        space import: admin
         space lease: admin
         space leases: admin
+        space load: admin
+        space publish: admin
         space read: admin
+        space remove: admin
         space renew: admin
         space revoke: admin
         space size: admin

@@ -12,6 +12,8 @@ internal sealed class SpaceKeyspace : IDisposable
 {
     public static readonly SpaceName Name = SpaceName.Default;
 
+    public static readonly SpaceDraft Draft = new(Name, 1);
+
     private static readonly byte[] Slots = [0, 0];
 
     private readonly KeyspaceArena _arena = new();
@@ -43,8 +45,7 @@ internal sealed class SpaceKeyspace : IDisposable
         get
         {
             List<string> items = [];
-            bool exists = State.TryGet(default, Name.Key.Span, out ValueView value);
-            for (ItemCursor cursor = exists ? CollectionItems.Of(value.Collection) : default; exists && cursor.MoveNext();)
+            for (ItemCursor cursor = Stored.IsNone ? default : CollectionItems.Of(Stored); cursor.MoveNext();)
             {
                 items.Add(Convert.ToHexString(cursor.Current));
             }
@@ -52,6 +53,10 @@ internal sealed class SpaceKeyspace : IDisposable
             return items;
         }
     }
+
+    // The space, or else the draft that logs were loaded into.
+    private Record Stored =>
+        State.FindSpace(default, Name.Key.Span) is { IsNone: false } space ? space : State.FindSpace(default, Draft.Key.Span);
 
     public static byte[] Bytes(string text) => Encoding.Latin1.GetBytes(text);
 
@@ -79,8 +84,10 @@ internal sealed class SpaceKeyspace : IDisposable
 
     public SpaceRangeResult Range(SpaceRange range) => (SpaceRangeResult)Run(Txn(range)).Result.Results[0];
 
-    public ApplyStatus Edit(byte[] log, byte[]? key = null) =>
-        Send(CollectionWorld.Call(Function.Edit, keys: 1, [key ?? Name.Key.ToArray(), log, []]).Value, out _);
+    /// <summary>Applies a log to the draft, as a restore does.</summary>
+    public ApplyStatus Edit(byte[] log) => StatusOf(SpaceAdminCalls.Load(Draft, State.FindSpace(default, Draft.Key.Span).IsNone, log));
+
+    public ApplyStatus StatusOf<T>(SpaceCall<T> call) => Send(call.ToRequest().Value, out _);
 
     /// <summary>Applies the leader's entries while they are due, and returns their number.</summary>
     public int Advance(long servingSinceMs = 0, long historyMs = 0, bool isMemoryShort = false)
@@ -110,10 +117,10 @@ internal sealed class SpaceKeyspace : IDisposable
     public List<byte[]> Describe(int partBytes)
     {
         List<byte[]> parts = [];
-        for (long from = 0; (from > 0 || parts.Count == 0) && State.TryGet(default, Name.Key.Span, out ValueView value);)
+        for (long from = 0; (from > 0 || parts.Count == 0) && !Stored.IsNone;)
         {
             var log = new ArrayBufferWriter<byte>();
-            from = CollectionItems.DescribePart(value.Collection, timeMs: 0, from, partBytes, log);
+            from = CollectionItems.DescribePart(Stored, timeMs: 0, from, partBytes, log);
             parts.Add(log.WrittenSpan.ToArray());
         }
 
@@ -149,7 +156,7 @@ internal sealed class SpaceKeyspace : IDisposable
         if (CallBody.FunctionOf(body).Row().IsWrite)
         {
             var command = new ArrayBufferWriter<byte>();
-            CommandCodec.Encode(Command.Call(body, Slots) with { StampMs = (ulong)NowMs }, command);
+            CommandCodec.Encode(Command.Call(body, new byte[sizeof(ushort) * CallBody.KeyCountOf(body)]) with { StampMs = (ulong)NowMs }, command);
             return Apply(command.WrittenSpan, out payload);
         }
 

@@ -204,6 +204,7 @@ internal sealed class ClusterDescriber(
             Keys = sound?.Keys ?? report?.Keys ?? 0,
             KeysWithDeadline = sound?.KeysWithDeadline ?? report?.KeysWithDeadline ?? 0,
             Databases = sound?.Databases ?? GroupReports.DatabasesOf(report),
+            Spaces = sound?.Spaces ?? GroupReports.SpacesOf(report),
             Expired = sound?.Expired ?? GroupReports.ExpiredOf(report),
             Bytes = sound?.Bytes ?? report?.Bytes ?? 0,
             Transactions = report?.Transactions ?? 0,

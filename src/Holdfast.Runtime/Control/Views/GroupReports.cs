@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Consensus;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Wire.Control;
@@ -30,6 +31,7 @@ internal static class GroupReports
             Keys = (replica as PartitionReplica)?.Machine.State.Count ?? 0,
             KeysWithDeadline = (replica as PartitionReplica)?.Machine.State.CountWithDeadline ?? 0,
             Databases = { ((replica as PartitionReplica)?.Machine.State.Databases ?? []).Select(ToReport) },
+            Spaces = { ((replica as PartitionReplica)?.Machine.State.TallySpaces() ?? []).Select(ToReport) },
             ExpiredKeys = expired.Keys,
             SweptKeys = expired.SweptKeys,
             ExpiredFields = expired.Fields,
@@ -60,9 +62,26 @@ internal static class GroupReports
     /// <summary>The databases in a report.</summary>
     public static DatabaseTally[] DatabasesOf(GroupReport? report) => report is null ? [] : [.. report.Databases.Select(ToTally)];
 
+    /// <summary>The spaces in a report.</summary>
+    public static SpaceTally[] SpacesOf(GroupReport? report) => report is null ? [] : [.. report.Spaces.Select(ToTally)];
+
     /// <summary>The expired keys and fields in a report.</summary>
     public static ExpiryTally ExpiredOf(GroupReport? report) =>
         report is null ? default : new(report.ExpiredKeys, report.SweptKeys, report.ExpiredFields, report.SweptFields);
+
+    private static SpaceTally ToTally(SpaceReport report) => new(
+        report.Name, report.Revision, report.Compacted, new(Exists: true, report.Keys, report.Versions, report.Leases, report.Bytes));
+
+    private static SpaceReport ToReport(SpaceTally space) => new()
+    {
+        Name = space.Name,
+        Revision = space.Revision,
+        Compacted = space.Compacted,
+        Keys = space.Size.Keys,
+        Versions = space.Size.Versions,
+        Leases = space.Size.Leases,
+        Bytes = space.Size.Bytes,
+    };
 
     private static DatabaseTally ToTally(DatabaseReport report) =>
         new((int)report.Database, report.Keys, report.Expiring, report.MeanDeadlineMs, report.ExpiringHashes);

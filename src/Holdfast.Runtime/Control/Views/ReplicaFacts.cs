@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Consensus;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 
@@ -48,6 +49,8 @@ internal readonly struct ReplicaFacts(PartitionReplica replica)
     public long KeysWithDeadline { get; } = replica.Machine.State.CountWithDeadline;
 
     public IReadOnlyList<DatabaseTally> Databases { get; } = replica.Machine.State.Databases;
+
+    public IReadOnlyList<SpaceTally> Spaces { get; } = replica.Machine.State.TallySpaces();
 
     public ExpiryTally Expired { get; } = replica.Machine.State.Expired.Tally;
 

@@ -65,6 +65,7 @@ internal sealed partial class PartitionMachine
         {
             KnowsFieldExpiry = ChangeItem.AsksForFieldExpiry(request.Value),
             WithCauses = query.WithEvents,
+            WithSpaces = request.Collections is { WithSpaces: true },
         };
         ChangesResult result = State.ReadChanges(query, ref page);
         reply.Number = (long)result.Through.Value;
@@ -82,9 +83,11 @@ internal sealed partial class PartitionMachine
 
         public bool WithCauses { get; init; }
 
+        public bool WithSpaces { get; init; }
+
         public void Visit(ChangeView change)
         {
-            if (change.Kind == ChangeKind.Edit && !tellsEdits)
+            if ((change.Kind == ChangeKind.Edit && !tellsEdits) || (SpaceName.IsReserved(change.Key) && IsHidden(change)))
             {
                 return;
             }
@@ -125,5 +128,9 @@ internal sealed partial class PartitionMachine
                 Transaction = namesTransactions ? machine.Complete(change.Transaction) : default,
             }.Write(machine._page);
         }
+
+        // A space is only ever edited. A draft is also deleted, or expires.
+        private bool IsHidden(ChangeView change) =>
+            SpaceDraft.IsKey(change.Key) || (!WithSpaces && change.Kind == ChangeKind.Edit && change.Value is [(byte)KeyType.Space, ..]);
     }
 }

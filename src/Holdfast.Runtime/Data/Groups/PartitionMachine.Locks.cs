@@ -10,7 +10,7 @@ internal sealed partial class PartitionMachine
     /// <summary>Whether a read can be answered now. One that takes what a replica has always can.</summary>
     public bool IsReadable(in Request read)
     {
-        if (State.Locks.IsEmpty || (read.Flags & RequestFlags.Stale) != RequestFlags.None || Bugs.ReadsPastLocks)
+        if (State.Locks.IsEmpty || (read.Flags & RequestFlags.Stale) != RequestFlags.None || read.IsOnSpace() || Bugs.ReadsPastLocks)
         {
             return true;
         }

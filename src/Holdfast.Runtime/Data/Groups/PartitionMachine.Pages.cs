@@ -41,6 +41,7 @@ internal sealed partial class PartitionMachine
             KeysOnly = keysOnly,
             StringsOnly = stringsOnly,
             WithElements = withElements,
+            WithSpaces = withElements && request.Collections is { WithSpaces: true },
             MaxSkipped = request.Cut.IsNone && !(stringsOnly && State.HasCollections) ? int.MaxValue : MaxPassedOver,
         };
         var page = new PageWriter(this, keysOnly, request) { ShownBytes = shownBytes, WithElements = withElements };

@@ -96,11 +96,13 @@ internal sealed partial class PartitionMachine(
         FaultCode fault = result.Status == ApplyStatus.NotFound ? FaultCode.NotFound : FaultOf(result.Status);
         _page.ResetWrittenCount();
         Revision revision = result.Revision;
+        bool isReserved = false;
         if (BatchResults.TryOpen(_results.WrittenSpan, out BatchResults results))
         {
             while (results.TryReadNext(out StoredItem item))
             {
                 revision = fault == FaultCode.None ? revision : item.Revision;
+                isReserved = fault == FaultCode.InvalidArgument && item.Payload.SequenceEqual(StoredErrors.ReservedKey);
                 Write(item);
             }
         }
@@ -135,6 +137,7 @@ internal sealed partial class PartitionMachine(
                     ? "the transaction was rejected: either it has already ended, or the nodes' clocks differ by several minutes"u8
                 : result.Status == ApplyStatus.BatchTooLarge ? BatchWorkExceeded
                 : fault == FaultCode.ConditionFailed ? "the key's revision or the lock's token does not match the condition"u8
+                : isReserved ? StoredErrors.ReservedKey
                 : Detail(fault),
         };
     }
@@ -262,7 +265,6 @@ internal sealed partial class PartitionMachine(
                 KeyType.Set => "the key holds a set; read it with SMEMBERS or SSCAN"u8,
                 KeyType.SortedSet => "the key holds a sorted set; read it with ZRANGE"u8,
                 KeyType.Stream => "the key holds a stream; read it with XRANGE"u8,
-                KeyType.Space => "the key holds an etcd keyspace; read it with an etcd client"u8,
                 _ => "the key holds a hash; read it with HGETALL or HSCAN"u8,
             };
             return;

@@ -34,7 +34,7 @@ internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, Engin
         var advance = new SpaceAdvance(
             nowMs, Math.Max(0, nowMs - ((nowMicros - sinceMicros) / 1_000)), isShort ? Math.Min(historyMs, ShortHistoryMs) : historyMs, isShort);
         long dueMs = advance.FindDue(replica.Machine.State, out Slot slot, out ReadOnlySpan<byte> key);
-        if (dueMs <= nowMs && !replica.Locks.IsHeld(key))
+        if (dueMs <= nowMs)
         {
             _command.ResetWrittenCount();
             advance.Encode(slot, key, _command);

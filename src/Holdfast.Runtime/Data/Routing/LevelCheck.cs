@@ -90,8 +90,7 @@ internal static class LevelCheck
         ArgumentReader arguments = call.Arguments;
         arguments.Next();
         ReadOnlySpan<byte> log = arguments.Next();
-        return log is [(byte)KeyType.Space, ..] ? FeatureLevels.Spaces
-            : log is [(byte)KeyType.Stream, ..] ? FeatureLevels.Streams
+        return log is [(byte)KeyType.Stream, ..] ? FeatureLevels.Streams
             : EditLog.HasFieldExpiry(log) ? FeatureLevels.FieldExpiry
             : request.Row().Level;
     }

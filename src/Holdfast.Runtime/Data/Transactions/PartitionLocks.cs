@@ -73,13 +73,15 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     /// <summary>Whether a transaction waits that is to give way soon.</summary>
     public bool HasImpatient => _patience.Count > 0;
 
-    /// <summary>Whether a transaction holds a key, or will once its prepare is applied.</summary>
-    public bool IsHeld(ReadOnlySpan<byte> key) => !IsIdle
-        && (_proposed.OldestInTheWay(key, writes: true) ?? replica.Machine.State.Locks.OldestInTheWay(key, writes: true)) is not null;
-
     /// <summary>What becomes of a request that would be proposed, or take its place among the reads, now.</summary>
     public LockVerdict Judge(in Request request, long nowMicros)
     {
+        if (request.IsOnSpace())
+        {
+            // No transaction reads or changes a space, not even one over all keys. Only earlier calls on the space can be in the way.
+            return _waitedFor.OldestHolderOf(request.Key, request.Operation.IsWrite()) is null ? LockVerdict.Passes : LockVerdict.Waits;
+        }
+
         bool isStep = request.Operation.Row().IsStep;
         TransactionBody body = isStep ? StepRequest.BodyOf(request) : default;
         var search = new Search(this, body.Id, request.Operation.IsWrite() ? _ending : null);

@@ -46,6 +46,7 @@ internal sealed class ScratchRun : IDisposable
         _machine = new PartitionMachine(scratch, default, default, self, clock) { PartitionBy = partitionBy };
         (_partitionBy, _self) = (partitionBy, self);
         _nowMs = clock.UnixMs;
+        scratch.TakesReservedKeys = true;
         foreach (ReadKey key in reading.Keys.Where(key => key.Revision != Revision.None))
         {
             key.Copy = Revision.None;
@@ -66,6 +67,8 @@ internal sealed class ScratchRun : IDisposable
                 _revisions[key.Copy] = key.Revision;
             }
         }
+
+        scratch.TakesReservedKeys = false;
     }
 
     /// <summary>Carries a batch out.</summary>

@@ -212,6 +212,7 @@ internal sealed class KeySources(ScriptServices services, long deadlineMicros, b
 
         _contents ??= new ScratchSpace(services);
         _contents.State.KeepHistory(0);
+        _contents.State.TakesReservedKeys = true;
         Invariant.Require(_contents.Execute(write, nowMs: 0).Fault == FaultCode.None, "a key's description makes the key again");
     }
 }
