@@ -47,6 +47,7 @@ internal static class CommandTree
         root.Add(BackupCommands.Of(host));
         root.Add(new RestoreCommand(host));
         root.Add(MigrateCommands.Of(host));
+        root.Add(EtcdCommand.Of(host));
         root.Options.Add(SettingSources.ConfigFlag);
         new HelpPage(ProgramName.Typed, () => host.Terminal?.Width).Install(root);
         return root;

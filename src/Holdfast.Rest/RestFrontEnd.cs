@@ -21,6 +21,7 @@ using Holdfast.Rest.OpenApi;
 using Holdfast.Rest.Problems;
 using Holdfast.Rest.Routing;
 using Holdfast.Rest.Sessions;
+using Holdfast.Rest.Spaces;
 using Holdfast.Rest.Streaming;
 using Holdfast.Rest.Target;
 using Holdfast.Rest.Users;
@@ -92,6 +93,7 @@ internal sealed class RestFrontEnd : IDisposable
             new UserCalls(access, _calls, passwords),
             new SessionCalls(access, sessions, passwords, links),
             new BackupCalls(backups, changes, access),
+            new KeyspaceCalls(cluster, _calls),
             _watches,
             new OpenApiCalls(cluster));
     }

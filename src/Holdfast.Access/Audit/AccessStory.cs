@@ -67,7 +67,7 @@ public sealed class AccessStory(IAccessLog? audit, IAccessClock clock) : IAccess
     private static EventKind KindOf(AccessEvent happened) => happened.Event switch
     {
         "user" => EventKind.Access,
-        "clear" or "flush" or "restore" => EventKind.Data,
+        "clear" or "flush" or "restore" or "etcd" => EventKind.Data,
         _ => EventKind.Cluster,
     };
 

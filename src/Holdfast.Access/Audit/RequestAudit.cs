@@ -18,6 +18,7 @@ public static class RequestAudit
         Operation.SetSetting => DescribeSetting(Encoding.UTF8.GetString(request.Key), Encoding.UTF8.GetString(request.Value)),
         Operation.Clear when IsFirst(request) => DescribeClear(request.Key),
         Operation.Flush when IsFirst(request) => DescribeFlush("flush"),
+        Operation.Call when request.IsOnSpace() => DescribeSpaceCall(request),
         _ => null,
     };
 
@@ -56,6 +57,20 @@ public static class RequestAudit
 
     /// <summary>What is about all partitions comes to each of them, and a deletion in steps: that is one event.</summary>
     private static bool IsFirst(in Request request) => request.Partition.Value == 0 && request.Revision.Value == 0;
+
+    private static Deed? DescribeSpaceCall(in Request request)
+    {
+        (string action, string? done) = CallBody.FunctionOf(request.Value) switch
+        {
+            Function.SpacePublish => ("import", "was imported"),
+            Function.SpaceBump => ("bump", "had its revision raised"),
+            Function.SpaceRemove => ("remove", "was removed"),
+            _ => ("", null),
+        };
+        return done is not null && SpaceName.OfKey(request.Key) is { } space
+            ? new Deed("etcd", $"{action} {space}", $"The etcd keyspace '{space}' {done}")
+            : null;
+    }
 
     private static Deed DescribeMove(in Request request)
     {

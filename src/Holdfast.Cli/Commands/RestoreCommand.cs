@@ -30,6 +30,14 @@ internal sealed class RestoreCommand : BackupCommand
         Description = "Before restoring, delete the existing keys under the destination prefix, or all keys if there is no prefix",
     };
 
+    private static readonly Option<string?> Keyspace = new("--keyspace")
+    {
+        Description = "Restore only this etcd keyspace, and leave all other keys as they are",
+        HelpName = "name",
+    };
+
+    private static readonly Option<bool> NoEtcd = new("--no-etcd") { Description = "Leave the etcd keyspaces as they are" };
+
     private static readonly Option<bool> WithUsers = new("--users")
     {
         Description = "Also restore the users and the cluster's name and label",
@@ -48,7 +56,8 @@ internal sealed class RestoreCommand : BackupCommand
     public RestoreCommand(CliHost host)
         : base(host, "restore", "Restore a backup into this cluster. The number of nodes and partitions may differ from the original.")
     {
-        foreach (Option option in new Option[] { Cluster, At, Point, KeyPrefix, Into, Replace, WithUsers, DryRun, Yes, Switches.Json })
+        Option[] options = [Cluster, At, Point, KeyPrefix, Into, Keyspace, NoEtcd, Replace, WithUsers, DryRun, Yes, Switches.Json];
+        foreach (Option option in options)
         {
             Options.Add(option);
         }
@@ -91,7 +100,8 @@ internal sealed class RestoreCommand : BackupCommand
         ParseResult flags = call.Flags;
         var what = new RestoreBody(
             flags.GetValue(Cluster), flags.GetValue(At), flags.GetValue(KeyPrefix), flags.GetValue(Into), Encoding: null,
-            flags.GetValue(Replace), flags.GetValue(WithUsers), flags.GetValue(Point));
+            flags.GetValue(Replace), flags.GetValue(WithUsers), flags.GetValue(Point),
+            flags.GetValue(Keyspace), flags.GetValue(NoEtcd) ? false : null);
         bool isDryRun = flags.GetValue(DryRun);
         if (!isDryRun && (what.Replace || what.Users) && !flags.GetValue(Yes) && call.Host.Terminal is { } terminal)
         {
@@ -135,6 +145,11 @@ internal sealed class RestoreCommand : BackupCommand
         if (result is { Keys: { } keys, Deleted: { } deleted })
         {
             call.Say($"{Plural.Of(deleted, "key")} {be}deleted, {Plural.Of(keys, "key")} {be}restored");
+        }
+
+        if (result.Keyspaces is { } keyspaces)
+        {
+            call.Say($"etcd keyspaces {(result.DryRun ? "that would be " : "")}restored: {string.Join(", ", keyspaces)}");
         }
 
         if (result.UserNames is { Count: > 0 } names)

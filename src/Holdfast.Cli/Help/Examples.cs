@@ -74,6 +74,10 @@ internal static class Examples
         ["migrate compare"] = ["redis://old:6379 --sample 10000"],
         ["migrate switch"] = ["--hold 1m"],
         ["migrate mirror"] = ["redis://old:6379"],
+        ["etcd list"] = [""],
+        ["etcd import"] = ["--from http://old:2379", "--from keys.json --keyspace events"],
+        ["etcd bump"] = ["default"],
+        ["etcd remove"] = ["events"],
     };
 
     /// <summary>A command's examples, without the program's name. A group of commands shows the first example of each.</summary>

@@ -81,9 +81,11 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
         byte[] prefix = [];
         byte[] into = [];
         bool isDryRun = false;
+        SpaceName? space = null;
         if ((malformed ?? call.Query.Check(DryRun) ?? call.Query.ReadFlag(DryRun, out isDryRun)
             ?? ReadKey("prefix", body!.Prefix, body.Encoding, ref prefix)
-            ?? ReadKey("into", body.Into, body.Encoding, ref into)) is { } refusal)
+            ?? ReadKey("into", body.Into, body.Encoding, ref into)
+            ?? ReadKeyspace(body, ref space)) is { } refusal)
         {
             return refusal;
         }
@@ -101,6 +103,8 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
             Prefix = prefix,
             Into = into,
             Replaces = body.Replace,
+            Space = space,
+            SkipsSpaces = body.Etcd == false,
             WithSettings = body.Users,
             IsDryRun = isDryRun,
         };
@@ -110,7 +114,7 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
             RestoreResult done = await audit.RecordAsync(backups.RestoreAsync(options, progress, audit.RecordStart, cancellation));
             return new RestoredBody(
                 done.Cluster, done.Time, done.Written, done.Users.Count, done.Keys, done.Deleted, done.Users, isDryRun, done.Point,
-                done.IsExact, done.UndoPoint, done.UndoProblem);
+                done.IsExact, done.UndoPoint, done.UndoProblem, done.Spaces.Count > 0 ? done.Spaces : null);
         });
     }
 
@@ -134,6 +138,13 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
         return isRead ? null : Problem.Of(FaultCode.BadRequest,
             $"'{name}' must be a duration in whole seconds of at least {least.TotalSeconds:0}s, such as 30s, 12h or 14d.");
     }
+
+    private static Problem? ReadKeyspace(RestoreBody body, ref SpaceName? space) =>
+        body.Keyspace is null ? null
+        : body is not { Prefix: null or "", Into: null or "", Etcd: not false }
+            ? Problem.Of(FaultCode.BadRequest, "'keyspace' can't be combined with 'prefix', 'into' or \"etcd\":false.")
+        : SpaceName.TryParse(body.Keyspace, out space) ? null
+        : Problem.Of(FaultCode.BadRequest, $"'keyspace' is invalid: {SpaceName.Rule}.");
 
     private static Problem? ReadKey(string name, string? text, string? encoding, ref byte[] value)
     {

@@ -48,9 +48,11 @@ public sealed record BackupBody(string Id, DateTimeOffset From, DateTimeOffset? 
 /// <param name="Replace">Whether keys that are there are deleted first.</param>
 /// <param name="Users">Whether the users, and the cluster's name and label, are restored, too.</param>
 /// <param name="Point">A named restore point, instead of a time.</param>
+/// <param name="Keyspace">The one etcd keyspace to restore, without any other keys.</param>
+/// <param name="Etcd">False to leave the etcd keyspaces out.</param>
 public sealed record RestoreBody(
     string? Cluster, DateTimeOffset? At, string? Prefix, string? Into, string? Encoding, bool Replace = false, bool Users = false,
-    string? Point = null);
+    string? Point = null, string? Keyspace = null, bool? Etcd = null);
 
 /// <summary>A line of long work that goes on.</summary>
 public sealed record ProgressBody(
@@ -70,4 +72,5 @@ public sealed record RestoredBody(
     string? Point,
     [property: AlwaysSent] bool? Exact,
     string? UndoPoint,
-    string? UndoProblem);
+    string? UndoProblem,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? Keyspaces = null);

@@ -21,6 +21,11 @@ internal sealed class MemoryAnalysis(long? totalBytes)
     private long _measuredKeys;
     private bool _isSampled;
 
+    /// <summary>The etcd keyspaces. They are part of the total size, and are reported exactly, as one type.</summary>
+    public IReadOnlyList<SpaceTally> Spaces { get; init; } = [];
+
+    private long SpaceBytes => Spaces.Sum(static space => space.Size.Bytes);
+
     /// <summary>Counts a key toward the progress, even if it has been deleted.</summary>
     public void Cover(in SampledKey key)
     {
@@ -61,8 +66,8 @@ internal sealed class MemoryAnalysis(long? totalBytes)
             totalBytes,
             _prefixes.List(Describe, isExact),
             [
-                .. _types.OrderByDescending(static entry => entry.Value.Bytes)
-                    .Select(entry => new TypeUsageBody(entry.Key.Name(), Describe(entry.Value))),
+                .. _types.Select(entry => new TypeUsageBody(entry.Key.Name(), Describe(entry.Value))).Concat(DescribeSpaces())
+                    .OrderByDescending(static type => type.Usage.Bytes),
             ],
             [
                 .. _largestWithTtl.UnorderedItems.Concat(_largestWithoutTtl.UnorderedItems)
@@ -75,7 +80,13 @@ internal sealed class MemoryAnalysis(long? totalBytes)
     {
         UsageBody all = _types.Values.Aggregate(default(Usage), static (sum, usage) => sum.Plus(usage)).Describe(scale, hasMargin: true);
         return totalBytes is not { } actual
-            || Math.Abs(all.Bytes - actual) <= Math.Max(2.0 * all.MarginBytes ?? 0, actual * CounterTolerance);
+            || Math.Abs(all.Bytes + SpaceBytes - actual) <= Math.Max(2.0 * all.MarginBytes ?? 0, actual * CounterTolerance);
+    }
+
+    private TypeUsageBody[] DescribeSpaces()
+    {
+        long keys = Spaces.Sum(static space => space.Size.Keys);
+        return Spaces.Count == 0 ? [] : [new(KeyType.Space.Name(), new UsageBody(keys, SpaceBytes, MarginBytes: 0, 0, 0, keys))];
     }
 
     private static LargeKeyBody DescribeKey(SampledKey key, long bytes) => new(

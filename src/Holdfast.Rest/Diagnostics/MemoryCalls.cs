@@ -92,7 +92,9 @@ internal sealed class MemoryCalls(
         }
 
         long bytes = cluster.Current.Partitions.Sum(static partition => partition.Bytes) + (keys * KeyOverheadBytes);
-        var analysis = new MemoryAnalysis(viewer.ReadsAll ? bytes : null);
+        MemoryAnalysis analysis = viewer.ReadsAll
+            ? new(bytes) { Spaces = [.. cluster.Current.Partitions.SelectMany(static partition => partition.Spaces)] }
+            : new(totalBytes: null);
         IKeySampler sampler = viewer.ReadsAll
             ? new KeySampler(routes, keys, sample, Random.Shared)
             : new ReadableKeySampler(viewer, gate.PartitionCount, sample, Random.Shared);

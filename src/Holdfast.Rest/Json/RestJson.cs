@@ -13,6 +13,7 @@ using Holdfast.Rest.KeyValue;
 using Holdfast.Rest.Listing;
 using Holdfast.Rest.Locks;
 using Holdfast.Rest.Sessions;
+using Holdfast.Rest.Spaces;
 using Holdfast.Rest.Users;
 
 namespace Holdfast.Rest.Json;
@@ -75,6 +76,10 @@ namespace Holdfast.Rest.Json;
 [JsonSerializable(typeof(RestoreBody))]
 [JsonSerializable(typeof(RestoredBody))]
 [JsonSerializable(typeof(ProgressBody))]
+[JsonSerializable(typeof(KeyspacesBody))]
+[JsonSerializable(typeof(KeyspaceRevisionBody))]
+[JsonSerializable(typeof(ImportPartBody))]
+[JsonSerializable(typeof(ImportStateBody))]
 [JsonSerializable(typeof(NewSessionBody))]
 [JsonSerializable(typeof(SessionBody))]
 [JsonSerializable(typeof(SessionTokenBody))]

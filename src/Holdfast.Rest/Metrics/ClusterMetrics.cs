@@ -34,6 +34,7 @@ internal static class ClusterMetrics
         }
 
         WriteBackup(list, view.Backup);
+        WriteSpaces(list, [.. view.Partitions.SelectMany(static partition => partition.Spaces)]);
         if (view.Placement is { } placement)
         {
             list.Begin("holdfast_moves", "gauge", "Number of running and pending replica moves, by state.");
@@ -60,6 +61,27 @@ internal static class ClusterMetrics
         {
             list.Add(roundTrip.Micros / 1e6, ("peer", roundTrip.Node.ToString(CultureInfo.InvariantCulture)));
         }
+    }
+
+    private static void WriteSpaces(MetricsList list, SpaceTally[] spaces)
+    {
+        if (spaces.Length == 0)
+        {
+            return;
+        }
+
+        void Write(string name, string help, Func<SpaceTally, long> value)
+        {
+            list.Begin(name, "gauge", help);
+            Array.ForEach(spaces, space => list.Add(value(space), ("keyspace", space.Name)));
+        }
+
+        Write("holdfast_etcd_revision", "Current revision of an etcd keyspace.", static space => space.Revision);
+        Write("holdfast_etcd_compacted_revision", "Lowest readable revision of an etcd keyspace.", static space => space.Compacted);
+        Write("holdfast_etcd_keys", "Number of keys in an etcd keyspace.", static space => space.Size.Keys);
+        Write("holdfast_etcd_versions", "Number of key versions in an etcd keyspace, with history.", static space => space.Size.Versions);
+        Write("holdfast_etcd_leases", "Number of leases in an etcd keyspace.", static space => space.Size.Leases);
+        Write("holdfast_etcd_bytes", "Size of an etcd keyspace, with history and indexes.", static space => space.Size.Bytes);
     }
 
     private static void WriteBackup(MetricsList list, BackupView? backup)

@@ -14,6 +14,7 @@ using Holdfast.Rest.Metrics;
 using Holdfast.Rest.OpenApi;
 using Holdfast.Rest.Problems;
 using Holdfast.Rest.Sessions;
+using Holdfast.Rest.Spaces;
 using Holdfast.Rest.Streaming;
 using Holdfast.Rest.Users;
 using Holdfast.Rest.Watching;
@@ -67,6 +68,7 @@ internal sealed partial class ResourceTable
         UserCalls users,
         SessionCalls sessions,
         BackupCalls backups,
+        KeyspaceCalls keyspaces,
         WatchCalls watches,
         OpenApiCalls openApi)
     {
@@ -101,6 +103,7 @@ internal sealed partial class ResourceTable
         AddOperations(operations);
         AddUsers(users, sessions);
         AddBackups(backups);
+        AddKeyspaces(keyspaces);
         _fixed["/v1/watch"] = new Resource(new Verb(Get, Right.To(Operation.Changes), watches.WatchAsync, WatchDocs.Watch));
         _fixed["/openapi/v1.json"] = Readable(Right.Info, openApi.DescribeAsync, OpenApiDocs.Describe);
         openApi.Routes = All;
@@ -244,6 +247,16 @@ internal sealed partial class ResourceTable
             new Verb(Post, Right.Backup, Serving(backups.TakeAsync), BackupDocs.Take),
             new Verb(Patch, Place, Serving(backups.ScheduleAsync), BackupDocs.Schedule, IsWrite: true));
         _fixed["/v1/restore"] = new Resource(new Verb(Post, Right.Backup, Serving(backups.RestoreAsync), BackupDocs.Restore, IsWrite: true));
+    }
+
+    private void AddKeyspaces(KeyspaceCalls keyspaces)
+    {
+        void Add(string path, string method, Function function, Handler handler, CallDoc doc) =>
+            AddPattern("/v1/etcd/{keyspace}" + path, new Verb(method, Right.To(function), Serving(handler), doc, IsWrite: true));
+        _fixed["/v1/etcd"] = Readable(Right.Info, keyspaces.ListAsync, KeyspaceDocs.List);
+        Add("", Delete, Function.SpaceRemove, keyspaces.RemoveAsync, KeyspaceDocs.Remove);
+        Add("/bump", Post, Function.SpaceBump, keyspaces.BumpAsync, KeyspaceDocs.Bump);
+        Add("/import", Post, Function.SpaceImport, keyspaces.ImportAsync, KeyspaceDocs.Import);
     }
 
     private void AddPattern(string path, params Verb[] verbs) => _patterns.Add((path, Named().Split(path), new Resource(verbs)));

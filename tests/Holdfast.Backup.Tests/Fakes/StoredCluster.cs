@@ -40,6 +40,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     /// <summary>Comes before each request of a backup or restore.</summary>
     public Action? WhenAsked { get; set; }
 
+    /// <summary>Runs when a backup takes a moment.</summary>
+    public Action? AtMoment { get; set; }
+
     /// <summary>Whether somebody has read an earlier moment.</summary>
     public bool HasKeptMoments { get; private set; }
 
@@ -57,6 +60,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
             WhenAsked?.Invoke();
             HasKeptMoments |= asked.Operation == Operation.List && !asked.Cut.IsNone;
             AtLastMoment = asked.Operation == Operation.Cut ? All() : AtLastMoment;
+            (asked.Operation == Operation.Cut ? AtMoment : null)?.Invoke();
             return Task.FromResult(Carry(asked));
         }
     }
@@ -95,6 +99,22 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         _ = Reply.TryRead(Carry(new Request { Operation = function.Operation(), Key = bytes[0], Value = body }), out Reply reply, out _);
         return reply.Fault == FaultCode.None;
     }
+
+    public SpaceReply<T> Run<T>(SpaceCall<T> call)
+    {
+        _ = Reply.TryRead(Carry(call.ToRequest()), out Reply reply, out _);
+        Assert.True(reply.Fault == FaultCode.None, Encoding.UTF8.GetString(reply.Payload));
+        return call.Read(reply.Payload.ToArray());
+    }
+
+    /// <summary>The keys of a space with all their fields, and then its leases.</summary>
+    public IReadOnlyList<string> ContentOf(SpaceName space) =>
+    [
+        .. ((SpaceRangeResult)Run(SpaceCalls.Txn(space, SpaceTxn.Of(new SpaceRange(SpaceKeys.All)))).Result.Results[0]).Items.Select(
+            static item => $"{Encoding.UTF8.GetString(item.Key.Span)}={Encoding.UTF8.GetString(item.Value.Span)} "
+                + $"{item.CreateRevision} {item.ModRevision} {item.Version} {item.Lease}"),
+        .. Run(SpaceCalls.Leases(space)).Result.Select(static id => $"lease {id}"),
+    ];
 
     /// <summary>Gives a key another deadline, zero for none.</summary>
     public void Expire(string key, long deadlineMs) => Done(new Request
@@ -189,7 +209,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
                     Partition = new PartitionId((uint)partition),
                     Key = place.Key,
                     Flags = place.IsAfter ? RequestFlags.AfterStart : RequestFlags.None,
-                    Collections = place.Collections,
+                    Collections = place.Collections with { WithSpaces = false },
                 });
                 next = Take(answer, all, elements);
             }

@@ -47,6 +47,7 @@ internal static class SampleViews
         Commit = 90,
         Keys = 10,
         Bytes = 999,
+        Spaces = id == 1 ? [new SpaceTally("default", 40, 30, new(Exists: true, Keys: 3, Versions: 12, Leases: 2, Bytes: 500))] : [],
         State = leader is null ? PartitionState.NoLeader : PartitionState.Ok,
         Replicas =
         [

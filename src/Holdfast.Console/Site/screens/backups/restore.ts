@@ -114,11 +114,12 @@ const check = (id: string, label: string, checked: boolean, choose: (next: boole
   h('input', { id, type: 'checkbox', checked, 'aria-describedby': `${id}-about`, onchange: (event: Event) => choose((event.target as HTMLInputElement).checked) }),
   h('label', { for: id }, label), h('span', { id: `${id}-about` }, hint));
 
-function confirm(place: string, { time, keys, deleted }: Restored, done: () => void): void {
+function confirm(place: string, { time, keys, deleted, keyspaces }: Restored, done: () => void): void {
   dialog('Replace these keys?', (close) => [
     h('p', place ? ['All keys with the prefix ', h('code', brief(keyOf(place))), ' are deleted'] : 'All keys of this cluster are deleted',
       ' before the restored ones are written.'),
     h('p', h('b', `${plural(deleted, 'key')} will be deleted and ${plural(keys, 'key')} restored`), `, as of ${clock(new Date(time))}.`),
+    keyspaces && h('p', h('b', `These etcd keyspaces are replaced, too: ${keyspaces.join(', ')}.`)),
     typed(place || ALL, 'Delete and restore', done, close),
   ]);
 }

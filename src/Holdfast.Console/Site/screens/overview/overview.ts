@@ -1,4 +1,5 @@
 // What is wrong and what to do; then the load, and who leads what.
+import { type KeyspaceBody, readKeyspaces } from '../../api/etcd.js';
 import { readLoad, type LoadBody, type LoadSpan } from '../../api/load.js';
 import { judge } from '../../cluster/verdict.js';
 import { troublesOf } from '../../cluster/troubles.js';
@@ -11,6 +12,7 @@ import { h, type Child } from '../../view/elements.js';
 import { now } from '../../cluster/live.js';
 import { home } from '../../api/nodes.js';
 import { figures } from './figures.js';
+import { keyspacesPanel } from './keyspaces.js';
 import { nodesPanel } from './nodes.js';
 import { speak, trouble } from './troubles.js';
 
@@ -19,9 +21,12 @@ const REFRESH_MS = 7500;
 export function overview(page: Page): Screen {
   let span: LoadSpan = '15m';
   let load: LoadBody | null = null;
+  let keyspaces: readonly KeyspaceBody[] = [];
   const read = async (): Promise<void> => {
     const asked = span;
-    const answer = await readLoad(asked, { signal: page.end }).catch(() => null);
+    const question = { signal: page.end };
+    const [answer, listed] = await Promise.all([readLoad(asked, question).catch(() => null), readKeyspaces(question).catch(() => null)]);
+    keyspaces = listed ?? keyspaces;
     if (answer && asked === span) {
       load = answer;
       page.redraw();
@@ -40,8 +45,9 @@ export function overview(page: Page): Screen {
       const { cluster } = page;
       const verdict = judge(cluster, now());
       return h('div.page', speak(verdict), troublesOf(cluster).map(trouble),
-        cluster.isEmpty && verdict.level === 'ok' ? firstKey(page) : null,
-        figures(cluster, load, now().silentSince !== null || loggedOutSince() !== null, span, choose), nodesPanel(cluster, load));
+        cluster.isEmpty && keyspaces.length === 0 && verdict.level === 'ok' ? firstKey(page) : null,
+        figures(cluster, load, now().silentSince !== null || loggedOutSince() !== null, span, choose), nodesPanel(cluster, load),
+        keyspacesPanel(keyspaces));
     },
   };
 }

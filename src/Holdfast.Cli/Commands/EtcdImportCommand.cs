@@ -1,0 +1,160 @@
+using System.CommandLine;
+using System.IO.Pipelines;
+using System.Net;
+using System.Text.Json;
+using Holdfast.Api;
+using Holdfast.Cli.Hosting;
+using Holdfast.Cli.Output;
+using Holdfast.Cli.Settings;
+using Holdfast.Cli.Spaces;
+using Holdfast.Client;
+using Holdfast.Client.Cluster;
+using Holdfast.Primitives;
+using Holdfast.Rest.Spaces;
+using Holdfast.Transfer;
+using Holdfast.Transfer.Etcd;
+using Holdfast.Transfer.Input;
+
+namespace Holdfast.Cli.Commands;
+
+/// <summary><c>etcd import --from SOURCE</c></summary>
+internal sealed class EtcdImportCommand : EtcdCommand
+{
+    /// <summary>The variable that etcdctl takes a password from.</summary>
+    private const string PasswordVariable = "ETCDCTL_PASSWORD";
+
+    private static readonly TimeSpan SourceTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan DefaultLeaseTtl = TimeSpan.FromMinutes(1);
+
+    private static readonly Option<string> From = new("--from")
+    {
+        Description = "The URL of a running etcd, or a file with the output of 'etcdctl get \"\" --prefix -w json' (- for standard input)",
+        HelpName = "source",
+        Required = true,
+    };
+
+    private static readonly Option<string?> Target = new("--keyspace")
+    {
+        Description = "The etcd keyspace to import into, which must be empty [default: default]",
+        HelpName = "name",
+    };
+
+    private static readonly Option<string?> SourceUser = new("--source-user")
+    {
+        Description = $"The user to log in to etcd as. Set {PasswordVariable} to the password.",
+        HelpName = "name",
+    };
+
+    private static readonly Option<TimeSpan?> LeaseTtl =
+        Switches.Time("--lease-ttl", "TTL of the leases in a file, which doesn't contain their TTLs [default: 1m]");
+
+    public EtcdImportCommand(CliHost host)
+        : base(host, "import", "Copy the keys and leases of an etcd into an empty etcd keyspace, with their revisions")
+    {
+        IEnumerable<Option> tls = ClientTls.OfSource.Select(static setting => setting.CreateFlag());
+        foreach (Option option in (Option[])[From, Target, SourceUser, LeaseTtl, .. tls, Switches.Json])
+        {
+            Options.Add(option);
+        }
+    }
+
+    protected override async Task RunAsync(Invocation call, KeyspaceApi keyspaces, CancellationToken cancellationToken)
+    {
+        SpaceName space = Parse(call.Flags.GetValue(Target) ?? SpaceName.Default.ToString());
+        string from = call.Flags.GetRequiredValue(From);
+        try
+        {
+            Print(call, await (from.Contains("://", StringComparison.Ordinal)
+                ? FromServerAsync(call, keyspaces, space, from, cancellationToken)
+                : FromFileAsync(call, keyspaces, space, from, cancellationToken)));
+        }
+        catch (BadLineException bad)
+        {
+            throw new CommandFailedException($"{from} is not a complete JSON response of etcd: {bad.Message}; nothing was imported");
+        }
+    }
+
+    private static async Task<ImportReport> FromFileAsync(
+        Invocation call, KeyspaceApi keyspaces, SpaceName space, string path, CancellationToken cancellationToken)
+    {
+        await using FileStream? file = path is "-" ? null : InputFile.Open(path);
+        PipeReader text = await TextInput.OpenAsync(file ?? call.Host.Input, declared: null, cancellationToken);
+        long seconds = (long)(call.Flags.GetValue(LeaseTtl) ?? DefaultLeaseTtl).TotalSeconds;
+        return await ImportAsync(call, keyspaces, space, new EtcdDump(text, seconds), cancellationToken);
+    }
+
+    private static async Task<ImportReport> FromServerAsync(
+        Invocation call, KeyspaceApi keyspaces, SpaceName space, string url, CancellationToken cancellationToken)
+    {
+        using HttpClient http = Connect(call, url);
+        NetworkCredential? login = call.Flags.GetValue(SourceUser) is not { } user ? null
+            : new(user, call.Host.Variable(PasswordVariable) ?? throw new UsageException($"--source-user needs {PasswordVariable}"));
+        var gateway = new EtcdGateway(http, login);
+        ImportReport report = await ImportAsync(call, keyspaces, space, gateway, cancellationToken);
+        try
+        {
+            return report with { SourceChanged = await gateway.ReadRevisionAsync(cancellationToken) != report.SourceRevision };
+        }
+        catch (TransferException failure)
+        {
+            await call.Host.Error.WriteLineAsync($"warning: it is not known whether etcd changed during the import: {failure.Message}");
+            return report;
+        }
+    }
+
+    private static HttpClient Connect(Invocation call, string url)
+    {
+        if (!Uri.TryCreate(url, UriKind.Absolute, out Uri? uri)
+            || uri is not { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/" })
+        {
+            throw new UsageException("the URL of --from must be http://HOST:PORT or https://HOST:PORT; give a user with --source-user");
+        }
+
+        // The connection does the TLS, as for Holdfast's nodes. It gets none of their credentials.
+        var (authorities, certificates) = uri.Scheme is "https" ? ClientTls.ForSource(call.Settings) : default;
+        HttpClient http = NodeHttp.Open(
+            new HoldfastClientOptions { UseTls = uri.Scheme is "https", AuthorityFile = authorities, ClientCertificates = certificates });
+        (http.BaseAddress, http.Timeout) = (new Uri($"http://{uri.Host}:{uri.Port}"), SourceTimeout);
+        return http;
+    }
+
+    private static async Task<ImportReport> ImportAsync(
+        Invocation call, KeyspaceApi keyspaces, SpaceName space, IEtcdSource source, CancellationToken cancellationToken)
+    {
+        ImportStateBody? state = null;
+        async Task SendAsync(IReadOnlyList<SpaceLease> leases, IReadOnlyList<SpaceKeyValue> keys, long? revision)
+        {
+            IEnumerable<ImportedLeaseBody> granted = leases.Select(static lease => new ImportedLeaseBody(lease.Id, lease.Seconds));
+            IEnumerable<ImportedKeyBody> items = keys.Select(static item =>
+                new ImportedKeyBody(item.Key, item.Value, item.CreateRevision, item.ModRevision, item.Version, item.Lease));
+            var part = new ImportPartBody(state?.Id, [.. granted], [.. items], revision);
+            state = await keyspaces.ImportAsync(space, part, cancellationToken);
+        }
+
+        var progress = new ProgressLine(call.Host.Error, call.Host.ErrorIsTerminal, call.Host.Clock);
+        var import = new EtcdImport(source, SendAsync, progress.Show);
+        try
+        {
+            await import.RunAsync(cancellationToken);
+            return new ImportReport(space.ToString(), import.Keys, import.Leases, source.Revision, state!.Revision!.Value, false);
+        }
+        finally
+        {
+            progress.Clear();
+        }
+    }
+
+    private static void Print(Invocation call, ImportReport report)
+    {
+        call.Say(call.Json
+            ? JsonSerializer.Serialize(report, KeyspaceJson.Default.ImportReport)
+            : $"imported {Plural.Of(report.Keys, "key")} and {Plural.Of(report.Leases, "lease")} as of revision {report.SourceRevision}; "
+                + $"the etcd keyspace '{report.Keyspace}' continues at revision {report.Revision}");
+        if (report.SourceChanged)
+        {
+            call.Host.Error.WriteLine(
+                $"warning: etcd changed during the import, and its writes after revision {report.SourceRevision} are missing. "
+                + $"To include them, stop its clients, run 'holdfast etcd remove {report.Keyspace}', and import again");
+        }
+    }
+}

@@ -1,0 +1,187 @@
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Backup.Cluster;
+using Holdfast.Backup.Format;
+using Holdfast.Backup.Restoring;
+using Holdfast.Backup.Taking;
+using Holdfast.Backup.Tests.Fakes;
+using Holdfast.Primitives;
+
+namespace Holdfast.Backup.Tests.Restoring;
+
+/// <summary>Backups and restores of etcd keyspaces.</summary>
+public sealed class SpaceRestoreTests : IDisposable
+{
+    private const string Id = "0123456789abcdef0123456789abcdef";
+    private const long Bump = SpaceAdminCalls.RevisionBump;
+
+    private static readonly SpaceName Space = SpaceName.Default;
+
+    private readonly StoredCluster _cluster = new(3, Id);
+    private readonly StoreInMemory _store = new();
+    private readonly SteppingClock _clock = new();
+    private long _lastLease;
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData(1, 10)]
+    [InlineData(2, 10)]
+    [InlineData(3, 60_000)]
+    public async Task Each_moment_is_restored_as_it_was_although_clients_wrote_all_the_time(ulong seed, int maxValueBytes)
+    {
+        var random = new SeededRandom(seed);
+        for (int i = 0; i < 100; i++)
+        {
+            Write(random, maxValueBytes);
+        }
+
+        IReadOnlyList<string> content = [];
+        _cluster.WhenAsked = () => Write(random, maxValueBytes);
+        _cluster.AtMoment = () => content = _cluster.ContentOf(Space);
+        var moments = new List<(DateTimeOffset Time, IReadOnlyList<string> Content)>();
+        await using var work = new BackupWork(_cluster, _store, _clock);
+        await work.CopyAsync(progress: null, default);
+        for (int step = 0; step < 8; step++)
+        {
+            await work.StepAsync(default);
+            moments.Add((work.Until!.Value, content));
+        }
+
+        foreach ((DateTimeOffset time, IReadOnlyList<string> expected) in moments)
+        {
+            using var other = new StoredCluster(1 + random.Next(4), id: "ab");
+            RestoreResult result = await RestoreAsync(other, new RestoreOptions { Cluster = Id, At = time });
+            Assert.Equal(expected, other.ContentOf(Space));
+            Assert.Equal((other.All().Count, "default"), (result.Keys, Assert.Single(result.Spaces)));
+        }
+    }
+
+    [Fact]
+    public async Task A_restore_over_a_live_keyspace_rises_above_it_each_time_and_restarts_the_leases()
+    {
+        _cluster.Run(SpaceCalls.Grant(Space, 7, 600));
+        Put("a", "1", lease: 7);
+        await BackUpAsync();
+        _cluster.Pass(TimeSpan.FromSeconds(300));
+        Put("b", "2");
+        _cluster.Put("plain", "stays");
+
+        BackupRefusedException refused =
+            await Assert.ThrowsAsync<BackupRefusedException>(() => RestoreAsync(_cluster, new() { Space = Space }));
+        Assert.Equal(FaultCode.AlreadyExists, refused.Fault.Code);
+        for (int restores = 1; restores <= 2; restores++)
+        {
+            await RestoreAsync(_cluster, new() { Space = Space, Replaces = true });
+            long revision = 3 + (restores * Bump);
+            Assert.Equal(new SpaceHeader(revision, revision, restores), _cluster.Run(SpaceCalls.Size(Space)).Header);
+        }
+
+        Assert.Equal(["a=1 2 2 1 7", "lease 7"], _cluster.ContentOf(Space));
+        Assert.InRange(_cluster.Run(SpaceCalls.Lease(Space, 7, withKeys: false)).Result.RemainingSeconds, 590, 600);
+        Assert.Equal(["plain=stays"], _cluster.All());
+    }
+
+    [Fact]
+    public async Task A_restore_of_some_keys_or_without_etcd_leaves_the_keyspaces_alone()
+    {
+        Put("a", "1");
+        _cluster.Put("plain", "1");
+        await BackUpAsync();
+        Put("a", "2");
+        foreach (RestoreOptions options in (RestoreOptions[])
+            [new() { SkipsSpaces = true }, new() { Prefix = KeyDatabase.Others.ToArray() }, new() { Into = "x/"u8.ToArray() }])
+        {
+            Assert.Empty((await RestoreAsync(_cluster, options with { Replaces = true })).Spaces);
+            Assert.Equal(["a=2 2 3 2 0"], _cluster.ContentOf(Space));
+        }
+
+        Assert.Equal(["plain=1", "x/plain=1"], _cluster.All());
+        Assert.True(SpaceName.TryParse("other", out SpaceName? other));
+        await Assert.ThrowsAsync<NoBackupException>(() => RestoreAsync(_cluster, new() { Space = other }));
+    }
+
+    [Fact]
+    public async Task An_interrupted_restore_leaves_the_keyspace_as_it_was_and_its_draft_out_of_backups()
+    {
+        for (int i = 0; i < 40; i++)
+        {
+            Put($"k{i}", new string('x', 100_000));
+        }
+
+        await BackUpAsync();
+        IReadOnlyList<string> saved = _cluster.ContentOf(Space);
+        _cluster.Run(SpaceAdminCalls.Remove(Space));
+        Put("new", "1");
+        IReadOnlyList<string> live = _cluster.ContentOf(Space);
+        DateTimeOffset savedAt = _clock.GetUtcNow();
+        int requests = 0;
+        _cluster.WhenAsked = () => _ = ++requests < 3 ? 0 : throw new OperationCanceledException();
+        await Assert.ThrowsAsync<OperationCanceledException>(() => RestoreAsync(_cluster, new() { Space = Space, Replaces = true }));
+        _cluster.WhenAsked = null;
+        Assert.Equal(live, _cluster.ContentOf(Space));
+
+        // The incremental backup after the repeated restore has to read the new keyspace whole.
+        await using var work = new BackupWork(_cluster, _store, _clock);
+        await work.CopyAsync(progress: null, default);
+        Assert.InRange(work.Copy!.Bytes, 1, 1_000);
+        await RestoreAsync(_cluster, new() { Space = Space, Replaces = true, At = savedAt });
+        Assert.Equal(saved, _cluster.ContentOf(Space));
+        Put("later", "1");
+        await work.StepAsync(default);
+        using var other = new StoredCluster(2, id: "ab");
+        await RestoreAsync(other, new() { Cluster = Id });
+        Assert.Equal(_cluster.ContentOf(Space), other.ContentOf(Space));
+    }
+
+    [Fact]
+    public async Task Only_a_backup_with_a_keyspace_has_the_new_format_and_needs_its_feature_level()
+    {
+        _cluster.Put("plain", "1");
+        Assert.Equal(1, (await BackUpAsync()).Format);
+        Put("a", "1");
+        Assert.Equal(BackupManifest.SpacesFormat, (await BackUpAsync()).Format);
+
+        using var older = new StoredCluster(1, id: "ab");
+        older.ChangeView = static view => view with { FeatureLevel = new(FeatureLevels.Spaces - 1, FeatureLevels.Newest, []) };
+        BackupRefusedException refused = await Assert.ThrowsAsync<BackupRefusedException>(() => RestoreAsync(older, new()));
+        Assert.Equal(FaultCode.Unsupported, refused.Fault.Code);
+        Assert.Equal(1, (await RestoreAsync(older, new() { SkipsSpaces = true })).Keys);
+    }
+
+    private async Task<BackupManifest> BackUpAsync()
+    {
+        await using var work = new BackupWork(_cluster, _store, _clock);
+        await work.CopyAsync(progress: null, default);
+        return work.Copy!;
+    }
+
+    private Task<RestoreResult> RestoreAsync(StoredCluster cluster, RestoreOptions options) =>
+        new Restorer(cluster, _store, _clock, new Progress<BackupProgress>()).RunAsync(options, default);
+
+    private void Put(string key, string value, long lease = 0) =>
+        Run(new SpacePut(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(value)) { Lease = lease });
+
+    private void Run(SpaceOperation operation) => _cluster.Run(SpaceCalls.Txn(Space, SpaceTxn.Of(operation)));
+
+    private void Write(SeededRandom random, int maxValueBytes)
+    {
+        string key = $"k{random.Next(30)}";
+        IReadOnlyList<long> leases = _cluster.Run(SpaceCalls.Leases(Space)).Result;
+        long lease = leases.Count > 0 && random.Next(2) == 0 ? leases[random.Next(leases.Count)] : 0;
+        SpaceHeader header = _cluster.Run(SpaceCalls.Size(Space)).Header;
+        Action write = random.Next(100) switch
+        {
+            0 => () => _cluster.Run(SpaceAdminCalls.Remove(Space)),
+            1 => () => _cluster.Run(SpaceAdminCalls.Bump(Space)),
+            < 5 => () => _cluster.FlushAtomically(),
+            < 10 when header.Revision > header.Compacted => () => _cluster.Run(SpaceCalls.Compact(Space, header.Revision)),
+            < 15 when lease != 0 => () => _cluster.Run(SpaceCalls.Revoke(Space, lease)),
+            < 20 => () => _cluster.Run(SpaceCalls.Grant(Space, ++_lastLease, 3_600)),
+            < 25 => () => Run(new SpaceDelete(new(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(key + "9")))),
+            < 35 => () => _cluster.Put(key, "plain"),
+            _ => () => Put(key, new string('v', random.Next(maxValueBytes)), lease),
+        };
+        write();
+    }
+}
