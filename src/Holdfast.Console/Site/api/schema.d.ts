@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: 76fbde73208e9b9eb9dde4d473162c89857a1c22cbec28e20e7ef61a106bfc7e
+// Checksum: eff324e86661259a55d34c8b3ce6c015d4654431a3f84bbd8c8048fd7f426429
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -438,6 +438,47 @@ export interface components {
             readonly encoding?: "base64";
             readonly error?: string;
         }[];
+        readonly Keyspaces: {
+            readonly keyspaces: readonly {
+                readonly name: string;
+                readonly partition: number;
+                readonly leader: number | null;
+                readonly revision: number;
+                readonly compacted: number;
+                readonly keys: number;
+                readonly versions: number;
+                readonly leases: number;
+                readonly bytes: number;
+            }[];
+        };
+        readonly KeyspaceRevision: {
+            readonly revision: number;
+        };
+        readonly ImportPart: {
+            /** @default null */
+            readonly id?: string | null;
+            /** @default null */
+            readonly leases?: readonly {
+                readonly id: number;
+                readonly ttl: number;
+            }[] | null;
+            /** @default null */
+            readonly keys?: readonly {
+                readonly key: string;
+                readonly value: string;
+                readonly create_revision: number;
+                readonly mod_revision: number;
+                readonly version: number;
+                /** @default 0 */
+                readonly lease?: number;
+            }[] | null;
+            /** @default null */
+            readonly revision?: number | null;
+        };
+        readonly ImportState: {
+            readonly id: string;
+            readonly revision: number | null;
+        };
         readonly Events: {
             readonly events: readonly {
                 readonly id: string;
@@ -628,6 +669,10 @@ export interface components {
             readonly users?: boolean;
             /** @default null */
             readonly point?: string | null;
+            /** @default null */
+            readonly keyspace?: string | null;
+            /** @default null */
+            readonly etcd?: boolean | null;
         };
         readonly Restored: {
             readonly cluster: string;
@@ -643,6 +688,8 @@ export interface components {
             readonly exact: boolean;
             readonly undo_point: string | null;
             readonly undo_problem: string | null;
+            /** @default null */
+            readonly keyspaces?: readonly string[];
         };
         readonly Session: {
             readonly user: string;
