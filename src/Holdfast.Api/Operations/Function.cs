@@ -182,15 +182,13 @@ public enum Function : ushort
         Event = KeyEvent.GeoSearchStore)]
     GeoSearchStore = 125,
     /// <summary>GEORADIUS without STORE.</summary>
-    [Read("georadius", Collections, keys: 1, arguments: 4, Variadic = true, ShowsValues = true)]
-    GeoRadius = 126,
+    [Read("georadius", Collections, keys: 1, arguments: 4, Variadic = true, ShowsValues = true)] GeoRadius = 126,
     /// <summary>GEORADIUS with STORE or STOREDIST: the key, the destination, and all other arguments unchanged.</summary>
     [Write("georadius store", Collections, keys: 2, arguments: 4, Variadic = true, Command = "georadius", Access = KeyAccess.Read,
         OtherAccess = KeyAccess.Write, Event = KeyEvent.GeoRadiusStore)]
     GeoRadiusStore = 127,
     /// <summary>GEORADIUSBYMEMBER without STORE.</summary>
-    [Read("georadiusbymember", Collections, keys: 1, arguments: 3, Variadic = true, ShowsValues = true)]
-    GeoRadiusByMember = 128,
+    [Read("georadiusbymember", Collections, keys: 1, arguments: 3, Variadic = true, ShowsValues = true)] GeoRadiusByMember = 128,
     /// <summary>Like <see cref="GeoRadiusStore"/>, for GEORADIUSBYMEMBER.</summary>
     [Write("georadiusbymember store", Collections, keys: 2, arguments: 3, Variadic = true, Command = "georadiusbymember",
         Access = KeyAccess.Read, OtherAccess = KeyAccess.Write, Event = KeyEvent.GeoRadiusStore)]
@@ -203,8 +201,7 @@ public enum Function : ushort
 
     // Whole values
     /// <summary>SORT without patterns of other keys, and without STORE.</summary>
-    [Read("sort", Collections, keys: 1, arguments: 0, Variadic = true, Command = "sort_ro", ShowsValues = true)]
-    Sort = 150,
+    [Read("sort", Collections, keys: 1, arguments: 0, Variadic = true, Command = "sort_ro", ShowsValues = true)] Sort = 150,
     /// <summary>SORT with STORE: the key, the destination, and all other arguments unchanged.</summary>
     [Write("sort store", Collections, keys: 2, arguments: 0, Variadic = true, Command = "sort", Access = KeyAccess.Read,
         OtherAccess = KeyAccess.Write, Event = KeyEvent.SortStore)]
@@ -217,13 +214,11 @@ public enum Function : ushort
         Event = KeyEvent.Restore)]
     Restore = 152,
     /// <summary>Serializes a key for <see cref="Edit"/>: its type (u8), then the bytes of a string, or an <see cref="EditLog"/>.</summary>
-    [Read("describe", Collections, keys: 1, arguments: 0, Command = "dump", ShowsValues = true)]
-    Describe = 180,
+    [Read("describe", Collections, keys: 1, arguments: 0, Command = "dump", ShowsValues = true)] Describe = 180,
     /// <summary>
     /// A key, an <see cref="EditLog"/>, and the expiry time (u64, in ms since the Unix epoch; zero: none; empty: unchanged).
     /// </summary>
-    [Write("edit", Collections, keys: 1, arguments: 2, Command = "restore", Access = KeyAccess.Write)]
-    Edit = 181,
+    [Write("edit", Collections, keys: 1, arguments: 2, Command = "restore", Access = KeyAccess.Write)] Edit = 181,
     /// <summary>
     /// A key, a list of <see cref="ChangeCause"/>, and a number of operations (i32). That many of the next writes in the batch store
     /// the result of commands that ran on a copy of the key. They get these causes instead of their own.
@@ -245,14 +240,10 @@ public enum Function : ushort
     [Write("hpexpireat", FieldExpiry, keys: 1, arguments: 4, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
         NeedsTime = true, Event = KeyEvent.Varies)]
     HPExpireAt = 163,
-    [Read("httl", FieldExpiry, keys: 1, arguments: 3, Variadic = true)]
-    HTtl = 164,
-    [Read("hpttl", FieldExpiry, keys: 1, arguments: 3, Variadic = true)]
-    HPTtl = 165,
-    [Read("hexpiretime", FieldExpiry, keys: 1, arguments: 3, Variadic = true)]
-    HExpireTime = 166,
-    [Read("hpexpiretime", FieldExpiry, keys: 1, arguments: 3, Variadic = true)]
-    HPExpireTime = 167,
+    [Read("httl", FieldExpiry, keys: 1, arguments: 3, Variadic = true)] HTtl = 164,
+    [Read("hpttl", FieldExpiry, keys: 1, arguments: 3, Variadic = true)] HPTtl = 165,
+    [Read("hexpiretime", FieldExpiry, keys: 1, arguments: 3, Variadic = true)] HExpireTime = 166,
+    [Read("hpexpiretime", FieldExpiry, keys: 1, arguments: 3, Variadic = true)] HPExpireTime = 167,
     [Write("hpersist", FieldExpiry, keys: 1, arguments: 3, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,
         NeedsTime = true, Event = KeyEvent.HPersist)]
     HPersist = 168,
@@ -280,8 +271,7 @@ public enum Function : ushort
         OtherAccess = KeyAccess.Write, Event = KeyEvent.Set)]
     MSet = 186,
     /// <summary>Fails an atomic batch if any of its keys exists.</summary>
-    [Read("absent", LargeRequests, keys: 1, arguments: 0, Variadic = true, Command = "exists", Place = OperationPlace.Batch)]
-    Absent = 187,
+    [Read("absent", LargeRequests, keys: 1, arguments: 0, Variadic = true, Command = "exists", Place = OperationPlace.Batch)] Absent = 187,
 
     // Locks
     /// <summary>
@@ -299,8 +289,7 @@ public enum Function : ushort
         Event = KeyEvent.Expire)]
     Renew = 191,
     /// <summary>A key and a token (u64). Deletes the key, and returns what <see cref="Renew"/> does.</summary>
-    [Write("unlock", Locks, keys: 1, arguments: 1, Command = "del", Needs = WriteNeed.Nothing, Event = KeyEvent.Del)]
-    Unlock = 192,
+    [Write("unlock", Locks, keys: 1, arguments: 1, Command = "del", Needs = WriteNeed.Nothing, Event = KeyEvent.Del)] Unlock = 192,
     /// <summary>A key and a token (u64). Fails its batch unless the lock is held with that token.</summary>
     [Read("fence", Locks, keys: 1, arguments: 1, Command = "exists", Place = OperationPlace.Batch, Access = KeyAccess.None, IsCheck = true)]
     Fence = 193,
@@ -327,8 +316,7 @@ public enum Function : ushort
     /// The keys, COUNT (0: none), <see cref="StreamReadOptions"/>, and an ID for each key. Returns an array of keys with their entries,
     /// or none.
     /// </summary>
-    [Read("xread", Streams, keys: 1, arguments: 3, Variadic = true, StartsWithKey = false, ShowsValues = true)]
-    XRead = 210,
+    [Read("xread", Streams, keys: 1, arguments: 3, Variadic = true, StartsWithKey = false, ShowsValues = true)] XRead = 210,
     /// <summary>
     /// Like <see cref="XRead"/>, with the group and the consumer after the keys. For CLAIM, the byte of options is followed by the
     /// minimum idle time in ms (i64), in the same argument.
@@ -341,8 +329,7 @@ public enum Function : ushort
     /// the ID that it would read after. The group may be followed by the consumer and the minimum idle time of CLAIM. With that time, a
     /// third result says after how many ms to check again.
     /// </summary>
-    [Read("xread peek", Streams, keys: 1, arguments: 1, Variadic = true, Command = "xread")]
-    XPeek = 212,
+    [Read("xread peek", Streams, keys: 1, arguments: 1, Variadic = true, Command = "xread")] XPeek = 212,
     [Write("xgroup create", Streams, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Event = KeyEvent.XGroupCreate)]
     XGroupCreate = 220,
     [Write("xgroup setid", Streams, keys: 1, arguments: 2, Variadic = true, Access = KeyAccess.Write, Needs = WriteNeed.NoValue,

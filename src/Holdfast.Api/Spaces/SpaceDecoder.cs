@@ -2,7 +2,9 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
-/// <summary>Reads what a <see cref="SpaceEncoder"/> wrote, in place. After a failure it returns zeros, so callers check once, at the end.</summary>
+/// <summary>
+/// Reads what a <see cref="SpaceEncoder"/> wrote, in place. After a failure it returns zeros, so callers check once, at the end.
+/// </summary>
 public sealed class SpaceDecoder(ReadOnlyMemory<byte> source)
 {
     private ReadOnlyMemory<byte> _rest = source;

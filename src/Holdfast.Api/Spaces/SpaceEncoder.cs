@@ -3,7 +3,9 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
-/// <summary>Writes the fields of arguments and results of calls on spaces. Numbers are signed varints, and bytes follow their length.</summary>
+/// <summary>
+/// Writes the fields of arguments and results of calls on spaces. Numbers are signed varints, and bytes follow their length.
+/// </summary>
 public readonly struct SpaceEncoder(IBufferWriter<byte> output)
 {
     /// <summary>Writes a number.</summary>

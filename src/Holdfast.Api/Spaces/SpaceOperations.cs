@@ -41,7 +41,9 @@ public sealed record SpaceRange(SpaceKeys Keys) : SpaceOperation
     /// <summary>How many keys to leave out first. It continues a range that is not sorted by key.</summary>
     public long Skip { get; init; }
 
-    /// <summary>If positive, the result ends after the key that brings it to this size, and <see cref="SpaceRangeResult.More"/> is set.</summary>
+    /// <summary>
+    /// If positive, the result ends after the key that brings it to this size, and <see cref="SpaceRangeResult.More"/> is set.
+    /// </summary>
     public int PageBytes { get; init; }
 
     /// <summary>The sort field.</summary>

@@ -14,12 +14,14 @@ internal static class SpaceResultReader
 
     public static SpaceLease Lease(SpaceDecoder input) => new(input.Number(), input.Number());
 
-    public static SpaceLeaseState LeaseState(SpaceDecoder input) => new(Lease(input), input.Number(), input.List(static key => key.Bytes()));
+    public static SpaceLeaseState LeaseState(SpaceDecoder input) =>
+        new(Lease(input), input.Number(), input.List(static key => key.Bytes()));
 
     public static SpaceSize Size(SpaceDecoder input) => new(input.Flag(), input.Number(), input.Number(), input.Number(), input.Number());
 
     public static SpaceChanges Changes(SpaceDecoder input) => new(
-        input.List(static item => new SpaceEvent(KeyValue(item), OptionalKeyValue(item))), new SpacePosition(input.Number(), input.Number()));
+        input.List(static item => new SpaceEvent(KeyValue(item), OptionalKeyValue(item))),
+        new SpacePosition(input.Number(), input.Number()));
 
     private static SpaceResult Result(SpaceDecoder input) => (SpaceTxnCodec.Kind)input.NumberUpTo((int)SpaceTxnCodec.Kind.Txn) switch
     {

@@ -130,7 +130,8 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
         return work >= MaxLeaseWork ? int.MaxValue : work;
     }
 
-    private bool TryGetDue(SpaceView view, long rank, out StoredLease lease) => view.TryGetDue(rank, out lease) && lease.DeadlineMs <= NowMs;
+    private bool TryGetDue(SpaceView view, long rank, out StoredLease lease) =>
+        view.TryGetDue(rank, out lease) && lease.DeadlineMs <= NowMs;
 
     // A sweep is never overdue, so that the leases of all spaces come first.
     private long DueMsOf(SpaceView view) => Math.Min(

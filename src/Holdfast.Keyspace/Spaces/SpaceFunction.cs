@@ -4,7 +4,9 @@ using Holdfast.Api;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>What all functions on spaces share: they take a space and one encoded argument, and their result ends with the header.</summary>
+/// <summary>
+/// What all functions on spaces share: they take a space and one encoded argument, and their result ends with the header.
+/// </summary>
 internal static unsafe class SpaceFunction
 {
     /// <summary>The effort of a put or deletion of one key, in the units of <see cref="WriteEffort"/>.</summary>

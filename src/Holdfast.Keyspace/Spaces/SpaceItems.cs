@@ -25,7 +25,9 @@ internal enum SpacePart : byte
     /// <summary>An escaped key and the <see cref="SpaceEntry"/> of its current version. Derived from the versions.</summary>
     Key = 4,
 
-    /// <summary>An escaped key, the ID of a version, and the <see cref="SpaceEntry"/> that it replaced. Derived from the versions.</summary>
+    /// <summary>
+    /// An escaped key, the ID of a version, and the <see cref="SpaceEntry"/> that it replaced. Derived from the versions.
+    /// </summary>
     Past = 5,
 
     /// <summary>A <see cref="SpaceVersion"/>. These come last, so a write appends.</summary>

@@ -3,7 +3,9 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>Evaluates the compares of a transaction, nested ones too, and checks the chosen operations, all on the state before it.</summary>
+/// <summary>
+/// Evaluates the compares of a transaction, nested ones too, and checks the chosen operations, all on the state before it.
+/// </summary>
 internal struct SpaceTxnPlan
 {
     private readonly SpaceView _view;

@@ -3,7 +3,9 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>Runs the chosen operations of a transaction in order. Each sees the earlier ones, and fails before it changes anything.</summary>
+/// <summary>
+/// Runs the chosen operations of a transaction in order. Each sees the earlier ones, and fails before it changes anything.
+/// </summary>
 internal struct SpaceTxnRun
 {
     private readonly SpaceEdit _space;

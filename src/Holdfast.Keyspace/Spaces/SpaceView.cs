@@ -71,7 +71,8 @@ internal readonly struct SpaceView(Block root, long count)
     public bool TryGet(ReadOnlySpan<byte> key, out SpaceEntry entry)
     {
         Span<byte> buffer = stackalloc byte[SpaceItems.MaxSizeFor(key.Length)];
-        long index = BlockTree.Find(root, new SpaceItemWriter(buffer, SpacePart.Key).AddEscaped(key).Written, isBeginning: true, out bool found);
+        ReadOnlySpan<byte> name = new SpaceItemWriter(buffer, SpacePart.Key).AddEscaped(key).Written;
+        long index = BlockTree.Find(root, name, isBeginning: true, out bool found);
         entry = found ? new SpaceEntry(this[index]) : default;
         return found;
     }
@@ -119,7 +120,9 @@ internal readonly struct SpaceView(Block root, long count)
         long start = Seek(new SpaceItemWriter(buffer, SpacePart.Leased).Add(lease).Written);
 
         // IDs sort as unsigned numbers, so -1 is the last.
-        SpaceItemWriter next = lease == -1 ? new(buffer, SpacePart.Key) : new SpaceItemWriter(buffer, SpacePart.Leased).Add(unchecked(lease + 1));
+        SpaceItemWriter next = lease == -1
+            ? new(buffer, SpacePart.Key)
+            : new SpaceItemWriter(buffer, SpacePart.Leased).Add(unchecked(lease + 1));
         return new ItemRange(start, Seek(next.Written));
     }
 

@@ -2,7 +2,9 @@ using Holdfast.Api;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>Goes through the keys of a range as they were at a revision, by merging the current keys with their replaced versions.</summary>
+/// <summary>
+/// Goes through the keys of a range as they were at a revision, by merging the current keys with their replaced versions.
+/// </summary>
 internal struct SpaceWalk
 {
     private readonly SpaceView _view;

@@ -24,7 +24,9 @@ internal sealed class PeriodicTasks(
     private readonly Router _router = parts.Requests.Router;
     private readonly LogPipeline _log = parts.Storage.Log;
     private readonly KeyExpirer _expirer = new(
-        parts.Groups, parts.WallClock, new SpaceUpkeep(parts.Groups, parts.WallClock, clock, parts.Memory.Budget, parts.Options.SpaceHistoryMs));
+        parts.Groups,
+        parts.WallClock,
+        new SpaceUpkeep(parts.Groups, parts.WallClock, clock, parts.Memory.Budget, parts.Options.SpaceHistoryMs));
 
     private readonly PartitionUpkeep _upkeep = new(parts.Node, parts.Groups, parts.Storage.Snapshots, parts.Clock);
     private long _previousTick;

@@ -97,6 +97,7 @@ public sealed class EtcdCommandTests(ServedNode node) : IClassFixture<ServedNode
     private async Task<JsonNode> FindAsync(string keyspace)
     {
         using var timeout = new CancellationTokenSource(ServedNode.Patience);
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         while (true)
         {
             JsonArray all = JsonNode.Parse((await RunAsync(0, ["etcd", "list", "--json"])).Output)!["keyspaces"]!.AsArray();
@@ -105,7 +106,7 @@ public sealed class EtcdCommandTests(ServedNode node) : IClassFixture<ServedNode
                 return found;
             }
 
-            await Task.Delay(20, timeout.Token);
+            await poll.WaitForNextTickAsync(timeout.Token);
         }
     }
 

@@ -10,6 +10,7 @@ public sealed class ApiDocumentTests
 {
     private const string Pairs = """[{"key":{"encoding":"string","data":"a"},"value":{"encoding":"binary","data":"AP8="}}]""";
     private const string Keys = """[{"encoding":"string","data":"a"},{"encoding":"string","data":"absent"}]""";
+    private const string Import = """{"revision":5,"keys":[{"key":"YQ==","value":"Yg==","create_revision":2,"mod_revision":3,"version":2}]}""";
     private const string Batch = """{"ops":[{"op":"put","key":"b1","value":"1"},{"op":"append","key":"b2","value":"x"},{"op":"increment","key":"b1"},{"op":"get","key":"b1"},{"op":"get","key":"none"},{"op":"check","key":"none","revision":0},{"op":"delete","key":"b2"}]}""";
 
     /// <summary>Each call at least once, in an order in which they succeed, with the status that it has then.</summary>
@@ -93,6 +94,12 @@ public sealed class ApiDocumentTests
         ("PUT /v1/locks", "/v1/locks?key=other&token=1", null, 409, null),
         ("DELETE /v1/locks/{key}", "/v1/locks/lock?token=1", null, 200, null),
         ("DELETE /v1/locks", "/v1/locks?key=other&token=1", null, 200, null),
+        ("POST /v1/etcd/{keyspace}/import", "/v1/etcd/events/import", Import, 200, null),
+        ("POST /v1/etcd/{keyspace}/import", "/v1/etcd/events/import", Import, 409, null),
+        ("POST /v1/etcd/{keyspace}/bump", "/v1/etcd/events/bump", null, 200, null),
+        ("GET /v1/etcd", "/v1/etcd", null, 200, null),
+        ("DELETE /v1/etcd/{keyspace}", "/v1/etcd/events", null, 200, null),
+        ("DELETE /v1/etcd/{keyspace}", "/v1/etcd/absent", null, 404, null),
         ("GET /v1/settings", "/v1/settings", null, 200, null),
         ("GET /v1/events", "/v1/events", null, 200, null),
         ("GET /v1/slow", "/v1/slow", null, 200, null),

@@ -156,7 +156,8 @@ internal sealed class SpaceKeyspace : IDisposable
         if (CallBody.FunctionOf(body).Row().IsWrite)
         {
             var command = new ArrayBufferWriter<byte>();
-            CommandCodec.Encode(Command.Call(body, new byte[sizeof(ushort) * CallBody.KeyCountOf(body)]) with { StampMs = (ulong)NowMs }, command);
+            byte[] slots = new byte[sizeof(ushort) * CallBody.KeyCountOf(body)];
+            CommandCodec.Encode(Command.Call(body, slots) with { StampMs = (ulong)NowMs }, command);
             return Apply(command.WrittenSpan, out payload);
         }
 

@@ -90,6 +90,7 @@ public class ControlFormatTests
         GroupReport.replicas=6 Message ReplicaReport repeated
         GroupReport.settled_at=8 UInt64
         GroupReport.slows_writers=11 Bool
+        GroupReport.spaces=55 Message SpaceReport repeated
         GroupReport.swept_fields=54 Int64
         GroupReport.swept_keys=52 Int64
         GroupReport.term=2 UInt64
@@ -243,6 +244,13 @@ public class ControlFormatTests
         SnapshotHeader.format=1 UInt32
         SnapshotHeader.index=2 UInt64
         SnapshotHeader.term=3 UInt64
+        SpaceReport.bytes=7 Int64
+        SpaceReport.compacted=3 Int64
+        SpaceReport.keys=4 Int64
+        SpaceReport.leases=6 Int64
+        SpaceReport.name=1 String
+        SpaceReport.revision=2 Int64
+        SpaceReport.versions=5 Int64
         SpoiledState.group=1 UInt32
         SpoiledState.through=2 UInt64
         StateReport.awaits_from=6 UInt64

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
@@ -31,14 +32,15 @@ internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, Engin
         long nowMs = (long)wallClock.UnixMs;
         long sinceMicros = Math.Max(Math.Max(replica.LeaderSinceMicros, replica.Spaces.BlockedMicros), clock.ResumedMicros);
         bool isShort = memory.Limit is not null && memory.FindFullest(replica) is { } node && node.ExcessBytes >= -node.MaxBytes / 10;
-        var advance = new SpaceAdvance(
-            nowMs, Math.Max(0, nowMs - ((nowMicros - sinceMicros) / 1_000)), isShort ? Math.Min(historyMs, ShortHistoryMs) : historyMs, isShort);
+        long sinceMs = Math.Max(0, nowMs - ((nowMicros - sinceMicros) / 1_000));
+        var advance = new SpaceAdvance(nowMs, sinceMs, isShort ? Math.Min(historyMs, ShortHistoryMs) : historyMs, isShort);
         long dueMs = advance.FindDue(replica.Machine.State, out Slot slot, out ReadOnlySpan<byte> key);
         if (dueMs <= nowMs)
         {
             _command.ResetWrittenCount();
             advance.Encode(slot, key, _command);
-            replica.Spaces = replica.Spaces with { LastAdvance = groups.ProposeOnce(replica, replica.Spaces.LastAdvance, _command.WrittenSpan) };
+            EntryId proposed = groups.ProposeOnce(replica, replica.Spaces.LastAdvance, _command.WrittenSpan);
+            replica.Spaces = replica.Spaces with { LastAdvance = proposed };
         }
 
         return (ulong)dueMs;
