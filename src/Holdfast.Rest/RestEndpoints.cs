@@ -22,6 +22,8 @@ public static class RestEndpoints
         services.AddSingleton(static provider => new LoginLinks(provider.GetRequiredService<AccessControl>().Clock));
         services.AddSingleton<RestFrontEnd>();
         services.AddSingleton(static provider => provider.GetRequiredService<RestFrontEnd>().Metrics);
+        services.AddSingleton(static provider => provider.GetRequiredService<RestFrontEnd>().Calls);
+        services.AddSingleton(static provider => provider.GetRequiredService<RestFrontEnd>().Logins);
         return services;
     }
 

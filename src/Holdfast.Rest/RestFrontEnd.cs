@@ -53,6 +53,7 @@ internal sealed class RestFrontEnd : IDisposable
         var sessions = new BrowserSessions(access);
         var passwords = new PasswordWork();
         _admission = new Admission(gate, access, sessions);
+        Logins = new TokenLogins(access, sessions);
         _incidents = requests.Incidents;
         var watchCounts = new WatchCounts();
         _watches = new WatchCalls(gate, cluster, _calls, options.Watch, watchCounts, _incidents);
@@ -100,6 +101,12 @@ internal sealed class RestFrontEnd : IDisposable
 
     /// <summary>What there is to call.</summary>
     public ResourceTable Routes { get; }
+
+    /// <summary>The calls to the engine, which other front ends on the same server share.</summary>
+    public GateCallPool Calls => _calls;
+
+    /// <summary>The logins of those front ends.</summary>
+    public TokenLogins Logins { get; }
 
     /// <summary>What monitoring reads.</summary>
     public NodeMetrics Metrics { get; }

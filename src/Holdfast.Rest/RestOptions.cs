@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Rest.Cluster;
 using Holdfast.Rest.Commands;
+using Holdfast.Rest.Metrics;
 using Holdfast.Rest.Streaming;
 
 namespace Holdfast.Rest;
@@ -49,6 +50,9 @@ public sealed record RestOptions
 
     /// <summary>Reads the counters of the Redis commands. Called on any thread.</summary>
     public Func<IEnumerable<CommandTotals>> CommandTotals { get; init; } = static () => [];
+
+    /// <summary>Reads the counters of the etcd API. Thread-safe.</summary>
+    public Func<EtcdActivity> Etcd { get; init; } = static () => EtcdActivity.None;
 
     /// <summary>The bounds of watches.</summary>
     public WatchHubOptions Watch { get; init; } = new();

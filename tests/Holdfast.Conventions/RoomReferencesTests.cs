@@ -27,6 +27,7 @@ public sealed class RoomReferencesTests
         ["Disk"] = ["Primitives"],
         ["Resp"] = ["Access", "Api", "Lua", "Primitives", "Redis"],
         ["Rest"] = ["Access", "Api", "Backup", "Primitives", "Redis"],
+        ["Etcd"] = ["Access", "Api", "EtcdWatch", "Primitives", "Rest"],
         ["Console"] = ["Api"],
         ["Client"] = ["Api", "Primitives"],
         ["RedisClient"] = ["Client", "Primitives", "Redis"],
@@ -34,7 +35,7 @@ public sealed class RoomReferencesTests
         ["Workbench"] = ["Api", "Client", "Primitives", "Redis", "RedisClient", "Verify"],
         ["Extensions"] = ["Client", "Primitives"],
         ["Aspire"] = [],
-        ["Server"] = [.. BelowRuntime, "Runtime", "Backup", "Net", "Disk", "Resp", "Rest", "Console"],
+        ["Server"] = [.. BelowRuntime, "Runtime", "Backup", "Net", "Disk", "Resp", "Rest", "Etcd", "Console"],
         ["Cli"] = ["Client", "Api", "Backup", "Primitives", "Redis", "RedisClient", "Rest", "Server", "Transfer", "Workbench"],
     };
 

@@ -51,6 +51,10 @@ public sealed class KeyRights
         return false;
     }
 
+    /// <summary>Whether some pattern may allow this access to a key that starts with a prefix.</summary>
+    public bool MayAllowUnder(byte[] prefix, KeyAccess access) => Array.Exists(_patterns, pattern =>
+        (pattern.Access & access) == access && (pattern.Prefix.StartsWith(prefix) || prefix.AsSpan().StartsWith(pattern.Prefix)));
+
     /// <summary>The part of a range outside of which no key may be read. An empty start or end is the first or last of all keys.</summary>
     /// <returns>False when no key of it may be read.</returns>
     public bool TryNarrow(ref ReadOnlySpan<byte> start, ref ReadOnlySpan<byte> end)

@@ -284,6 +284,10 @@ public sealed record NodeView
     [JsonIgnore]
     public int SentinelPort { get; init; }
 
+    /// <summary>The ports that it has opened for etcd keyspaces.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<(string Space, int Port)> EtcdPorts { get; init; } = [];
+
     /// <summary>Its main port, if its address has a port for peers only; otherwise zero.</summary>
     [JsonIgnore]
     public int ClientPort { get; init; }

@@ -242,14 +242,14 @@ internal static class ServerSettings
         Id, Port, Peers, Join, Zone, Weight, DeadAfter, Data, Partitions, Replicas, PartitionKey, Bind, Advertise, Insecure,
         SecretFile, SecretOptional, Backups, Engines, Reads, MaxClockDrift, Fsync,
         DiskFaults, IdlePoll, MaxMemory, Eviction, EvictionSamples, MaxValueBytes, History, MaxFeatureLevel, HttpPort, RespPort, RespClusterPort, PeerPort, AllowedHosts, MaxKeysReply,
-        .. TimingSettings.All, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All,
+        .. TimingSettings.All, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All, .. EtcdSettings.OfServer,
     ];
 
     /// <summary>What <c>proxy</c> takes.</summary>
     public static IReadOnlyList<Setting> OfProxy { get; } =
     [
         Port, Cluster, Bind, Advertise, Insecure, SecretFile, SecretOptional, Backups, IdlePoll, HttpPort, RespPort, PeerPort, AllowedHosts,
-        MaxKeysReply, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All,
+        MaxKeysReply, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All, .. EtcdSettings.OfProxy,
     ];
 
     /// <summary>What <c>dev</c> takes.</summary>
@@ -324,7 +324,7 @@ internal static class ServerSettings
             AllowedHosts = AllowedHosts.In(sources),
             MaxKeysReply = MaxKeysReply.In(sources),
         };
-        options = RedisSettings.AddTo(options, sources);
+        options = EtcdSettings.AddTo(RedisSettings.AddTo(options, sources), sources);
         if (options is { PartitionBy: PartitionBy.FirstLevel, RespClusterPort: > 0 })
         {
             throw new UsageException(
@@ -360,7 +360,7 @@ internal static class ServerSettings
             AllowedHosts = AllowedHosts.In(sources),
             MaxKeysReply = MaxKeysReply.In(sources),
         };
-        options = RedisSettings.AddTo(options, sources);
+        options = EtcdSettings.AddTo(RedisSettings.AddTo(options, sources), sources);
         SecurityChecks.RefuseUnsafe(options);
         return options;
     }

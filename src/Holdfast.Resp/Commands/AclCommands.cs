@@ -271,6 +271,7 @@ internal static class AclCommands
     /// <summary>Rules may also name what only other protocols do, such as <c>list</c>.</summary>
     private static bool IsCommand(string name) =>
         CommandTable.FindByFullName(Encoding.UTF8.GetBytes(name)) is not null
+        || name.ToLowerInvariant() is "etcd" or "etcd|read" or "etcd|write"
         || Enum.GetValues<Operation>().Any(operation => string.Equals(operation.Row().Command, name, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Adds the steps that hash the passwords and change a user. Returns the error, if one is known already.</summary>

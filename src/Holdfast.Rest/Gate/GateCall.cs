@@ -13,7 +13,7 @@ namespace Holdfast.Rest.Gate;
 /// One request at a time through the gate, awaited. The reply comes on the engine's thread, which copies it here. What awaits it goes on on the thread pool, or
 /// after a short reply on its <see cref="Loop"/>. Used by one caller at a time; disposing it gives it back to its pool, and with it the reply.
 /// </summary>
-internal sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
+public sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
 {
     private const int KeptBytes = 16 * 1024;
 
@@ -32,7 +32,7 @@ internal sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
     private CancellationTokenRegistration _cancellation;
     private ManualResetValueTaskSourceCore<bool> _completion;
 
-    public GateCall(IRequestGate gate, int engine, IRouteMap routes, GateCallPool pool)
+    internal GateCall(IRequestGate gate, int engine, IRouteMap routes, GateCallPool pool)
     {
         Engine = engine;
         _routes = routes;

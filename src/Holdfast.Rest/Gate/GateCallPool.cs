@@ -9,7 +9,7 @@ namespace Holdfast.Rest.Gate;
 /// Keeps calls, and so their sessions, between HTTP requests: requests of different HTTP calls have no order among each
 /// other, so any of them can use any session. Thread-safe.
 /// </summary>
-internal sealed class GateCallPool(IRequestGate gate, IRouteMap routes, AccessControl access, TrafficTap traffic) : IDisposable
+public sealed class GateCallPool(IRequestGate gate, IRouteMap routes, AccessControl access, TrafficTap traffic) : IDisposable
 {
     /// <summary>As many as a busy engine has calls open at once; more are made when needed and closed after use.</summary>
     private const int MaxIdle = 256;

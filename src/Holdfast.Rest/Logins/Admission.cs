@@ -27,7 +27,7 @@ internal sealed class Admission(IRequestGate gate, AccessControl access, Browser
     public Problem? Check(HttpContext http, Right needs, out Login login)
     {
         ConnectionUser connection = ConnectionUser.Of(http, access, sessions);
-        Login? found = needs == Right.OfAnybody ? null : connection.Find(http);
+        Login? found = needs == Right.OfAnybody ? null : connection.Find(Credentials.Of(http.Request));
         login = found ?? access.Begin(connection.Caller);
         return needs == Right.OfAnybody || found is { IsUnchecked: true } ? null
             : found is not null ? Check(connection, needs, found)

@@ -52,9 +52,8 @@ internal sealed class ConnectionUser
     }
 
     /// <summary>For whom a call asks, by the users as they are now; null when its credentials are wrong.</summary>
-    public Login? Find(HttpContext http)
+    public Login? Find(Credentials credentials)
     {
-        Credentials credentials = Credentials.Of(http.Request);
         lock (_lock)
         {
             if (_login is null || credentials != _credentials)

@@ -41,12 +41,12 @@ internal sealed class BrowserSessions(AccessControl access)
     /// <summary>Whether a bearer says that it is such a token.</summary>
     public static bool IsToken(string bearer) => bearer.StartsWith(TokenPrefix, StringComparison.Ordinal);
 
-    /// <summary>A token by which any node knows for ten minutes who asks; null while the cluster has no key for it, since nobody has made users yet.</summary>
-    public string? MakeToken(Login login)
+    /// <summary>A token that identifies the user at any node; null while the cluster has no users, and so no key to sign it.</summary>
+    public string? MakeToken(Login login, long lastsMs = TokenLastsMs)
     {
         long nowMs = access.Clock.UnixMs;
         ReadOnlyMemory<byte> key = access.Users.SessionKeys.SigningKey(nowMs);
-        long endsMs = login.EndsMs == 0 ? nowMs + TokenLastsMs : Math.Min(login.EndsMs, nowMs + TokenLastsMs);
+        long endsMs = login.EndsMs == 0 ? nowMs + lastsMs : Math.Min(login.EndsMs, nowMs + lastsMs);
         return key.IsEmpty ? null : TokenPrefix + new BrowserSession(login.User.Name, Math.Max(nowMs, login.User.SessionsFromMs), endsMs).Sign(key.Span);
     }
 

@@ -144,6 +144,9 @@ public sealed record EngineOptions
     /// <inheritdoc cref="Api.NodeView.SentinelPort"/>
     public int SentinelPort { get; init; }
 
+    /// <inheritdoc cref="Api.NodeView.EtcdPorts"/>
+    public IReadOnlyList<(string Space, int Port)> EtcdPorts { get; init; } = [];
+
     /// <inheritdoc cref="Api.NodeView.ClientPort"/>
     public int ClientPort { get; init; }
 

@@ -47,6 +47,6 @@ internal static class DescriptorBudget
 
     private static int PortsOf(FrontOptions node) =>
         1 + new[] { node.HttpPort, node.RespPort, node.PeerPort, node.SentinelPort, node.Tls.Port }.Count(port => port is not null)
-        + (node.UnixSocket is null ? 0 : 1)
+        + node.EtcdPorts.Count + (node.UnixSocket is null ? 0 : 1)
         + (node is ServerOptions server && NodeSettings.ClusterPortOf(server) is not null ? 1 : 0);
 }

@@ -3,6 +3,7 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Backup;
 using Holdfast.Backup.Stores;
+using Holdfast.Etcd;
 using Holdfast.Net.Kestrel;
 using Holdfast.Net.Listening;
 using Holdfast.Net.Loop;
@@ -129,6 +130,7 @@ internal sealed class FrontEnds : IAsyncDisposable
 
         engine.NodeService = resp.NodeService;
         var calls = new RespCalls(_respOptions.ForCalls(), resp, address.ToString(), work => loop.Post(new LoopWork(work)));
+        var etcd = new EtcdEndpoints(options.EtcdPorts);
         var restOptions = new RestOptions
         {
             AllowedHosts = [.. options.AllowedHosts, address.Host],
@@ -142,12 +144,13 @@ internal sealed class FrontEnds : IAsyncDisposable
             CertificateEnd = () => tls is null ? null : new DateTimeOffset(tls.Identity.Certificate.NotAfter),
             Commands = calls.CarryOutAsync,
             Streams = calls.StreamAsync,
+            Etcd = etcd.ReadActivity,
         };
         _backups = new BackupService(
             new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries),
             options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, log.Report,
             shown => engine.Backup = shown);
-        _app = HttpHost.Create(_http, gate, _access, engine.View, engine.Routes, engine.Requests, _backups, restOptions, log);
+        _app = HttpHost.Create(_http, gate, _access, engine.View, engine.Routes, engine.Requests, _backups, restOptions, etcd, log);
         _log = log;
         _users = new UserKeeper(options, files?.Directory, gate, engine.View, _access, secret, log);
         IConnectionHandler? Handle(Protocol protocol) => protocol switch
@@ -158,7 +161,11 @@ internal sealed class FrontEnds : IAsyncDisposable
             _ => null,
         };
         Listen(options.Port, Handle, only: null);
-        Listen(options.HttpPort, Handle, new HashSet<Protocol> { Protocol.Http1, Protocol.Http2 });
+        foreach (int? port in options.EtcdPorts.Keys.Cast<int?>().Prepend(options.HttpPort))
+        {
+            Listen(port, Handle, new HashSet<Protocol> { Protocol.Http1, Protocol.Http2 });
+        }
+
         Listen(options.RespPort, Handle, new HashSet<Protocol> { Protocol.Resp });
         Listen(options.PeerPort, Handle, new HashSet<Protocol> { Protocol.Peer, Protocol.NativeClient });
         RespOptions sentinel = _respOptions with { Sentinel = true };

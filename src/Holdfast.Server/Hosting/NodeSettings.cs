@@ -78,6 +78,8 @@ internal static class NodeSettings
             MaxFeatureLevel = Math.Min((uint?)options.MaxFeatureLevel ?? uint.MaxValue, FeatureLevels.Newest),
             ProvesPeers = options.ProvesPeers,
             SentinelPort = options.SentinelPort ?? 0,
+            EtcdPorts = [.. options.EtcdPorts.Select(static port => (port.Value.ToString(), port.Key))],
+            SpaceHistoryMs = (long)(options.EtcdHistory?.TotalMilliseconds ?? 0),
             AlignsIdleTicks = options.SharesProcess,
             ClientPort = options.PeerPort is null ? 0 : options.Port,
             FailsOnPurpose = options.DiskFaults is null ? null : "--disk-faults",

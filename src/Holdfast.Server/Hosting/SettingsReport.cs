@@ -24,6 +24,7 @@ internal static class SettingsReport
         ("resp-port", options.RespPort),
         ("peer-port", options.PeerPort),
         ("sentinel-port", options.SentinelPort),
+        ("etcd-port", options.EtcdPorts.Count == 0 ? null : string.Join(',', options.EtcdPorts.Select(port => $"{port.Value}={port.Key}"))),
         ("tls-port", options.Tls.Port),
         ("bind", options.Bind.Count == 0 ? "localhost" : string.Join(',', options.Bind)),
         ("advertise", options.Advertise),
@@ -65,6 +66,7 @@ internal static class SettingsReport
         ("maxmemory-samples", options.EvictionSamples),
         ("max-value-bytes", options.MaxValueBytes),
         ("watch-history", options.WatchHistory is { } history ? $"{Format(history.Bytes)},{Format(history.Time)}" : null),
+        ("etcd-history", options.EtcdHistory ?? (object)"off"),
         ("max-feature-level", options.MaxFeatureLevel),
         ("resp-cluster-port", NodeSettings.ClusterPortOf(options) ?? (object)"off"),
     ];

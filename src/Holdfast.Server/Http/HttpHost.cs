@@ -2,6 +2,7 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Backup;
 using Holdfast.ConsoleSite;
+using Holdfast.Etcd;
 using Holdfast.Net.Kestrel;
 using Holdfast.Rest;
 using Holdfast.Server.Logging;
@@ -12,7 +13,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Http;
 
-/// <summary>Kestrel with the HTTP front end and the console, on the connections that the one-port listener hands over.</summary>
+/// <summary>Kestrel with the HTTP and etcd front ends and the console, on the connections that the one-port listener hands over.</summary>
 internal static class HttpHost
 {
     /// <summary>How long requests that are under way may take when the node stops: as long as the node waits at all.</summary>
@@ -21,7 +22,7 @@ internal static class HttpHost
     /// <summary>Makes the application; it serves once started.</summary>
     public static WebApplication Create(
         HandoffListenerFactory connections, IRequestGate gate, AccessControl access, IClusterViewSource cluster, IRouteMap routes, RequestCounts requests, BackupService backups,
-        RestOptions options, NodeLog log)
+        RestOptions options, EtcdEndpoints etcd, NodeLog log)
     {
         // Nothing comes from the folder that the node is started in or from ASP.NET's variables: the defaults would also watch that
         // folder, often the data's, and pay for each write to the log.
@@ -42,6 +43,9 @@ internal static class HttpHost
             // Room for two of the longest keys, percent-encoded.
             kestrel.Limits.MaxRequestLineSize = 256 * 1024;
             kestrel.Limits.MaxRequestBodySize = null;
+
+            // A gRPC client silently queues the calls beyond this limit, and each of its watches and waiting locks is a stream.
+            kestrel.Limits.Http2.MaxStreamsPerConnection = 10_000;
         });
         connections.Configure(builder.WebHost);
         builder.Services.Configure<Microsoft.Extensions.Hosting.HostOptions>(host => host.ShutdownTimeout = StopPatience);
@@ -53,7 +57,9 @@ internal static class HttpHost
         builder.Services.AddSingleton(backups);
         builder.Services.AddHoldfastRest(options);
         WebApplication app = builder.Build();
+        app.Use(next => etcd.UseGrpc(app.Services, next));
         RestEndpoints.Map(app);
+        app.Use(next => etcd.UseGateway(app.Services, next));
         ConsolePages.Map(app);
         return app;
     }

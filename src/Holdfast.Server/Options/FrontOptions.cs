@@ -1,4 +1,6 @@
+using System.Collections.ObjectModel;
 using System.Net;
+using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Primitives;
 
@@ -81,6 +83,9 @@ public record FrontOptions
 
     /// <summary>A port that serves only Sentinel discovery, without a login; null is none.</summary>
     public int? SentinelPort { get; init; }
+
+    /// <summary>Additional ports for HTTP, each with the etcd keyspace that it serves.</summary>
+    public IReadOnlyDictionary<int, SpaceName> EtcdPorts { get; init; } = ReadOnlyDictionary<int, SpaceName>.Empty;
 
     /// <summary>The master names that SENTINEL MASTERS lists.</summary>
     public IReadOnlyList<string> SentinelMasterNames { get; init; } = DefaultMasterNames;

@@ -84,6 +84,12 @@ public sealed record ServerOptions : FrontOptions
     /// </summary>
     public int? RespClusterPort { get; init; }
 
+    /// <summary>How long etcd keyspaces keep old revisions; null until a client compacts them.</summary>
+    public TimeSpan? EtcdHistory { get; init; } = DefaultEtcdHistory;
+
+    /// <summary>The default of <see cref="EtcdHistory"/>.</summary>
+    public static TimeSpan DefaultEtcdHistory => TimeSpan.FromHours(1);
+
     /// <summary>Whether the other nodes run in this process too.</summary>
     internal bool SharesProcess { get; init; }
 }

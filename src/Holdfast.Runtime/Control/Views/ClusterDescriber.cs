@@ -168,6 +168,7 @@ internal sealed class ClusterDescriber(
             LastSeenMs = peer is { LastHeardMicros: >= 0 } ? (clock.Micros - peer.LastHeardMicros) / 1000 : null,
             RespClusterPort = report is { HasRespClusterPort: true, RespClusterPort: <= ushort.MaxValue } ? (int)report.RespClusterPort : null,
             SentinelPort = (ushort)(report?.SentinelPort ?? 0),
+            EtcdPorts = [.. report?.EtcdPorts.Select(static own => (own.Space, (int)(ushort)own.Port)) ?? []],
             ClientPort = (ushort)(report?.ClientPort ?? 0),
         };
     }

@@ -82,6 +82,7 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             LastSeenMs = 0,
             RespClusterPort = (int)ClusterPort,
             SentinelPort = parts.Options.SentinelPort,
+            EtcdPorts = parts.Options.EtcdPorts,
             ClientPort = parts.Options.ClientPort,
         };
     }
@@ -130,6 +131,7 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             LibraryVersion = parts.Requests.Records.Libraries.Version,
             SettingVersion = parts.Requests.Records.Settings.Version,
             SentinelPort = (uint)parts.Options.SentinelPort,
+            EtcdPorts = { options.EtcdPorts.Select(static own => new EtcdPort { Space = own.Space, Port = (uint)own.Port }) },
             ClientPort = (uint)parts.Options.ClientPort,
             Engines = (uint)_node.EngineIndex.Count,
         };

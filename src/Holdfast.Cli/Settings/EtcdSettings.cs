@@ -1,0 +1,56 @@
+using Holdfast.Api;
+using Holdfast.Cli.Hosting;
+using Holdfast.Server;
+
+namespace Holdfast.Cli.Settings;
+
+/// <summary>The settings of <c>server</c> and <c>proxy</c> that exist for etcd clients.</summary>
+internal static class EtcdSettings
+{
+    private static readonly Setting<IReadOnlyDictionary<int, SpaceName>> Ports = new(
+        "etcd-port",
+        new(Subject.Network, "ports", "Additional ports for etcd clients, one for each keyspace: [NAME=]PORT[,...], such as 2379,events=2381"),
+        new Dictionary<int, SpaceName>(), TryParsePorts,
+        $"a list of [NAME=]PORT in which no name or port repeats, such as 2379,events=2381; {SpaceName.Rule}");
+
+    private static readonly Setting<TimeSpan?> History = new(
+        "etcd-history",
+        new(Subject.Memory, "time", "How long etcd keyspaces keep old revisions, or off to keep them until a client compacts", "1h"),
+        ServerOptions.DefaultEtcdHistory, TryParseHistory, "a duration from 1s to 24d, such as 30m, or off");
+
+    public static IReadOnlyList<Setting> OfProxy { get; } = [Ports];
+
+    public static IReadOnlyList<Setting> OfServer { get; } = [Ports, History];
+
+    /// <exception cref="UsageException">A setting can't be read.</exception>
+    public static ProxyOptions AddTo(ProxyOptions options, SettingSources sources) => options with { EtcdPorts = Ports.In(sources) };
+
+    /// <exception cref="UsageException">A setting can't be read.</exception>
+    public static ServerOptions AddTo(ServerOptions options, SettingSources sources) =>
+        options with { EtcdPorts = Ports.In(sources), EtcdHistory = History.In(sources) };
+
+    private static bool TryParsePorts(string text, out IReadOnlyDictionary<int, SpaceName> value)
+    {
+        Dictionary<int, SpaceName> ports = [];
+        value = ports;
+        return Parsers.Words(text, out IReadOnlyList<string> items) && items.All(item =>
+        {
+            string[] parts = item.Split('=', 2, StringSplitOptions.TrimEntries);
+            SpaceName? name = SpaceName.Default;
+            return (parts.Length == 1 || SpaceName.TryParse(parts[0], out name)) && Parsers.Port(parts[^1], out int port)
+                && !ports.ContainsValue(name) && ports.TryAdd(port, name);
+        });
+    }
+
+    private static bool TryParseHistory(string text, out TimeSpan? value)
+    {
+        if (Parsers.Word(text, out value, ("off", null)))
+        {
+            return true;
+        }
+
+        bool isValid = Parsers.Duration(text, out TimeSpan time) && time >= TimeSpan.FromSeconds(1);
+        value = time;
+        return isValid;
+    }
+}

@@ -1,0 +1,64 @@
+using Grpc.Core;
+using Holdfast.Access;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Holdfast.Etcd;
+
+/// <summary>Decides from its headers whether a call may start, before its body is read. Thread-safe.</summary>
+internal sealed class Admission(SpaceDirectory spaces, NodeServices node)
+{
+    private const int MaxAnonymousBytes = 64 * 1024;
+    private const int StartupPollMs = 50;
+
+    /// <exception cref="RpcException">The call is refused.</exception>
+    public async ValueTask<EtcdCall> AdmitAsync(HttpContext http, EtcdMethod method)
+    {
+        // Clients spread their calls over all nodes that accept connections, and don't retry writes.
+        for (int waitedMs = 0; !node.HasStarted && waitedMs < EtcdSpace.DefaultTimeoutMs; waitedMs += StartupPollMs)
+        {
+            await Task.Delay(StartupPollMs, CancellationToken.None);
+        }
+
+        method.CountCall();
+        try
+        {
+            return Admit(http, method);
+        }
+        catch (RpcException)
+        {
+            method.CountFailure();
+            throw;
+        }
+    }
+
+    private static string HeaderOf(HttpRequest request, string name, string gatewayName) =>
+        (request.Headers.TryGetValue(name, out var value) ? value : request.Headers[gatewayName]).ToString();
+
+    private EtcdCall Admit(HttpContext http, EtcdMethod method)
+    {
+        EtcdSpace space = spaces.Of(http);
+        bool requiresLeader = HeaderOf(http.Request, "hasleader", "Grpc-Metadata-Hasleader") is "true";
+        if (!node.HasStarted || (requiresLeader && space.Headers.Partition?.Leader is null))
+        {
+            throw EtcdErrors.NoLeader;
+        }
+
+        if (!method.NeedsLogin)
+        {
+            http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MaxAnonymousBytes;
+            return new EtcdCall(http, space, node.Logins.Anonymous(http), requiresLeader);
+        }
+
+        Login login = node.Logins.Find(http, HeaderOf(http.Request, "token", "Authorization"))
+            ?? throw EtcdErrors.Of(StatusCode.Unauthenticated, "invalid auth token");
+        if (login.IsNobody)
+        {
+            throw EtcdErrors.Of(StatusCode.InvalidArgument, "user name is empty");
+        }
+
+        return login.IsUnchecked || (node.Logins.TryConnect(http, login) && login.Meter.Refuse(0, node.Access.Clock.MonotonicMs) is null)
+            ? new EtcdCall(http, space, login, requiresLeader)
+            : throw EtcdErrors.TooManyRequests;
+    }
+}

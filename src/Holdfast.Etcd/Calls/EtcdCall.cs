@@ -1,0 +1,85 @@
+using Grpc.Core;
+using Holdfast.Access;
+using Holdfast.Api;
+using Microsoft.AspNetCore.Http;
+
+namespace Holdfast.Etcd;
+
+/// <summary>One admitted call of a client, on either transport.</summary>
+internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, bool requiresLeader)
+{
+    private const uint MaxTimeoutMs = 60_000;
+
+    private uint _timeoutMs = EtcdSpace.DefaultTimeoutMs;
+    private CancellationTokenSource? _ending;
+    private RpcException? _endReason;
+
+    public HttpContext Http => http;
+
+    public EtcdSpace Space => space;
+
+    public NodeServices Node => space.Node;
+
+    public Login Login { get; private set; } = login;
+
+    public SpaceRights Rights => new(Node.Access, Login, space.Name);
+
+    /// <summary>Whether the client prefers an error to waiting while the node has no leader.</summary>
+    public bool RequiresLeader => requiresLeader;
+
+    /// <summary>Canceled when the client has left, or its deadline has passed.</summary>
+    public CancellationToken Aborted { get; private set; }
+
+    /// <summary>Like <see cref="Aborted"/>. For a long call it is also canceled by <see cref="End"/>, and when the node stops.</summary>
+    public CancellationToken Cancellation { get; private set; }
+
+    /// <summary>The transport calls this before the handler.</summary>
+    public void Begin(TimeSpan? timeout, CancellationToken aborted)
+    {
+        (Aborted, Cancellation) = (aborted, aborted);
+
+        // A client's shorter deadline cancels the call anyway, and so gets the error that the client expects.
+        _timeoutMs = (uint)Math.Clamp(timeout?.TotalMilliseconds ?? 0, EtcdSpace.DefaultTimeoutMs, MaxTimeoutMs);
+    }
+
+    /// <summary>Sends a call to the space. The caller has checked the user's rights.</summary>
+    public ValueTask<SpaceReply<T>> SendAsync<T>(SpaceCall<T> call, bool isStale = false) =>
+        space.SendAsync(call, isStale, _timeoutMs, Login.Meter, Cancellation);
+
+    /// <summary>Runs a call that may last as long as its client stays, and that therefore must end when the node stops.</summary>
+    public async Task RunUntilStoppedAsync(Func<Task> work)
+    {
+        // Not disposed, since End may be called late; it owns no timer.
+        var ending = new CancellationTokenSource();
+        (_ending, Cancellation) = (ending, ending.Token);
+        await using CancellationTokenRegistration aborted = Aborted.UnsafeRegister(_ => ending.Cancel(), null);
+        await using CancellationTokenRegistration stopping = Node.Stopping.UnsafeRegister(_ => End(EtcdErrors.Stopped), null);
+        try
+        {
+            await work();
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or IOException && _endReason is { } reason)
+        {
+            throw reason;
+        }
+    }
+
+    /// <summary>Ends a long call with an error. The first one counts. It runs no callback on the caller's thread.</summary>
+    public void End(RpcException reason)
+    {
+        Interlocked.CompareExchange(ref _endReason, reason, null);
+        _ = _ending!.CancelAsync();
+    }
+
+    /// <summary>Fails a long call whose user has changed. The client then reconnects, and all its requests are checked again.</summary>
+    public void CheckLogin()
+    {
+        Login known = Login;
+        if (!Node.Access.IsCurrent(known))
+        {
+            Login = Node.Access.Renew(known) is { IsNobody: false } renewed && renewed.User.HasRightsOf(known.User)
+                ? renewed
+                : throw EtcdErrors.Of(StatusCode.Unavailable, "the login has expired, or the user's permissions have changed");
+        }
+    }
+}

@@ -1,0 +1,57 @@
+namespace Holdfast.Etcd;
+
+/// <summary>The methods of the etcd API, each with its gRPC name and its routes in the JSON gateway.</summary>
+internal static class EtcdMethods
+{
+    private const string Keys = "etcdserverpb.KV";
+    private const string Watch = "etcdserverpb.Watch";
+    private const string Lease = "etcdserverpb.Lease";
+    private const string Cluster = "etcdserverpb.Cluster";
+    private const string Maintenance = "etcdserverpb.Maintenance";
+    private const string Auth = "etcdserverpb.Auth";
+    private const string Lock = "v3lockpb.Lock";
+    private const string Election = "v3electionpb.Election";
+
+    public static IReadOnlyList<EtcdMethod> Create() =>
+    [
+        new UnaryMethod<RangeRequest, RangeResponse>(Keys, "Range", KeyService.RangeAsync, "kv/range"),
+        new StreamMethod<RangeRequest, RangeStreamResponse>(Keys, "RangeStream", KeyService.StreamRangeAsync),
+        new UnaryMethod<PutRequest, PutResponse>(Keys, "Put", KeyService.PutAsync, "kv/put"),
+        new UnaryMethod<DeleteRangeRequest, DeleteRangeResponse>(Keys, "DeleteRange", KeyService.DeleteAsync, "kv/deleterange"),
+        new UnaryMethod<TxnRequest, TxnResponse>(Keys, "Txn", KeyService.TxnAsync, "kv/txn"),
+        new UnaryMethod<CompactionRequest, HeaderResponse>(Keys, "Compact", KeyService.CompactAsync, "kv/compaction"),
+
+        new StreamMethod<WatchRequest, WatchMessage>(Watch, "Watch", WatchService.WatchAsync, "watch"),
+
+        new UnaryMethod<LeaseGrantRequest, LeaseResponse>(Lease, "LeaseGrant", LeaseService.GrantAsync, "lease/grant"),
+        new UnaryMethod<LeaseId, HeaderResponse>(Lease, "LeaseRevoke", LeaseService.RevokeAsync, "lease/revoke", "kv/lease/revoke"),
+        new StreamMethod<LeaseId, LeaseResponse>(Lease, "LeaseKeepAlive", LeaseService.KeepAliveAsync, "lease/keepalive"),
+        new UnaryMethod<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(
+            Lease, "LeaseTimeToLive", LeaseService.DescribeAsync, "lease/timetolive", "kv/lease/timetolive"),
+        new UnaryMethod<EmptyRequest, LeaseLeasesResponse>(Lease, "LeaseLeases", LeaseService.ListAsync, "lease/leases", "kv/lease/leases"),
+
+        new UnaryMethod<EmptyRequest, MemberListResponse>(Cluster, "MemberList", ClusterService.ListMembersAsync, "cluster/member/list")
+        {
+            // Patroni discovers the nodes before it authenticates.
+            NeedsLogin = false,
+        },
+        new UnaryMethod<EmptyRequest, StatusResponse>(Maintenance, "Status", ClusterService.ShowStatusAsync, "maintenance/status"),
+        new UnaryMethod<AlarmRequest, HeaderResponse>(Maintenance, "Alarm", ClusterService.AlarmAsync, "maintenance/alarm"),
+        new UnaryMethod<EmptyRequest, HeaderResponse>(Maintenance, "Defragment", ClusterService.DefragmentAsync, "maintenance/defragment"),
+
+        new UnaryMethod<AuthenticateRequest, AuthenticateResponse>(Auth, "Authenticate", AuthService.AuthenticateAsync, "auth/authenticate")
+        {
+            NeedsLogin = false,
+        },
+        new UnaryMethod<EmptyRequest, AuthStatusResponse>(Auth, "AuthStatus", AuthService.ShowStatusAsync, "auth/status"),
+
+        new UnaryMethod<LockRequest, LockResponse>(Lock, "Lock", LockService.LockAsync, "lock/lock"),
+        new UnaryMethod<UnlockRequest, HeaderResponse>(Lock, "Unlock", LockService.UnlockAsync, "lock/unlock"),
+
+        new UnaryMethod<CampaignRequest, CampaignResponse>(Election, "Campaign", ElectionService.CampaignAsync, "election/campaign"),
+        new UnaryMethod<ProclaimRequest, HeaderResponse>(Election, "Proclaim", ElectionService.ProclaimAsync, "election/proclaim"),
+        new UnaryMethod<LeaderRequest, LeaderResponse>(Election, "Leader", ElectionService.FindLeaderAsync, "election/leader"),
+        new StreamMethod<LeaderRequest, LeaderResponse>(Election, "Observe", ElectionService.ObserveAsync, "election/observe"),
+        new UnaryMethod<ResignRequest, HeaderResponse>(Election, "Resign", ElectionService.ResignAsync, "election/resign"),
+    ];
+}

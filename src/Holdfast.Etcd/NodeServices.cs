@@ -1,0 +1,21 @@
+using Holdfast.Access;
+using Holdfast.Api;
+using Holdfast.Rest.Gate;
+using Holdfast.Rest.Logins;
+
+namespace Holdfast.Etcd;
+
+/// <summary>What the etcd front end uses of its node or proxy.</summary>
+internal sealed record NodeServices(
+    IRequestGate Gate,
+    GateCallPool Calls,
+    IRouteMap Routes,
+    IClusterViewSource Cluster,
+    AccessControl Access,
+    TokenLogins Logins,
+    Incidents Incidents,
+    CancellationToken Stopping)
+{
+    /// <summary>Whether the node knows its cluster, and so its users and partitions.</summary>
+    public bool HasStarted => Gate.PartitionCount > 0;
+}

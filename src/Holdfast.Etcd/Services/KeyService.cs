@@ -1,0 +1,95 @@
+using Grpc.Core;
+using Holdfast.Api;
+
+namespace Holdfast.Etcd;
+
+/// <summary>The KV service.</summary>
+internal static class KeyService
+{
+    /// <summary>A protobuf message can't have 2 GiB.</summary>
+    private const long MaxResponseBytes = 1536L * 1024 * 1024;
+
+    private const int MaxRangeAttempts = 3;
+
+    public static async ValueTask<RangeResponse> RangeAsync(EtcdCall call, RangeRequest request)
+    {
+        SpaceRange range = Authorize(call, request);
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                var response = new RangeResponse();
+                var pages = new RangePages(call, range, request.Serializable);
+                while (!pages.IsDone)
+                {
+                    await pages.ReadAsync(response);
+                    if (pages.Bytes > MaxResponseBytes)
+                    {
+                        throw EtcdErrors.Of(StatusCode.ResourceExhausted, "the response would be larger than 1.5 GiB; set a limit");
+                    }
+                }
+
+                return response;
+            }
+            catch (RpcException failure) when (range.Revision <= 0 && failure.Is(SpaceError.Compacted) && attempt < MaxRangeAttempts)
+            {
+                // A compaction passed the revision of the first page. The client requested the current revision, so start again.
+            }
+        }
+    }
+
+    public static async Task StreamRangeAsync(StreamCall<RangeRequest, RangeStreamResponse> stream)
+    {
+        RangeRequest request = await stream.ReadOnlyRequestAsync();
+        var pages = new RangePages(stream.Call, Authorize(stream.Call, request), request.Serializable);
+        while (!pages.IsDone)
+        {
+            var page = new RangeResponse();
+            await pages.ReadAsync(page);
+            await stream.WriteAsync(new RangeStreamResponse { RangeResponse = page });
+        }
+    }
+
+    public static async ValueTask<PutResponse> PutAsync(EtcdCall call, PutRequest request)
+    {
+        (SpaceHeader header, SpaceTxnResult result) = await RunAsync(call, SpaceTxn.Of(Operations.Of(request)));
+        return Responses.Of((SpacePutResult)result.Results[0], call.Space.Headers.Of(header));
+    }
+
+    public static async ValueTask<DeleteRangeResponse> DeleteAsync(EtcdCall call, DeleteRangeRequest request)
+    {
+        (SpaceHeader header, SpaceTxnResult result) = await RunAsync(call, SpaceTxn.Of(Operations.Of(request)));
+        return Responses.Of((SpaceDeleteResult)result.Results[0], call.Space.Headers.Of(header));
+    }
+
+    public static async ValueTask<TxnResponse> TxnAsync(EtcdCall call, TxnRequest request)
+    {
+        bool isStale = request.Success.Count + request.Failure.Count > 0 && AreSerializable(request.Success) && AreSerializable(request.Failure);
+        (SpaceHeader header, SpaceTxnResult result) = await RunAsync(call, Operations.Of(request), isStale);
+        return Responses.Of(result, call.Space.Headers.Of(header));
+    }
+
+    public static async ValueTask<HeaderResponse> CompactAsync(EtcdCall call, CompactionRequest request)
+    {
+        call.Rights.Require(SpaceKeys.All, KeyAccess.Write);
+        SpaceReply<bool> reply = await call.SendAsync(SpaceCalls.Compact(call.Space.Name, request.Revision));
+        return new HeaderResponse { Header = call.Space.Headers.Of(reply.Header) };
+    }
+
+    /// <summary>Runs a transaction if the user may.</summary>
+    public static ValueTask<SpaceReply<SpaceTxnResult>> RunAsync(EtcdCall call, SpaceTxn txn, bool isStale = false)
+    {
+        call.Rights.Require(txn);
+        return call.SendAsync(SpaceCalls.Txn(call.Space.Name, txn), isStale);
+    }
+
+    private static bool AreSerializable(IEnumerable<RequestOp> branch) =>
+        branch.All(static operation => operation.RequestRange is { Serializable: true });
+
+    private static SpaceRange Authorize(EtcdCall call, RangeRequest request)
+    {
+        SpaceRange range = Operations.Of(request);
+        call.Rights.Require(range.Keys, KeyAccess.Read);
+        return range;
+    }
+}

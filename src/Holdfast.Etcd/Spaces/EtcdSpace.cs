@@ -1,0 +1,64 @@
+using Holdfast.Access;
+using Holdfast.Api;
+using Holdfast.Rest.Gate;
+
+namespace Holdfast.Etcd;
+
+/// <summary>What all of a node's calls on one space share. Thread-safe.</summary>
+internal sealed class EtcdSpace
+{
+    /// <summary>How long etcd waits for a request by default.</summary>
+    public const uint DefaultTimeoutMs = 7000;
+
+    private const int StartupRetryMs = 50;
+
+    public EtcdSpace(SpaceName name, int port, NodeServices node)
+    {
+        (Name, Port, Node) = (name, port, node);
+        Headers = new ResponseHeaders(name, node);
+        Watches = new WatchHost(name, node);
+        Renewals = new LeaseRenewals(this);
+    }
+
+    public SpaceName Name { get; }
+
+    /// <summary>Its own port at this node; zero if it has none.</summary>
+    public int Port { get; }
+
+    public NodeServices Node { get; }
+
+    public ResponseHeaders Headers { get; }
+
+    public WatchHost Watches { get; }
+
+    public LeaseRenewals Renewals { get; }
+
+    /// <summary>Sends a call to the engine. The result owns its memory.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The call failed.</exception>
+    public async ValueTask<SpaceReply<T>> SendAsync<T>(
+        SpaceCall<T> call, bool isStale, uint timeoutMs, UserMeter meter, CancellationToken cancellation)
+    {
+        RequestFlags flags = isStale ? RequestFlags.Stale : RequestFlags.None;
+        using GateCall gate = Node.Calls.RentForFrontEnd();
+        while (true)
+        {
+            await gate.SendAsync(call.ToRequest() with { TimeoutMs = timeoutMs, Flags = flags }, cancellation);
+            if (gate.Reply is not { Fault: FaultCode.Starting, Outcome: Outcome.NotApplied } || timeoutMs <= StartupRetryMs)
+            {
+                break;
+            }
+
+            timeoutMs -= StartupRetryMs;
+            await Task.Delay(StartupRetryMs, cancellation);
+        }
+
+        if (meter != UserMeter.Unlimited)
+        {
+            meter.Count(call.ToRequest().EncodedBytes + gate.Payload.Length, Node.Access.Clock.MonotonicMs);
+        }
+
+        SpaceReply<T> reply = gate.Reply.Fault == FaultCode.None ? call.Read(gate.Payload.ToArray()) : throw EtcdErrors.Of(gate.Reply);
+        Headers.Remember(reply.Header);
+        return reply;
+    }
+}

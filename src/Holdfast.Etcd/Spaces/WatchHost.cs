@@ -1,0 +1,104 @@
+using System.Diagnostics.CodeAnalysis;
+using Holdfast.Api;
+using Holdfast.EtcdWatch;
+using Holdfast.Rest.Gate;
+
+namespace Holdfast.Etcd;
+
+/// <summary>Gives the <see cref="WatchHub"/> of a space its lock, its clock and its connection to the engine. Thread-safe.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "It lives as long as the node, and its timer stops with the last stream.")]
+internal sealed class WatchHost
+{
+    private static readonly Fault InternalError = new(FaultCode.Overloaded, Outcome.NotApplied, "internal error");
+
+    private readonly NodeServices _node;
+    private readonly Timer _timer;
+    private long _timerDueMs = long.MaxValue;
+
+    public WatchHost(SpaceName space, NodeServices node)
+    {
+        _node = node;
+        Hub = new WatchHub(space, new WatchOptions());
+        _timer = new Timer(_ => OnTimer());
+    }
+
+    /// <summary>Guards the hub and its streams.</summary>
+    public Lock Lock { get; } = new();
+
+    public WatchHub Hub { get; }
+
+    public WatchCounts Counts
+    {
+        get
+        {
+            lock (Lock)
+            {
+                return Hub.Counts;
+            }
+        }
+    }
+
+    /// <summary>Lets the hub react to new input. The caller holds the <see cref="Lock"/>.</summary>
+    public void Advance()
+    {
+        long nowMs = Environment.TickCount64;
+        Hub.Advance(nowMs);
+        while (Hub.TryTakeCall(out WatchCall? call))
+        {
+            _ = SendAsync(call);
+        }
+
+        if (Hub.NextDeadlineMs is var dueMs && dueMs < _timerDueMs)
+        {
+            _timerDueMs = dueMs;
+            _timer.Change(Math.Clamp(dueMs - nowMs, 1, int.MaxValue), Timeout.Infinite);
+        }
+    }
+
+    private void OnTimer() => Run(() => _timerDueMs = long.MaxValue);
+
+    private async Task SendAsync(WatchCall call)
+    {
+        using GateCall gate = _node.Calls.RentForFrontEnd();
+        Fault? fault = InternalError;
+        try
+        {
+            // The reply must not be handled within the Advance that sent the call.
+            await gate.SendAsync(call.ToRequest(), CancellationToken.None).AsTask().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            fault = gate.Reply.Fault == FaultCode.None ? null : gate.Reply.ToFault();
+        }
+        catch (Exception failure)
+        {
+            _node.Incidents.InternalError("an etcd watch", failure);
+        }
+
+        Run(() =>
+        {
+            if (fault is { } failed)
+            {
+                Hub.Fail(call, failed, Environment.TickCount64);
+            }
+            else
+            {
+                Hub.Complete(call, gate.Payload, gate.Reply.RetryAfterMs, Environment.TickCount64);
+            }
+        });
+    }
+
+    // No client's call is on the stack here, and an exception in a timer would end the process.
+    private void Run(Action input)
+    {
+        try
+        {
+            lock (Lock)
+            {
+                input();
+                Advance();
+            }
+        }
+        catch (Exception failure)
+        {
+            _node.Incidents.InternalError("an etcd watch", failure);
+        }
+    }
+}

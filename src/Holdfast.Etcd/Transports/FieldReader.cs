@@ -1,0 +1,56 @@
+namespace Holdfast.Etcd;
+
+/// <summary>Walks the fields of an encoded protobuf message without allocating. It stops at malformed bytes.</summary>
+internal ref struct FieldReader(ReadOnlySpan<byte> message)
+{
+    private const int Varint = 0;
+    private const int Fixed64 = 1;
+    private const int LengthDelimited = 2;
+    private const int Fixed32 = 5;
+
+    private ReadOnlySpan<byte> _rest = message;
+
+    public int Number { get; private set; }
+
+    /// <summary>The value of an integer field.</summary>
+    public ulong Value { get; private set; }
+
+    /// <summary>The content of a message, string or bytes field.</summary>
+    public ReadOnlySpan<byte> Content { get; private set; }
+
+    public bool MoveNext()
+    {
+        ulong value = 0;
+        if (!TryReadVarint(out ulong tag) || ((tag & 7) is Varint or LengthDelimited && !TryReadVarint(out value)))
+        {
+            return false;
+        }
+
+        ulong length = (tag & 7) switch { LengthDelimited => value, Fixed64 => sizeof(long), Fixed32 => sizeof(int), _ => 0 };
+        if (length > (ulong)_rest.Length)
+        {
+            return false;
+        }
+
+        (Number, Value) = ((int)((uint)tag >> 3), value);
+        Content = _rest[..(int)length];
+        _rest = _rest[(int)length..];
+        return true;
+    }
+
+    private bool TryReadVarint(out ulong value)
+    {
+        value = 0;
+        for (int i = 0; i < Math.Min(_rest.Length, 10); i++)
+        {
+            value |= (ulong)(_rest[i] & 0x7F) << (7 * i);
+            if (_rest[i] < 0x80)
+            {
+                _rest = _rest[(i + 1)..];
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

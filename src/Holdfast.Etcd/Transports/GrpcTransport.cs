@@ -1,0 +1,150 @@
+using System.Buffers;
+using System.Collections.Frozen;
+using System.Globalization;
+using Google.Protobuf;
+using Grpc.AspNetCore.Server.Model;
+using Grpc.Core;
+using Holdfast.Api;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Holdfast.Etcd;
+
+/// <summary>
+/// Serves the methods over gRPC. The library has a service container of its own and no routing middleware, so that a node without
+/// etcd clients never loads it. Thread-safe.
+/// </summary>
+internal sealed class GrpcTransport
+{
+    /// <summary>As in etcd, a request just over the limit gets etcd's error, and the library refuses a larger one unread.</summary>
+    private const int MaxMessageBytes = SpaceLimits.MaxRequestBytes + (512 * 1024);
+
+    private readonly FrozenDictionary<string, (EtcdMethod Method, RequestDelegate Serve)> _byPath;
+    private readonly IServiceProvider _services;
+    private readonly Admission _admission;
+    private readonly NodeServices _node;
+
+    public GrpcTransport(IReadOnlyList<EtcdMethod> methods, Admission admission, NodeServices node)
+    {
+        (_admission, _node) = (admission, node);
+        var service = new Service(methods);
+        IServiceCollection services = new ServiceCollection().AddLogging().AddSingleton(service);
+        services.AddSingleton<IServiceMethodProvider<Service>>(service).AddGrpc(static grpc => grpc.MaxReceiveMessageSize = MaxMessageBytes);
+        _services = services.BuildServiceProvider();
+
+        var routes = new Routes(_services);
+        routes.MapGrpcService<Service>();
+        ILookup<string?, RouteEndpoint> endpoints = routes.DataSources.SelectMany(static source => source.Endpoints)
+            .OfType<RouteEndpoint>().ToLookup(static endpoint => endpoint.RoutePattern.RawText, StringComparer.Ordinal);
+        _byPath = methods.ToFrozenDictionary(
+            PathOf, method => (method, endpoints[PathOf(method)].Single().RequestDelegate!), StringComparer.Ordinal);
+    }
+
+    public async Task ServeAsync(HttpContext http)
+    {
+        if (_node.Stopping.IsCancellationRequested)
+        {
+            // The client moves its later calls to other nodes, and this one still gets its reply.
+            http.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        }
+
+        (EtcdMethod Method, RequestDelegate Serve) route;
+        try
+        {
+            string path = http.Request.Path.Value ?? "";
+            route = _byPath.TryGetValue(path, out var found) ? found : throw EtcdErrors.Unimplemented(path);
+            http.Features.Set(await _admission.AdmitAsync(http, route.Method));
+        }
+        catch (RpcException refusal)
+        {
+            http.Response.ContentType = "application/grpc";
+            http.Response.Headers.GrpcStatus = ((int)refusal.StatusCode).ToString(CultureInfo.InvariantCulture);
+            http.Response.Headers.GrpcMessage = refusal.Status.Detail;
+            return;
+        }
+
+        http.RequestServices = _services;
+        await route.Serve(http);
+    }
+
+    private static string PathOf(EtcdMethod method) => $"/{method.Service}/{method.Name}";
+
+    private sealed class Service(IReadOnlyList<EtcdMethod> methods) : IServiceMethodProvider<Service>
+    {
+        public void OnServiceMethodDiscovery(ServiceMethodProviderContext<Service> context)
+        {
+            foreach (EtcdMethod method in methods)
+            {
+                method.BindTo(new Binder(context));
+            }
+        }
+    }
+
+    private sealed class Binder(ServiceMethodProviderContext<Service> provider) : IMethodBinder
+    {
+        public void Bind<TRequest, TResponse>(UnaryMethod<TRequest, TResponse> method)
+            where TRequest : class, IMessage, new()
+            where TResponse : class, IMessage => provider.AddUnaryMethod(
+                Describe<TRequest, TResponse>(method, MethodType.Unary), [], (_, request, grpc) => method.RunAsync(Begin(grpc), request));
+
+        // On the wire, a call with one request is a stream of one.
+        public void Bind<TRequest, TResponse>(StreamMethod<TRequest, TResponse> method)
+            where TRequest : class, IMessage, new()
+            where TResponse : class, IMessage => provider.AddDuplexStreamingMethod(
+                Describe<TRequest, TResponse>(method, MethodType.DuplexStreaming),
+                [],
+                (_, requests, responses, grpc) => method.RunAsync(Begin(grpc), new Messages<TRequest, TResponse>(requests, responses)));
+
+        private static EtcdCall Begin(ServerCallContext grpc)
+        {
+            EtcdCall call = grpc.GetHttpContext().Features.Get<EtcdCall>()!;
+            call.Begin(grpc.Deadline == DateTime.MaxValue ? null : grpc.Deadline - DateTime.UtcNow, grpc.CancellationToken);
+            return call;
+        }
+
+        private static Method<TRequest, TResponse> Describe<TRequest, TResponse>(EtcdMethod method, MethodType type)
+            where TRequest : class, IMessage, new()
+            where TResponse : class, IMessage => new(
+                type,
+                method.Service,
+                method.Name,
+                new Marshaller<TRequest>(Write, Read<TRequest>),
+                new Marshaller<TResponse>(Write, static _ => throw new NotSupportedException("A server reads no responses.")));
+
+        private static T Read<T>(DeserializationContext input)
+            where T : class, IMessage, new()
+        {
+            ReadOnlySequence<byte> bytes = input.PayloadAsReadOnlySequence();
+            return RequestParser.Parse<T>(bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray());
+        }
+
+        private static void Write(IMessage message, SerializationContext output)
+        {
+            output.SetPayloadLength(message.CalculateSize());
+            message.WriteTo(output.GetBufferWriter());
+            output.Complete();
+        }
+    }
+
+    private sealed class Messages<TRequest, TResponse>(IAsyncStreamReader<TRequest> requests, IServerStreamWriter<TResponse> responses)
+        : IMessageStream<TRequest, TResponse>
+        where TRequest : class
+    {
+        public async ValueTask<TRequest?> ReadAsync(CancellationToken cancellation) =>
+            await requests.MoveNext(cancellation) ? requests.Current : null;
+
+        public Task WriteAsync(TResponse response) => responses.WriteAsync(response);
+    }
+
+    private sealed class Routes(IServiceProvider services) : IEndpointRouteBuilder
+    {
+        public IServiceProvider ServiceProvider => services;
+
+        public ICollection<EndpointDataSource> DataSources { get; } = [];
+
+        public IApplicationBuilder CreateApplicationBuilder() => new ApplicationBuilder(services);
+    }
+}

@@ -1,0 +1,41 @@
+using Holdfast.Access;
+using Holdfast.Rest.Sessions;
+using Microsoft.AspNetCore.Http;
+
+namespace Holdfast.Rest.Logins;
+
+/// <summary>Logins for another protocol on the same HTTP connections, whose clients exchange a password for a token. Thread-safe.</summary>
+public sealed class TokenLogins
+{
+    private const long TokenLastsMs = 3_600_000;
+    private const string Scheme = "Bearer ";
+
+    private readonly AccessControl _access;
+    private readonly BrowserSessions _sessions;
+
+    internal TokenLogins(AccessControl access, BrowserSessions sessions) => (_access, _sessions) = (access, sessions);
+
+    /// <summary>Whether the cluster has a key that signs tokens. It gets one with its first user.</summary>
+    public bool CanMakeTokens => !_access.Users.SessionKeys.Current.IsEmpty;
+
+    /// <summary>The login of a request that needs none.</summary>
+    public Login Anonymous(HttpContext http) => _access.Begin(ConnectionOf(http).Caller);
+
+    /// <summary>The login for a token or an Authorization header; null if that is invalid. Without one, the certificate counts.</summary>
+    public Login? Find(HttpContext http, string token) =>
+        ConnectionOf(http).Find(new Credentials(token.Length == 0 || token.Contains(' ') ? token : Scheme + token, Session: ""));
+
+    /// <summary>Counts the connection as one of the user's; false if that is one too many.</summary>
+    public bool TryConnect(HttpContext http, Login login) => ConnectionOf(http).TryConnect(login);
+
+    /// <summary>A token that all nodes accept for an hour; null if the name or the secret is wrong.</summary>
+    public async Task<string?> MakeTokenAsync(Caller caller, string name, byte[] secret)
+    {
+        await Admission.CheckPassword(_access, name, secret);
+
+        // A default user without a secret accepts any, but only from callers that need no token.
+        return _access.LogIn(name, secret, caller) is { Kind: LoginKind.Secret } login ? _sessions.MakeToken(login, TokenLastsMs) : null;
+    }
+
+    private ConnectionUser ConnectionOf(HttpContext http) => ConnectionUser.Of(http, _access, _sessions);
+}
