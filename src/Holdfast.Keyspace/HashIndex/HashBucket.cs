@@ -72,6 +72,10 @@ internal unsafe struct HashBucket
         return bucket->Count < bucket->_capacity / 2 ? Move(heap, bucket, bucket->Count + (bucket->Count / 4)) : bucket;
     }
 
+    /// <summary>The bucket, moved if it keeps a sparse page in use.</summary>
+    public static HashBucket* Compacted(SlabHeap heap, HashBucket* bucket) =>
+        !SlabHeap.IsLarge(SizeOf(bucket->_capacity)) && heap.IsWorthMoving((byte*)bucket) ? Move(heap, bucket, bucket->_capacity) : bucket;
+
     public void Add(ulong entry)
     {
         Invariant.Require(Count < _capacity, "an entry is added where there is room");

@@ -12,7 +12,11 @@ internal sealed unsafe partial class HashTrie(SlabHeap heap, SipHash13 hasher)
     // A node is merged into a bucket when its keys fit well into one, with some distance so that it isn't split again at once.
     private const int MergeAt = HashBucket.SplitAt / 3;
 
+    // A prime, so that inserts that take turns between slots don't always compact the same ones.
+    private const uint InsertsPerCompaction = 17;
+
     private HashChild _root;
+    private uint _inserts;
 
     /// <summary>The record of a key, or none.</summary>
     public Record Find(KeyPlace place, Slot slot, ReadOnlySpan<byte> key)
@@ -35,6 +39,11 @@ internal sealed unsafe partial class HashTrie(SlabHeap heap, SipHash13 hasher)
     public void Insert(KeyPlace place, Record record)
     {
         ulong order = place.Order;
+        if (++_inserts % InsertsPerCompaction == 0)
+        {
+            CompactBucketsNear(order);
+        }
+
         int shift = HashNode.FirstShift;
         fixed (HashChild* root = &_root)
         {
@@ -138,6 +147,27 @@ internal sealed unsafe partial class HashTrie(SlabHeap heap, SipHash13 hasher)
         }
 
         return child;
+    }
+
+    // All buckets grow at about the same pace. Without this, the few that lag would keep the pages of all smaller sizes in use.
+    private void CompactBucketsNear(ulong order)
+    {
+        HashNode* parent = null;
+        int shift = HashNode.FirstShift;
+        for (HashChild child = _root; child.IsNode; shift -= HashNode.Bits)
+        {
+            parent = child.Node;
+            child = *parent->ChildAt(order, shift);
+        }
+
+        for (int i = 0; parent != null && i < HashNode.Children; i++)
+        {
+            HashChild* child = parent->Child(i);
+            if (!child->IsNone && !child->IsNode)
+            {
+                child->Bucket = HashBucket.Compacted(heap, child->Bucket);
+            }
+        }
     }
 
     // Replaces a bucket by a node with a bucket for each of the next 4 bits.

@@ -33,6 +33,9 @@ internal unsafe struct Page
 
     public readonly bool IsFull => _free == null && _fresh + SizeClasses.SizeOf(_class) > Size;
 
+    /// <summary>Whether more than an eighth of the page is free.</summary>
+    public readonly bool IsSparse => _live * SizeClasses.SizeOf(_class) < Room / 8 * 7;
+
     public static Page* Of(byte* piece) => (Page*)((nuint)piece & ~(nuint)(Size - 1));
 
     /// <summary>Cuts the page anew.</summary>

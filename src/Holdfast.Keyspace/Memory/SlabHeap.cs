@@ -60,6 +60,10 @@ internal sealed unsafe class SlabHeap(KeyspaceArena arena)
     /// <summary>The bytes that <see cref="Allocate"/> makes usable when asked for so many.</summary>
     public static int CapacityFor(int size) => IsLarge(size) ? size : SizeClasses.SizeOf(SizeClasses.ClassOf(size));
 
+    /// <summary>Whether moving a small piece would help to empty a sparse page. The new piece would not need a new page.</summary>
+    public bool IsWorthMoving(byte* piece) => Page.Of(piece)->IsSparse && _withRoom[Page.Of(piece)->Class] is var next
+        && next != null && next != Page.Of(piece);
+
     /// <summary>Gives a piece back.</summary>
     public void Free(byte* piece, bool large)
     {

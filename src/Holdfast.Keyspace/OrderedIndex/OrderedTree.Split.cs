@@ -3,6 +3,61 @@ namespace Holdfast.Keyspace;
 /// <content>Growing.</content>
 internal sealed unsafe partial class OrderedTree<TOrder>
 {
+    // With less room in the neighbour, both leaves would soon be full again.
+    private const int MinRoomToShare = 12;
+
+    // Moves records of a full leaf to a neighbour. Splits alone would leave leaves 69% full under random inserts.
+    private bool TryShareLeaf(ref TreePath path, int index)
+    {
+        if (path.Depth == 0 || IsAtEnd(index))
+        {
+            return false;
+        }
+
+        ref TreePath.Step step = ref path[path.Depth - 1];
+        TreeInner* parent = step.Inner;
+        int roomBefore = step.Index > 0 ? TreeLeaf.Capacity - parent->ChildAt(step.Index - 1)->Count : 0;
+        int roomAfter = step.Index + 1 < parent->Node.Count ? TreeLeaf.Capacity - parent->ChildAt(step.Index + 1)->Count : 0;
+        if (Math.Max(roomBefore, roomAfter) < MinRoomToShare)
+        {
+            return false;
+        }
+
+        BalanceLeaves(step, roomBefore > roomAfter ? step.Index - 1 : step.Index);
+        return true;
+    }
+
+    // Divides the records of a leaf and the next one evenly.
+    private void BalanceLeaves(in TreePath.Step step, int index)
+    {
+        TreeInner* parent = step.Inner;
+        var left = (TreeLeaf*)parent->ChildAt(index);
+        var right = (TreeLeaf*)parent->ChildAt(index + 1);
+        int toLeft = (right->Node.Count - left->Node.Count) / 2;
+        TreeLeaf* giver = toLeft > 0 ? right : left;
+        int cut = toLeft > 0 ? toLeft : left->Node.Count + toLeft;
+        Separator.Free(heap, parent->SeparatorAt(index + 1));
+        parent->SetSeparator(index + 1, Separator.Between(heap, TOrder.KeyOf((*giver)[cut - 1]), TOrder.KeyOf((*giver)[cut])));
+
+        // A leaf may skip only what all its keys share. So the wider leaf changes before the move, and the narrower one after it.
+        int leftSkip = parent->FencesOf(index, step.Fences).CommonPrefix;
+        int rightSkip = parent->FencesOf(index + 1, step.Fences).CommonPrefix;
+        if (toLeft > 0)
+        {
+            left->Reskip<TOrder>(leftSkip);
+            right->MoveFirstTo<TOrder>(toLeft, left);
+            right->Reskip<TOrder>(rightSkip);
+        }
+        else
+        {
+            right->Reskip<TOrder>(rightSkip);
+            left->MoveLastTo<TOrder>(-toLeft, right);
+            left->Reskip<TOrder>(leftSkip);
+        }
+    }
+
+    private static bool IsAtEnd(int index) => index is 0 or TreeLeaf.Capacity;
+
     private void SplitLeaf(ref TreePath path, int index, Record record)
     {
         TreeLeaf* left = path.Leaf;
@@ -11,7 +66,7 @@ internal sealed unsafe partial class OrderedTree<TOrder>
         left->Next = right;
 
         // A key at an end is likely one of a rising or falling run: leave the others together, and the run fills its leaves.
-        int cut = index == 0 || index == TreeLeaf.Capacity ? index : TreeLeaf.Capacity / 2;
+        int cut = IsAtEnd(index) ? index : TreeLeaf.Capacity / 2;
         right->Node.Skip = left->Node.Skip;
         left->MoveTo<TOrder>(cut, right);
         if (index < cut || cut == 0)

@@ -88,6 +88,11 @@ internal sealed unsafe partial class OrderedTree<TOrder>(SlabHeap heap)
         {
             leaf->Insert<TOrder>(index, record);
         }
+        else if (TryShareLeaf(ref path, index))
+        {
+            path.Descend(_root, TOrder.KeyOf(record));
+            path.Leaf->Insert<TOrder>(path.Leaf->LowerBound<TOrder>(TOrder.KeyOf(record), out _), record);
+        }
         else
         {
             SplitLeaf(ref path, index, record);

@@ -87,6 +87,13 @@ internal unsafe struct TreeInner
         Node.Count++;
     }
 
+    /// <summary>Replaces the separator before a child. The caller frees the old one.</summary>
+    public void SetSeparator(int index, Separator* separator)
+    {
+        _separators[index] = (ulong)separator;
+        SetHeads(index, 1);
+    }
+
     /// <summary>Removes a child and the separator before it, which the caller frees.</summary>
     public void RemoveAt(int index)
     {

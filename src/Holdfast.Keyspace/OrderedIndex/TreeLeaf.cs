@@ -81,11 +81,9 @@ internal unsafe struct TreeLeaf
         where TOrder : struct, IRecordOrder
     {
         Invariant.Require(Node.Count < Capacity, "a record is inserted where there is room");
-        Heads(index, Node.Count - index).CopyTo(Heads(index + 1, Node.Count - index));
-        Addresses(index, Node.Count - index).CopyTo(Addresses(index + 1, Node.Count - index));
+        Slide(index, index + 1);
         _heads[index] = KeyHead.Of(TOrder.KeyOf(record), Node.Skip);
         this[index] = record;
-        Node.Count++;
     }
 
     /// <summary>Adds a record whose key is above all others here.</summary>
@@ -96,28 +94,34 @@ internal unsafe struct TreeLeaf
         this[Node.Count++] = record;
     }
 
-    public void RemoveAt(int index)
-    {
-        int after = Node.Count - index - 1;
-        Heads(index + 1, after).CopyTo(Heads(index, after));
-        Addresses(index + 1, after).CopyTo(Addresses(index, after));
-        Node.Count--;
-    }
+    public void RemoveAt(int index) => Slide(index + 1, index);
 
     /// <summary>Moves the records from <paramref name="index"/> on to the end of another leaf.</summary>
     public void MoveTo<TOrder>(int index, TreeLeaf* other)
         where TOrder : struct, IRecordOrder
     {
         int count = Node.Count - index;
-        Heads(index, count).CopyTo(other->Heads(other->Node.Count, count));
-        Addresses(index, count).CopyTo(other->Addresses(other->Node.Count, count));
-        if (other->Node.Skip != Node.Skip)
-        {
-            other->SetHeads<TOrder>(other->Node.Count, count);
-        }
-
+        CopyTo<TOrder>(index, count, other, other->Node.Count);
         other->Node.Count += (ushort)count;
         Node.Count = (ushort)index;
+    }
+
+    /// <summary>Moves the first records to the end of the previous leaf.</summary>
+    public void MoveFirstTo<TOrder>(int count, TreeLeaf* previous)
+        where TOrder : struct, IRecordOrder
+    {
+        CopyTo<TOrder>(0, count, previous, previous->Node.Count);
+        previous->Node.Count += (ushort)count;
+        Slide(count, 0);
+    }
+
+    /// <summary>Moves the last records to the start of the next leaf.</summary>
+    public void MoveLastTo<TOrder>(int count, TreeLeaf* next)
+        where TOrder : struct, IRecordOrder
+    {
+        next->Slide(0, count);
+        Node.Count -= (ushort)count;
+        CopyTo<TOrder>(Node.Count, count, next, 0);
     }
 
     /// <summary>Changes how much of the keys is skipped.</summary>
@@ -129,6 +133,26 @@ internal unsafe struct TreeLeaf
             Node.Skip = (ushort)skip;
             SetHeads<TOrder>(0, Node.Count);
         }
+    }
+
+    private void CopyTo<TOrder>(int index, int count, TreeLeaf* other, int to)
+        where TOrder : struct, IRecordOrder
+    {
+        Heads(index, count).CopyTo(other->Heads(to, count));
+        Addresses(index, count).CopyTo(other->Addresses(to, count));
+        if (other->Node.Skip != Node.Skip)
+        {
+            other->SetHeads<TOrder>(to, count);
+        }
+    }
+
+    // Moves all records from an index on to another index.
+    private void Slide(int from, int to)
+    {
+        int count = Node.Count - from;
+        Heads(from, count).CopyTo(Heads(to, count));
+        Addresses(from, count).CopyTo(Addresses(to, count));
+        Node.Count = (ushort)(to + count);
     }
 
     private void SetHeads<TOrder>(int start, int count)

@@ -45,6 +45,21 @@ public sealed class OrderedTreeTests : IDisposable
         Assert.InRange((double)(_heap.Bytes - records) / Count, 10, 15);
     }
 
+    [Fact]
+    public void Random_inserts_fill_leaves_to_more_than_three_quarters()
+    {
+        const int Count = 50_000;
+        foreach (int number in Shuffled(Count, new SeededRandom(4)))
+        {
+            Add(Key("random/", number * 37));
+        }
+
+        Check();
+        Assert.All(_expected, pair => Assert.True(_tree.Seek(pair.Key, exclusive: false).Current.Equals(pair.Value)));
+        long records = Count * (Record.HeadSize + 16L);
+        Assert.InRange((double)(_heap.UsedBytes - records) / Count, 10, 14);
+    }
+
     [Theory]
     [InlineData(1, "")]
     [InlineData(2, "a-long-prefix-shared-by-many/")]
