@@ -23,7 +23,10 @@ public sealed partial class LoopConnection
     }
 
     /// <summary>Runs work on the loop that the connection is on by then, as a part of its handler. Any thread may call.</summary>
-    public void Post(ILoopWork work) => Loop.Post(new Following(this, work));
+    public void Post(ILoopWork work) => Loop.Post(Follow(work));
+
+    /// <summary>Wraps work so that it runs on the loop that the connection is on by then.</summary>
+    internal ILoopWork Follow(ILoopWork work) => new Following(this, work);
 
     internal void Leave()
     {

@@ -9,6 +9,21 @@ public sealed partial class LoopConnection
     private bool _isWaitingToWrite;
     private bool _tellsDrained;
     private bool _hasSaidEnd;
+    private OutputHold? _hold;
+
+    /// <summary>While this is set, up to 16 KiB of output wait for up to 2 ms before they are sent.</summary>
+    public bool ExpectsMoreOutput
+    {
+        get;
+        set
+        {
+            field = value;
+            if (!value && _hold is { IsHolding: true })
+            {
+                MarkDirty();
+            }
+        }
+    }
 
     /// <summary>All bytes that were written so far, sent or not.</summary>
     public long WrittenOutput => _output.Sent + _output.Pending;
@@ -38,10 +53,12 @@ public sealed partial class LoopConnection
             return;
         }
 
-        if (WaitsForMoreOutput())
+        if (ExpectsMoreOutput && _state == State.Open && !_isWaitingToWrite && (_hold ??= new OutputHold(this)).TryHold())
         {
             return;
         }
+
+        _hold?.Release();
 
         // A handler may have paused because of much output, however quickly the other side reads it.
         _tellsDrained |= _output.Pending > OutputChunk.StandardBytes;
@@ -148,7 +165,7 @@ public sealed partial class LoopConnection
         UpdateInterest();
     }
 
-    private void MarkDirty()
+    internal void MarkDirty()
     {
         if (!_isDirty)
         {
