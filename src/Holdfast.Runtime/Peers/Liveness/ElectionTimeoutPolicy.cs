@@ -18,6 +18,9 @@ internal sealed class ElectionTimeoutPolicy(int configuredMs)
     /// <summary>One or two pauses can be chance. They should not slow down the next failover.</summary>
     private const int FalseAlarmsToRaise = 3;
 
+    /// <summary>Nodes don't exchange their heartbeat intervals, so a long one looks like a pause.</summary>
+    private const string LateHeartbeats = "heartbeats keep arriving late: other nodes pause, or their --heartbeat-interval is too long";
+
     private const long HoldMicros = 10_000_000;
     private const long HoldAfterTroubleMicros = 30_000_000;
 
@@ -59,7 +62,7 @@ internal sealed class ElectionTimeoutPolicy(int configuredMs)
             _falseAlarms += hadFalseAlarm ? 1 : 0;
             if (electionsFail || _falseAlarms >= FalseAlarmsToRaise)
             {
-                Set(Math.Min(2 * Current.Milliseconds, LimitMs), electionsFail ? "elections keep failing" : "other nodes keep pausing");
+                Set(Math.Min(2 * Current.Milliseconds, LimitMs), electionsFail ? "elections keep failing" : LateHeartbeats);
             }
         }
 
