@@ -36,9 +36,12 @@ internal static class PackRules
         ReadOnlySpan<byte> rest = batch.Value;
         for (; Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; rest = rest[used..])
         {
-            if (SpansPartitions(operation, routes))
+            foreach (ReadOnlySpan<byte> key in new OtherKeys(operation))
             {
-                return true;
+                if (PartitionOf(key, routes) != PartitionOf(operation.Key, routes))
+                {
+                    return true;
+                }
             }
         }
 
@@ -62,30 +65,6 @@ internal static class PackRules
         }
 
         return true;
-    }
-
-    private static bool SpansPartitions(in Request operation, IRouteMap routes)
-    {
-        if (operation.Operation is Operation.Rename or Operation.Copy)
-        {
-            return PartitionOf(operation.Value, routes) != PartitionOf(operation.Key, routes);
-        }
-
-        if (operation.Operation is not (Operation.Call or Operation.Query) || !CallBody.TryRead(operation.Value, out CallBody call))
-        {
-            return false;
-        }
-
-        ArgumentReader arguments = call.Arguments;
-        for (int i = 0; call.KeyCount > 1 && i < call.KeyCount; i++)
-        {
-            if (PartitionOf(arguments.Next(), routes) != PartitionOf(operation.Key, routes))
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 
     private static PartitionId PartitionOf(ReadOnlySpan<byte> key, IRouteMap routes) => routes.PartitionOf(routes.SlotOf(key));

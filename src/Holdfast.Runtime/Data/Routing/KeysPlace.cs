@@ -16,17 +16,9 @@ internal static class KeysPlace
         }
 
         PartitionId first = Of(operation.Key, ranges, partitionBy);
-        if (operation.Operation is not (Operation.Call or Operation.Query))
+        foreach (ReadOnlySpan<byte> key in new OtherKeys(operation))
         {
-            bool isTogether = operation.Operation.Row().Keys != KeyUse.Two || Of(operation.Value, ranges, partitionBy) == first;
-            return isTogether ? first : null;
-        }
-
-        _ = CallBody.TryRead(operation.Value, out CallBody body);
-        ArgumentReader arguments = body.Arguments;
-        for (int i = 0; i < body.KeyCount; i++)
-        {
-            if (Of(arguments.Next(), ranges, partitionBy) != first)
+            if (Of(key, ranges, partitionBy) != first)
             {
                 return null;
             }
