@@ -58,7 +58,7 @@ internal unsafe struct HashBucket
 
     /// <summary>The bucket, moved if need be, with room for one more.</summary>
     public static HashBucket* WithRoom(SlabHeap heap, HashBucket* bucket) =>
-        bucket->Count < bucket->_capacity ? bucket : Move(heap, bucket, bucket->Count + 1 + (bucket->Count / 4));
+        bucket->Count < bucket->_capacity ? bucket : Move(heap, bucket, bucket->Count + 1 + (bucket->Count / 8));
 
     /// <summary>The bucket, moved if it is half empty; none if it is empty.</summary>
     public static HashBucket* Fitted(SlabHeap heap, HashBucket* bucket)

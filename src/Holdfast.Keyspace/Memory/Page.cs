@@ -33,8 +33,8 @@ internal unsafe struct Page
 
     public readonly bool IsFull => _free == null && _fresh + SizeClasses.SizeOf(_class) > Size;
 
-    /// <summary>Whether more than an eighth of the page is free.</summary>
-    public readonly bool IsSparse => _live * SizeClasses.SizeOf(_class) < Room / 8 * 7;
+    /// <summary>Whether more than a sixteenth of the page is free.</summary>
+    public readonly bool IsSparse => _live * SizeClasses.SizeOf(_class) < Room / 16 * 15;
 
     public static Page* Of(byte* piece) => (Page*)((nuint)piece & ~(nuint)(Size - 1));
 

@@ -4,7 +4,7 @@ namespace Holdfast.Keyspace;
 internal sealed unsafe partial class OrderedTree<TOrder>
 {
     // With less room in the neighbour, both leaves would soon be full again.
-    private const int MinRoomToShare = 12;
+    private const int MinRoomToShare = 6;
 
     // Moves records of a full leaf to a neighbour. Splits alone would leave leaves 69% full under random inserts.
     private bool TryShareLeaf(ref TreePath path, int index)
