@@ -1,0 +1,151 @@
+using Holdfast.Api;
+using Holdfast.Keyspace;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Tests.Fakes;
+
+namespace Holdfast.Runtime.Tests.Data.Replication;
+
+public sealed class SpaceUpkeepTests : IDisposable
+{
+    private static readonly SpaceName Name = SpaceName.Default;
+
+    private readonly RecordingSink _sink = new();
+    private readonly List<IRequestSession> _sessions = [];
+    private TestCluster _cluster = null!;
+    private ulong _id;
+
+    private uint Leader => _cluster.LeaderOf(0)!.Value;
+
+    private uint Follower => (Leader + 1) % 3;
+
+    public void Dispose()
+    {
+        _sessions.ForEach(static session => session.Dispose());
+        _cluster.Dispose();
+    }
+
+    [Fact]
+    public void A_lease_ends_on_all_replicas_one_ttl_after_its_last_renewal()
+    {
+        Begin(static options => options);
+        Succeed(SpaceCalls.Grant(Name, 1, 2));
+        Succeed(Put(lease: 1));
+        _cluster.Steps(1_500);
+        long renewedMs = _cluster.NowMs;
+        Succeed(SpaceCalls.Renew(Name, [1]));
+
+        _cluster.Until(() => SpaceAt(0).Size.Keys + SpaceAt(1).Size.Keys + SpaceAt(2).Size.Keys == 0);
+        Assert.InRange(_cluster.NowMs - renewedMs, 2_000, 2_200);
+    }
+
+    [Fact]
+    public void A_new_leader_gives_clients_time_to_renew()
+    {
+        Begin(static options => options);
+        Succeed(SpaceCalls.Grant(Name, 1, 3));
+        Succeed(Put(lease: 1));
+        _cluster.Steps(2_800);
+        uint former = Leader;
+        _cluster.Crash(former);
+        _cluster.Until(() => _cluster.LeaderOf(0) is { } leader && leader != former);
+        long electedMs = _cluster.NowMs;
+
+        _cluster.Until(() => SpaceAt(Leader).Size.Keys == 0);
+        Assert.InRange(_cluster.NowMs - electedMs, 2_900, 4_000);
+    }
+
+    [Fact]
+    public void Old_revisions_are_compacted_and_freed_without_a_request()
+    {
+        Begin(static options => options with { SpaceHistoryMs = 2_000 });
+        for (int i = 0; i < 10; i++)
+        {
+            Succeed(Put());
+        }
+
+        _cluster.Steps(1_500);
+        Assert.Equal(0, SpaceAt(Follower).Compacted);
+        _cluster.Until(() => SpaceAt(Follower) is { Compacted: 11, Size.Versions: 2 });
+    }
+
+    [Fact]
+    public void A_follower_holds_a_read_of_changes_until_the_next_write()
+    {
+        Begin(static options => options);
+        Succeed(Put());
+        Request read = SpaceCalls.Changes(Name, new(3), SpaceKeys.All, withPrevious: false).ToRequest();
+        ulong poll = Submit(read with { Flags = RequestFlags.Stale, Argument = 2_000 });
+        _cluster.Steps(500);
+        Assert.Null(_sink.Find(poll));
+
+        Succeed(SpaceCalls.Txn(Name, SpaceTxn.Of(new SpacePut("awaited"u8.ToArray(), default))));
+        _cluster.Steps(200);
+        Assert.Contains("awaited", _sink.Find(poll)!.Payload, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void At_the_memory_limit_puts_fail_until_a_deletion_is_compacted()
+    {
+        Begin(static options => options with { MaxMemoryBytes = 2 << 20 });
+        FaultCode fault = FaultCode.None;
+        for (int i = 0; i < 100 && fault == FaultCode.None; i++)
+        {
+            fault = Run(Put(bytes: 100_000)).Fault;
+        }
+
+        Assert.Equal(FaultCode.MemoryFull, fault);
+        Succeed(SpaceCalls.Txn(Name, SpaceTxn.Of(new SpaceDelete(SpaceKeys.All))));
+        Succeed(SpaceCalls.Compact(Name, SpaceAt(Leader).Revision));
+        _cluster.Until(() => SpaceAt(Leader).Size.Versions <= 2);
+        _cluster.Steps(1_500);
+        Succeed(Put(bytes: 100_000));
+    }
+
+    [Fact]
+    public void A_large_previous_value_is_returned_through_a_follower()
+    {
+        Begin(static options => options);
+        Succeed(Put(bytes: 1_400_000));
+        KeptReply reply = Run(SpaceCalls.Txn(Name, SpaceTxn.Of(new SpaceDelete(SpaceKeys.All) { ReturnsPrevious = true })));
+        Assert.InRange(reply.Payload.Length, 1_400_000, 1_400_100);
+    }
+
+    [Fact]
+    public void A_cluster_at_an_earlier_feature_level_refuses_writes()
+    {
+        Begin(static options => options with { MaxFeatureLevel = FeatureLevels.Spaces - 1 }, FeatureLevels.Spaces - 1);
+        KeptReply reply = Run(Put());
+        Assert.Equal((false, Outcome.NotApplied), (reply.IsDone, reply.Outcome));
+        Assert.False(StateAt(Leader).HasSpaces());
+    }
+
+    private static SpaceCall<SpaceTxnResult> Put(long lease = 0, int bytes = 1) =>
+        SpaceCalls.Txn(Name, SpaceTxn.Of(new SpacePut("key"u8.ToArray(), new byte[bytes]) { Lease = lease }));
+
+    private void Begin(Func<EngineOptions, EngineOptions> change, uint level = FeatureLevels.Newest)
+    {
+        _cluster = TestCluster.Formed(nodes: 3, partitions: 1, change);
+        _cluster.Until(() => StateAt(Follower).FeatureLevel == level);
+    }
+
+    private KeyspaceState StateAt(uint node) => _cluster[node].Engine.Replicas.OfType<PartitionReplica>().Single().Machine.State;
+
+    private SpaceTally SpaceAt(uint node) => StateAt(node).TallySpaces().Single();
+
+    private ulong Submit(Request request)
+    {
+        _sessions.Add(_cluster[Follower].Engine.Open(_sink));
+        _sessions[^1].Submit(Fakes.Requests.Encode(request with { Id = ++_id }));
+        return _id;
+    }
+
+    private KeptReply Run<T>(SpaceCall<T> call)
+    {
+        ulong id = Submit(call.ToRequest());
+        _cluster.Until(() => _sink.Find(id) is not null);
+        return _sink.Find(id)!;
+    }
+
+    private void Succeed<T>(SpaceCall<T> call) => Assert.Equal(FaultCode.None, Run(call).Fault);
+}
