@@ -13,6 +13,9 @@ internal sealed unsafe partial class BlockTree
     // Blocks but the root have a quarter of what fits at least, as far as large items allow: 16 levels hold more than there is memory.
     private const int MaxDepth = 16;
 
+    // No branch counts the items of the root.
+    private const long Unknown = long.MaxValue;
+
     private BlockHeap _blocks = null!;
 
     /// <summary>The block that all others are beneath; none when it is empty.</summary>
@@ -37,13 +40,46 @@ internal sealed unsafe partial class BlockTree
     public static Block LeafOf(Block root, long index, out int at)
     {
         Block block = root;
-        while (!block.IsLeaf)
+        for (long total = Unknown; !block.IsLeaf;)
         {
-            block = ChildOf(block, ref index, atEnd: false).Child;
+            ref Branch branch = ref block.BranchAt(ChildIndexOf(block, total, ref index, atEnd: false));
+            block = branch.Child;
+            total = branch.Count;
         }
 
         at = (int)index;
         return block;
+    }
+
+    /// <summary>The last item beneath a block.</summary>
+    public static ReadOnlySpan<byte> LastOf(Block root)
+    {
+        Block block = root;
+        while (!block.IsLeaf)
+        {
+            block = block.BranchAt(block.Count - 1).Child;
+        }
+
+        return block[block.Count - 1];
+    }
+
+    /// <summary>The only item that starts with a name; empty if there is none. It is faster than finding the item's index.</summary>
+    public static ReadOnlySpan<byte> ItemNamed(Block root, scoped ReadOnlySpan<byte> name)
+    {
+        if (root.IsNone)
+        {
+            return default;
+        }
+
+        var key = new SoughtItem(name, isBeginning: true);
+        Block block = root;
+        while (!block.IsLeaf)
+        {
+            block = block.BranchAt(key.ChildIn(block)).Child;
+        }
+
+        int at = key.IndexIn(block, out bool found);
+        return found ? block[at] : default;
     }
 
     /// <summary>Goes through the items from an index on, up or down.</summary>
@@ -67,32 +103,50 @@ internal sealed unsafe partial class BlockTree
         var key = new SoughtItem(sought, isBeginning);
         long index = 0;
         Block block = root;
-        while (!block.IsLeaf)
+        for (long total = Unknown; !block.IsLeaf;)
         {
             int child = key.ChildIn(block);
-            for (int i = 0; i < child; i++)
-            {
-                index += block.BranchAt(i).Count;
-            }
-
+            index += total != Unknown && child > block.Count / 2 ? total - CountOf(block, child, block.Count) : CountOf(block, 0, child);
+            total = block.BranchAt(child).Count;
             block = block.BranchAt(child).Child;
         }
 
         return index + key.IndexIn(block, out found);
     }
 
-    // The branch in which an index is, which is then counted from there. One between two children belongs to the second, or to the first's end.
-    private static ref Branch ChildOf(Block block, ref long index, bool atEnd) => ref block.BranchAt(ChildIndexOf(block, ref index, atEnd));
-
-    private static int ChildIndexOf(Block block, ref long index, bool atEnd)
+    private static long CountOf(Block block, int from, int end)
     {
-        int child = 0;
-        int last = block.Count - 1;
-        while (child < last && index >= block.BranchAt(child).Count + (atEnd ? 1 : 0))
+        long count = 0;
+        for (int i = from; i < end; i++)
         {
-            index -= block.BranchAt(child++).Count;
+            count += block.BranchAt(i).Count;
         }
 
+        return count;
+    }
+
+    // The branch that has an index, which is then counted from there. One between two children belongs to the second, or to the first's
+    // end. The search starts at the nearer side of the block, which has a total of items.
+    private static int ChildIndexOf(Block block, long total, ref long index, bool atEnd)
+    {
+        long sought = atEnd ? index - 1 : index;
+        (int child, int last, long start) = (0, block.Count - 1, 0);
+        if (index > total / 2)
+        {
+            for ((child, start) = (last, total - block.BranchAt(last).Count); child > 0 && sought < start;)
+            {
+                start -= block.BranchAt(--child).Count;
+            }
+        }
+        else
+        {
+            while (child < last && sought >= start + block.BranchAt(child).Count)
+            {
+                start += block.BranchAt(child++).Count;
+            }
+        }
+
+        index -= start;
         return child;
     }
 
@@ -117,13 +171,14 @@ internal sealed unsafe partial class BlockTree
         {
             Block block = tree.Root = tree._blocks.Own(tree.Root);
             Depth = 0;
-            while (!block.IsLeaf)
+            for (long total = Unknown; !block.IsLeaf;)
             {
-                int child = ChildIndexOf(block, ref index, atEnd);
+                int child = ChildIndexOf(block, total, ref index, atEnd);
                 _steps[Depth++] = new Step { Block = block, Index = child };
                 ref Branch branch = ref block.BranchAt(child);
                 block = tree._blocks.Own(branch.Child);
                 branch.Address = block.Address;
+                total = branch.Count;
             }
 
             Leaf = block;

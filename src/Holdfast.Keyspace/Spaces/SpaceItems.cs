@@ -130,12 +130,14 @@ internal readonly ref struct SpaceVersion
     {
         Id = VersionId.Read(item[1..]),
         CreateRevision = SpaceItems.Number(item, NameSize),
-        Puts = SpaceItems.Number(item, NameSize + 8),
+        Puts = PutsOf(item),
         Lease = SpaceItems.Number(item, NameSize + 16),
         TimeMs = SpaceItems.Number(item, NameSize + 24),
         Key = item.Slice(HeadSize, (int)KeyLengthOf(item)),
         Value = item[(HeadSize + (int)KeyLengthOf(item))..],
     };
+
+    public static long PutsOf(ReadOnlySpan<byte> item) => SpaceItems.Number(item, NameSize + 8);
 
     public static bool HasLayout(ReadOnlySpan<byte> item) =>
         item.Length > HeadSize && KeyLengthOf(item) is > 0 and <= SpaceLimits.MaxKeyBytes && KeyLengthOf(item) <= item.Length - HeadSize;

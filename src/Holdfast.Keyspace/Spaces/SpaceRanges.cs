@@ -68,8 +68,11 @@ internal static class SpaceRanges
 
         for (ItemCursor versions = view.From(later.Start); versions.MoveNext(); meter.Add(4))
         {
-            var version = SpaceVersion.Read(versions.Current);
-            count += version.Puts <= 1 && keys.Contains(version.Key) ? (version.IsDeletion ? 1 : -1) : 0;
+            ReadOnlySpan<byte> item = versions.Current;
+            if (SpaceVersion.PutsOf(item) is <= 1 and var puts && keys.Contains(SpaceVersion.Read(item).Key))
+            {
+                count += puts == 0 ? 1 : -1;
+            }
         }
 
         return walk.CurrentKeys + count;

@@ -14,7 +14,7 @@ internal readonly struct SpaceView(Block root, long count)
     public SpaceHead Head => Exists ? SpaceHead.Read(this[0]) : SpaceHead.Initial;
 
     /// <summary>The ID of the latest version; zero if there is none.</summary>
-    public VersionId LastId => Exists && this[count - 1] is [(byte)SpacePart.Version, .. var id] ? VersionId.Read(id) : default;
+    public VersionId LastId => Exists && BlockTree.LastOf(root) is [(byte)SpacePart.Version, .. var id] ? VersionId.Read(id) : default;
 
     public long Revision => Math.Max(Head.MinRevision, LastId.Revision);
 
@@ -62,19 +62,19 @@ internal readonly struct SpaceView(Block root, long count)
 
     public SpaceVersion VersionOf(SpaceEntry entry)
     {
-        long index = IndexOf(entry.Id, out bool found);
-        Invariant.Require(found, "the version of a key is stored");
-        return VersionAt(index);
+        Span<byte> buffer = stackalloc byte[SpaceVersion.NameSize];
+        ReadOnlySpan<byte> item = BlockTree.ItemNamed(root, new SpaceItemWriter(buffer, SpacePart.Version).Add(entry.Id).Written);
+        Invariant.Require(!item.IsEmpty, "the version of a key is stored");
+        return SpaceVersion.Read(item);
     }
 
     /// <summary>Finds the current version of a key.</summary>
     public bool TryGet(ReadOnlySpan<byte> key, out SpaceEntry entry)
     {
         Span<byte> buffer = stackalloc byte[SpaceItems.MaxSizeFor(key.Length)];
-        ReadOnlySpan<byte> name = new SpaceItemWriter(buffer, SpacePart.Key).AddEscaped(key).Written;
-        long index = BlockTree.Find(root, name, isBeginning: true, out bool found);
-        entry = found ? new SpaceEntry(this[index]) : default;
-        return found;
+        ReadOnlySpan<byte> item = BlockTree.ItemNamed(root, new SpaceItemWriter(buffer, SpacePart.Key).AddEscaped(key).Written);
+        entry = new SpaceEntry(item);
+        return !item.IsEmpty;
     }
 
     /// <summary>Finds the version that a key had at a revision, if it has been replaced or deleted since.</summary>
@@ -99,9 +99,9 @@ internal readonly struct SpaceView(Block root, long count)
     public bool TryGetLease(long id, out StoredLease lease)
     {
         Span<byte> buffer = stackalloc byte[StoredLease.Size];
-        long index = BlockTree.Find(root, new SpaceItemWriter(buffer, SpacePart.Lease).Add(id).Written, isBeginning: true, out bool found);
-        lease = found ? StoredLease.Read(this[index]) : default;
-        return found;
+        ReadOnlySpan<byte> item = BlockTree.ItemNamed(root, new SpaceItemWriter(buffer, SpacePart.Lease).Add(id).Written);
+        lease = item.IsEmpty ? default : StoredLease.Read(item);
+        return !item.IsEmpty;
     }
 
     /// <summary>Finds the lease that has a rank in the order of deadlines.</summary>
