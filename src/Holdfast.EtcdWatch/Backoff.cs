@@ -5,13 +5,13 @@ internal sealed class Backoff
 {
     public const uint MinPauseMs = 100;
 
-    public long RetryAtMs { get; private set; } = long.MinValue;
+    public long RetryAtMs { get; private set; }
 
     public long? FailingSinceMs { get; private set; }
 
     public void Succeed(long nowMs, uint pauseMs) => (RetryAtMs, FailingSinceMs) = (nowMs + pauseMs, null);
 
-    /// <summary>Records a fault, and returns for how long calls have failed. The time that a call was meant to wait does not count.</summary>
+    /// <summary>Records a fault, and returns for how long calls have failed. A poll's intended wait does not count.</summary>
     public long Fail(WatchCall call, long nowMs, uint pauseMs)
     {
         RetryAtMs = nowMs + Math.Max(pauseMs, MinPauseMs);
@@ -19,5 +19,5 @@ internal sealed class Backoff
         return nowMs - FailingSinceMs.Value;
     }
 
-    public void Reset() => (RetryAtMs, FailingSinceMs) = (long.MinValue, null);
+    public void Reset() => (RetryAtMs, FailingSinceMs) = (0, null);
 }

@@ -141,7 +141,7 @@ internal sealed class CatchUp(SpaceName space, WatchOptions options, WatcherSet 
         return watcher;
     }
 
-    /// <summary>Part of a revision can't be sent, so waiting frees no memory. One stream at a time may therefore exceed the limits.</summary>
+    /// <summary>Part of a revision can't be sent, so waiting frees no memory. So one stream at a time may pass the limits.</summary>
     private void AdvanceExemption()
     {
         _midRevision.RemoveAll(static watcher => !watcher.IsLagging);
@@ -171,6 +171,6 @@ internal sealed class CatchUp(SpaceName space, WatchOptions options, WatcherSet 
 
         public WatchCall? Call { get; set; }
 
-        public long RetryAtMs { get; set; } = long.MinValue;
+        public long RetryAtMs { get; set; }
     }
 }

@@ -11,7 +11,7 @@ internal sealed class Feed(SpaceName space, WatchOptions options, WatcherSet wat
     private readonly List<Watcher> _found = [];
 
     /// <summary>The watchers that have gathered events.</summary>
-    private readonly HashSet<Watcher> _gathering = [];
+    private readonly List<Watcher> _gathering = [];
     private long _eventNumber;
     private bool _isRunning;
 
@@ -95,7 +95,7 @@ internal sealed class Feed(SpaceName space, WatchOptions options, WatcherSet wat
             }
         }
 
-        _gathering.RemoveWhere(static watcher => !watcher.IsInFeed || watcher.GatheredBytes == 0);
+        _gathering.RemoveAll(static watcher => !watcher.IsInFeed || watcher.GatheredBytes == 0);
     }
 
     private void Dispatch(SpaceEvent item)
@@ -119,13 +119,17 @@ internal sealed class Feed(SpaceName space, WatchOptions options, WatcherSet wat
                 continue;
             }
 
+            if (watcher.GatheredBytes == 0)
+            {
+                _gathering.Add(watcher);
+            }
+
             stream.LastEventNumber = _eventNumber;
             watcher.Gather(
                 watcher.Spec.WithPrevious && item.Previous is not null
                     ? withPrevious ??= new WatchEvent(item, withPrevious: true)
                     : plain ??= new WatchEvent(item, withPrevious: false),
                 isNewToStream);
-            _gathering.Add(watcher);
         }
 
         _found.Clear();

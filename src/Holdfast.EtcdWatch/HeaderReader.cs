@@ -82,5 +82,5 @@ internal sealed class HeaderReader(SpaceName space)
     }
 
     private void Observe(SpaceHeader header) =>
-        Known = header with { Revision = Math.Max(Known.Revision, header.Revision), Compacted = Math.Max(Known.Compacted, header.Compacted) };
+        Known = new SpaceHeader(Math.Max(Known.Revision, header.Revision), Math.Max(Known.Compacted, header.Compacted), header.Restores);
 }

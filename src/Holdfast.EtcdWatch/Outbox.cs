@@ -85,7 +85,7 @@ internal sealed class Outbox(WatchMemory memory, Action notify)
         return _taken;
     }
 
-    /// <summary>For how long repeated calls have seen no progress, less the time that a slow connection needs for the current batch.</summary>
+    /// <summary>For how long repeated calls have seen no progress, less the time that a slow connection needs for the batch.</summary>
     public long MeasureStall(long nowMs)
     {
         _stalledSinceMs = IsDrained ? null : _stalledSinceMs ?? nowMs;

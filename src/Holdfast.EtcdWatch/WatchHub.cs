@@ -48,14 +48,14 @@ public sealed class WatchHub
     /// <summary>The newest header that the hub has seen.</summary>
     public SpaceHeader Header => _header.Known;
 
-    /// <summary>When to call <see cref="Advance"/> if there is no input; <see cref="long.MaxValue"/> for never.</summary>
+    /// <summary>When to call <see cref="Advance"/> without input. It may be past, or <see cref="long.MaxValue"/>.</summary>
     public long NextDeadlineMs => Math.Min(
         Math.Min(Math.Min(_header.NextDeadlineMs, _feed.NextDeadlineMs), Math.Min(_catchUp.NextDeadlineMs, _progress.NextDeadlineMs)),
         _memory.Bytes > 0 ? _nextStallCheckMs : long.MaxValue);
 
     /// <summary>Opens a stream.</summary>
     /// <param name="requiresLeader">Whether the stream fails when the node has had no leader for a while.</param>
-    /// <param name="notify">Called when the stream has responses again, has handled requests, or has ended. It must not call the hub.</param>
+    /// <param name="notify">Called when the stream has new responses, handled requests, or ended. It must not call the hub.</param>
     public WatchStream Open(bool requiresLeader, Action notify)
     {
         var stream = new WatchStream(this, _memory, requiresLeader, notify);
@@ -196,7 +196,7 @@ public sealed class WatchHub
         }
     }
 
-    /// <summary>After a restore or removal the events don't lead to the new keys. A compaction makes every client list them again.</summary>
+    /// <summary>After a restore or removal the events don't lead to the new keys. A compaction makes clients list again.</summary>
     private void Restart(SpaceHeader header)
     {
         foreach (Watcher watcher in _watchers.All.ToList())

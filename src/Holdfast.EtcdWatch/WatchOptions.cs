@@ -2,7 +2,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.EtcdWatch;
 
-/// <summary>The limits of a <see cref="WatchHub"/>. Sizes are estimates of heap memory, so they include the objects around each event.</summary>
+/// <summary>The limits of a <see cref="WatchHub"/>. Sizes are estimates of heap memory, including the objects around events.</summary>
 public sealed record WatchOptions
 {
     /// <summary>The most watchers of all streams. Further ones are refused.</summary>
@@ -17,7 +17,7 @@ public sealed record WatchOptions
     /// <summary>The backlog of all streams. An event that several streams share counts once.</summary>
     public long TotalBytes { get; init; } = 128L * 1024 * 1024;
 
-    /// <summary>The largest revision for a watcher without fragments. One stream at a time may use this much beyond the other limits.</summary>
+    /// <summary>The largest revision for a watcher without fragments. One stream at a time may pass the other limits by it.</summary>
     public long RevisionBytes { get; init; } = 256L * 1024 * 1024;
 
     /// <summary>The most concurrent reads of the history.</summary>

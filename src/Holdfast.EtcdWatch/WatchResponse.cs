@@ -2,7 +2,7 @@ namespace Holdfast.EtcdWatch;
 
 /// <summary>A message to the client. One that has no events and is neither created nor canceled reports progress.</summary>
 /// <param name="WatchId">The watcher, or <see cref="NoWatcher"/>.</param>
-/// <param name="Revision">The header's revision. With events or progress, the watcher now has all events up to it (except in a fragment).</param>
+/// <param name="Revision">The header's revision. Events (unless a fragment) and progress are complete up to it.</param>
 public sealed record WatchResponse(long WatchId, long Revision)
 {
     /// <summary>The ID in the refusal of a watcher, and in the progress of a whole stream.</summary>

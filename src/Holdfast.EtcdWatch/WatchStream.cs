@@ -44,6 +44,12 @@ public sealed class WatchStream
     /// <summary>Creates a watcher. The keys are copied.</summary>
     public void Create(WatchSpec spec)
     {
+        if (!spec.Keys.IsWithinLimits)
+        {
+            Refuse($"the key is too long: keys have at most {SpaceLimits.MaxKeyBytes} bytes");
+            return;
+        }
+
         byte[] key = spec.Keys.Key.IsEmpty ? [0] : spec.Keys.Key.ToArray();
         _hub.Submit(this, new StreamRequest.Create(spec with { Keys = new SpaceKeys(key, spec.Keys.End.ToArray()) }));
     }

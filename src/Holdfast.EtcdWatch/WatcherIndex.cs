@@ -13,15 +13,14 @@ internal sealed class WatcherIndex
     /// <summary>Removes a watcher that was added.</summary>
     public void Remove(Watcher watcher) => _root = Remove(_root!, watcher);
 
-    /// <summary>Appends the watchers of a key to a list, and returns how many watchers it examined.</summary>
-    public int Find(ReadOnlySpan<byte> key, List<Watcher> found) => Find(_root, key, found);
+    /// <summary>Appends the watchers of a key to a list.</summary>
+    public void Find(ReadOnlySpan<byte> key, List<Watcher> found) => Find(_root, key, found);
 
-    private static int Find(Node? node, ReadOnlySpan<byte> key, List<Watcher> found)
+    private static void Find(Node? node, ReadOnlySpan<byte> key, List<Watcher> found)
     {
-        int examined = 0;
         for (; node is not null && IsBefore(key, node.HighestEnd); node = node.Right)
         {
-            examined += 1 + Find(node.Left, key, found);
+            Find(node.Left, key, found);
             if (key.SequenceCompareTo(node.Watcher.Spec.Keys.Key.Span) < 0)
             {
                 break;
@@ -32,8 +31,6 @@ internal sealed class WatcherIndex
                 found.Add(node.Watcher);
             }
         }
-
-        return examined;
     }
 
     private static bool IsBefore(ReadOnlySpan<byte> key, byte[]? end) => end is null || key.SequenceCompareTo(end) < 0;
