@@ -95,6 +95,18 @@ public sealed record PlantedBugs
     /// <summary>An etcd watcher joins the shared feed although the feed is one revision ahead of it.</summary>
     public bool LosesEventsOnRejoin { get => Enabled && field; init; }
 
+    /// <summary>An etcd transaction succeeds whatever its compares say.</summary>
+    public bool IgnoresCompares { get => Enabled && field; init; }
+
+    /// <summary>The renewal of an etcd lease is confirmed, but leaves the deadline as it was.</summary>
+    public bool IgnoresRenewals { get => Enabled && field; init; }
+
+    /// <summary>A new or resumed leader ends the etcd leases that nobody could renew.</summary>
+    public bool SkipsLeaseGrace { get => Enabled && field; init; }
+
+    /// <summary>A leader gives every due etcd lease another grace period.</summary>
+    public bool ProlongsLeasesForever { get => Enabled && field; init; }
+
     /// <summary>A field of a large collection gets its value in a block that others have, too.</summary>
     public bool ChangesSharedBlocks { get => Enabled && field; init; }
 

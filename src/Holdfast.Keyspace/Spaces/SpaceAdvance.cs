@@ -93,7 +93,11 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
         for (long work = 0; work < MaxLeaseWork && advance.TryGetDue(space.View, rank: 0, out StoredLease lease); work++)
         {
             long graceEndMs = advance.ServingSinceMs + Math.Min(lease.Seconds * 1000, MaxGraceMs);
-            if (graceEndMs > advance.NowMs)
+            if (call.Bugs.ProlongsLeasesForever)
+            {
+                space.SetLease(lease.RenewedAt(advance.NowMs));
+            }
+            else if (graceEndMs > advance.NowMs && !call.Bugs.SkipsLeaseGrace)
             {
                 space.SetLease(lease with { DeadlineMs = graceEndMs });
             }

@@ -56,7 +56,7 @@ internal static class SpaceLeaseFunctions
 
         foreach (long id in ids)
         {
-            if (space.View.TryGetLease(id, out StoredLease lease))
+            if (space.View.TryGetLease(id, out StoredLease lease) && !call.Bugs.IgnoresRenewals)
             {
                 space.SetLease(lease.RenewedAt((long)call.NowMs));
             }

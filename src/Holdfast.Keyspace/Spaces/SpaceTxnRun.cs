@@ -23,6 +23,7 @@ internal struct SpaceTxnRun
     /// <summary>Runs a transaction and writes its result. After an error, nothing has changed.</summary>
     public static SpaceError Run(in CallContext call, SpaceEdit space, SpaceTxn txn, SpaceOutput output)
     {
+        txn = call.Bugs.IgnoresCompares ? txn with { Compares = [] } : txn;
         var plan = new SpaceTxnPlan(space.View, txn, call.Meter);
         SpaceError error = plan.Error;
         if (error == SpaceError.None && plan.MayFailLate)

@@ -48,6 +48,9 @@ public sealed class EngineFactory : ISimNodeFactory
             CompareMicros = 500 * VirtualTime.Millisecond,
             MaxHistoryBytes = environment.HistoryBytes,
             HistoryMs = environment.HistoryMs,
+
+            // Only clients compact etcd keyspaces, so that a jump of the clocks frees no event that the checkers have yet to read.
+            SpaceHistoryMs = 0,
             MaxMemoryBytes = environment.Bug switch
             {
                 PlantedBug.EvictsTooLittle => environment.Memory.MaxBytes * 5 / 4,
@@ -137,5 +140,11 @@ public sealed class EngineFactory : ISimNodeFactory
         ScriptsIgnorePendingWrites = bug == PlantedBug.ScriptsIgnorePendingWrites,
         ForgetsScriptReceipts = bug == PlantedBug.ForgetsScriptReceipts,
         StretchesLeases = bug == PlantedBug.StretchesLeases,
+        ReportsProgressEarly = bug == PlantedBug.ReportsProgressEarly,
+        LosesEventsOnRejoin = bug == PlantedBug.LosesEventsOnRejoin,
+        IgnoresCompares = bug == PlantedBug.IgnoresCompares,
+        IgnoresRenewals = bug == PlantedBug.IgnoresRenewals,
+        SkipsLeaseGrace = bug == PlantedBug.SkipsLeaseGrace,
+        ProlongsLeasesForever = bug == PlantedBug.ProlongsLeasesForever,
     };
 }

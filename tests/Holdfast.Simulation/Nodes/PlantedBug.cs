@@ -167,4 +167,22 @@ public enum PlantedBug
 
     /// <summary>A leader's lease grows with its own election timeout, although its followers may have shorter ones.</summary>
     StretchesLeases,
+
+    /// <summary>An etcd watch stream reports the current revision as its progress, although earlier events are still to come.</summary>
+    ReportsProgressEarly,
+
+    /// <summary>An etcd watcher joins the shared feed although the feed is one revision ahead of it.</summary>
+    LosesEventsOnRejoin,
+
+    /// <summary>An etcd transaction succeeds whatever its compares say.</summary>
+    IgnoresCompares,
+
+    /// <summary>The renewal of an etcd lease is confirmed, but leaves the deadline as it was.</summary>
+    IgnoresRenewals,
+
+    /// <summary>A new or resumed leader ends the etcd leases that nobody could renew.</summary>
+    SkipsLeaseGrace,
+
+    /// <summary>A leader gives every due etcd lease another grace period.</summary>
+    ProlongsLeasesForever,
 }

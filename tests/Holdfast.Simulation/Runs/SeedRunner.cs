@@ -118,6 +118,11 @@ public sealed class SeedRunner : IDisposable
             _sides.Add(new PipelineTraffic(_world, _plan));
         }
 
+        if (_options.World.HasEtcd)
+        {
+            _sides.Add(new EtcdTraffic(_world));
+        }
+
         _sides.ForEach(side => side.Start());
     }
 

@@ -9,7 +9,7 @@ public static class SimulationCommand
 {
     private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]"
         + " [--streams yes|no] [--pipelines yes|no] [--eviction yes|no] [--engines N] [--loading yes|no] [--bursts yes|no]"
-        + " [--timing mixed|fixed]";
+        + " [--timing mixed|fixed] [--etcd yes|no]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
@@ -22,6 +22,9 @@ public static class SimulationCommand
 
     // In one of so many, the clients send their transactions in bursts.
     private const int BurstsEach = 4;
+
+    // Two of so many have the clients of an etcd keyspace.
+    private const int EtcdEach = 5;
 
     // In one of so many, nodes run up to so many engines.
     private const int EnginesEach = 5;
@@ -88,6 +91,7 @@ public static class SimulationCommand
             return options.Evicting();
         }
 
+        options = IsOpen("--etcd") && IsOpen("--plant") && seed % EtcdEach < 2 ? options.WithEtcd() : options;
         options = IsOpen("--types") && seed % 2 == 0 ? OfAllTypes(options) : options;
         options = IsOpen("--locks") && seed % 4 < 2 ? WithLocks(options) : options;
         options = IsOpen("--bursts") && IsOpen("--plant") && seed % BurstsEach == 0 ? options.Bursting() : options;
@@ -134,6 +138,9 @@ public static class SimulationCommand
                     break;
                 case "--streams" when value is "yes" or "no":
                     options = value == "yes" ? WithStreams(options) : options;
+                    break;
+                case "--etcd" when value is "yes" or "no":
+                    options = value == "yes" ? options.WithEtcd() : options;
                     break;
                 case "--bursts" when value is "yes" or "no":
                     options = value == "yes" ? options.Bursting() : options;

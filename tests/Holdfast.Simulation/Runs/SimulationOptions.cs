@@ -35,10 +35,27 @@ public sealed record SimulationOptions
 
     /// <summary>The same with the clients of a cache and of a lock, in the place of those that count on their keys to stay.</summary>
     public SimulationOptions Evicting(EvictionPolicy? policy = null) =>
-        this with { World = World with { HasEviction = true, Policy = policy ?? World.Policy, HasLocks = true, HasStreams = false, HasPipelines = false, HasCollections = false }, Clients = 0, MinOperations = 0 };
+        this with
+        {
+            World = World with
+            {
+                HasEviction = true,
+                Policy = policy ?? World.Policy,
+                HasLocks = true,
+                HasStreams = false,
+                HasPipelines = false,
+                HasCollections = false,
+                HasEtcd = false,
+            },
+            Clients = 0,
+            MinOperations = 0,
+        };
 
     /// <summary>The same with clients that send pipelines, in the place of half of the others.</summary>
     public SimulationOptions Pipelining() => this with { World = World with { HasPipelines = true }, Clients = 4, MinOperations = 500 };
+
+    /// <summary>The same with the clients of an etcd keyspace.</summary>
+    public SimulationOptions WithEtcd() => this with { World = World with { HasEtcd = true } };
 
     /// <summary>The same with more clients, which send their transactions in bursts.</summary>
     public SimulationOptions Bursting() => this with { World = World with { HasBursts = true } };
@@ -61,6 +78,7 @@ public sealed record SimulationOptions
         PlantedBug.LeaksFailedMembers or PlantedBug.ForgetsMergedRetries or PlantedBug.SkipsReadValidation => Bursting(),
         >= PlantedBug.RetriesOvertakenReads and <= PlantedBug.ForgetsScriptReceipts => Pipelining(),
         PlantedBug.StretchesLeases => MixingTiming(),
+        >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => WithEtcd(),
 
         // Other policies seldom choose a key that was just used.
         PlantedBug.EvictsLocks => Evicting(EvictionPolicy.VolatileTtl),
@@ -120,6 +138,8 @@ public sealed record SimulationOptions
             PlantedBug.ForgetsScriptReceipts => [FaultKind.Crash, FaultKind.ConnectionBreak, FaultKind.LeadershipTransfer],
             PlantedBug.LeaksFailedMembers or PlantedBug.SkipsReadValidation => [FaultKind.LeadershipTransfer],
             PlantedBug.ForgetsMergedRetries => [FaultKind.ConnectionBreak, FaultKind.CrashInTransaction],
+            PlantedBug.SkipsLeaseGrace => [FaultKind.PowerLoss, FaultKind.LeadershipTransfer],
+            >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => [],
             PlantedBug.PreparedTooSoon => [FaultKind.Upgrade],
             PlantedBug.LosesLocksInSnapshots or PlantedBug.TakesOpenForCommitted or PlantedBug.TakesOpenForAborted => [FaultKind.CrashInTransaction, FaultKind.ForcedSnapshot],
             _ => Faults,

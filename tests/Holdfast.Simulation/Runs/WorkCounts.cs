@@ -136,6 +136,24 @@ public enum WorkKind
 
     /// <summary>A transaction was decided in one round with others.</summary>
     Merged,
+
+    /// <summary>An etcd keyspace got a revision.</summary>
+    EtcdRevision,
+
+    /// <summary>The compare of an etcd transaction failed.</summary>
+    EtcdSwapFailed,
+
+    /// <summary>An etcd lease expired.</summary>
+    EtcdLeaseExpired,
+
+    /// <summary>An etcd watcher got a part of a revision.</summary>
+    EtcdFragment,
+
+    /// <summary>An etcd watcher got the progress of its stream.</summary>
+    EtcdProgress,
+
+    /// <summary>An etcd watcher was canceled by a compaction.</summary>
+    EtcdWatchCompacted,
 }
 
 /// <summary>How often each kind of work occurred.</summary>

@@ -37,6 +37,9 @@ public sealed record WorldOptions
     /// <summary>Whether further clients work with streams.</summary>
     public bool HasStreams { get; init; }
 
+    /// <summary>Whether further clients use an etcd keyspace.</summary>
+    public bool HasEtcd { get; init; }
+
     /// <summary>Whether further clients send pipelines, over the Redis protocol and the native one.</summary>
     public bool HasPipelines { get; init; }
 
@@ -67,6 +70,7 @@ public sealed record WorldOptions
     /// <summary>The arguments of the simulator's command that ask for such a world, each after a space.</summary>
     internal string Arguments =>
         $"{(Bug == PlantedBug.None ? "" : $" --plant {Bug}")}{(HasCollections ? " --types all" : "")}{(HasLocks ? " --locks yes" : "")}{(HasEviction ? " --eviction yes" : "")}"
+        + (HasEtcd ? " --etcd yes" : "")
         + (HasBursts ? " --bursts yes" : "")
         + (HasMixedTiming ? " --timing mixed" : "")
         + $"{(HasStreams ? " --streams yes" : "")}{(HasPipelines ? " --pipelines yes" : "")}{(LoadsSlowly ? " --loading yes" : "")}"

@@ -1,0 +1,49 @@
+using Xunit.Abstractions;
+
+namespace Holdfast.Simulation.Tests;
+
+/// <summary>As <see cref="EngineSeedTests"/>, with the clients of an etcd keyspace and no others.</summary>
+public class EtcdSeedTests(ITestOutputHelper output)
+{
+    private const int Seeds = 2;
+    private const int MostHunted = 10;
+
+    private static readonly SimulationOptions Options = new()
+    {
+        World = new WorldOptions { Nodes = 3, SpareNodes = 1, Proxies = 1, Partitions = 2, HasEtcd = true },
+        Clients = 0,
+        MinOperations = 0,
+    };
+
+    [Fact]
+    public void Seeds_hold_every_rule_of_etcd_and_do_enough()
+    {
+        WorkCounts work = new();
+        for (ulong seed = 1; seed <= Seeds; seed++)
+        {
+            SeedResult result = SeedRunner.Run(seed, Options, new EngineFactory());
+            Assert.True(result.Violation is null, result.Report);
+            work.Add(result.Work);
+        }
+
+        Assert.Empty(work.Missing(WorkKind.EtcdRevision, WorkKind.EtcdWatchCompacted));
+    }
+
+    /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
+    [Theory]
+    [Trait("Tier", "Extended")]
+    [InlineData(PlantedBug.ForgetsSessions, SpaceOrder.UniqueRule, 3)]
+    [InlineData(PlantedBug.SkipsReadIndex, SpaceOrder.RealTimeRule, 1)]
+    [InlineData(PlantedBug.IgnoresCompares, SpaceOrder.ResultRule, 1)]
+    [InlineData(PlantedBug.LosesEventsOnRejoin, WatchRecord.EventRule, 1)]
+    [InlineData(PlantedBug.ReportsProgressEarly, WatchRecord.ProgressRule, 1)]
+    [InlineData(PlantedBug.IgnoresRenewals, SpaceLeases.EarlyRule, 1)]
+    [InlineData(PlantedBug.SkipsLeaseGrace, SpaceLeases.EarlyRule, 1)]
+    [InlineData(PlantedBug.ProlongsLeasesForever, EtcdTraffic.LeasesEndRule, 1)]
+    public void A_planted_bug_is_found(PlantedBug bug, string rule, ulong seed)
+    {
+        SeedResult? found = BugHunt.Find(bug, Options, new EngineFactory(), seed, MostHunted, rule);
+        Assert.True(found is not null, $"{bug} was not found in {MostHunted} seeds");
+        output.WriteLine(found.ToString());
+    }
+}
