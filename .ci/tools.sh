@@ -61,6 +61,53 @@ install_promtool() {
   PATH=$PATH:$folder
 }
 
+# debian_unpack NAME RELEASE PACKAGE...: unpacks packages of a Debian release without installing them, so no service starts.
+# Prints the folder. The packages come from this system's mirror, and their dependencies are left to the caller.
+debian_unpack() {
+  local folder=$tool_cache/$1 mirror apt package
+  if [ ! -f "$folder/.installed" ]; then
+    # shellcheck disable=SC2016 # apt expands the field.
+    mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' 2>/dev/null | grep -m1 '/debian/$') || [ -n "$mirror" ] || return
+    mkdir -p "$tool_cache"
+    (
+      flock 9
+      [ ! -f "$folder/.installed" ] || exit 0
+      echo "installing $1"
+      rm -rf "$folder"
+      mkdir -p "$folder"/apt/{lists/partial,cache,parts} && cd "$folder/apt" && touch status || exit
+      echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $2 main" >sources.list
+      apt=(apt-get -qq -o "Dir::Etc::SourceList=$PWD/sources.list" -o "Dir::Etc::SourceParts=$PWD/parts" -o "Dir::State::Lists=$PWD/lists"
+        -o "Dir::Cache=$PWD/cache" -o "Dir::State::status=$PWD/status" -o "APT::Sandbox::User=$(id -un)" -o Acquire::Languages=none)
+      "${apt[@]}" update && "${apt[@]}" download "${@:3}" || exit
+      for package in ./*.deb; do
+        dpkg-deb --extract "$package" "$folder" || exit
+      done
+      rm -rf "$folder/apt" && touch "$folder/.installed"
+    ) 9>"$tool_cache/lock" >&2 || return 1
+  fi
+  echo "$folder"
+}
+
+# The reference for the etcd API, and the programs that are tested on it.
+install_etcd_tools() {
+  local missing=() folder package
+  for package in libxml2 tzdata python3-{grpcio,click,dateutil,dnspython,etcd,pkg-resources,prettytable,psutil,psycopg2,urllib3,yaml}; do
+    [[ $(dpkg-query --show --showformat '${Status}' "$package" 2>/dev/null) == *' installed' ]] || missing+=("$package")
+  done
+  debian_install "${missing[@]}"
+
+  # Debian 12 and conda-forge have only etcd 3.4. The server gets a name with its version, so that an older one is never used instead.
+  if folder=$(debian_unpack etcd-3.5 trixie etcd-server etcd-client); then
+    [ ! -f "$folder/usr/bin/etcd" ] || mv "$folder/usr/bin/etcd" "$folder/usr/bin/etcd-3.5"
+    PATH=$folder/usr/bin:$PATH
+  fi
+  if [ -z "${PATRONI_FILES:-}" ] && folder=$(debian_unpack patroni bookworm patroni postgresql-15 postgresql-client-15); then
+    export PATRONI_FILES=$folder
+  fi
+  conda_program traefik traefik=3.7.1
+  conda_program kube-apiserver kubernetes-server=1.34.3
+}
+
 # The tests of a tool that could not be installed are skipped, which fails the run in CI.
 install_default_tools() {
   local missing=()
@@ -85,6 +132,7 @@ install_extended_tools() {
   conda_program helm kubernetes-helm
   conda_program npm nodejs=20
   command -v promtool >/dev/null || install_promtool
+  install_etcd_tools
   # Migrations are tested with newer servers than Debian's. They stay off PATH, since both packages have a redis-server.
   if [ -z "${REDIS8_SERVER:-}" ] && folder=$(conda_install redis-server=8.8); then
     export REDIS8_SERVER=$folder/redis-server
