@@ -150,6 +150,32 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
     }
 
     /// <summary>
+    /// Lets a login by token outlast the token, like a login by secret. Null once the user's credentials have changed, one of the user's
+    /// secrets has expired, or all sessions were ended.
+    /// </summary>
+    public Login? Extend(Login login)
+    {
+        UserDirectory directory = Users;
+        bool wasEnded = directory.SessionKeys.EndedSessions && login.BeganMs < directory.SessionKeys.RotatedMs;
+        if (wasEnded || directory.Find(login.User.Name) is not { IsOn: true } user || login.BeganMs < user.SessionsFromMs)
+        {
+            return null;
+        }
+
+        // A token does not name the secret that it was made from.
+        long endsMs = user.Secrets.Select(static secret => secret.EndsMs).Where(ends => ends > login.BeganMs).DefaultIfEmpty().Min();
+        return endsMs == 0 || clock.UnixMs < endsMs
+            ? new Login(directory, user, login.Caller, LoginKind.Session)
+            {
+                BeganMs = login.BeganMs,
+                EndsMs = endsMs,
+                IsExtended = true,
+                Meter = MeterOf(user),
+            }
+            : null;
+    }
+
+    /// <summary>
     /// The login of a caller whom another node has authenticated. Null unless this node has the same version of the users, so that
     /// both nodes would allow the same.
     /// </summary>
@@ -180,6 +206,11 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
         if (login.Kind == LoginKind.None)
         {
             return Begin(login.Caller);
+        }
+
+        if (login.IsExtended)
+        {
+            return Extend(login);
         }
 
         if (login.Kind == LoginKind.Session)

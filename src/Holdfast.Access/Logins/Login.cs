@@ -57,6 +57,9 @@ public sealed class Login
     /// <summary>Whether another node authenticated the caller, so that this node knows only the user's name.</summary>
     internal bool IsDelegated { get; init; }
 
+    /// <summary>Whether it outlasts the token that it began with; see <see cref="AccessControl.Extend"/>.</summary>
+    internal bool IsExtended { get; init; }
+
     /// <summary>The users that it was judged by.</summary>
     internal UserDirectory Directory { get; }
 

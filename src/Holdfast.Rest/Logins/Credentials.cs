@@ -11,6 +11,9 @@ namespace Holdfast.Rest.Logins;
 /// <param name="Session">The session of a browser; empty without one.</param>
 internal readonly record struct Credentials(string Authorization, string Session)
 {
+    /// <summary>Whether the connection stays logged in after a token has expired.</summary>
+    public bool ExtendsToken { get; init; }
+
     /// <summary>Those of a call.</summary>
     public static Credentials Of(HttpRequest request) => new(request.Headers.Authorization.ToString(), BrowserSessions.CookieOf(request));
 
@@ -50,9 +53,11 @@ internal readonly record struct Credentials(string Authorization, string Session
             return access.LogIn(name, secret, caller);
         }
 
-        return AuthenticationHeaderValue.TryParse(Authorization, out AuthenticationHeaderValue? header) && header.Parameter is { } token
+        Login? login = AuthenticationHeaderValue.TryParse(Authorization, out AuthenticationHeaderValue? header)
+            && header.Parameter is { } token
             && string.Equals(header.Scheme, "Bearer", StringComparison.OrdinalIgnoreCase)
             ? sessions.FindToken(token, caller)
             : null;
+        return ExtendsToken && login is not null ? access.Extend(login) : login;
     }
 }

@@ -22,8 +22,9 @@ public sealed class TokenLogins
     public Login Anonymous(HttpContext http) => _access.Begin(ConnectionOf(http).Caller);
 
     /// <summary>The login for a token or an Authorization header; null if that is invalid. Without one, the certificate counts.</summary>
-    public Login? Find(HttpContext http, string token) =>
-        ConnectionOf(http).Find(new Credentials(token.Length == 0 || token.Contains(' ') ? token : Scheme + token, Session: ""));
+    /// <remarks>A connection stays logged in after its token has expired, because some clients authenticate only once.</remarks>
+    public Login? Find(HttpContext http, string token) => ConnectionOf(http).Find(
+        new Credentials(token.Length == 0 || token.Contains(' ') ? token : Scheme + token, Session: "") { ExtendsToken = true });
 
     /// <summary>Counts the connection as one of the user's; false if that is one too many.</summary>
     public bool TryConnect(HttpContext http, Login login) => ConnectionOf(http).TryConnect(login);

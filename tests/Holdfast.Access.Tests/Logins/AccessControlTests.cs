@@ -59,6 +59,28 @@ public sealed class AccessControlTests : IAccessClock, IAccessLog
     }
 
     [Fact]
+    public void An_extended_login_outlasts_its_token_but_not_the_credentials_of_its_user()
+    {
+        var user = new User("ada") { IsOn = true, Secrets = [Secret("one") with { EndsMs = 9_000_000 }] };
+        Set(user);
+        Login token = _access.LogIn(new BrowserSession("ada", UnixMs, UnixMs + 1000), There)!;
+        Login extended = _access.Extend(token)!;
+
+        UnixMs += 1000;
+        Set(user);
+        Assert.Null(_access.Renew(token));
+        Assert.True(_access.IsCurrent(_access.Renew(extended)!));
+
+        Set(user with { SessionsFromMs = UnixMs });
+        Assert.Null(_access.Renew(extended));
+        Set(user with { IsOn = false });
+        Assert.Null(_access.Renew(extended));
+        Set(user);
+        UnixMs = 9_000_000;
+        Assert.Null(_access.Renew(extended));
+    }
+
+    [Fact]
     public void A_login_goes_on_by_the_new_rules_until_its_secret_goes()
     {
         Set(new User("ada") { IsOn = true, Secrets = [Secret("one"), Secret("two")] });
