@@ -136,8 +136,9 @@ internal sealed class RestFrontEnd : IDisposable
             NodePages.Admit(http);
         }
 
+        // The etcd gateway reports a stopping node in the format that its clients expect.
         Problem? problem = _browserRules.Check(http.Request, isOfNode)
-            ?? (_isStopping.IsCancellationRequested ? Problem.Stopping : null);
+            ?? (_isStopping.IsCancellationRequested && (resource is not null || isOfNode) ? Problem.Stopping : null);
         if (problem is null && isOfNode && NodePages.TryAnswer(http))
         {
             return;

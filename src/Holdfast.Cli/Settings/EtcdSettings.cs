@@ -9,7 +9,7 @@ internal static class EtcdSettings
 {
     private static readonly Setting<IReadOnlyDictionary<int, SpaceName>> Ports = new(
         "etcd-port",
-        new(Subject.Network, "ports", "Additional ports for etcd clients, one for each keyspace: [NAME=]PORT[,...], such as 2379,events=2381"),
+        new(Subject.Network, "ports", "More ports for etcd clients, one per keyspace: [NAME=]PORT[,...], such as 2379,events=2381"),
         new Dictionary<int, SpaceName>(), TryParsePorts,
         $"a list of [NAME=]PORT in which no name or port repeats, such as 2379,events=2381; {SpaceName.Rule}");
 

@@ -1,7 +1,9 @@
 using Grpc.Core;
 using Holdfast.Access;
 using Holdfast.Api;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Holdfast.Etcd;
 
@@ -33,10 +35,13 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
     /// <summary>Like <see cref="Aborted"/>. For a long call it is also canceled by <see cref="End"/>, and when the node stops.</summary>
     public CancellationToken Cancellation { get; private set; }
 
+    /// <summary>The largest response that the transport can encode.</summary>
+    public long MaxResponseBytes { get; private set; }
+
     /// <summary>The transport calls this before the handler.</summary>
-    public void Begin(TimeSpan? timeout, CancellationToken aborted)
+    public void Begin(TimeSpan? timeout, long maxResponseBytes, CancellationToken aborted)
     {
-        (Aborted, Cancellation) = (aborted, aborted);
+        (Aborted, Cancellation, MaxResponseBytes) = (aborted, aborted, maxResponseBytes);
 
         // A client's shorter deadline cancels the call anyway, and so gets the error that the client expects.
         _timeoutMs = (uint)Math.Clamp(timeout?.TotalMilliseconds ?? 0, EtcdSpace.DefaultTimeoutMs, MaxTimeoutMs);
@@ -46,6 +51,10 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
     public ValueTask<SpaceReply<T>> SendAsync<T>(SpaceCall<T> call, bool isStale = false) =>
         space.SendAsync(call, isStale, _timeoutMs, Login.Meter, Cancellation);
 
+    /// <summary>Like <see cref="SendAsync"/>, for a write whose result is needed even if the client leaves.</summary>
+    public ValueTask<SpaceReply<T>> SendUncanceledAsync<T>(SpaceCall<T> call) =>
+        space.SendAsync(call, isStale: false, _timeoutMs, Login.Meter, CancellationToken.None);
+
     /// <summary>Runs a call that may last as long as its client stays, and that therefore must end when the node stops.</summary>
     public async Task RunUntilStoppedAsync(Func<Task> work)
     {
@@ -53,14 +62,18 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
         var ending = new CancellationTokenSource();
         (_ending, Cancellation) = (ending, ending.Token);
         await using CancellationTokenRegistration aborted = Aborted.UnsafeRegister(_ => ending.Cancel(), null);
+
+        // An HTTP/1 request is not aborted when its client closes the connection, since the client might still read the response.
+        await using CancellationTokenRegistration closed = http.Features.GetRequiredFeature<IConnectionLifetimeFeature>()
+            .ConnectionClosed.UnsafeRegister(_ => ending.Cancel(), null);
         await using CancellationTokenRegistration stopping = Node.Stopping.UnsafeRegister(_ => End(EtcdErrors.Stopped), null);
         try
         {
             await work();
         }
-        catch (Exception failure) when (failure is OperationCanceledException or IOException && _endReason is { } reason)
+        catch (Exception failure) when (failure is OperationCanceledException or IOException && _endReason is not null)
         {
-            throw reason;
+            throw new RpcException(_endReason.Status);
         }
     }
 

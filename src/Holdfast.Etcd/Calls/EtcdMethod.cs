@@ -17,11 +17,11 @@ internal interface IMessageStream<TRequest, in TResponse>
 internal interface IMethodBinder
 {
     void Bind<TRequest, TResponse>(UnaryMethod<TRequest, TResponse> method)
-        where TRequest : class, IMessage, new()
+        where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage;
 
     void Bind<TRequest, TResponse>(StreamMethod<TRequest, TResponse> method)
-        where TRequest : class, IMessage, new()
+        where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage;
 }
 
@@ -56,7 +56,8 @@ internal abstract class EtcdMethod(string service, string name, string[] routes)
     protected RpcException ErrorOf(Exception failure, EtcdCall call)
     {
         // A client that resets its stream can fail a read before the call's token is canceled.
-        if (call.Aborted.IsCancellationRequested || failure is IOException or OperationCanceledException)
+        if (call.Aborted.IsCancellationRequested
+            || failure is IOException or OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled })
         {
             return new RpcException(new Status(StatusCode.Cancelled, "context canceled"));
         }
@@ -76,7 +77,7 @@ internal abstract class EtcdMethod(string service, string name, string[] routes)
 internal sealed class UnaryMethod<TRequest, TResponse>(
     string service, string name, Func<EtcdCall, TRequest, ValueTask<TResponse>> handler, params string[] routes)
     : EtcdMethod(service, name, routes)
-    where TRequest : class, IMessage, new()
+    where TRequest : class, IMessage<TRequest>, new()
     where TResponse : class, IMessage
 {
     public override void BindTo(IMethodBinder transport) => transport.Bind(this);
@@ -98,7 +99,7 @@ internal sealed class UnaryMethod<TRequest, TResponse>(
 internal sealed class StreamMethod<TRequest, TResponse>(
     string service, string name, Func<StreamCall<TRequest, TResponse>, Task> handler, params string[] routes)
     : EtcdMethod(service, name, routes)
-    where TRequest : class, IMessage, new()
+    where TRequest : class, IMessage<TRequest>, new()
     where TResponse : class, IMessage
 {
     public override void BindTo(IMethodBinder transport) => transport.Bind(this);

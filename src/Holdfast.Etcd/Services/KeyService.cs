@@ -6,9 +6,6 @@ namespace Holdfast.Etcd;
 /// <summary>The KV service.</summary>
 internal static class KeyService
 {
-    /// <summary>A protobuf message can't have 2 GiB.</summary>
-    private const long MaxResponseBytes = 1536L * 1024 * 1024;
-
     private const int MaxRangeAttempts = 3;
 
     public static async ValueTask<RangeResponse> RangeAsync(EtcdCall call, RangeRequest request)
@@ -23,9 +20,10 @@ internal static class KeyService
                 while (!pages.IsDone)
                 {
                     await pages.ReadAsync(response);
-                    if (pages.Bytes > MaxResponseBytes)
+                    if (pages.Bytes > call.MaxResponseBytes)
                     {
-                        throw EtcdErrors.Of(StatusCode.ResourceExhausted, "the response would be larger than 1.5 GiB; set a limit");
+                        throw EtcdErrors.Of(
+                            StatusCode.ResourceExhausted, $"the response would exceed {call.MaxResponseBytes >> 20} MiB; set a limit");
                     }
                 }
 
@@ -64,7 +62,8 @@ internal static class KeyService
 
     public static async ValueTask<TxnResponse> TxnAsync(EtcdCall call, TxnRequest request)
     {
-        bool isStale = request.Success.Count + request.Failure.Count > 0 && AreSerializable(request.Success) && AreSerializable(request.Failure);
+        bool isStale = request.Success.Count + request.Failure.Count > 0
+            && AreSerializable(request.Success) && AreSerializable(request.Failure);
         (SpaceHeader header, SpaceTxnResult result) = await RunAsync(call, Operations.Of(request), isStale);
         return Responses.Of(result, call.Space.Headers.Of(header));
     }
@@ -79,9 +78,35 @@ internal static class KeyService
     /// <summary>Runs a transaction if the user may.</summary>
     public static ValueTask<SpaceReply<SpaceTxnResult>> RunAsync(EtcdCall call, SpaceTxn txn, bool isStale = false)
     {
-        call.Rights.Require(txn);
-        return call.SendAsync(SpaceCalls.Txn(call.Space.Name, txn), isStale);
+        return call.Login.User.MayDoAll ? SendAsync(call, txn, isStale) : AuthorizeAndSendAsync(call, txn, isStale);
+
+        static ValueTask<SpaceReply<SpaceTxnResult>> SendAsync(EtcdCall call, SpaceTxn txn, bool isStale) =>
+            call.SendAsync(SpaceCalls.Txn(call.Space.Name, txn), isStale);
+
+        static async ValueTask<SpaceReply<SpaceTxnResult>> AuthorizeAndSendAsync(EtcdCall call, SpaceTxn txn, bool isStale)
+        {
+            await AuthorizeAsync(call, txn);
+            return await SendAsync(call, txn, isStale);
+        }
     }
+
+    /// <summary>Requires the permissions for the keys of a transaction, and for the leases that it attaches keys to.</summary>
+    public static async ValueTask AuthorizeAsync(EtcdCall call, SpaceTxn txn)
+    {
+        call.Rights.Require(txn);
+        foreach (long lease in LeasesOf(txn).Distinct())
+        {
+            // Otherwise a user could attach a key to another user's lease, which that user could then no longer revoke.
+            await LeaseService.RequireWriteAccessAsync(call, lease);
+        }
+    }
+
+    private static IEnumerable<long> LeasesOf(SpaceOperation operation) => operation switch
+    {
+        SpacePut { Lease: not 0 } put => [put.Lease],
+        SpaceTxn txn => txn.Success.Concat(txn.Failure).SelectMany(LeasesOf),
+        _ => [],
+    };
 
     private static bool AreSerializable(IEnumerable<RequestOp> branch) =>
         branch.All(static operation => operation.RequestRange is { Serializable: true });

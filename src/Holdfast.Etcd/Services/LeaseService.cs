@@ -19,11 +19,7 @@ internal static class LeaseService
     public static async ValueTask<HeaderResponse> RevokeAsync(EtcdCall call, LeaseId request)
     {
         call.Rights.RequireAnyKey(KeyAccess.Write);
-        if (!call.Rights.Allows(SpaceKeys.All, KeyAccess.Write))
-        {
-            await ReadLeaseAsync(call, request.ID, keyUse: KeyAccess.Write);
-        }
-
+        await RequireWriteAccessAsync(call, request.ID);
         SpaceReply<bool> reply = await call.SendAsync(SpaceCalls.Revoke(call.Space.Name, request.ID));
         return new HeaderResponse { Header = call.Space.Headers.Of(reply.Header) };
     }
@@ -31,7 +27,8 @@ internal static class LeaseService
     public static async ValueTask<LeaseTimeToLiveResponse> DescribeAsync(EtcdCall call, LeaseTimeToLiveRequest request)
     {
         call.Rights.RequireAnyKey(KeyAccess.Read);
-        (SpaceHeader header, SpaceLeaseState state) = await ReadLeaseAsync(call, request.ID, request.Keys ? KeyAccess.Read : KeyAccess.None);
+        KeyAccess keyUse = request.Keys ? KeyAccess.Read : KeyAccess.None;
+        (SpaceHeader header, SpaceLeaseState state) = await ReadLeaseAsync(call, request.ID, keyUse);
         return new LeaseTimeToLiveResponse
         {
             Header = call.Space.Headers.Of(header),
@@ -46,7 +43,11 @@ internal static class LeaseService
     {
         call.Rights.RequireAnyKey(KeyAccess.Read);
         (SpaceHeader header, IReadOnlyList<long> ids) = await call.SendAsync(SpaceCalls.Leases(call.Space.Name));
-        return new LeaseLeasesResponse { Header = call.Space.Headers.Of(header), Leases = { ids.Select(static id => new LeaseId { ID = id }) } };
+        return new LeaseLeasesResponse
+        {
+            Header = call.Space.Headers.Of(header),
+            Leases = { ids.Select(static id => new LeaseId { ID = id }) },
+        };
     }
 
     public static Task KeepAliveAsync(StreamCall<LeaseId, LeaseResponse> stream)
@@ -71,6 +72,15 @@ internal static class LeaseService
                     await stream.WriteAsync(ResponseOf(call, await renewal.WaitAsync(call.Cancellation)));
                 }
             });
+    }
+
+    /// <summary>Requires write access to all keys of a lease.</summary>
+    public static async ValueTask RequireWriteAccessAsync(EtcdCall call, long id)
+    {
+        if (!call.Rights.Allows(SpaceKeys.All, KeyAccess.Write))
+        {
+            await ReadLeaseAsync(call, id, keyUse: KeyAccess.Write);
+        }
     }
 
     private static LeaseResponse ResponseOf(EtcdCall call, SpaceReply<SpaceLease> reply) =>

@@ -16,7 +16,8 @@ internal static class Operations
     {
         Revision = request.Revision,
         Limit = request.Limit,
-        SortBy = (uint)request.SortTarget <= (uint)SpaceSortField.Value && (uint)request.SortOrder <= (uint)RangeRequest.Types.SortOrder.Descend
+        SortBy = (uint)request.SortTarget <= (uint)SpaceSortField.Value
+            && (uint)request.SortOrder <= (uint)RangeRequest.Types.SortOrder.Descend
             ? (SpaceSortField)request.SortTarget
             : throw EtcdErrors.Invalid("invalid sort option"),
         IsDescending = request.SortOrder == RangeRequest.Types.SortOrder.Descend,

@@ -24,7 +24,9 @@ internal sealed class RangePages(EtcdCall call, SpaceRange range, bool isStale)
     /// <summary>Adds the keys of the next page to a response. The last page also sets the response's other fields.</summary>
     public async ValueTask ReadAsync(RangeResponse response)
     {
-        SpaceReply<SpaceTxnResult> reply = await call.SendAsync(SpaceCalls.Txn(call.Space.Name, SpaceTxn.Of(_next!)), isStale);
+        // A stale read of a later page could reach a replica that doesn't have the first page's revision yet.
+        bool isPageStale = isStale && _header is null;
+        SpaceReply<SpaceTxnResult> reply = await call.SendAsync(SpaceCalls.Txn(call.Space.Name, SpaceTxn.Of(_next!)), isPageStale);
         var page = (SpaceRangeResult)reply.Result.Results[0];
         if (_header is null)
         {

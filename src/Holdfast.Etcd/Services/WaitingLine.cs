@@ -40,9 +40,12 @@ internal sealed class WaitingLine(EtcdCall call, ByteString name)
         string hex = lease < 0 ? $"-{-lease:x}" : $"{lease:x}";
         SpacePut put = Operations.Of(new PutRequest { Key = Join(name, "/" + hex), Value = value ?? ByteString.Empty, Lease = lease });
         var key = new SpaceKeys(put.Key);
-        SpaceOperation[] putAndRead = [put, new SpaceRange(key)];
-        var add = new SpaceTxn([IsCreatedAt(key, 0)], putAndRead, value is null ? putAndRead[1..] : putAndRead);
-        SpaceKeyValue own = FirstKeyOf((await KeyService.RunAsync(call, add)).Result)!;
+        var read = new SpaceRange(key);
+
+        // An existing key is written again, so that an earlier call for this lease, which is just leaving, does not delete it.
+        var add = new SpaceTxn([IsCreatedAt(key, 0)], [put, read], [put with { KeepsValue = value is null }, read]);
+        await KeyService.AuthorizeAsync(call, add);
+        SpaceKeyValue own = FirstKeyOf((await call.SendUncanceledAsync(SpaceCalls.Txn(call.Space.Name, add))).Result)!;
         try
         {
             SpaceHeader header = default;
@@ -60,7 +63,8 @@ internal sealed class WaitingLine(EtcdCall call, ByteString name)
     public async IAsyncEnumerable<WatchEvent> WatchAsync(SpaceKeys keys, long afterRevision)
     {
         using var watch = new HostedWatch(call);
-        await watch.RequestAsync(stream => stream.Create(new WatchSpec(keys) { StartRevision = afterRevision + 1, AllowsFragments = true }));
+        var spec = new WatchSpec(keys) { StartRevision = afterRevision + 1, AllowsFragments = true };
+        await watch.RequestAsync(stream => stream.Create(spec));
         while (true)
         {
             foreach (WatchResponse response in await watch.TakeAsync())
@@ -83,7 +87,8 @@ internal sealed class WaitingLine(EtcdCall call, ByteString name)
         }
     }
 
-    private static ByteString Join(ByteString name, string suffix) => ByteString.CopyFrom([.. name.Span, .. Encoding.ASCII.GetBytes(suffix)]);
+    private static ByteString Join(ByteString name, string suffix) =>
+        ByteString.CopyFrom([.. name.Span, .. Encoding.ASCII.GetBytes(suffix)]);
 
     private static SpaceKeyValue? FirstKeyOf(SpaceTxnResult result) =>
         result.Results[^1] is SpaceRangeResult { Items: [var first, ..] } ? first : null;
@@ -121,10 +126,10 @@ internal sealed class WaitingLine(EtcdCall call, ByteString name)
     private async Task LeaveAsync(SpaceKeyValue own)
     {
         var key = new SpaceKeys(own.Key);
-        var delete = SpaceCalls.Txn(call.Space.Name, new SpaceTxn([IsCreatedAt(key, own.CreateRevision)], [new SpaceDelete(key)], []));
+        var isUnchanged = new SpaceCompare(key, SpaceCompareField.ModRevision, SpaceRelation.Equal) { Number = own.ModRevision };
         try
         {
-            await call.Space.SendAsync(delete, isStale: false, EtcdSpace.DefaultTimeoutMs, call.Login.Meter, CancellationToken.None);
+            await call.SendUncanceledAsync(SpaceCalls.Txn(call.Space.Name, new SpaceTxn([isUnchanged], [new SpaceDelete(key)], [])));
         }
         catch (RpcException)
         {

@@ -27,8 +27,8 @@ internal static class WatchService
                 {
                     foreach (WatchResponse response in await watch.TakeAsync())
                     {
-                        WatchMessage message = MessageOf(response, call.Space.Headers.Of(watch.Header with { Revision = response.Revision }));
-                        await stream.WriteAsync(message);
+                        ResponseHeader header = call.Space.Headers.Of(watch.Header with { Revision = response.Revision });
+                        await stream.WriteAsync(MessageOf(response, header));
                     }
                 }
             });
@@ -39,10 +39,13 @@ internal static class WatchService
         WatchRequest.RequestOneofCase.CreateRequest => Translate(call, request.CreateRequest),
         WatchRequest.RequestOneofCase.CancelRequest => stream => stream.Cancel(request.CancelRequest.WatchId),
         WatchRequest.RequestOneofCase.ProgressRequest => static stream => stream.RequestProgress(),
-
-        // etcd ignores requests of kinds that it doesn't know.
-        _ => static _ => { },
+        _ => Ignore,
     };
+
+    private static void Ignore(WatchStream stream)
+    {
+        // etcd ignores requests of kinds that it doesn't know.
+    }
 
     private static Action<WatchStream> Translate(EtcdCall call, WatchCreateRequest request)
     {

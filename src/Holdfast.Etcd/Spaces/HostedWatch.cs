@@ -18,6 +18,7 @@ internal sealed class HostedWatch : IDisposable
         lock (_host.Lock)
         {
             _stream = _host.Hub.Open(call.RequiresLeader, OnChanged);
+            _host.Calls.Add(call);
         }
     }
 
@@ -79,6 +80,7 @@ internal sealed class HostedWatch : IDisposable
     {
         lock (_host.Lock)
         {
+            _host.Calls.Remove(_call);
             _stream.Close();
             _host.Advance();
         }

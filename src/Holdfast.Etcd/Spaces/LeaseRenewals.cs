@@ -3,7 +3,7 @@ using Holdfast.Api;
 
 namespace Holdfast.Etcd;
 
-/// <summary>Renews leases. Each renewal is replicated, so those that arrive while one call is in flight share the next. Thread-safe.</summary>
+/// <summary>Renews leases. Renewals are replicated, so those that arrive during one call share the next. Thread-safe.</summary>
 internal sealed class LeaseRenewals(EtcdSpace space)
 {
     private readonly Lock _lock = new();

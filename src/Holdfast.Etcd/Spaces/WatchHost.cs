@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Grpc.Core;
 using Holdfast.Api;
 using Holdfast.EtcdWatch;
 using Holdfast.Rest.Gate;
@@ -11,13 +12,14 @@ internal sealed class WatchHost
 {
     private static readonly Fault InternalError = new(FaultCode.Overloaded, Outcome.NotApplied, "internal error");
 
+    private readonly SpaceName _space;
     private readonly NodeServices _node;
     private readonly Timer _timer;
     private long _timerDueMs = long.MaxValue;
 
     public WatchHost(SpaceName space, NodeServices node)
     {
-        _node = node;
+        (_space, _node) = (space, node);
         Hub = new WatchHub(space, new WatchOptions());
         _timer = new Timer(_ => OnTimer());
     }
@@ -25,7 +27,10 @@ internal sealed class WatchHost
     /// <summary>Guards the hub and its streams.</summary>
     public Lock Lock { get; } = new();
 
-    public WatchHub Hub { get; }
+    public WatchHub Hub { get; private set; }
+
+    /// <summary>The calls that have a stream in the <see cref="Hub"/>.</summary>
+    public HashSet<EtcdCall> Calls { get; } = [];
 
     public WatchCounts Counts
     {
@@ -45,7 +50,7 @@ internal sealed class WatchHost
         Hub.Advance(nowMs);
         while (Hub.TryTakeCall(out WatchCall? call))
         {
-            _ = SendAsync(call);
+            _ = SendAsync(Hub, call);
         }
 
         if (Hub.NextDeadlineMs is var dueMs && dueMs < _timerDueMs)
@@ -57,7 +62,7 @@ internal sealed class WatchHost
 
     private void OnTimer() => Run(() => _timerDueMs = long.MaxValue);
 
-    private async Task SendAsync(WatchCall call)
+    private async Task SendAsync(WatchHub hub, WatchCall call)
     {
         using GateCall gate = _node.Calls.RentForFrontEnd();
         Fault? fault = InternalError;
@@ -76,11 +81,11 @@ internal sealed class WatchHost
         {
             if (fault is { } failed)
             {
-                Hub.Fail(call, failed, Environment.TickCount64);
+                hub.Fail(call, failed, Environment.TickCount64);
             }
             else
             {
-                Hub.Complete(call, gate.Payload, gate.Reply.RetryAfterMs, Environment.TickCount64);
+                hub.Complete(call, gate.Payload, gate.Reply.RetryAfterMs, Environment.TickCount64);
             }
         });
     }
@@ -88,17 +93,29 @@ internal sealed class WatchHost
     // No client's call is on the stack here, and an exception in a timer would end the process.
     private void Run(Action input)
     {
-        try
+        lock (Lock)
         {
-            lock (Lock)
+            try
             {
                 input();
                 Advance();
             }
+            catch (Exception failure)
+            {
+                _node.Incidents.InternalError("an etcd watch", failure);
+                Restart();
+            }
         }
-        catch (Exception failure)
+    }
+
+    // A hub that has failed might never deliver another event. Its clients reconnect, and resume their watches in a new one.
+    private void Restart()
+    {
+        foreach (EtcdCall call in Calls)
         {
-            _node.Incidents.InternalError("an etcd watch", failure);
+            call.End(EtcdErrors.Of(StatusCode.Unavailable, "internal error; see the node's log"));
         }
+
+        Hub = new WatchHub(_space, new WatchOptions());
     }
 }

@@ -18,8 +18,12 @@ internal ref struct FieldReader(ReadOnlySpan<byte> message)
     /// <summary>The content of a message, string or bytes field.</summary>
     public ReadOnlySpan<byte> Content { get; private set; }
 
+    /// <summary>Whether <see cref="MoveNext"/> has stopped before the end of the message.</summary>
+    public bool IsMalformed { get; private set; }
+
     public bool MoveNext()
     {
+        IsMalformed = !_rest.IsEmpty;
         ulong value = 0;
         if (!TryReadVarint(out ulong tag) || ((tag & 7) is Varint or LengthDelimited && !TryReadVarint(out value)))
         {
@@ -32,7 +36,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> message)
             return false;
         }
 
-        (Number, Value) = ((int)((uint)tag >> 3), value);
+        (Number, Value, IsMalformed) = ((int)((uint)tag >> 3), value, false);
         Content = _rest[..(int)length];
         _rest = _rest[(int)length..];
         return true;

@@ -24,9 +24,12 @@ internal sealed class GatewayProbes(SpaceDirectory spaces)
         string reason = "";
         try
         {
-            await (space.Node.HasStarted
-                ? space.SendAsync(SpaceCalls.Size(space.Name), isStale, HealthTimeoutMs, UserMeter.Unlimited, CancellationToken.None)
-                : throw EtcdErrors.NoLeader);
+            if (space.Node.Stopping.IsCancellationRequested || !space.Node.HasStarted)
+            {
+                throw space.Node.HasStarted ? EtcdErrors.Stopped : EtcdErrors.NoLeader;
+            }
+
+            await space.SendAsync(SpaceCalls.Size(space.Name), isStale, HealthTimeoutMs, UserMeter.Unlimited, CancellationToken.None);
         }
         catch (RpcException failure)
         {

@@ -22,6 +22,9 @@ internal sealed class GrpcTransport
     /// <summary>As in etcd, a request just over the limit gets etcd's error, and the library refuses a larger one unread.</summary>
     private const int MaxMessageBytes = SpaceLimits.MaxRequestBytes + (512 * 1024);
 
+    /// <summary>A protobuf message can't have 2 GiB.</summary>
+    private const long MaxResponseBytes = 1536L * 1024 * 1024;
+
     private readonly FrozenDictionary<string, (EtcdMethod Method, RequestDelegate Serve)> _byPath;
     private readonly IServiceProvider _services;
     private readonly Admission _admission;
@@ -32,7 +35,8 @@ internal sealed class GrpcTransport
         (_admission, _node) = (admission, node);
         var service = new Service(methods);
         IServiceCollection services = new ServiceCollection().AddLogging().AddSingleton(service);
-        services.AddSingleton<IServiceMethodProvider<Service>>(service).AddGrpc(static grpc => grpc.MaxReceiveMessageSize = MaxMessageBytes);
+        services.AddSingleton<IServiceMethodProvider<Service>>(service);
+        services.AddGrpc(static grpc => grpc.MaxReceiveMessageSize = MaxMessageBytes);
         _services = services.BuildServiceProvider();
 
         var routes = new Routes(_services);
@@ -86,13 +90,13 @@ internal sealed class GrpcTransport
     private sealed class Binder(ServiceMethodProviderContext<Service> provider) : IMethodBinder
     {
         public void Bind<TRequest, TResponse>(UnaryMethod<TRequest, TResponse> method)
-            where TRequest : class, IMessage, new()
+            where TRequest : class, IMessage<TRequest>, new()
             where TResponse : class, IMessage => provider.AddUnaryMethod(
                 Describe<TRequest, TResponse>(method, MethodType.Unary), [], (_, request, grpc) => method.RunAsync(Begin(grpc), request));
 
         // On the wire, a call with one request is a stream of one.
         public void Bind<TRequest, TResponse>(StreamMethod<TRequest, TResponse> method)
-            where TRequest : class, IMessage, new()
+            where TRequest : class, IMessage<TRequest>, new()
             where TResponse : class, IMessage => provider.AddDuplexStreamingMethod(
                 Describe<TRequest, TResponse>(method, MethodType.DuplexStreaming),
                 [],
@@ -101,24 +105,33 @@ internal sealed class GrpcTransport
         private static EtcdCall Begin(ServerCallContext grpc)
         {
             EtcdCall call = grpc.GetHttpContext().Features.Get<EtcdCall>()!;
-            call.Begin(grpc.Deadline == DateTime.MaxValue ? null : grpc.Deadline - DateTime.UtcNow, grpc.CancellationToken);
+            call.Begin(grpc.Deadline == DateTime.MaxValue ? null : grpc.Deadline - DateTime.UtcNow, MaxResponseBytes, grpc.CancellationToken);
             return call;
         }
 
         private static Method<TRequest, TResponse> Describe<TRequest, TResponse>(EtcdMethod method, MethodType type)
-            where TRequest : class, IMessage, new()
+            where TRequest : class, IMessage<TRequest>, new()
             where TResponse : class, IMessage => new(
                 type,
                 method.Service,
                 method.Name,
-                new Marshaller<TRequest>(Write, Read<TRequest>),
+                new Marshaller<TRequest>(Write, input => Read<TRequest>(input, type == MethodType.Unary ? method : null)),
                 new Marshaller<TResponse>(Write, static _ => throw new NotSupportedException("A server reads no responses.")));
 
-        private static T Read<T>(DeserializationContext input)
-            where T : class, IMessage, new()
+        // The failure of a stream is counted when its handler ends, but a unary handler does not run without a request.
+        private static T Read<T>(DeserializationContext input, EtcdMethod? unary)
+            where T : class, IMessage<T>, new()
         {
             ReadOnlySequence<byte> bytes = input.PayloadAsReadOnlySequence();
-            return RequestParser.Parse<T>(bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray());
+            try
+            {
+                return RequestParser.Parse<T>(bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray());
+            }
+            catch (RpcException)
+            {
+                unary?.CountFailure();
+                throw;
+            }
         }
 
         private static void Write(IMessage message, SerializationContext output)

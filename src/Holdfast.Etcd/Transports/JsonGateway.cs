@@ -12,12 +12,16 @@ internal sealed class JsonGateway : IMethodBinder
     /// <summary>The largest request in base64, with room for the JSON around its operations.</summary>
     private const int MaxBodyBytes = SpaceLimits.MaxRequestBytes / 2 * 3;
 
+    /// <summary>A response is several times as large in memory while it is converted to JSON.</summary>
+    private const long MaxResponseBytes = 256L * 1024 * 1024;
+
     private readonly Dictionary<string, Route> _routes = new(StringComparer.Ordinal);
     private readonly Admission _admission;
+    private readonly CancellationToken _stopping;
 
-    public JsonGateway(IReadOnlyList<EtcdMethod> methods, Admission admission)
+    public JsonGateway(IReadOnlyList<EtcdMethod> methods, Admission admission, CancellationToken stopping)
     {
-        _admission = admission;
+        (_admission, _stopping) = (admission, stopping);
         foreach (EtcdMethod method in methods)
         {
             method.BindTo(this);
@@ -48,8 +52,13 @@ internal sealed class JsonGateway : IMethodBinder
 
         try
         {
+            if (_stopping.IsCancellationRequested)
+            {
+                throw EtcdErrors.Stopped;
+            }
+
             EtcdCall call = await _admission.AdmitAsync(http, route?.Method ?? throw EtcdErrors.Unimplemented(path));
-            call.Begin(timeout: null, http.RequestAborted);
+            call.Begin(timeout: null, MaxResponseBytes, http.RequestAborted);
             await route.Serve(call);
         }
         catch (RpcException error)
@@ -61,17 +70,32 @@ internal sealed class JsonGateway : IMethodBinder
         }
     }
 
-    void IMethodBinder.Bind<TRequest, TResponse>(UnaryMethod<TRequest, TResponse> method) => Add(new Route(method, IsStream: false, async call =>
-    {
-        TResponse response = await method.RunAsync(call, await ReadBodyAsync<TRequest>(call.Http.Request));
-        await ReplyAsync(call.Http, StatusCodes.Status200OK, JsonResponses.Of(response));
-    }));
+    void IMethodBinder.Bind<TRequest, TResponse>(UnaryMethod<TRequest, TResponse> method) =>
+        Add(new Route(method, IsStream: false, call => ServeUnaryAsync(method, call)));
 
     void IMethodBinder.Bind<TRequest, TResponse>(StreamMethod<TRequest, TResponse> method) =>
         Add(new Route(method, IsStream: true, call => method.RunAsync(call, new JsonStream<TRequest, TResponse>(call.Http))));
 
+    private static async Task ServeUnaryAsync<TRequest, TResponse>(UnaryMethod<TRequest, TResponse> method, EtcdCall call)
+        where TRequest : class, IMessage<TRequest>, new()
+        where TResponse : class, IMessage
+    {
+        TRequest request;
+        try
+        {
+            request = await ReadBodyAsync<TRequest>(call.Http.Request);
+        }
+        catch (RpcException)
+        {
+            method.CountFailure();
+            throw;
+        }
+
+        await ReplyAsync(call.Http, StatusCodes.Status200OK, JsonResponses.Of(await method.RunAsync(call, request)));
+    }
+
     private static async Task<T> ReadBodyAsync<T>(HttpRequest request)
-        where T : class, IMessage, new()
+        where T : class, IMessage<T>, new()
     {
         var body = new ArrayBufferWriter<byte>();
         try

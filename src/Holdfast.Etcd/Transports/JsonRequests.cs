@@ -28,7 +28,7 @@ internal ref struct JsonRequests
     /// <summary>Reads the first value. Like etcd, it takes an empty text for an empty request, and ignores unknown fields.</summary>
     /// <exception cref="RpcException">The request is malformed or too large.</exception>
     public static T Parse<T>(ReadOnlySpan<byte> json)
-        where T : class, IMessage, new()
+        where T : class, IMessage<T>, new()
     {
         json = json.StartsWith("\uFEFF"u8) ? json[3..] : json;
         if (json.Trim(" \t\r\n"u8).IsEmpty)

@@ -13,7 +13,8 @@ internal static class JsonResponses
 {
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public static ReadOnlyMemory<byte> Of(IMessage response) => Write(json => WriteFields(json, response.Descriptor, response.ToByteArray()));
+    public static ReadOnlyMemory<byte> Of(IMessage response) =>
+        Write(json => WriteFields(json, response.Descriptor, response.ToByteArray()));
 
     public static ReadOnlyMemory<byte> OfStream(IMessage response) => Write(json =>
     {

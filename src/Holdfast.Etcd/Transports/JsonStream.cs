@@ -7,7 +7,7 @@ namespace Holdfast.Etcd;
 
 /// <summary>A streaming call of the JSON gateway. The requests are JSON values in one body, and each response is a line.</summary>
 internal sealed class JsonStream<TRequest, TResponse> : IMessageStream<TRequest, TResponse>
-    where TRequest : class, IMessage, new()
+    where TRequest : class, IMessage<TRequest>, new()
     where TResponse : IMessage
 {
     /// <summary>No streamed request has more than two keys.</summary>

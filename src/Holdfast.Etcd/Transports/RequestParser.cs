@@ -9,15 +9,14 @@ internal static class RequestParser
 {
     /// <exception cref="RpcException">The request is malformed or too large.</exception>
     public static T Parse<T>(ReadOnlySpan<byte> bytes)
-        where T : class, IMessage, new()
+        where T : class, IMessage<T>, new()
     {
         if (bytes.Length > SpaceLimits.MaxRequestBytes)
         {
             throw EtcdErrors.RequestTooLarge;
         }
 
-        var request = new T();
-        if (request is TxnRequest)
+        if (typeof(T) == typeof(TxnRequest))
         {
             // Before parsing, since each two bytes of a request could become several objects.
             CountOperations(bytes, counted: 0, depth: 1);
@@ -25,13 +24,22 @@ internal static class RequestParser
 
         try
         {
-            request.MergeFrom(bytes);
-            return request;
+            return ParserOf<T>.Instance.ParseFrom(bytes);
         }
         catch (InvalidProtocolBufferException malformed)
         {
-            throw new RpcException(new Status(StatusCode.Internal, $"grpc: error unmarshalling request: {malformed.Message}"));
+            throw Malformed(malformed.Message);
         }
+    }
+
+    private static RpcException Malformed(string cause) =>
+        new(new Status(StatusCode.Internal, $"grpc: error unmarshalling request: {cause}"));
+
+    // The library truncates a length to 32 bits, so it would parse fields that were not counted.
+    private static bool MoveNext(ref FieldReader fields)
+    {
+        bool hasField = fields.MoveNext();
+        return fields.IsMalformed ? throw Malformed("a field is longer than its message") : hasField;
     }
 
     private static int CountOperations(ReadOnlySpan<byte> txn, int counted, int depth)
@@ -41,14 +49,15 @@ internal static class RequestParser
             throw EtcdErrors.TooManyOperations;
         }
 
-        for (var fields = new FieldReader(txn); fields.MoveNext();)
+        for (var fields = new FieldReader(txn); MoveNext(ref fields);)
         {
             if (++counted > SpaceLimits.MaxOperations)
             {
                 throw EtcdErrors.TooManyOperations;
             }
 
-            for (var operation = new FieldReader(fields.Content); fields.Number != TxnRequest.CompareFieldNumber && operation.MoveNext();)
+            bool isOperation = fields.Number is TxnRequest.SuccessFieldNumber or TxnRequest.FailureFieldNumber;
+            for (var operation = new FieldReader(fields.Content); isOperation && MoveNext(ref operation);)
             {
                 if (operation.Number == RequestOp.RequestTxnFieldNumber)
                 {
@@ -58,5 +67,12 @@ internal static class RequestParser
         }
 
         return counted;
+    }
+
+    private static class ParserOf<T>
+        where T : class, IMessage<T>, new()
+    {
+        /// <summary>Keeping unknown fields would cost an object for every few bytes of a request.</summary>
+        public static readonly MessageParser<T> Instance = new MessageParser<T>(static () => new T()).WithDiscardUnknownFields(true);
     }
 }

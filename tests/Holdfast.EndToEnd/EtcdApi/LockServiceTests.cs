@@ -48,6 +48,20 @@ public sealed class LockServiceTests(EtcdNode node)
     }
 
     [Fact]
+    public async Task A_waiter_that_disconnects_gives_up_its_place()
+    {
+        await LockAsync("left", await _gateway.GrantAsync());
+        using var leave = new CancellationTokenSource();
+        Task<JsonNode> waiter = LockAsync("left", await _gateway.GrantAsync(), leave.Token);
+        await UntilKeysAsync("left", 2);
+
+        await leave.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiter);
+        await UntilKeysAsync("left", 1);
+    }
+
+    [Fact]
     public async Task An_observer_sees_each_leader_and_each_value_that_it_proclaims()
     {
         byte[] name = Utf8("election");

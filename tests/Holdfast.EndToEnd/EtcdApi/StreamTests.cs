@@ -30,6 +30,19 @@ public sealed class StreamTests(EtcdNode node)
     }
 
     [Fact]
+    public async Task A_quiet_gateway_watch_ends_when_its_client_disconnects()
+    {
+        await node.UntilMetricAsync("watch_streams", 0);
+        using (GatewayResponses watch = await node.Gateway.OpenAsync("watch", new { create_request = new { key = Utf8("quiet") } }))
+        {
+            await watch.ReadResultAsync();
+            Assert.Equal(1, await node.MetricAsync("watch_streams"));
+        }
+
+        await node.UntilMetricAsync("watch_streams", 0);
+    }
+
+    [Fact]
     public async Task More_than_a_hundred_watch_streams_get_their_events()
     {
         GrpcCall[] watches = [.. Enumerable.Range(0, 120).Select(_ => node.Open("Watch/Watch", [WatchOf("crowd")]))];

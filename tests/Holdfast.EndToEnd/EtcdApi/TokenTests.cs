@@ -23,6 +23,7 @@ public sealed class TokenTests(EtcdNode node)
         Assert.Equal(Denied, await shop.FailAsync("kv/put", new { key = Utf8("private") }));
         Assert.Equal(Denied, await shop.FailAsync("kv/range", new { key = Utf8("shop/"), range_end = Utf8("\0") }));
         Assert.Equal(Denied, await shop.FailAsync("kv/compaction", new { revision = 1 }));
+        Assert.Equal(Denied, await shop.FailAsync("kv/put", new { key = Utf8("shop/b"), lease = foreign }));
         Assert.Equal(Denied, await shop.FailAsync("lease/revoke", new { ID = foreign }));
         Assert.Equal(Denied, await shop.FailAsync("lease/timetolive", new { ID = foreign, keys = true }));
         Assert.Equal(Denied, await shop.FailAsync("lock/lock", new { name = Utf8("private"), lease = foreign }));

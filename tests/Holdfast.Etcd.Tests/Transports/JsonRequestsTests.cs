@@ -109,7 +109,7 @@ public sealed class JsonRequestsTests
     }
 
     private static T Parse<T>(string json)
-        where T : class, IMessage, new() => JsonRequests.Parse<T>(Encoding.UTF8.GetBytes(json));
+        where T : class, IMessage<T>, new() => JsonRequests.Parse<T>(Encoding.UTF8.GetBytes(json));
 
     private static void AssertNotJson(Action parse) => Assert.StartsWith(
         "etcdserver: the request is not valid JSON", Assert.Throws<RpcException>(parse).Status.Detail, StringComparison.Ordinal);

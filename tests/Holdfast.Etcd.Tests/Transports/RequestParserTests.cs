@@ -43,13 +43,14 @@ public sealed class RequestParserTests
     }
 
     [Fact]
-    public void Fields_of_newer_clients_are_accepted() =>
-        Assert.Equal(7, RequestParser.Parse<CompactionRequest>([0x10, 0x01, 0x08, 0x07, 0x7A, 0x01, 0x00]).Revision);
+    public void Fields_of_newer_clients_are_dropped() => Assert.Equal(
+        new CompactionRequest { Revision = 7 }, RequestParser.Parse<CompactionRequest>([0x10, 0x01, 0x08, 0x07, 0x7A, 0x01, 0x00]));
 
     [Theory]
     [InlineData("12")]
     [InlineData("120512")]
     [InlineData("12FFFFFFFF0F")]
+    [InlineData("1280808080101200")]
     [InlineData("0000")]
     [InlineData("17")]
     public void Malformed_bytes_get_the_error_of_a_gRPC_server(string hex)

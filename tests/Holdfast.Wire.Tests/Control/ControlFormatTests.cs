@@ -57,6 +57,8 @@ public class ControlFormatTests
         DirectoryMark.starts=2 UInt64
         DirectoryMark.was_older=7 Bool
         DirectoryMark.written=5 UInt64
+        EtcdPort.port=2 UInt32
+        EtcdPort.space=1 String
         EventBatch.events=1 Message EventRecord repeated
         EventRecord.count=7 UInt64
         EventRecord.from=6 String
@@ -181,6 +183,7 @@ public class ControlFormatTests
         NodeReport.disk_state=5 UInt32
         NodeReport.disk_total_bytes=26 Int64
         NodeReport.engines=35 UInt32
+        NodeReport.etcd_ports=56 Message EtcdPort repeated
         NodeReport.evicted_keys=33 Int64
         NodeReport.eviction_policy=32 UInt32
         NodeReport.fsync_p99_us=4 Int64
