@@ -16,8 +16,8 @@ public sealed class EtcdEndpoints(IReadOnlyDictionary<int, SpaceName> ports)
     private readonly Lock _lock = new();
     private volatile EtcdFrontEnd? _frontEnd;
 
-    /// <summary>What clients have done so far.</summary>
-    public EtcdActivity ReadActivity() => _frontEnd?.ReadActivity() ?? EtcdActivity.None;
+    /// <summary>What clients have done so far; null before the first request.</summary>
+    public EtcdActivity? ReadActivity() => _frontEnd?.ReadActivity();
 
     /// <summary>Serves gRPC. It goes before the HTTP API, whose rules for browsers don't apply: browsers can't speak gRPC.</summary>
     public RequestDelegate UseGrpc(IServiceProvider services, RequestDelegate next) => http =>

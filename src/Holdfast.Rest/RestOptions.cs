@@ -51,8 +51,8 @@ public sealed record RestOptions
     /// <summary>Reads the counters of the Redis commands. Called on any thread.</summary>
     public Func<IEnumerable<CommandTotals>> CommandTotals { get; init; } = static () => [];
 
-    /// <summary>Reads the counters of the etcd API. Thread-safe.</summary>
-    public Func<EtcdActivity> Etcd { get; init; } = static () => EtcdActivity.None;
+    /// <summary>Reads the counters of the etcd API; null before its first request. Thread-safe.</summary>
+    public Func<EtcdActivity?> Etcd { get; init; } = static () => null;
 
     /// <summary>The bounds of watches.</summary>
     public WatchHubOptions Watch { get; init; } = new();

@@ -57,8 +57,9 @@ internal sealed class Admission(SpaceDirectory spaces, NodeServices node)
             throw EtcdErrors.Of(StatusCode.InvalidArgument, "user name is empty");
         }
 
-        return login.IsUnchecked || (node.Logins.TryConnect(http, login) && login.Meter.Refuse(0, node.Access.Clock.MonotonicMs) is null)
-            ? new EtcdCall(http, space, login, requiresLeader)
+        var call = new EtcdCall(http, space, login, requiresLeader);
+        return (login.IsUnchecked || node.Logins.TryConnect(http, login)) && call.TryCountRequest()
+            ? call
             : throw EtcdErrors.TooManyRequests;
     }
 }

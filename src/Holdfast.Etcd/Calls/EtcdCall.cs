@@ -55,6 +55,9 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
     public ValueTask<SpaceReply<T>> SendUncanceledAsync<T>(SpaceCall<T> call) =>
         space.SendAsync(call, isStale: false, _timeoutMs, Login.Meter, CancellationToken.None);
 
+    /// <summary>Counts a request against the user's rate limits; false if it exceeds them.</summary>
+    public bool TryCountRequest() => Login.IsUnchecked || Login.Meter.Refuse(0, Node.Access.Clock.MonotonicMs) is null;
+
     /// <summary>Runs a call that may last as long as its client stays, and that therefore must end when the node stops.</summary>
     public async Task RunUntilStoppedAsync(Func<Task> work)
     {

@@ -65,7 +65,7 @@ internal static class EtcdErrors
             : Has("member") ? "Holdfast has its own nodes; use 'holdfast node', or start one with 'holdfast server --join'"
             : Has("snapshot") ? "Holdfast has its own backups; use 'holdfast backup' and 'holdfast restore'"
             : Has("hash") ? "Holdfast compares the checksums of its replicas continuously; 'holdfast status' shows any problem"
-            : Has("leader") ? "Holdfast places leaders by itself; use 'holdfast node drain' to move them off a node"
+            : Has("leader") ? "Holdfast places leaders by itself; 'holdfast node drain' moves all replicas off a node"
             : Has("downgrade") ? "to be able to downgrade Holdfast, start its nodes with 'holdfast server --max-feature-level'"
             : "Holdfast has no such method";
         return Of(StatusCode.Unimplemented, advice);

@@ -60,6 +60,11 @@ internal static class LeaseService
             {
                 while (await read() is { } request)
                 {
+                    if (!call.TryCountRequest())
+                    {
+                        throw EtcdErrors.TooManyRequests;
+                    }
+
                     await renewals.Writer.WriteAsync(call.Space.Renewals.RenewAsync(request.ID), call.Cancellation);
                 }
 

@@ -31,7 +31,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> message)
         }
 
         ulong length = (tag & 7) switch { LengthDelimited => value, Fixed64 => sizeof(long), Fixed32 => sizeof(int), _ => 0 };
-        if (length > (ulong)_rest.Length)
+        if (length > (ulong)_rest.Length || (tag & 7) > Fixed32)
         {
             return false;
         }

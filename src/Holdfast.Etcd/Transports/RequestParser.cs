@@ -21,6 +21,14 @@ internal static class RequestParser
             // Before parsing, since each two bytes of a request could become several objects.
             CountOperations(bytes, counted: 0, depth: 1);
         }
+        else
+        {
+            // The library skips a field of an invalid type when it discards unknown fields.
+            var fields = new FieldReader(bytes);
+            while (MoveNext(ref fields))
+            {
+            }
+        }
 
         try
         {
@@ -39,7 +47,7 @@ internal static class RequestParser
     private static bool MoveNext(ref FieldReader fields)
     {
         bool hasField = fields.MoveNext();
-        return fields.IsMalformed ? throw Malformed("a field is longer than its message") : hasField;
+        return fields.IsMalformed ? throw Malformed("a field has an invalid type or length") : hasField;
     }
 
     private static int CountOperations(ReadOnlySpan<byte> txn, int counted, int depth)

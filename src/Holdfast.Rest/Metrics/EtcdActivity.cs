@@ -15,9 +15,6 @@ public sealed record EtcdActivity(
     long BacklogBytes,
     long EventsSent)
 {
-    /// <summary>The activity before the first request.</summary>
-    public static EtcdActivity None { get; } = new([], 0, 0, 0, 0, 0);
-
     internal void WriteTo(MetricsList text)
     {
         text.Begin("holdfast_etcd_calls_total", "counter", "Number of calls to the etcd API, over gRPC and the JSON gateway.");

@@ -30,7 +30,7 @@ public sealed class NodeMetrics
             _options.DroppedLogLines());
         WriteRequests(text);
         WriteClients(text);
-        _options.Etcd().WriteTo(text);
+        _options.Etcd()?.WriteTo(text);
         if (view.Nodes.FirstOrDefault(node => node.Id == view.Self) is { } self)
         {
             WriteNode(text, view, self);

@@ -16,6 +16,7 @@ public sealed partial class ReferencePageTests : HostedTest
     {
         CertificateEnd = static () => DateTimeOffset.UnixEpoch,
         MemoryParts = static () => [new("keys", 1)],
+        Etcd = static () => new([("Put", 1, 0)], 0, 0, 0, 0, 0),
     };
 
     [Theory]
