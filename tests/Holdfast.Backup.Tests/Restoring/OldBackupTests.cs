@@ -44,6 +44,24 @@ public sealed class OldBackupTests : IDisposable
         Assert.Equal(["h=hash b:2", $"{new string('k', 5000)}=long"], all);
     }
 
+    [Fact]
+    public async Task A_backup_of_format_5_has_etcd_keyspaces_and_their_later_changes()
+    {
+        // After the full backup, 'default' got the keys under 2/ and was compacted, and 'events' lost its lease.
+        Assert.True(SpaceName.TryParse("events", out SpaceName? events));
+        IReadOnlyList<string> all = await RestoreAsync("backup-e80bc64.tar.gz", cluster =>
+        {
+            Assert.Equal(
+                [
+                    "1/changed=default 2 4 3 0", "1/leased=held 7 7 1 10", "2/changed=default 9 11 3 0", "2/leased=held 14 14 1 20",
+                    "lease 10", "lease 20",
+                ],
+                cluster.ContentOf(SpaceName.Default));
+            Assert.Equal(["1/changed=events 2 4 3 0"], cluster.ContentOf(events));
+        });
+        Assert.Equal(["plain=1"], all);
+    }
+
     private async Task<IReadOnlyList<string>> RestoreAsync(string fixture, Action<StoredCluster>? afterwards = null)
     {
         await using (FileStream file = File.OpenRead(Path.Combine(FixturesFolder(), fixture)))

@@ -37,12 +37,15 @@ public sealed class OldDataTests(ITestOutputHelper output)
     [InlineData("data-72464f7.tar.gz", 14, "the effects of scripts, merged transactions and a packed pipeline in its log")]
     [InlineData("data-963c664.tar.gz", 15, "field deadlines, idempotent producers, the empty key and a long one, in snapshots and log")]
     [InlineData("data-d284eec.tar.gz", 16, "stream settings, a refused XSETID and a hash that expired as it was created, in its log")]
+    [InlineData("data-e80bc64.tar.gz", 17, "two etcd keyspaces with history, compactions and leases, in snapshots and log")]
     public async Task A_directory_of_an_earlier_version_is_read_written_and_read_again(string fixture, int level, string has)
     {
         output.WriteLine($"a directory with {has}");
         using var folder = new TemporaryFolder();
         (await Tool.RunAsync("tar", ["-xzf", Path.Combine(Repository.Root, "tests", "Holdfast.EndToEnd", "Fixtures", fixture), "-C", folder.Path])).Succeeded();
-        await using var cluster = new Cluster(null, nodes: 1) { DataFolders = [folder["node"]] };
+        int eventsPort = FreePorts.Take(1);
+        string[] flags = level >= 17 ? ["--etcd-port", $"events={eventsPort}", "--etcd-history", "off"] : [];
+        await using var cluster = new Cluster(null, nodes: 1, flags) { DataFolders = [folder["node"]] };
         await cluster.StartAllAsync();
         await CheckAsync(cluster.Clients[0], level, counter: 43);
 
@@ -51,6 +54,11 @@ public sealed class OldDataTests(ITestOutputHelper output)
         await cluster[0].KillAsync();
         await cluster.StartAllAsync();
         await CheckAsync(cluster.Clients[0], level, counter: 44);
+        if (level >= 17)
+        {
+            await OldKeyspaces.CheckAsync(cluster.PortOf(0), "default", compacted: 3);
+            await OldKeyspaces.CheckAsync(eventsPort, "events", compacted: 10);
+        }
     }
 
     private static async Task CheckAsync(NodeClient node, int level, int counter)
