@@ -21,6 +21,7 @@ internal sealed class HandoffConnection : ConnectionContext, IDuplexPipe, IConne
 
     private readonly PolledStream _socket;
     private readonly SecuredStream? _secured;
+    private readonly BatchedOutput? _batched;
     private readonly Action _onGone;
 
     internal HandoffConnection(HandedOff connection, HandoffEndPoint endPoint)
@@ -37,7 +38,8 @@ internal sealed class HandoffConnection : ConnectionContext, IDuplexPipe, IConne
 
         Stream stream = _secured ?? (Stream)_socket;
         Input = PipeReader.Create(stream, Reading);
-        Output = PipeWriter.Create(stream, Writing);
+        _batched = endPoint == HandoffEndPoint.Http2 ? new BatchedOutput(stream) : null;
+        Output = _batched?.Writer ?? PipeWriter.Create(stream, Writing);
         Transport = this;
         LocalEndPoint = _socket.LocalEndPoint;
         RemoteEndPoint = _socket.RemoteEndPoint;
@@ -101,6 +103,7 @@ internal sealed class HandoffConnection : ConnectionContext, IDuplexPipe, IConne
         {
             await Input.CompleteAsync();
             await Output.CompleteAsync();
+            await (_batched?.Sent ?? Task.CompletedTask);
             await (_secured?.Ssl.ShutdownAsync() ?? Task.CompletedTask);
         }
         catch (Exception failure) when (failure is IOException or InvalidOperationException or OperationCanceledException)
