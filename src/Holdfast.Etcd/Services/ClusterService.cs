@@ -43,12 +43,15 @@ internal static class ClusterService
         (SpaceHeader header, SpaceSize size) = await ReadSizeAsync(call);
         PartitionView? partition = call.Space.Headers.Partition;
         uint? self = call.Node.Cluster.Current.Self;
+
+        // etcdctl 3.6 divides by the size.
+        long bytes = Math.Max(size.Bytes, 1);
         var response = new StatusResponse
         {
             Header = call.Space.Headers.Of(header),
             Version = Version,
-            DbSize = size.Bytes,
-            DbSizeInUse = size.Bytes,
+            DbSize = bytes,
+            DbSizeInUse = bytes,
             Leader = partition?.Leader is { } leader ? ResponseHeaders.MemberIdOf(leader) : 0,
             RaftIndex = partition?.Commit ?? 0,
             RaftTerm = partition?.Term ?? 0,

@@ -39,6 +39,8 @@ public sealed class NamedKeyspaceTests(EtcdNode node)
             new GatewayError(400, 9, "etcdserver: authentication is not enabled"),
             await anonymous.FailAsync("auth/authenticate", new { name = "ops", password = "any" }));
 
+        Assert.Equal("1", (string?)(await anonymous.CallAsync("maintenance/status", "{}"))["dbSize"]);
+
         string secret = (await cluster.HoldfastAsync(0, ["user", "add", "ops", "--role", "admin"])).Succeeded().Out.Trim();
         (await cluster.HoldfastAsync(0, ["user", "set", "default", "--off", "--yes"])).Succeeded();
         await cluster.UntilAsync("a login is required", async () => !await anonymous.AcceptsAsync("auth/status", "{}"));
