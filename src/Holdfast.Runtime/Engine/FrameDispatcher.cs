@@ -47,7 +47,7 @@ internal sealed class FrameDispatcher(
                 consensus.ReceiveMessages(peer, body);
                 break;
             case FrameKind.Heartbeats when node.Participates:
-                consensus.ReceiveHeartbeats(peer, body);
+                consensus.ReceiveHeartbeats(peer, body, clock.IsIdle);
                 break;
             case FrameKind.HeartbeatAnswer when node.Participates:
                 consensus.ReceiveHeartbeatReply(peer, body);

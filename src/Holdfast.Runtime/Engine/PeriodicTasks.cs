@@ -162,6 +162,12 @@ internal sealed class PeriodicTasks(
             parts.Peers.Beat();
         }
 
+        // With the default interval, the replies share a packet with this node's own heartbeats.
+        if (IsDue(RetryTicks))
+        {
+            parts.Peers.SendHeldAnswers();
+        }
+
         // Other nodes may have a longer heartbeat interval, and must not seem silent between two of their heartbeats.
         if (IsDue(Math.Max(parts.Options.Raft.HeartbeatTicks, RetryTicks)))
         {

@@ -119,6 +119,15 @@ internal sealed class PeerTable(ITransport transport, NodeId self, RaftClock clo
         }
     }
 
+    /// <summary>Sends the heartbeat replies that were held back.</summary>
+    public void SendHeldAnswers()
+    {
+        foreach (Peer peer in _peers)
+        {
+            peer.Answers.SendHeld();
+        }
+    }
+
     /// <summary>Sends everything that is queued.</summary>
     public void Flush()
     {

@@ -116,5 +116,31 @@ public sealed class IdleTests : IDisposable
         Assert.InRange(_cluster.NowMs - began, 240, 520);
     }
 
+    [Fact]
+    public void Idle_followers_confirm_a_read_without_waiting_for_a_tick()
+    {
+        // A request doesn't wake a sleeping test node. The reads fall on different phases of the heartbeat interval.
+        _cluster.SleepsWhenIdle = false;
+        for (ulong id = 1; id <= 10; id++)
+        {
+            _cluster.Steps(107);
+            long began = _cluster.NowMs;
+            _session.Submit(Requests.Encode(new Request { Id = id, Operation = Operation.Get, Key = "key"u8 }));
+            _cluster.Until(() => _sink.Find(id) is not null);
+            Assert.InRange(_cluster.NowMs - began, 2, 4);
+        }
+
+        Assert.All(_cluster.Nodes.Where(node => node.Engine != Leader), node => Assert.True(node.Engine.IsIdle));
+    }
+
+    [Fact]
+    public void An_idle_leader_without_a_quorum_steps_down_on_time()
+    {
+        long began = _cluster.NowMs;
+        _cluster.Network.LosesBetween = (_, to) => to == _cluster[_leader].Address;
+        _cluster.Until(() => !Leader.Replicas.OfType<PartitionReplica>().Single().IsLeader);
+        Assert.InRange(_cluster.NowMs - began, 400, 560);
+    }
+
     private bool AreIdle() => _cluster.Nodes.All(node => node.Engine.IsIdle);
 }

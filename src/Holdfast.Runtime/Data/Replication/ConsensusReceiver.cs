@@ -52,7 +52,7 @@ internal sealed class ConsensusReceiver(
         }
     }
 
-    public void ReceiveHeartbeats(Peer peer, ReadOnlySpan<byte> body)
+    public void ReceiveHeartbeats(Peer peer, ReadOnlySpan<byte> body, bool isIdle)
     {
         ReadOnlySpan<GroupHeartbeat> heartbeats = peer.Answers.Expand(body);
         if (heartbeats.IsEmpty)
@@ -72,7 +72,7 @@ internal sealed class ConsensusReceiver(
 
         if (_needStep.Count == 0)
         {
-            peer.Answers.AnswerPlainly();
+            peer.Answers.AnswerPlainly(mayHold: isIdle);
             return;
         }
 

@@ -19,11 +19,12 @@ internal sealed class HeartbeatReceiver(ITransport transport, PeerHandle peer, P
     private readonly Dictionary<GroupId, Message> _answers = [];
     private readonly List<GroupHeartbeat> _read = [];
     private readonly List<ulong> _open = [];
-    private readonly List<ulong> _plain = [];
+    private readonly List<(ulong Epoch, bool MayHold)> _plain = [];
     private readonly ArrayBufferWriter<byte> _frame = new(64);
 
     private int _keptLength;
     private int _beatsInSilence;
+    private ulong? _held;
 
     /// <summary>
     /// From here on, the answer for the most groups is kept as a sign of life. Who says nothing is owed no answer: two beats, since those of two nodes
@@ -64,10 +65,23 @@ internal sealed class HeartbeatReceiver(ITransport transport, PeerHandle peer, P
     }
 
     /// <summary>All groups of the frame that was expanded last gave the plain answer: none of them is added.</summary>
-    public void AnswerPlainly()
+    /// <param name="mayHold">Whether a reply that repeats an earlier one may wait for <see cref="SendHeld"/>.</param>
+    public void AnswerPlainly(bool mayHold)
     {
-        _plain.Add(_open[^1]);
+        // A leader omits the list only after it has received a reply to the same terms and rounds. So no read or lease waits for this one.
+        _plain.Add((_open[^1], mayHold && _read.Count == 0));
         _open.RemoveAt(_open.Count - 1);
+    }
+
+    /// <summary>Sends the reply that was held back, if there is one.</summary>
+    public void SendHeld()
+    {
+        if (_held is { } epoch)
+        {
+            _held = null;
+            WriteAnswer(epoch, isKnown: true);
+            transport.Send(peer, TransportLane.Liveness, _frame.WrittenSpan);
+        }
     }
 
     /// <summary>A group's answer to its heartbeat.</summary>
@@ -76,9 +90,18 @@ internal sealed class HeartbeatReceiver(ITransport transport, PeerHandle peer, P
     /// <summary>Answers the frames that came; answers that a frame's does not stand for go to <paramref name="single"/>.</summary>
     public void Flush(Action<GroupId, Message> single)
     {
-        foreach (ulong epoch in _plain)
+        foreach ((ulong epoch, bool mayHold) in _plain)
         {
-            SendAnswer(epoch, isKnown: true);
+            if (mayHold && (_held ?? epoch) == epoch)
+            {
+                _held = epoch;
+                WriteAnswer(epoch, isKnown: true);
+                KeepAnswer(epoch);
+            }
+            else
+            {
+                SendAnswer(epoch, isKnown: true);
+            }
         }
 
         _plain.Clear();
@@ -125,11 +148,25 @@ internal sealed class HeartbeatReceiver(ITransport transport, PeerHandle peer, P
 
     private void SendAnswer(ulong epoch, bool isKnown)
     {
+        WriteAnswer(epoch, isKnown);
+        transport.Send(peer, TransportLane.Liveness, _frame.WrittenSpan);
+        if (isKnown)
+        {
+            KeepAnswer(epoch);
+        }
+    }
+
+    private void WriteAnswer(ulong epoch, bool isKnown)
+    {
         _frame.ResetWrittenCount();
         header.Write(_frame);
         HeartbeatFrame.WriteAnswer(_frame, epoch, isKnown);
-        transport.Send(peer, TransportLane.Liveness, _frame.WrittenSpan);
-        if (isKnown && _known.Find(epoch) is { Heartbeats.Length: int length } && length > _keptLength)
+    }
+
+    /// <summary>Keeps the reply that was written last as the sign of life, unless one for more groups is kept.</summary>
+    private void KeepAnswer(ulong epoch)
+    {
+        if (_known.Find(epoch) is { Heartbeats.Length: int length } && length > _keptLength)
         {
             _keptLength = length;
             transport.Keep(peer, LifeSign.Answer, _frame.WrittenSpan);

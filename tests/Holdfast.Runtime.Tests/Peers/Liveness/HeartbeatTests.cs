@@ -181,6 +181,52 @@ public class HeartbeatTests
         Assert.Equal(_answered.Frames.Last(), _answered.Kept[LifeSign.Answer]);
     }
 
+    [Fact]
+    public void A_repeated_reply_is_held_and_sent_once()
+    {
+        ReplyPlainly(Beat(term: 1), mayHold: true);
+        Assert.Equal(2, Answered());
+        _receiver.Beat();
+        _answered.Kept.Clear();
+
+        ReplyPlainly(Beat(term: 1), mayHold: true);
+        ReplyPlainly(Beat(term: 1), mayHold: true);
+        Assert.Empty(_answered.Frames);
+
+        // The kept copy is repeated if the engine stalls while it holds the reply.
+        byte[] kept = _answered.Kept[LifeSign.Answer];
+        _receiver.SendHeld();
+        _receiver.SendHeld();
+        Assert.Equal(kept, Assert.Single(_answered.Frames));
+        Assert.Equal(2, Answered());
+    }
+
+    [Fact]
+    public void A_reply_that_the_leader_has_not_received_yet_is_never_held()
+    {
+        ReplyPlainly(Beat(term: 1), mayHold: true);
+        Assert.Single(_answered.Frames);
+        _answered.Frames.Clear();
+
+        ReplyPlainly(Beat(term: 1), mayHold: true);
+        Assert.Equal(2, Answered());
+    }
+
+    [Fact]
+    public void A_repeated_reply_is_sent_at_once_unless_it_may_be_held()
+    {
+        ReplyPlainly(Beat(term: 1), mayHold: false);
+        ReplyPlainly(Beat(term: 1), mayHold: false);
+        Assert.Equal(2, Answered());
+    }
+
+    private void ReplyPlainly(byte[] frame, bool mayHold)
+    {
+        Expand(frame);
+        _receiver.AnswerPlainly(mayHold);
+        _receiver.Flush((group, _) => Assert.Fail($"group {group} replied with a message of its own"));
+    }
+
     private byte[] Beat(ulong term)
     {
         if (_answered.Frames.Count > 0)
