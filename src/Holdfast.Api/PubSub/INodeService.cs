@@ -9,5 +9,6 @@ public interface INodeService
     void Handle(ReadOnlySpan<byte> request, IBufferWriter<byte> reply);
 
     /// <summary>Called many times per second. It may submit requests.</summary>
-    void Tick();
+    /// <param name="isIdle">Whether the node's data has not changed since the last call, so that only timeouts can be due.</param>
+    void Tick(bool isIdle);
 }

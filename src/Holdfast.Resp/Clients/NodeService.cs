@@ -26,13 +26,16 @@ internal sealed class NodeService(RespServer server) : INodeService
     }
 
     /// <inheritdoc/>
-    public void Tick()
+    public void Tick(bool isIdle)
     {
         server.Pause.Expire(server.Clock);
         server.HotKeys.Expire(server.Clock);
         server.Clients.CloseIdle(server.Clock);
         server.Monitors.Tick();
-        server.MemoryPeak.Observe(server.Identity.Memory?.UsedMemoryBytes ?? 0);
+        if (!isIdle)
+        {
+            server.MemoryPeak.Observe(server.Identity.Memory?.UsedMemoryBytes ?? 0);
+        }
     }
 
     private static bool TryParse(string text, out long number) => long.TryParse(text, CultureInfo.InvariantCulture, out number);

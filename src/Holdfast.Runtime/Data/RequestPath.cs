@@ -140,7 +140,7 @@ internal sealed class RequestPath
         return sessions;
     }
 
-    public void TickMessages() => Messages.Tick(Records.Users);
+    public void TickMessages(bool isIdle) => Messages.Tick(Records.Users, isIdle);
 
     /// <summary>Fails the requests whose deadlines have passed.</summary>
     public void ExpireLate()

@@ -111,10 +111,10 @@ internal sealed class PeriodicTasks(
             parts.Requests.SystemRequests.Placement!.Process();
             parts.Requests.SystemRequests.ProcessRecordChanges();
             controller?.UpdateView(isSecond: false);
-            ReportIf(parts.Guard.Tick(_time.Micros));
+            ReportIf(_time.Micros >= parts.Guard.PausesUntilMicros && parts.Guard.Tick(_time.Micros));
         }
 
-        parts.Requests.TickMessages();
+        parts.Requests.TickMessages(isIdle: true);
         TickRaft();
     }
 
@@ -143,7 +143,7 @@ internal sealed class PeriodicTasks(
         }
 
         _expirer.Tick();
-        parts.Requests.TickMessages();
+        parts.Requests.TickMessages(isIdle: false);
         _router.Transactions.Tick();
         _router.Scripts.Tick();
         _router.LetYoungerGiveWay();

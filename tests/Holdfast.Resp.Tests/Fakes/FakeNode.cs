@@ -91,7 +91,7 @@ public sealed class FakeNode
     public void Tick(long ms)
     {
         Clock.MonotonicMs += ms;
-        Server.NodeService.Tick();
+        Server.NodeService.Tick(isIdle: false);
     }
 
     public FakeConnection Connect(RespOptions? options = null, string remote = "127.0.0.1:5000") =>

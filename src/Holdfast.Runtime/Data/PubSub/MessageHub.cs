@@ -116,7 +116,7 @@ internal sealed class MessageHub(
     public void Deliver() => _deliveries.Deliver();
 
     /// <summary>Time has passed: who has not answered by now is not waited for. And who listens is told when the users have changed.</summary>
-    public void Tick(UserDirectory users)
+    public void Tick(UserDirectory users, bool isIdle)
     {
         while (_due.TryPeek(out (ulong Number, long DueMicros) first) && first.DueMicros <= clock.Micros)
         {
@@ -128,7 +128,7 @@ internal sealed class MessageHub(
         }
 
         _order.Tick(clock.Micros);
-        Service?.Tick();
+        Service?.Tick(isIdle);
         if (!ReferenceEquals(users, _users))
         {
             _users = users;

@@ -28,9 +28,15 @@ internal sealed class StateGuard(
     /// <summary>How much of the states is looked at with each tick: some MB a second, which hardly costs anything.</summary>
     private const long ScrubBytes = 400_000;
 
+    /// <summary>Without a pause between scans, an idle node would scan a small state every second or two.</summary>
+    private const long PauseMicros = 10_000_000;
+
     private readonly ArrayBufferWriter<byte> _command = new(8);
     private int _scrubbed;
     private long _nowMicros;
+
+    /// <summary>Until this time, an idle engine calls <see cref="Tick"/> only once a second: all states have just been scanned.</summary>
+    public long PausesUntilMicros { get; private set; }
 
     /// <summary>Begins with a replica that was recovered, and again when its state was loaded after that.</summary>
     /// <param name="replica">The replica.</param>
@@ -163,7 +169,12 @@ internal sealed class StateGuard(
         {
             PartitionReplica replica = table.LocalReplicas[_scrubbed % table.LocalReplicas.Count];
             ulong before = replica.Machine.State.Checksum;
-            _scrubbed += replica.Machine.State.FeatureLevel < FeatureLevels.StateChecks || replica.Machine.State.Scrub(ScrubBytes) ? 1 : 0;
+            bool isDone = replica.Machine.State.FeatureLevel < FeatureLevels.StateChecks || replica.Machine.State.Scrub(ScrubBytes);
+            if (isDone && ++_scrubbed % table.LocalReplicas.Count == 0)
+            {
+                PausesUntilMicros = _nowMicros + PauseMicros;
+            }
+
             if (replica.Machine.State.Checksum != before && IsCompared(replica))
             {
                 replica.Comparison.DamagedAt = replica.StateIndex;

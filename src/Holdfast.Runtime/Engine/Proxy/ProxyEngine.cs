@@ -246,7 +246,7 @@ public sealed class ProxyEngine : IEngine
         _ticks++;
         _requests.SampleLoad(_peers.All.Count);
         _requests.Router.ReleaseAll();
-        _requests.TickMessages();
+        _requests.TickMessages(isIdle: false);
         _cluster.ChooseMessageRelay();
         if (_ticks % TicksPerExpiry == 0)
         {

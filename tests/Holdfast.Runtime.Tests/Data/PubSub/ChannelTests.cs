@@ -207,7 +207,7 @@ public sealed class ChannelTests : IDisposable
     {
         public void Handle(ReadOnlySpan<byte> request, IBufferWriter<byte> reply) => reply.Write([name]);
 
-        public void Tick()
+        public void Tick(bool isIdle)
         {
         }
     }

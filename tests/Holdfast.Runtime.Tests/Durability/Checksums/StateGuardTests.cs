@@ -131,6 +131,20 @@ public class StateGuardTests
     }
 
     [Fact]
+    public void An_idle_replica_finds_a_flipped_bit_within_seconds()
+    {
+        using var scene = new ComparingScene();
+        uint odd = scene.Nodes.First(node => !scene.Of(node).IsLeader);
+        scene.Cluster.Until(() => scene.Cluster.Nodes.All(node => node.Engine.IsIdle));
+        scene.FlipBit(odd, "before");
+        long began = scene.Cluster.NowMs;
+
+        scene.Cluster.Until(() => scene.Of(odd).Comparison.IsDamaged);
+        Assert.InRange(scene.Cluster.NowMs - began, 0, 1_100);
+        scene.Cluster.Until(() => !scene.Of(odd).IsSound);
+    }
+
+    [Fact]
     public void One_that_differs_again_and_again_is_not_rebuilt_for_ever()
     {
         using var scene = new ComparingScene();
