@@ -21,8 +21,9 @@ internal sealed class PartitionWatch(World world, PartitionId partition, SeededR
     private ulong _asked;
     private bool _isOver;
 
-    /// <summary>All that it was told.</summary>
-    public WatchedPartition Told => new(partition, _changes, Gaps) { EventRevisions = _eventRevisions };
+    /// <summary>All that it was told. Changes of an etcd keyspace use up revisions, but are hidden from ordinary watches.</summary>
+    public WatchedPartition Told =>
+        new(partition, _changes, Gaps) { EventRevisions = _eventRevisions, HasAllKeys = !world.Options.HasEtcd };
 
     /// <summary>The partition.</summary>
     public PartitionId Partition => partition;
