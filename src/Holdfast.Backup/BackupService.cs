@@ -62,9 +62,13 @@ public sealed class BackupService(
         await work.CopyAsync(progress, ending.Token);
         BackupManifest copy = work.Copy!;
         progress.Report(new BackupProgress("checking", copy.Files.Count, null, "files"));
-        await work.CheckAsync(ending.Token);
+        var content = new KeyCounter(new RestoredKeys(new RestoreOptions()), clock.GetUtcNow());
+        await work.CheckAsync(content, ending.Token);
         return new BackupCopy(
-            work.CopyId!, copy.Time, work.Until!.Value, work.Keys ?? copy.Count, copy.Bytes + work.ChangedBytes, IsChecked: true);
+            work.CopyId!, copy.Time, work.Until!.Value, work.Keys ?? copy.Count, copy.Bytes + work.ChangedBytes, IsChecked: true)
+        {
+            Spaces = content.SpaceNames,
+        };
     }
 
     /// <summary>Restores a backup into this cluster, after saving a restore point that undoes it.</summary>
@@ -113,14 +117,14 @@ public sealed class BackupService(
         }
     }
 
-    /// <summary>Reads the backup that <paramref name="options"/> select without any cluster, and counts its keys.</summary>
-    public static async Task<(string Cluster, DateTimeOffset Time, long Keys)> VerifyAsync(
+    /// <summary>Reads the backup that <paramref name="options"/> select without any cluster, and returns its contents.</summary>
+    public static async Task<(string Cluster, DateTimeOffset Time, long Keys, IReadOnlyList<string> Spaces)> VerifyAsync(
         IBackupStore store, RestoreOptions options, IProgress<BackupProgress> progress, CancellationToken cancellation)
     {
         string source = await BackupList.FindClusterAsync(store, options.Cluster, cancellation);
         var keys = new KeyCounter(new RestoredKeys(options), options.At ?? DateTimeOffset.UtcNow);
         RestorePlan plan = await SoundPlans.FindAsync(store, source, options, keys, edited: null, progress, cancellation);
-        return (source, plan.Time, keys.Count);
+        return (source, plan.Time, keys.Count, keys.SpaceNames);
     }
 
     private IBackupStore Store() => store

@@ -210,7 +210,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
         if (_checking is null && _work.IsRestorable && _checkedCopy != _work.CopyId)
         {
             _checkedCopy = _work.CopyId;
-            _checking = _work.CheckAsync(cancellation);
+            _checking = _work.CheckAsync(keys: null, cancellation);
         }
 
         if (_cleaning.IsCompleted && HasPassed(_cleaned, RetentionInterval))

@@ -166,7 +166,11 @@ public sealed record BackupList(string Cluster, IReadOnlyList<BackupCopy> Copies
 /// <param name="Pairs">The number of keys at that last moment. For backups of older versions: in the copy.</param>
 /// <param name="Bytes">The bytes of the copy and the changes.</param>
 /// <param name="IsChecked">Whether it was read back, and is whole.</param>
-public sealed record BackupCopy(string Id, DateTimeOffset Time, DateTimeOffset Until, long Pairs, long Bytes, bool IsChecked);
+public sealed record BackupCopy(string Id, DateTimeOffset Time, DateTimeOffset Until, long Pairs, long Bytes, bool IsChecked)
+{
+    /// <summary>The names of its spaces. Manifests don't have them, so they are known only for a backup that was just taken.</summary>
+    public IReadOnlyList<string> Spaces { get; init; } = [];
+}
 
 /// <summary>A named restore point.</summary>
 /// <param name="Name">Its name.</param>

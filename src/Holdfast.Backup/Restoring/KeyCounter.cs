@@ -21,6 +21,9 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now)
     /// <summary>The spaces, which don't count as keys.</summary>
     public IReadOnlyList<SpaceName> Spaces => [.. _spaces.OrderBy(static space => space.ToString(), StringComparer.Ordinal)];
 
+    /// <summary>The names of those spaces.</summary>
+    public IReadOnlyList<string> SpaceNames => [.. Spaces.Select(static space => space.ToString())];
+
     /// <summary>Takes the next block.</summary>
     /// <exception cref="Cluster.BackupRefusedException">A key would be too long under its new name.</exception>
     public void Take(in ReplayedBlock read)

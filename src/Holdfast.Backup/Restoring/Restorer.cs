@@ -49,7 +49,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         IReadOnlyList<UserChange> users = (options.WithSettings ? plan.Users?.Users : null) ?? [];
         var result = new RestoreResult(source, plan.Time, keys.Count, inTheWay, [.. users.Select(static user => user.Name)])
         {
-            Spaces = [.. keys.Spaces.Select(static space => space.ToString())],
+            Spaces = keys.SpaceNames,
             Point = plan.Point,
             IsExact = plan.IsExact,
         };

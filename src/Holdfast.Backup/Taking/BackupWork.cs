@@ -163,11 +163,11 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
 
     /// <summary>Reads the last copy back, with the changes that it needs, and notes that it is good.</summary>
     /// <exception cref="DamagedBackupException">It isn't.</exception>
-    public async Task CheckAsync(CancellationToken cancellation)
+    public async Task CheckAsync(KeyCounter? keys, CancellationToken cancellation)
     {
         DateTimeOffset time = clock.GetUtcNow();
         RestorePlan plan = await new PlanFinder(store, cluster.View.Id!).FindAsync(Until, cancellation);
-        await BackupCheck.RunAsync(store, plan, keys: null, edited: null, new Stints(clock), progress: null, cancellation);
+        await BackupCheck.RunAsync(store, plan, keys, edited: null, new Stints(clock), progress: null, cancellation);
         BackupManifest manifest = ManifestFiles.New(cluster, BackupKind.Check, time) with { Checked = plan.Copy.Id };
         await ManifestFiles.WriteAsync(store, manifest, BackupNames.NewId(time), cancellation);
     }

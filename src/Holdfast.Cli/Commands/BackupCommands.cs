@@ -21,6 +21,13 @@ internal static class BackupCommands
         new BackupScheduleCommand(host),
         new BackupVerifyCommand(host),
     };
+
+    /// <summary>The contents of a backup in words. The keys of etcd keyspaces are not among its <paramref name="keys"/>.</summary>
+    public static string DescribeContents(long keys, IReadOnlyList<string> keyspaces)
+    {
+        string named = $"the etcd {(keyspaces.Count == 1 ? "keyspace" : "keyspaces")} '{string.Join("', '", keyspaces)}'";
+        return keyspaces.Count == 0 ? Plural.Of(keys, "key") : keys == 0 ? named : $"{Plural.Of(keys, "key")} and {named}";
+    }
 }
 
 /// <summary><c>backup now</c></summary>
@@ -32,10 +39,11 @@ internal sealed class BackupNowCommand : BackupCommand
     protected override async Task<int> RunAsync(Invocation call, BackupApi backups, CancellationToken cancellationToken)
     {
         BackupBody taken = await ShowAsync(call, show => backups.TakeAsync(show, cancellationToken));
+        string contents = BackupCommands.DescribeContents(taken.Pairs, taken.Keyspaces ?? []);
         call.Say(call.Json
             ? JsonSerializer.Serialize(taken, BackupJson.Default.BackupBody)
             : string.Create(CultureInfo.InvariantCulture,
-                $"backed up and verified: {Plural.Of(taken.Pairs, "key")}, {Units.Size(taken.Bytes)}, as of {TextOf(taken.Until)}"));
+                $"backed up and verified: {contents}, {Units.Size(taken.Bytes)}, as of {TextOf(taken.Until)}"));
         return ExitStatus.Done;
     }
 }

@@ -7,7 +7,6 @@ using Holdfast.Backup.Stores;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
-using Holdfast.Primitives;
 
 namespace Holdfast.Cli.Commands;
 
@@ -42,11 +41,11 @@ internal sealed class BackupVerifyCommand : Command
                 At = flags.GetValue(RestoreCommand.At),
                 Point = flags.GetValue(RestoreCommand.Point),
             };
-            (string cluster, DateTimeOffset time, long keys) =
+            (string cluster, DateTimeOffset time, long keys, IReadOnlyList<string> keyspaces) =
                 await BackupService.VerifyAsync(BackupStores.Open(place), options, new Shown(line), cancellationToken);
             line.Clear();
             await _host.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-                $"the backup of cluster {cluster} is intact: {Plural.Of(keys, "key")} "
+                $"the backup of cluster {cluster} is intact: {BackupCommands.DescribeContents(keys, keyspaces)} "
                 + $"as of {time.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}"));
             return ExitStatus.Done;
         }

@@ -173,5 +173,6 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
     private static BackedUpClusterBody Describe(BackupList list, User reader) =>
         new(list.Cluster, [.. list.Copies.Select(Describe)], [.. list.Points.Select(point => Describe(point, reader))]);
 
-    private static BackupBody Describe(BackupCopy copy) => new(copy.Id, copy.Time, copy.Until, copy.Pairs, copy.Bytes, copy.IsChecked);
+    private static BackupBody Describe(BackupCopy copy) =>
+        new(copy.Id, copy.Time, copy.Until, copy.Pairs, copy.Bytes, copy.IsChecked, copy.Spaces.Count > 0 ? copy.Spaces : null);
 }

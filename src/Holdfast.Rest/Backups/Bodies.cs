@@ -37,7 +37,10 @@ public sealed record BackedUpClusterBody(
 public sealed record RestorePointBody(string Name, string Cause, string Scope, DateTimeOffset Time, long? Keys, bool Exact);
 
 /// <summary>A copy of all pairs with the changes after it: any moment between the two times can be restored.</summary>
-public sealed record BackupBody(string Id, DateTimeOffset From, DateTimeOffset? Until, long Pairs, long Bytes, bool Checked);
+/// <remarks>Only the reply to <c>POST /v1/backups</c> names the etcd keyspaces.</remarks>
+public sealed record BackupBody(
+    string Id, DateTimeOffset From, DateTimeOffset? Until, long Pairs, long Bytes, bool Checked,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? Keyspaces = null);
 
 /// <summary>The body of <c>POST /v1/restore</c>.</summary>
 /// <param name="Cluster">The cluster that the backup is of; left out when there are those of one only.</param>

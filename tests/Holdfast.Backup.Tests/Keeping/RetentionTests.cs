@@ -68,7 +68,7 @@ public sealed class RetentionTests : IDisposable
             await work.StepAsync(default);
         }
 
-        await work.CheckAsync(default);
+        await work.CheckAsync(keys: null, default);
         return work.Until!.Value;
     }
 }

@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: eff324e86661259a55d34c8b3ce6c015d4654431a3f84bbd8c8048fd7f426429
+// Checksum: f10d2a6d996e37732b7145304a7b567da35431d92f06d87ff977472d09be02ff
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -140,6 +140,8 @@ export interface components {
                     readonly pairs: number;
                     readonly bytes: number;
                     readonly checked: boolean;
+                    /** @default null */
+                    readonly keyspaces?: readonly string[];
                 }[];
                 readonly points: readonly {
                     readonly name: string;
@@ -167,6 +169,8 @@ export interface components {
             readonly pairs: number;
             readonly bytes: number;
             readonly checked: boolean;
+            /** @default null */
+            readonly keyspaces?: readonly string[];
         };
         readonly WorkFailure: {
             readonly error: components["schemas"]["Problem"];
