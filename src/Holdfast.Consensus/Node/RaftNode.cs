@@ -185,7 +185,9 @@ public sealed class RaftNode
     public void Persisted(PersistToken token) => _replica.Persisted(token);
 
     /// <summary>The state machine is at <paramref name="index"/>.</summary>
-    public void AppliedTo(LogIndex index) => _replica.AppliedTo(index);
+    /// <param name="index">The last entry that was applied.</param>
+    /// <param name="maxBytesForVoters">Raises <see cref="RaftOptions.MaxLogBytes"/>, unless the log is kept for a learner.</param>
+    public void AppliedTo(LogIndex index, long maxBytesForVoters = 0) => _replica.AppliedTo(index, maxBytesForVoters);
 
     /// <summary>
     /// Forgets the entries in memory up to <paramref name="upTo"/>, which must be applied. A follower that needs them gets a

@@ -271,10 +271,13 @@ internal sealed class RaftReplica
     }
 
     /// <summary>The state machine is at <paramref name="index"/>; the log in memory stays within its bounds.</summary>
-    public void AppliedTo(LogIndex index)
+    public void AppliedTo(LogIndex index, long maxBytesForVoters)
     {
         Log.AppliedTo(index);
-        Compact(Log.IndexToForget(HeldByAll, Options.MinLogBytes, Options.MaxLogBytes, HeldByLearners, Options.MaxLogBytesForLearners));
+
+        // The size of the log decides whether writers are throttled for a learner, so a voter that is down must not add to it then.
+        long maxBytes = Math.Max(Options.MaxLogBytes, HeldByLearners is null ? maxBytesForVoters : 0);
+        Compact(Log.IndexToForget(HeldByAll, Options.MinLogBytes, maxBytes, HeldByLearners, Options.MaxLogBytesForLearners));
     }
 
     /// <summary>Forgets entries in memory.</summary>

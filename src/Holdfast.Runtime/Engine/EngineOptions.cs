@@ -99,6 +99,9 @@ public sealed record EngineOptions
     /// <summary>How much memory the logs of all groups may keep for followers that are behind, in bytes.</summary>
     public long MaxLogBytes { get; init; } = 256L * 1024 * 1024;
 
+    /// <summary>A partition of at least this many bytes keeps a longer log: see <see cref="MaxLogBytesOfState"/>.</summary>
+    public long LargeStateBytes { get; init; } = 64L * 1024 * 1024;
+
     /// <summary>How much a group's log grows, in bytes, before a snapshot is taken, unless its state is larger.</summary>
     public long SnapshotLogBytes { get; init; } = 64L * 1024 * 1024;
 
@@ -182,6 +185,13 @@ public sealed record EngineOptions
             LeaseMarginTicks = Raft.ElectionTicksMin - lease,
         };
     }
+
+    /// <summary>
+    /// How much log a partition may keep for lagging voters, whatever its share of <see cref="MaxLogBytes"/>. The log must hold the writes
+    /// that arrive while a voter loads or receives the state, or that voter needs one snapshot after another. That time grows with
+    /// the state.
+    /// </summary>
+    internal long MaxLogBytesOfState(long stateBytes) => stateBytes < LargeStateBytes ? 0 : stateBytes / 16;
 
     /// <summary>What the states of all partitions are built with.</summary>
     internal KeyspaceOptions KeyspaceOptions(ClusterMap map, int maxValueBytes) => new()

@@ -189,7 +189,7 @@ internal sealed class ReplicaDriver(
         bool hasRejectedReads = !ready.RejectedReads.IsEmpty;
         if (applied > LogIndex.Zero)
         {
-            replica.Raft.AppliedTo(applied);
+            replica.Raft.AppliedTo(applied, node.Options.MaxLogBytesOfState(replica.StateBytes));
         }
         else if (ready.InstallSnapshot is { } installed)
         {
