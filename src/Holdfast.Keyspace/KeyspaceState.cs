@@ -155,10 +155,10 @@ public sealed partial class KeyspaceState : IDisposable
     /// Looks at some of the state, about so many bytes: what changed in memory though nothing wrote it shows in <see cref="Checksum"/> from then on.
     /// True when it has been through all of it.
     /// </summary>
-    public bool Scrub(long maxBytes)
+    public bool Scrub(long maxBytes, bool isMemoryShort = false)
     {
-        _scrubsSessions = _scrubsSessions || _state.Scrub(_run, Elements, ref maxBytes);
-        bool isDone = _scrubsSessions && _sessions.State.Scrub(_run, Elements, ref maxBytes);
+        _scrubsSessions = _scrubsSessions || _state.Scrub(_run, Elements, isMemoryShort, ref maxBytes);
+        bool isDone = _scrubsSessions && _sessions.State.Scrub(_run, Elements, isMemoryShort, ref maxBytes);
         _scrubsSessions &= !isDone;
         return isDone;
     }

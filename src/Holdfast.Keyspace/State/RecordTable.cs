@@ -297,10 +297,10 @@ internal sealed class RecordTable
     /// Goes on looking at records, until the budget is used up: one whose bytes changed though nothing wrote it counts in the checksum as it is now.
     /// True when all were looked at; then it begins anew.
     /// </summary>
-    public bool Scrub(HashRun run, ElementHasher hasher, ref long budget)
+    public bool Scrub(HashRun run, ElementHasher hasher, bool isMemoryShort, ref long budget)
     {
         run.Seek(Hashes, _scrubbed);
-        while (ScrubTrees(ref budget) && budget > 0)
+        while (ScrubTrees(isMemoryShort, ref budget) && budget > 0)
         {
             if (!run.TryNext(out PlacedRecord placed))
             {
@@ -327,13 +327,16 @@ internal sealed class RecordTable
     }
 
     /// <summary>Goes on with the items of large collections; true when none is left. What doesn't add up counts in the collection's sum from then on.</summary>
-    private bool ScrubTrees(ref long budget)
+    private bool ScrubTrees(bool isMemoryShort, ref long budget)
     {
         while (_scrubbedTrees.TryPeek(out (KeyPlace Place, Slot Slot, byte[] Key, TreeScrub Items) tree))
         {
             // What was deleted or trimmed meanwhile would count as used for minutes. The next round looks at the rest.
             Record record = Find(tree.Place, tree.Slot, tree.Key);
             bool isWorthIt = !record.IsNone && record.IsTree && record.Collection.Bytes >= tree.Items.Bytes / 2;
+
+            // A compaction must free the memory of a space at once if writes depend on it.
+            isWorthIt = isWorthIt && !(isMemoryShort && record.Type == KeyType.Space && record.Collection.Sum != tree.Items.Expected);
             if (isWorthIt && !tree.Items.GoOn(ref budget))
             {
                 return false;

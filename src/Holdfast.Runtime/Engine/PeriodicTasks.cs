@@ -111,7 +111,7 @@ internal sealed class PeriodicTasks(
             parts.Requests.SystemRequests.Placement!.Process();
             parts.Requests.SystemRequests.ProcessRecordChanges();
             controller?.UpdateView(isSecond: false);
-            ReportIf(_time.Micros >= parts.Guard.PausesUntilMicros && parts.Guard.Tick(_time.Micros));
+            ReportIf(_time.Micros >= parts.Guard.PausesUntilMicros && parts.Guard.Tick(_time.Micros, parts.Memory.Budget.IsShort));
         }
 
         parts.Requests.TickMessages(isIdle: true);
@@ -206,7 +206,7 @@ internal sealed class PeriodicTasks(
         parts.Requests.SystemRequests.ProcessRecordChanges();
         controller?.RecordEvents(isSecond);
         controller?.UpdateView(isSecond);
-        ReportIf(parts.Guard.Tick(_time.Micros));
+        ReportIf(parts.Guard.Tick(_time.Micros, parts.Memory.Budget.IsShort));
         controller?.RankDisk();
         TransferLeadership(isSecond);
         if (IsStopping)

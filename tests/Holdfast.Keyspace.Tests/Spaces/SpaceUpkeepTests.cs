@@ -60,6 +60,25 @@ public sealed class SpaceUpkeepTests : IDisposable
         Assert.Equal(1, _space.Size.Versions);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_scrub_holds_compacted_values_only_while_memory_is_not_short(bool isMemoryShort)
+    {
+        string value = new('v', 2_000);
+        _space.Run(Txn([.. Enumerable.Range(0, 1_000).Select(i => Put($"{i % 3}/{i}", value))]));
+        long full = _space.State.UsedBytes;
+        Assert.False(_space.State.Scrub(maxBytes: 4_000, isMemoryShort));
+
+        long revision = _space.Run(Txn(new SpaceDelete(new(Bytes("0"), Bytes("1"))))).Header.Revision;
+        _space.Run(SpaceCalls.Compact(Name, revision));
+        _space.NowMs += 5_000;
+        _space.Advance(isMemoryShort: true);
+        _space.State.Scrub(maxBytes: 4_000, isMemoryShort);
+        _space.State.Reclaim(1 << 30);
+        Assert.Equal(isMemoryShort, _space.State.UsedBytes < full * 9 / 10);
+    }
+
     [Fact]
     public void A_transaction_whose_reply_would_be_too_large_changes_nothing()
     {

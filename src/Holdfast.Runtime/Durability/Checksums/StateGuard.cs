@@ -60,11 +60,11 @@ internal sealed class StateGuard(
     /// <summary>
     /// Judges what was heard, and where this node leads proposes to compare what has changed. Returns whether others must be told at once.
     /// </summary>
-    public bool Tick(long nowMicros)
+    public bool Tick(long nowMicros, bool isMemoryShort)
     {
         _nowMicros = nowMicros;
         bool isNews = false;
-        Scrub();
+        Scrub(isMemoryShort);
         foreach (PartitionReplica replica in table.LocalReplicas)
         {
             isNews |= Judge(replica);
@@ -163,19 +163,20 @@ internal sealed class StateGuard(
         IsCompared(replica) && replica.Machine.State.Checksum != replica.Comparison.Sums.Own.Checksum;
 
     /// <summary>Looks for what changed in memory by itself, in one replica after the other.</summary>
-    private void Scrub()
+    private void Scrub(bool isMemoryShort)
     {
         if (table.LocalReplicas.Count > 0)
         {
             PartitionReplica replica = table.LocalReplicas[_scrubbed % table.LocalReplicas.Count];
-            ulong before = replica.Machine.State.Checksum;
-            bool isDone = replica.Machine.State.FeatureLevel < FeatureLevels.StateChecks || replica.Machine.State.Scrub(ScrubBytes);
+            KeyspaceState state = replica.Machine.State;
+            ulong before = state.Checksum;
+            bool isDone = state.FeatureLevel < FeatureLevels.StateChecks || state.Scrub(ScrubBytes, isMemoryShort);
             if (isDone && ++_scrubbed % table.LocalReplicas.Count == 0)
             {
                 PausesUntilMicros = _nowMicros + PauseMicros;
             }
 
-            if (replica.Machine.State.Checksum != before && IsCompared(replica))
+            if (state.Checksum != before && IsCompared(replica))
             {
                 replica.Comparison.DamagedAt = replica.StateIndex;
                 replica.Comparison.Sums.ForgetOwn();

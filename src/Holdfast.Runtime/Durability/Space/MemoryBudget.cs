@@ -48,6 +48,9 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
     /// <summary>The bytes that keys and values take on this node.</summary>
     public long UsedBytes => OwnBytes + _siblings.Bytes;
 
+    /// <summary>Whether this node is above 90% of its limit.</summary>
+    public bool IsShort => MaxBytes > 0 && UsedBytes >= MaxBytes - (MaxBytes / 10);
+
     /// <summary>Those of this engine.</summary>
     public long OwnBytes => replicas.Sum(replica => replica.Machine.State.UsedBytes);
 
