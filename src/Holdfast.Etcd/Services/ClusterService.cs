@@ -14,9 +14,9 @@ internal static class ClusterService
         ClusterView view = call.Node.Cluster.Current;
         var response = new MemberListResponse { Header = call.Space.Headers.WithoutRevision() };
         string scheme = call.Http.Request.Scheme;
-        if (view.Self is null)
+        if (!view.Nodes.Any(node => node.Id == view.Self))
         {
-            // The clients of a proxy may not be able to reach the nodes.
+            // This is a proxy, whose clients may not be able to reach the nodes.
             string address = $"{scheme}://{call.Http.Request.Host}";
             response.Members.Add(new Member { ID = response.Header.MemberId, Name = "proxy", ClientURLs = { address } });
             return ValueTask.FromResult(response);

@@ -8,7 +8,6 @@ namespace Holdfast.Etcd;
 /// <summary>Presents the partition of a space as an etcd cluster. Thread-safe.</summary>
 internal sealed class ResponseHeaders(SpaceName space, NodeServices node)
 {
-    private readonly ulong _proxyId = (ulong)Random.Shared.NextInt64(uint.MaxValue + 2L, long.MaxValue);
     private volatile Identity? _identity;
 
     /// <summary>The space's partition, as this node last saw it; null while the node starts.</summary>
@@ -34,7 +33,7 @@ internal sealed class ResponseHeaders(SpaceName space, NodeServices node)
         return new ResponseHeader
         {
             ClusterId = IdentityOf(view, restores).ClusterId,
-            MemberId = view.Self is { } self ? MemberIdOf(self) : _proxyId,
+            MemberId = MemberIdOf(view.Self ?? 0),
             Revision = revision,
             RaftTerm = PartitionIn(view)?.Term ?? 0,
         };
