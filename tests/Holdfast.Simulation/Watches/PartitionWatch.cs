@@ -23,10 +23,12 @@ internal sealed class PartitionWatch(World world, PartitionId partition, SeededR
 
     /// <summary>All that it was told. Changes of an etcd keyspace use up revisions, but are hidden from ordinary watches.</summary>
     public WatchedPartition Told =>
-        new(partition, _changes, Gaps) { EventRevisions = _eventRevisions, HasAllKeys = !world.Options.HasEtcd };
+        new(partition, _changes, Gaps) { EventRevisions = _eventRevisions, HasAllKeys = !HasSpace };
 
     /// <summary>The partition.</summary>
     public PartitionId Partition => partition;
+
+    private bool HasSpace => world.Options.HasEtcd && world.PartitionOf(SpaceHistory.Text(SpaceName.Default.Key)) == partition;
 
     /// <summary>Up to where everything was told.</summary>
     public ulong Position { get; private set; }
