@@ -105,7 +105,8 @@ internal sealed class GrpcTransport
         private static EtcdCall Begin(ServerCallContext grpc)
         {
             EtcdCall call = grpc.GetHttpContext().Features.Get<EtcdCall>()!;
-            call.Begin(grpc.Deadline == DateTime.MaxValue ? null : grpc.Deadline - DateTime.UtcNow, MaxResponseBytes, grpc.CancellationToken);
+            TimeSpan? timeout = grpc.Deadline == DateTime.MaxValue ? null : grpc.Deadline - DateTime.UtcNow;
+            call.Begin(timeout, MaxResponseBytes, grpc.CancellationToken);
             return call;
         }
 
