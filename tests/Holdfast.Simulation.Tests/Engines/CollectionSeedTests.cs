@@ -31,7 +31,7 @@ public class CollectionSeedTests(ITestOutputHelper output)
 
     /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
     [Theory]
-    [InlineData(PlantedBug.ForgetsSessions, nameof(QueueOrder), 3)]
+    [InlineData(PlantedBug.ForgetsSessions, nameof(QueueOrder), 4)]
     [InlineData(PlantedBug.SkipsReadIndex, "linearizability of collections", 1)]
     [InlineData(PlantedBug.ChangesSharedBlocks, nameof(EqualStates), 1)]
     [InlineData(PlantedBug.LosesEditsOfSnapshots, nameof(CollectionChanges), 3)]

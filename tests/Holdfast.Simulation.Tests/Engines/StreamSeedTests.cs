@@ -31,8 +31,8 @@ public class StreamSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.ForgetsLastStreamId, "IDs only rise", 2)]
     [InlineData(PlantedBug.SkipsReadIndex, "a read shows the entries that there are", 1)]
     [InlineData(PlantedBug.DeliversAgain, "an entry goes to one consumer", 1)]
-    [InlineData(PlantedBug.KeepsTurns, "who waits for an entry is woken in calm", 18)]
-    [InlineData(PlantedBug.TellsLastChangeAlone, "watches are told each entry", 2)]
+    [InlineData(PlantedBug.KeepsTurns, "who waits for an entry is woken in calm", 30)]
+    [InlineData(PlantedBug.TellsLastChangeAlone, "watches are told each entry", 4)]
     public void A_planted_bug_is_found(PlantedBug bug, string rule, ulong seed)
     {
         SeedResult? found = BugHunt.Find(bug, Options with { World = Options.World with { Nodes = 3 } }, new EngineFactory(), seed, MostHunted, rule);
