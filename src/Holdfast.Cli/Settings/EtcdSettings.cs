@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using Holdfast.Api;
 using Holdfast.Cli.Hosting;
 using Holdfast.Server;
@@ -10,7 +11,7 @@ internal static class EtcdSettings
     private static readonly Setting<IReadOnlyDictionary<int, SpaceName>> Ports = new(
         "etcd-port",
         new(Subject.Network, "ports", "More ports for etcd clients, one per keyspace: [NAME=]PORT[,...], such as 2379,events=2381"),
-        new Dictionary<int, SpaceName>(), TryParsePorts,
+        ReadOnlyDictionary<int, SpaceName>.Empty, TryParsePorts,
         $"a list of [NAME=]PORT in which no name or port repeats, such as 2379,events=2381; {SpaceName.Rule}");
 
     private static readonly Setting<TimeSpan?> History = new(
