@@ -14,8 +14,11 @@ internal sealed class Admission(SpaceDirectory spaces, NodeServices node)
     /// <exception cref="RpcException">The call is refused.</exception>
     public async ValueTask<EtcdCall> AdmitAsync(HttpContext http, EtcdMethod method)
     {
-        // Clients spread their calls over all nodes that accept connections, and don't retry writes.
-        for (int waitedMs = 0; !node.HasStarted && waitedMs < EtcdSpace.DefaultTimeoutMs; waitedMs += StartupPollMs)
+        EtcdSpace space = spaces.Of(http);
+        bool requiresLeader = HeaderOf(http.Request, "hasleader", "Grpc-Metadata-Hasleader") is "true";
+
+        // Clients spread their calls over all nodes that accept connections, and retry neither writes nor refused watches.
+        for (int waitedMs = 0; IsStarting(space, requiresLeader) && waitedMs < EtcdSpace.DefaultTimeoutMs; waitedMs += StartupPollMs)
         {
             await Task.Delay(StartupPollMs, CancellationToken.None);
         }
@@ -23,7 +26,7 @@ internal sealed class Admission(SpaceDirectory spaces, NodeServices node)
         method.CountCall();
         try
         {
-            return Admit(http, method);
+            return Admit(http, method, space, requiresLeader);
         }
         catch (RpcException)
         {
@@ -35,10 +38,10 @@ internal sealed class Admission(SpaceDirectory spaces, NodeServices node)
     private static string HeaderOf(HttpRequest request, string name, string gatewayName) =>
         (request.Headers.TryGetValue(name, out var value) ? value : request.Headers[gatewayName]).ToString();
 
-    private EtcdCall Admit(HttpContext http, EtcdMethod method)
+    private bool IsStarting(EtcdSpace space, bool requiresLeader) => !node.HasStarted || (requiresLeader && !space.HasSeenLeader());
+
+    private EtcdCall Admit(HttpContext http, EtcdMethod method, EtcdSpace space, bool requiresLeader)
     {
-        EtcdSpace space = spaces.Of(http);
-        bool requiresLeader = HeaderOf(http.Request, "hasleader", "Grpc-Metadata-Hasleader") is "true";
         if (!node.HasStarted || (requiresLeader && space.Headers.Partition?.Leader is null))
         {
             throw EtcdErrors.NoLeader;

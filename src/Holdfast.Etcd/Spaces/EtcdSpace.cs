@@ -12,6 +12,8 @@ internal sealed class EtcdSpace
 
     private const int StartupRetryMs = 50;
 
+    private volatile bool _hasSeenLeader;
+
     public EtcdSpace(SpaceName name, int port, NodeServices node)
     {
         (Name, Port, Node) = (name, port, node);
@@ -32,6 +34,17 @@ internal sealed class EtcdSpace
     public WatchHost Watches { get; }
 
     public LeaseRenewals Renewals { get; }
+
+    /// <summary>Whether the node knows the space's leader, or knew one at an earlier call of this method.</summary>
+    public bool HasSeenLeader()
+    {
+        if (!_hasSeenLeader && Headers.Partition?.Leader is not null)
+        {
+            _hasSeenLeader = true;
+        }
+
+        return _hasSeenLeader;
+    }
 
     /// <summary>Sends a call to the engine. The result owns its memory.</summary>
     /// <exception cref="Grpc.Core.RpcException">The call failed.</exception>
