@@ -16,7 +16,7 @@ public sealed class EtcdEndpoints(IReadOnlyDictionary<int, SpaceName> ports)
     private readonly Lock _lock = new();
     private volatile EtcdFrontEnd? _frontEnd;
 
-    /// <summary>What clients have done so far; null before the first request.</summary>
+    /// <summary>The counters of calls and watches; null before the first request.</summary>
     public EtcdActivity? ReadActivity() => _frontEnd?.ReadActivity();
 
     /// <summary>Serves gRPC. It goes before the HTTP API, whose rules for browsers don't apply: browsers can't speak gRPC.</summary>
