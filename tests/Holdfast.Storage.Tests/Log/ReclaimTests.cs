@@ -43,6 +43,21 @@ public sealed class ReclaimTests
     }
 
     [Fact]
+    public void Segments_double_in_size_after_a_start_until_they_reach_the_full_size()
+    {
+        LogHarness h = new LogHarness { Options = _h.Options with { SegmentBytes = 20 << 20 } }.Recover();
+        string payload = new('x', 1_000_000);
+        for (ulong i = 1; h.Segments.Count < 5; i++)
+        {
+            h.Entries(1, i, i, payload);
+            h.Flush();
+            h.Upkeep();
+        }
+
+        Assert.Equal([4, 8, 16, 20, 20], h.Segments.Select(name => h.Disk.Bytes(name).Length >> 20));
+    }
+
+    [Fact]
     public void A_recycled_segment_gives_out_nothing_of_its_earlier_life()
     {
         for (ulong i = 1; i <= 50; i++)

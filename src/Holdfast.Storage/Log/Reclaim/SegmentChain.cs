@@ -185,7 +185,8 @@ internal sealed class SegmentChain(LogOptions options, IReadOnlyList<Segment> li
         _spent.ForEach(segment => segment.Close());
     }
 
-    private long NextBytes => _writing is null ? options.FirstSegmentBytes : options.SegmentBytes;
+    // Segments double in size, because filling a full-size one with zeros would take the disk from a new node's first requests.
+    private long NextBytes => Math.Clamp(2 * (_writing?.Bytes ?? 0), options.FirstSegmentBytes, options.SegmentBytes);
 
     private Segment New(long bytes) => new(options, ++_lastSequence, bytes);
 
