@@ -55,12 +55,14 @@ internal sealed class NodeHost : IHost, IEngineChannel
         InterEnginePorts? PortsOf(EngineIndex seat) => seat.Count == 1 ? null : new InterEnginePorts(this, seat.IsFirst ? counts : counts.AddPart());
         _engines = [.. recovered.Others.Prepend(recovered).Select(part => new EngineHost(parts, part, random.Fork(), PortsOf(part.EngineIndex)))];
         RecoveryGarbage.Release();
+
+        // With the JIT compiler, creating the front ends takes most of a second, on one core. The other cores load meanwhile.
+        _loads = new LoadThreads(recovered.Loads, load => _engines[load.EngineIndex.Number].Loaded.Add(load));
         _audit = AuditLog.Open(options.AuditLog, log);
         RunningEngine[] running = [.. _engines.Select(static engine => engine.Running)];
         var files = new DataFiles(options.Data, _disk);
         _front = new FrontEnds(options, address, running, secret, tls?.Settings, clients, _audit, files, log);
         ListenToClusterClients();
-        _loads = new LoadThreads(recovered.Loads, load => _engines[load.EngineIndex.Number].Loaded.Add(load));
     }
 
     /// <inheritdoc/>
