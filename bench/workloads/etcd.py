@@ -119,7 +119,7 @@ class Comparison:
         self._wait_until_idle()
         before = server.thread_nanos()
         result = self._send(server, load, self.keys, "--seconds", str(seconds))
-        micros = nanos_since(server, before) / 1000 / result["requests"]
+        micros = server.nanos_since(before) / 1000 / result["requests"]
         rate = result["requests"] / result["seconds"]
         return Run(rate, result["p50_ms"], result["p99_ms"], result["max_ms"], micros, result["client_cpu_us"])
 
@@ -138,12 +138,8 @@ class Comparison:
         for _ in range(50):
             before = {server: server.thread_nanos() for server in self.servers.values()}
             time.sleep(0.1)
-            if all(nanos_since(server, nanos) < 10_000_000 for server, nanos in before.items()):
+            if all(server.nanos_since(nanos) < 10_000_000 for server, nanos in before.items()):
                 return
-
-
-def nanos_since(server: Server, before: dict[str, int]) -> int:
-    return sum(after - before.get(thread, 0) for thread, after in server.thread_nanos().items())
 
 
 def describe(ratios: list[float]) -> str:

@@ -85,6 +85,14 @@ class Server:
                 os.killpg(process.pid, signal.SIGKILL)
             process.wait()
 
+    def shut_down(self) -> None:
+        """Stops the processes cleanly, and waits for them."""
+        for process in self._processes:
+            process.terminate()
+        for process in self._processes:
+            process.wait(START_SECONDS)
+        self._processes.clear()
+
     def cpu_seconds(self) -> float:
         stats = [Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split() for process in self._processes]
         return sum(int(fields[11]) + int(fields[12]) for fields in stats) / os.sysconf("SC_CLK_TCK")
@@ -97,6 +105,10 @@ class Server:
                 if not (thread / "comm").read_text().startswith(".NET Tiered"):
                     nanos[thread.name] = int((thread / "schedstat").read_text().split()[0])
         return nanos
+
+    def nanos_since(self, before: dict[str, int]) -> int:
+        """The CPU time used since a call of thread_nanos."""
+        return sum(after - before.get(thread, 0) for thread, after in self.thread_nanos().items())
 
     def ports_with_leader_last(self, tag: bytes) -> list[int]:
         """The ports, ending with that of the node that leads the keys of a hash tag."""

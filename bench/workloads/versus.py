@@ -1,4 +1,4 @@
-"""Compares the CPU time and throughput of SET and GET between this checkout, other builds of Holdfast, and Redis or Valkey.
+"""Compares the CPU time and throughput of SET and GET, or of application workloads, between builds of Holdfast and Redis or Valkey.
 
 The systems take turns in runs of a fraction of a second, so that both sides of a ratio see the same speed of the machine.
 """
@@ -11,12 +11,18 @@ import statistics
 import subprocess
 import sys
 import tempfile
+from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
+import bullmq
+from catalog import select_workloads
 from servers import ROOT, Holdfast, Peer, Server, free_ports
+from workload import Workload
 
 NODES = 3
+WORKLOAD_SECONDS = 0.5
 
 
 @dataclass(frozen=True)
@@ -40,8 +46,13 @@ def run(server: Server, load: Load, turn: int) -> Run:
     shape = ["-t", load.command, "-c", "64", "-P", str(load.depth), "-n", str(load.requests), "-d", "256", "-r", "100000"]
     before = server.thread_nanos()
     output = subprocess.check_output(["redis-benchmark", "-h", "127.0.0.1", "-p", str(port), "--csv", *shape], text=True, timeout=120)
-    nanos = sum(after - before.get(thread, 0) for thread, after in server.thread_nanos().items())
-    return Run(float(output.splitlines()[-1].split(",")[1].strip('"')), nanos / 1000 / load.requests)
+    return Run(float(output.splitlines()[-1].split(",")[1].strip('"')), server.nanos_since(before) / 1000 / load.requests)
+
+
+def run_workload(workload: Workload, _turn: int) -> Run:
+    before = workload.server.thread_nanos()
+    done, seconds = workload.run(WORKLOAD_SECONDS)
+    return Run(done / seconds, workload.server.nanos_since(before) / 1000 / done)
 
 
 def describe(ratios: list[float]) -> str:
@@ -49,18 +60,27 @@ def describe(ratios: list[float]) -> str:
     return f"{median:.2f} ({low:.2f}..{high:.2f})"
 
 
-def compare(servers: dict[str, Server], load: Load, rounds: int) -> None:
-    runs: dict[str, list[Run]] = {name: [] for name in servers}
+def compare(title: str, systems: dict[str, Callable[[int], Run]], rounds: int) -> None:
+    runs: dict[str, list[Run]] = {name: [] for name in systems}
     for turn in range(rounds):
-        for name in reversed(servers) if turn % 2 else servers:
-            runs[name].append(run(servers[name], load, turn))
+        for name in reversed(systems) if turn % 2 else systems:
+            runs[name].append(systems[name](turn))
     ours = next(iter(runs.values()))
     for name, theirs in runs.items():
         pairs = list(zip(ours, theirs, strict=True))
         speed = describe([one.rate / other.rate for one, other in pairs]) if theirs is not ours else ""
         cost = describe([one.cpu_micros / other.cpu_micros for one, other in pairs]) if theirs is not ours else ""
         rate, micros = statistics.median(each.rate for each in theirs), statistics.median(each.cpu_micros for each in theirs)
-        print(f"| {load.command} c64 P{load.depth} | {name} | {rate:,.0f} | {micros:.1f} | {speed} | {cost} |", flush=True)
+        print(f"| {title} | {name} | {rate:,.0f} | {micros:.1f} | {speed} | {cost} |", flush=True)
+
+
+def compare_workload(servers: dict[str, Server], kind: type[Workload], rounds: int, warm_up_runs: int) -> None:
+    workloads = {name: kind(server) for name, server in servers.items()}
+    for workload in workloads.values():
+        workload.run(warm_up_runs * WORKLOAD_SECONDS)
+    compare(kind.name, {name: partial(run_workload, workload) for name, workload in workloads.items()}, rounds)
+    for workload in workloads.values():
+        workload.finish()
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -69,6 +89,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--program", type=shlex.split, default=[str(ROOT / "holdfast")], help="the command that starts Holdfast (default: this checkout)")
     add("--other", type=shlex.split, action="append", default=[], help="the command that starts another build; may be repeated")
     add("--peer", action="append", default=[], help="a Redis or Valkey binary; may be repeated")
+    add("--workloads", type=select_workloads, default=[], metavar="NAME,...", help="also the workloads whose names start like this")
     add("--rounds", type=int, default=12, help="runs of each load on each system (default: %(default)s)")
     add("--warm", type=int, default=9, help="runs of each load on Holdfast that are not measured (default: %(default)s)")
     add("--port", type=int, default=22000, help="the first port to try (default: %(default)s)")
@@ -111,7 +132,11 @@ def main() -> None:
 
         print("| load | system | requests/s | CPU µs | this build's throughput | this build's CPU time |\n|" + " --- |" * 6)
         for load in LOADS:
-            compare(servers, load, arguments.rounds)
+            systems: dict[str, Callable[[int], Run]] = {name: partial(run, server, load) for name, server in servers.items()}
+            compare(f"{load.command} c64 P{load.depth}", systems, arguments.rounds)
+        cleanup.callback(bullmq.DRIVER.stop)
+        for kind in arguments.workloads:
+            compare_workload(servers, kind, arguments.rounds, arguments.warm)
 
 
 if __name__ == "__main__":
