@@ -73,7 +73,7 @@ class Server:
             while not self._is_ready(port):
                 if time.monotonic() > deadline or any(process.poll() is not None for process in self._processes):
                     raise SystemExit("a server did not start: " + log.read_text(errors="replace")[-800:])
-                time.sleep(0.1)
+                time.sleep(0.05)
         self.connect()
 
     def connect(self) -> None:
@@ -84,6 +84,7 @@ class Server:
             if process.poll() is None:
                 os.killpg(process.pid, signal.SIGKILL)
             process.wait()
+        self._processes.clear()
 
     def shut_down(self) -> None:
         """Stops the processes cleanly, and waits for them."""
@@ -91,7 +92,6 @@ class Server:
             process.terminate()
         for process in self._processes:
             process.wait(START_SECONDS)
-        self._processes.clear()
 
     def cpu_seconds(self) -> float:
         stats = [Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split() for process in self._processes]
@@ -156,7 +156,7 @@ class Holdfast(Server):
         def command(node: int, port: int) -> list[str]:
             peers = ",".join(f"localhost:{other}" for other in self.ports if other != port)
             own = ["--id", str(node), "--port", str(port), "--resp-cluster-port", "off", "--data", str(self.folder / f"n{node}")]
-            return [*self.program, "server", *own, "--peers", peers, *self.flags]
+            return [*self.program, "server", *own, *(["--peers", peers] if peers else []), *self.flags]
 
         return [command(node, port) for node, port in enumerate(self.ports)]
 
