@@ -5,7 +5,7 @@
 # - self-contained archives and Debian packages, for Linux machines without .NET
 #   ./pack.sh [FOLDER] [OPTIONS OF dotnet pack]     the default folder is ./packages
 #   RUNTIMES="linux-x64" ./pack.sh                  build self-contained packages only for these runtimes; "" skips them
-#   RUNTIMES="linux-x64-native" ./pack.sh           build the archive with the native executable (docs/start/install.md)
+#   NATIVE=0 ./pack.sh                              for x64, bundle the JIT compiler instead of a native executable (docs/start/install.md)
 # NuGet caches installed packages, so give each new build a new version: ./pack.sh packages -p:Version=0.1.1
 set -euo pipefail
 

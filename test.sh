@@ -114,14 +114,14 @@ build_projects() {
   dotnet build "$solution" -c Release -v quiet -nologo -clp:NoSummary -p:RunAnalyzers=$analyze
 }
 
-# The extended tier runs the executable of the native archive, because code that Native AOT breaks fails only at run time. The tier starts
-# hundreds of processes, and a native node needs a ninth of the CPU time to start. The default tier and the package tests cover the JIT.
+# The extended tier runs the native executable of the x64 packages, because code that Native AOT breaks fails only at run time. The tier
+# starts hundreds of processes, and a native node needs a sixth of the CPU time to start. The default tier covers the JIT compiler.
 publish_program() {
   local target=$PWD/.build/test-program
   [ "$(uname -s)-$(uname -m)" = Linux-x86_64 ] || return 0
   export HOLDFAST_TEST_PROGRAM=$target/holdfast
   rm -rf "$target"
-  COMPRESSION=1 deploy/linux/pack.sh "$target" linux-x64-native -p:RunAnalyzers=false &&
+  COMPRESSION=1 deploy/linux/pack.sh "$target" linux-x64 -p:RunAnalyzers=false &&
     tar -xzf "$target"/*.tar.gz -C "$target" --strip-components=1
 }
 

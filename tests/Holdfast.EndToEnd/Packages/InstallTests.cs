@@ -19,6 +19,15 @@ public sealed partial class InstallTests(PackageFolder packages)
         await StartsAClusterAsync("archive", [Path.Combine(folder, "holdfast")]);
     }
 
+    [Fact]
+    public async Task The_archive_with_the_JIT_compiler_starts_a_cluster()
+    {
+        await packages.PackWithJitAsync();
+        string folder = await UnpackAsync("jit-archive", from: "jit-packages");
+        await AssertNoticesAsync(Path.Combine(folder, "THIRD-PARTY-NOTICES"));
+        await StartsAClusterAsync("jit-archive", [Path.Combine(folder, "holdfast")]);
+    }
+
     /// <summary>No engine for containers is needed: what the file says is done here, with the same variables and as the same user.</summary>
     [FactNeeding(Needs.OtherUsers)]
     public async Task What_the_container_image_runs_is_healthy_and_stops_when_it_is_told_to()
@@ -27,7 +36,7 @@ public sealed partial class InstallTests(PackageFolder packages)
         string data = packages.Make("image-data");
         string file = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "deploy", "docker", "Dockerfile"));
         string[] variables = [.. Variables().Matches(file).Select(match => match.Value.Replace("=/data", $"={data}", StringComparison.Ordinal))];
-        Assert.Contains("DOTNET_GCHeapHardLimitPercent=0x28", variables);
+        Assert.Contains("DOTNET_GCHeapHardLimitPercent=28", variables);
         Assert.Contains("/image/THIRD-PARTY-NOTICES /licenses/", file, StringComparison.Ordinal);
         string user = User().Match(file).Groups["id"].Value;
         (await Tool.RunAsync("chmod", ["o+x", packages["."]])).Succeeded();
@@ -46,6 +55,7 @@ public sealed partial class InstallTests(PackageFolder packages)
         string package = Assert.Single(Directory.GetFiles(packages["packages"], "holdfast_*_amd64.deb"));
         (await Tool.RunAsync("dpkg-deb", ["-x", package, packages.Make("debian")])).Succeeded();
         Assert.Contains("/etc/holdfast/holdfast.json", (await Tool.RunAsync("dpkg-deb", ["-I", package, "conffiles"])).Lines);
+        Assert.Matches(@"libc6 \(>= 2\.\d+\)", (await Tool.RunAsync("dpkg-deb", ["-f", package, "Depends"])).Out);
         await AssertNoticesAsync(packages["debian/usr/share/doc/holdfast/THIRD-PARTY-NOTICES"]);
         await StartsAClusterAsync("debian", [packages["debian/usr/bin/holdfast"]], "--config", packages["debian/etc/holdfast/holdfast.json"]);
     }
@@ -74,9 +84,9 @@ public sealed partial class InstallTests(PackageFolder packages)
     }
 
     /// <summary>Unpacks the archive into a folder; gives the one in it.</summary>
-    private async Task<string> UnpackAsync(string name)
+    private async Task<string> UnpackAsync(string name, string from = "packages")
     {
-        string archive = Assert.Single(Directory.GetFiles(packages["packages"], "holdfast-*-linux-x64.tar.gz"));
+        string archive = Assert.Single(Directory.GetFiles(packages[from], "holdfast-*-linux-x64.tar.gz"));
         (await Tool.RunAsync("tar", ["-xzf", archive, "-C", packages.Make(name)])).Succeeded();
         return Assert.Single(Directory.GetDirectories(packages[name]));
     }

@@ -9,6 +9,8 @@ public sealed class PackageFolder : IAsyncLifetime, IDisposable, ICollectionFixt
     /// <summary>A compiler starts anew here, and may share the processors with others.</summary>
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(10);
 
+    private static readonly string[] Quick = ["-p:RunAnalyzers=false", "-p:PublishReadyToRun=false"];
+
     private const string Sources = """
         <configuration>
           <config><add key="globalPackagesFolder" value="cache" /></config>
@@ -24,8 +26,15 @@ public sealed class PackageFolder : IAsyncLifetime, IDisposable, ICollectionFixt
     public async Task InitializeAsync()
     {
         await File.WriteAllTextAsync(_folder["nuget.config"], Sources);
-        string[] quick = ["-p:RunAnalyzers=false", "-p:PublishReadyToRun=false"];
-        string[] command = ["RUNTIMES=linux-x64", "COMPRESSION=1", Path.Combine(Repository.Root, "pack.sh"), _folder["packages"], .. quick];
+        string[] command = ["RUNTIMES=linux-x64", "COMPRESSION=1", Path.Combine(Repository.Root, "pack.sh"), _folder["packages"], .. Quick];
+        (await Tool.RunAsync("env", command, patience: Bound)).Succeeded();
+    }
+
+    /// <summary>Builds the x64 archive with the JIT compiler, as the ARM64 archive has it, in the folder <c>jit-packages</c>.</summary>
+    public async Task PackWithJitAsync()
+    {
+        string script = Path.Combine(Repository.Root, "deploy", "linux", "pack.sh");
+        string[] command = ["NATIVE=0", "COMPRESSION=1", script, _folder["jit-packages"], "linux-x64", .. Quick];
         (await Tool.RunAsync("env", command, patience: Bound)).Succeeded();
     }
 
