@@ -69,11 +69,7 @@ def measure_new_cluster(cluster: Holdfast) -> Figures:
     seconds, cpu_seconds = time_start(cluster)
     rates = rates_per_second(cluster)
     steady = statistics.mean(rates[-STEADY_SECONDS:])
-    cluster.connection.call("SET", "greeting", "hello")
-    began = time.monotonic()
-    subprocess.run([*cluster.program, "get", "greeting", "--endpoint", f"127.0.0.1:{cluster.ports[0]}"], capture_output=True, check=True)
     return {
-        "`holdfast get`, s": time.monotonic() - began,
         "New cluster is ready, s": seconds,
         "CPU time per node until then, s": cpu_seconds,
         "First second, relative to steady": rates[0] / steady,
@@ -83,6 +79,12 @@ def measure_new_cluster(cluster: Holdfast) -> Figures:
     }
 
 
+def time_get(node: Holdfast) -> float:
+    began = time.monotonic()
+    subprocess.run([*node.program, "get", "key:000000000000", "--endpoint", f"127.0.0.1:{node.ports[0]}"], capture_output=True, check=True)
+    return time.monotonic() - began
+
+
 def measure_restart(node: Holdfast) -> Figures:
     node.start()
     node.connection.pipeline(encode("SET", b"key:%012d" % (i * 7919 % KEYS), b"v" * 100) for i in range(KEYS))
@@ -90,7 +92,11 @@ def measure_restart(node: Holdfast) -> Figures:
     seconds, cpu_seconds = time_start(node)
     if (keys := node.connection.call("DBSIZE")) != KEYS:
         sys.exit(f"the restarted node has {keys} keys instead of {KEYS}")
-    return {"Restart with a million keys, s": seconds, "CPU time of that restart, s": cpu_seconds}
+    return {
+        "Restart with a million keys, s": seconds,
+        "CPU time of that restart, s": cpu_seconds,
+        "`holdfast get`, s": statistics.median(time_get(node) for _ in range(5)),
+    }
 
 
 def parse_arguments() -> argparse.Namespace:
