@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Output;
 using Holdfast.Server;
 
@@ -23,6 +24,8 @@ internal sealed class ServerPrograms : IServerPrograms
     /// <summary>Nodes also stop cleanly when their terminal is closed; other commands have nothing to hand over, and just end.</summary>
     private static async Task<int> UntilClosedAsync(Func<CancellationToken, Task<int>> run, CancellationToken cancellationToken)
     {
+        HeapLimit.Apply();
+
         // Nodes print their addresses and paths, and libraries may write to the console.
         Console.SetOut(SafeWriter.Wrap(Console.Out));
         Console.SetError(SafeWriter.Wrap(Console.Error));

@@ -28,6 +28,25 @@ public sealed partial class InstallTests(PackageFolder packages)
         await StartsAClusterAsync("jit-archive", [Path.Combine(folder, "holdfast")]);
     }
 
+    [FactNeeding("redis-cli")]
+    public async Task A_heap_limit_applies_with_and_without_the_hexadecimal_prefix()
+    {
+        string program = Path.Combine(await UnpackAsync("heap"), "holdfast");
+        async Task<string> MemoryWithAsync(string variable)
+        {
+            string port = $"{FreePorts.Take(1)}", data = packages.Make($"heap-{variable}");
+            await using var node = NodeProcess.Run(
+                ["env", "-i", variable, program, "server", "--port", port, "--resp-cluster-port", "off", "--data", data], data);
+            Task<Ended> InfoAsync() => Tool.RunAsync("redis-cli", ["-p", port, "INFO", "memory"]);
+            await Patience.UntilAsync("the node replies", async () => (await InfoAsync()).Status == 0, () => node.Log);
+            return (await InfoAsync()).Lines.Single(line => line.StartsWith("total_system_memory:", StringComparison.Ordinal)).Trim();
+        }
+
+        Assert.Equal("total_system_memory:536870912", await MemoryWithAsync("DOTNET_GCHeapHardLimit=0x20000000"));
+        string withoutPrefix = await MemoryWithAsync("DOTNET_GCHeapHardLimitPercent=28");
+        Assert.Equal(withoutPrefix, await MemoryWithAsync("DOTNET_GCHeapHardLimitPercent=0x28"));
+    }
+
     /// <summary>No engine for containers is needed: what the file says is done here, with the same variables and as the same user.</summary>
     [FactNeeding(Needs.OtherUsers)]
     public async Task What_the_container_image_runs_is_healthy_and_stops_when_it_is_told_to()
@@ -36,7 +55,7 @@ public sealed partial class InstallTests(PackageFolder packages)
         string data = packages.Make("image-data");
         string file = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "deploy", "docker", "Dockerfile"));
         string[] variables = [.. Variables().Matches(file).Select(match => match.Value.Replace("=/data", $"={data}", StringComparison.Ordinal))];
-        Assert.Contains("DOTNET_GCHeapHardLimitPercent=28", variables);
+        Assert.Contains("DOTNET_GCHeapHardLimitPercent=0x28", variables);
         Assert.Contains("/image/THIRD-PARTY-NOTICES /licenses/", file, StringComparison.Ordinal);
         string user = User().Match(file).Groups["id"].Value;
         (await Tool.RunAsync("chmod", ["o+x", packages["."]])).Succeeded();
