@@ -15,8 +15,8 @@ COPY --from=unpacked /image/LICENSE /image/THIRD-PARTY-NOTICES /licenses/
 COPY --from=unpacked --chown=1654:1654 /image/data /data
 
 # Keys and values are stored outside the .NET heap and get half of the container's memory (docs/operations/memory.md).
-# The heap limit is hexadecimal: 28 is 40%. The native executable ignores a value that starts with 0x.
-ENV DOTNET_GCHeapHardLimitPercent=28 \
+# The heap limit is hexadecimal: 0x28 is 40%.
+ENV DOTNET_GCHeapHardLimitPercent=0x28 \
     HOLDFAST_MAX_MEMORY=auto \
     HOLDFAST_DATA=/data
 USER 1654
