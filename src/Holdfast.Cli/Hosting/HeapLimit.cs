@@ -3,7 +3,9 @@ using System.Runtime.CompilerServices;
 
 namespace Holdfast.Cli.Hosting;
 
-/// <summary>Applies a heap limit that is written with <c>0x</c>. .NET accepts that prefix, but Native AOT ignores such a value.</summary>
+/// <summary>
+/// Applies a heap limit in the forms that .NET accepts but Native AOT ignores: a value with <c>0x</c>, or a name with <c>COMPlus_</c>.
+/// </summary>
 internal static class HeapLimit
 {
     private static readonly string[] Settings = ["GCHeapHardLimit", "GCHeapHardLimitPercent"];
@@ -18,8 +20,10 @@ internal static class HeapLimit
 
         foreach (string setting in Settings)
         {
-            if (Environment.GetEnvironmentVariable($"DOTNET_{setting}") is ['0', 'x' or 'X', .. string digits]
-                && ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong limit))
+            string? text = Environment.GetEnvironmentVariable($"DOTNET_{setting}");
+            text ??= Environment.GetEnvironmentVariable($"COMPlus_{setting}");
+            string? digits = text is ['0', 'x' or 'X', .. string rest] ? rest : text;
+            if (ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong limit))
             {
                 Set(setting, limit);
             }
@@ -35,7 +39,7 @@ internal static class HeapLimit
         }
         catch (InvalidOperationException refusal)
         {
-            throw new UsageException($"DOTNET_{setting} can't be applied: {refusal.Message}");
+            throw new UsageException($"the heap limit {setting} can't be applied: {refusal.Message}");
         }
     }
 }

@@ -29,7 +29,7 @@ public sealed partial class InstallTests(PackageFolder packages)
     }
 
     [FactNeeding("redis-cli")]
-    public async Task A_heap_limit_applies_with_and_without_the_hexadecimal_prefix()
+    public async Task A_heap_limit_applies_in_every_form_that_dotnet_accepts()
     {
         string program = Path.Combine(await UnpackAsync("heap"), "holdfast");
         async Task<string> MemoryWithAsync(string variable)
@@ -45,6 +45,7 @@ public sealed partial class InstallTests(PackageFolder packages)
         Assert.Equal("total_system_memory:536870912", await MemoryWithAsync("DOTNET_GCHeapHardLimit=0x20000000"));
         string withoutPrefix = await MemoryWithAsync("DOTNET_GCHeapHardLimitPercent=28");
         Assert.Equal(withoutPrefix, await MemoryWithAsync("DOTNET_GCHeapHardLimitPercent=0x28"));
+        Assert.Equal(withoutPrefix, await MemoryWithAsync("COMPlus_GCHeapHardLimitPercent=28"));
     }
 
     /// <summary>No engine for containers is needed: what the file says is done here, with the same variables and as the same user.</summary>
