@@ -16,10 +16,12 @@ for option in "${@:2}"; do
   [[ $option != -p:* ]] || properties+=("$option")
 done
 
-dotnet restore src/Packages.slnf -v quiet
-# With no runtime identifiers, the tool is one package that runs on any platform with .NET.
-dotnet pack src/Packages.slnf --no-restore -c Release -o "$folder" -p:RuntimeIdentifiers= -nologo -v quiet "${@:2}"
+# These come first, so that a wrong setting or a missing linker fails at once.
 for runtime in ${RUNTIMES-linux-x64 linux-arm64}; do
   deploy/linux/pack.sh "$folder" "$runtime" ${properties[@]+"${properties[@]}"}
 done
+
+dotnet restore src/Packages.slnf -v quiet
+# With no runtime identifiers, the tool is one package that runs on any platform with .NET.
+dotnet pack src/Packages.slnf --no-restore -c Release -o "$folder" -p:RuntimeIdentifiers= -nologo -v quiet "${@:2}"
 ls "$folder"

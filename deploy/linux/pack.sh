@@ -5,15 +5,15 @@
 # COMPRESSION=1 builds faster but makes larger files. They use gzip, because xz takes a minute longer and saves only a fifth.
 set -euo pipefail
 
-folder=$(realpath -m -- "$1")
-runtime=$2
-compression=${COMPRESSION:-6}
-
 fail() {
   echo "pack.sh: $1" >&2
   exit 2
 }
 
+[ $# -ge 2 ] || fail "usage: deploy/linux/pack.sh FOLDER RUNTIME [-p:PROPERTY=VALUE...]"
+folder=$(realpath -m -- "$1")
+runtime=$2
+compression=${COMPRESSION:-6}
 case "$runtime" in
   linux-x64) architecture=amd64 ;;
   linux-arm64) architecture=arm64 ;;
