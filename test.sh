@@ -203,7 +203,7 @@ run_jobs() {
   # With job control, each worker has a process group to stop, and its tests don't inherit an ignored SIGINT.
   set -m
   run_worker 11000 &
-  run_worker 20500 &
+  run_worker 16000 &
   run_simulator &
   set +m
   wait

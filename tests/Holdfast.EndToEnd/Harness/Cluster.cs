@@ -50,8 +50,16 @@ internal sealed class Cluster : IAsyncDisposable
     public static async Task<Cluster> StartAsync(ITestOutputHelper? output = null, int nodes = 3, params string[] extra)
     {
         var cluster = new Cluster(output, nodes, extra);
-        await cluster.StartAllAsync();
-        return cluster;
+        try
+        {
+            await cluster.StartAllAsync();
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
     }
 
     /// <summary>Starts a node's process, and returns at once.</summary>
