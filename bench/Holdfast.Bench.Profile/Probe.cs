@@ -16,11 +16,11 @@ internal enum ProbeKind
     EdgeCount = 386,
 }
 
-/// <summary>What the runtime measured at one place in a method.</summary>
-/// <param name="Kind">What was measured.</param>
-/// <param name="IlOffset">The place.</param>
+/// <summary>A counter or histogram at one offset in a method.</summary>
+/// <param name="Kind">The kind of measurement.</param>
+/// <param name="IlOffset">The offset in the IL code.</param>
 /// <param name="Other">The target of a branch, or flags.</param>
-/// <param name="Count">How often the place was reached.</param>
+/// <param name="Count">How often that offset was reached.</param>
 /// <param name="Samples">Names of types or methods. Empty for the kinds that only count.</param>
 internal sealed record Probe(ProbeKind Kind, int IlOffset, int Other, long Count, IReadOnlyList<string> Samples)
 {
