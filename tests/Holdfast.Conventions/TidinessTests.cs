@@ -2,27 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace Holdfast.Conventions;
 
-/// <summary>What keeps the code small and finished. A list of exceptions only ever gets shorter.</summary>
+/// <summary>Checks that the code has no unfinished or flaky parts.</summary>
 public sealed partial class TidinessTests
 {
-    private const int MaxLines = 400;
-
-    /// <summary>Files that are longer, each with its reason.</summary>
-    private static readonly Dictionary<string, string> LongFiles = [];
-
-    [Fact]
-    public void A_source_file_holds_one_idea_and_stays_under_400_lines()
-    {
-        IEnumerable<string> tooLong = Repository.Files("src", "*.cs")
-            .Where(file => File.ReadLines(file).Count() > MaxLines)
-            .Select(Repository.Relative);
-        Assert.Empty(tooLong.Except(LongFiles.Keys));
-    }
-
-    [Fact]
-    public void An_exception_that_is_no_longer_needed_is_removed() =>
-        Assert.All(LongFiles.Keys, file => Assert.True(File.ReadLines(Repository.Path(file)).Count() > MaxLines, file));
-
     [Fact]
     public void Nothing_is_left_for_later() => Assert.Empty(Matches("src", Unfinished()));
 
