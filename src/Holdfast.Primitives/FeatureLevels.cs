@@ -7,7 +7,7 @@ namespace Holdfast.Primitives;
 public static class FeatureLevels
 {
     /// <summary>The highest level that this program knows.</summary>
-    public const uint Newest = 17;
+    public const uint Newest = 18;
 
     /// <summary>The first level at which keys may hold spaces, the keyspaces of the etcd API.</summary>
     public const uint Spaces = 17;

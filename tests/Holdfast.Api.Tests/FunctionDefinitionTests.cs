@@ -6,8 +6,8 @@ namespace Holdfast.Api.Tests;
 public sealed class FunctionDefinitionTests
 {
     // A release raises both. Adding a function changes neither.
-    private const uint NewestReleasedLevel = 12;
-    private const int ReleasedFunctions = 140;
+    private const uint NewestReleasedLevel = 17;
+    private const int ReleasedFunctions = 186;
 
     private static readonly string LevelAdvice = $"""
         The feature level is the first one at which every node knows the function. A new function needs a level that no release has,
