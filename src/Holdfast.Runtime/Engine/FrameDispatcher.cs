@@ -74,7 +74,7 @@ internal sealed class FrameDispatcher(
                     router.Forwarder.OnReplies(bytes);
                     break;
                 default:
-                    router.ProxySessions!.Receive(batch.From, head, bytes);
+                    router.ProxySessions!.Receive(batch.From, head, bytes, clock.Raft.Micros);
                     break;
             }
         }

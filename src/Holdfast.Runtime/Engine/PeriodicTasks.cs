@@ -192,6 +192,7 @@ internal sealed class PeriodicTasks(
 
     private void Every100Ms(bool isSecond)
     {
+        parts.PeerSessions.NoteSilent(parts.Peers, _time.Micros);
         parts.Requests.ExpireLate();
         _upkeep.NoteLeaders();
         controller?.AdvanceNode();

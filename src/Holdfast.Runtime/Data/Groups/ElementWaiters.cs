@@ -54,7 +54,7 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
         else
         {
             _count++;
-            line.Add(new ElementWaiter(PendingRequest.Keep(session, encoded, request, deadlineMicros), wait, until));
+            line.Add(new ElementWaiter(PendingRequest.Keep(session, encoded, request, deadlineMicros), wait, nowMicros, until));
         }
 
         Serve(line, nowMicros);
@@ -95,7 +95,7 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
         _changed.Clear();
     }
 
-    /// <summary>Answers those who have waited as long as they wanted to.</summary>
+    /// <summary>Replies to the waiters whose time is up or that may be dead, and passes on unused turns.</summary>
     public void TellLate(long nowMicros)
     {
         foreach (WaitQueue line in _lines.Values.ToArray())

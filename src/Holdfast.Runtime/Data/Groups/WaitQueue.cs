@@ -10,10 +10,12 @@ namespace Holdfast.Runtime.Data.Groups;
 /// <summary>The clients blocked on one key, in order of arrival, and which of them may take an element or create the key next.</summary>
 internal sealed class WaitQueue(byte[] key, Slot slot)
 {
-    /// <summary>Who doesn't come for its element within that has gone, and others may have it.</summary>
-    private const long TurnMicros = 1_000_000;
+    /// <summary>How long an element is reserved for the client that was woken for it.</summary>
+    public const long TurnMicros = 1_000_000;
 
     private readonly List<ElementWaiter> _waiters = [];
+
+    // Oldest first.
     private readonly List<Turn> _turns = [];
     private bool _hadReaders;
 
@@ -75,9 +77,9 @@ internal sealed class WaitQueue(byte[] key, Slot slot)
     public void TakeNext(KeyspaceState state, long nowMicros, List<ElementWaiter> next)
     {
         bool isThere = state.TryGet(slot, key, out ValueView value);
-        if (HasChanged && !isThere)
+        if (HasChanged)
         {
-            // It was there since: whoever had its turn to make it has done so, or was overtaken.
+            // The client whose turn it was to create the key has done so, or was overtaken.
             _turns.RemoveAll(turn => turn.IsToMake);
         }
 
@@ -101,25 +103,50 @@ internal sealed class WaitQueue(byte[] key, Slot slot)
             {
                 left--;
                 _waiters.RemoveAt(i--);
-                _turns.Add(new Turn(waiter.Wait.Asker, nowMicros + TurnMicros, IsToMake: !isThere));
+                _turns.Add(new Turn(waiter.Wait.Asker, waiter.Request.Session, nowMicros, IsToMake: !isThere));
                 next.Add(waiter);
             }
         }
     }
 
-    /// <summary>Takes those who have waited as long as they wanted to; true when a turn has passed unused.</summary>
+    /// <summary>
+    /// Takes the waiters whose time is up, and those that may be dead. Live ones come back and keep their places. Returns true if a turn
+    /// has expired unused.
+    /// </summary>
     public bool TakeLate(long nowMicros, List<ElementWaiter> late, PlantedBugs bugs)
     {
-        for (int i = _waiters.Count - 1; i >= 0; i--)
+        // A process that misses one turn would miss those of all its other waiters too, one after another.
+        Dictionary<EngineSession, long>? missed = null;
+        if (!bugs.KeepsTurns)
         {
-            if (_waiters[i].UntilMicros <= nowMicros || _waiters[i].Request.Session.IsClosed)
+            int expired = 0;
+            for (; expired < _turns.Count && _turns[expired].SinceMicros + TurnMicros <= nowMicros; expired++)
             {
-                late.Add(_waiters[i]);
-                _waiters.RemoveAt(i);
+                (missed ??= [])[_turns[expired].Session] = _turns[expired].SinceMicros;
+            }
+
+            _turns.RemoveRange(0, expired);
+        }
+
+        int kept = 0;
+        for (int i = 0; i < _waiters.Count; i++)
+        {
+            ElementWaiter waiter = _waiters[i];
+            EngineSession session = waiter.Request.Session;
+            bool isSuspect = waiter.SinceMicros <= session.SilentAtMicros
+                || (missed is not null && missed.TryGetValue(session, out long turnMicros) && waiter.SinceMicros <= turnMicros);
+            if (isSuspect || waiter.UntilMicros <= nowMicros || session.IsClosed)
+            {
+                late.Add(waiter);
+            }
+            else
+            {
+                _waiters[kept++] = waiter;
             }
         }
 
-        return !bugs.KeepsTurns && _turns.RemoveAll(turn => turn.UntilMicros <= nowMicros) > 0;
+        _waiters.RemoveRange(kept, _waiters.Count - kept);
+        return missed is not null;
     }
 
     // All readers of a stream that it has something for; of a group's consumers only as many as take its entries, or all once the group has gone.
@@ -139,7 +166,7 @@ internal sealed class WaitQueue(byte[] key, Slot slot)
                 leftOfGroups[group] = left - consumer.Count;
                 if (left > 0)
                 {
-                    _turns.Add(new Turn(waiter.Wait.Asker, nowMicros + TurnMicros, IsToMake: false, consumer));
+                    _turns.Add(new Turn(waiter.Wait.Asker, waiter.Request.Session, nowMicros, IsToMake: false, consumer));
                 }
             }
 
@@ -158,11 +185,12 @@ internal sealed class WaitQueue(byte[] key, Slot slot)
 
     private long PromisedTo(byte[] group) => _turns.Sum(turn => turn.Stream is { } consumer && group.AsSpan().SequenceEqual(consumer.Group) ? consumer.Count : 0L);
 
-    private readonly record struct Turn(ulong Asker, long UntilMicros, bool IsToMake, StreamWait? Stream = null);
+    private readonly record struct Turn(ulong Asker, EngineSession Session, long SinceMicros, bool IsToMake, StreamWait? Stream = null);
 }
 
 /// <summary>A request that waits for a key.</summary>
 /// <param name="Request">What is asked.</param>
 /// <param name="Wait">What it waits for, and its place.</param>
+/// <param name="SinceMicros">When the request arrived, in the engine's time.</param>
 /// <param name="UntilMicros">Until when it waits, in the engine's time.</param>
-internal readonly record struct ElementWaiter(PendingRequest Request, ElementWait Wait, long UntilMicros);
+internal readonly record struct ElementWaiter(PendingRequest Request, ElementWait Wait, long SinceMicros, long UntilMicros);

@@ -91,6 +91,16 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>Whether the caller is gone: its replies are dropped.</summary>
     public bool IsClosed { get; private set; }
 
+    /// <summary>When the forwarding node or proxy was last found to be silent; negative if never. Its earlier waits are dropped.</summary>
+    public long SilentAtMicros { get; private set; } = -1;
+
+    /// <summary>Records that the forwarding node or proxy is silent, here and at the other engines that have its requests.</summary>
+    public void NoteSilent(long nowMicros)
+    {
+        SilentAtMicros = nowMicros;
+        Origin?.NoteSilent();
+    }
+
     /// <inheritdoc/>
     public void Submit(ReadOnlySpan<byte> requests) => router.Route(this, requests);
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.InterEngine;
@@ -46,6 +47,9 @@ internal sealed partial class Forwarder(
     private ulong _lastNumber = random.NextUInt64() >> (65 - ClientKey.TagShift);
     private long _nowMicros;
 
+    // When this engine last resumed after a stall that outlasts a blocked client's turn.
+    private long _resumedMicros;
+
     /// <summary>How many wait for an answer, or to be sent again.</summary>
     public int Count => _inFlight.Count + _returnedCount + Guard.ParkedCount;
 
@@ -61,7 +65,11 @@ internal sealed partial class Forwarder(
     private PipelineGuard Guard => _guard ??= new PipelineGuard(options, table, this);
 
     /// <summary>The engine's time.</summary>
-    public void SetTime(long nowMicros) => _nowMicros = nowMicros;
+    public void SetTime(long nowMicros)
+    {
+        _resumedMicros = nowMicros - _nowMicros >= WaitQueue.TurnMicros ? nowMicros : _resumedMicros;
+        _nowMicros = nowMicros;
+    }
 
     /// <summary>Whether a request has to wait until others of its partition were answered, or sent again.</summary>
     /// <param name="partition">The partition.</param>
@@ -138,6 +146,11 @@ internal sealed partial class Forwarder(
                 : ForwardLane.IsResult(reply) ? WriteEffect.Applied
                 : WriteEffect.None;
             reply.Flags &= ~ReplyFlags.Repeated;
+        }
+        else if (request.SentMicros < _resumedMicros && request.Request.Operation is Operation.Await or Operation.AwaitAbsence)
+        {
+            // The turn may have expired, and the client may have left without this node noticing yet. It must queue again before it pops.
+            reply.Flags &= ~(ReplyFlags.Found | ReplyFlags.More);
         }
 
         if (request.Request.Operation.IsWrite())

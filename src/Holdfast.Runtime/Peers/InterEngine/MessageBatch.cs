@@ -19,6 +19,9 @@ internal enum ItemKind : byte
     /// <summary>A session of the sender has ended.</summary>
     Closed,
 
+    /// <summary>The node or proxy behind a session of the sender is silent.</summary>
+    Silent,
+
     /// <summary>A frame of another node.</summary>
     Frame,
 

@@ -41,7 +41,7 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
     }
 
     /// <summary>Handles an item about a session from another engine's batch.</summary>
-    public void Receive(int from, in ItemHead head, ReadOnlySpan<byte> bytes)
+    public void Receive(int from, in ItemHead head, ReadOnlySpan<byte> bytes, long nowMicros)
     {
         switch (head.Kind)
         {
@@ -64,6 +64,9 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
                 break;
             case ItemKind.Closed when _proxies.Remove((from, head.Session), out Proxy? closed):
                 closed.Session.Dispose();
+                break;
+            case ItemKind.Silent:
+                _proxies[(from, head.Session)].Session.NoteSilent(nowMicros);
                 break;
             default:
                 break;
@@ -110,11 +113,16 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
             _creditDue.Remove(origin);
         }
 
+        Notify(origin, ItemKind.Closed);
+    }
+
+    private void Notify(Origin origin, ItemKind kind)
+    {
         for (int engine = 0; engine < engines; engine++)
         {
             if ((origin.Engines & (1 << engine)) != 0)
             {
-                outbox.Add(engine, new ItemHead(ItemKind.Closed, origin.Id), []);
+                outbox.Add(engine, new ItemHead(kind, origin.Id), []);
             }
         }
     }
@@ -142,6 +150,9 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
 
         /// <summary>Closes the proxy sessions.</summary>
         public void Close() => owner.Close(this);
+
+        /// <summary>Passes <see cref="EngineSession.NoteSilent"/> on to the proxy sessions.</summary>
+        public void NoteSilent() => owner.Notify(this, ItemKind.Silent);
     }
 
     /// <summary>A session here that acts for one of another engine.</summary>

@@ -125,6 +125,70 @@ public sealed class ElementWaitTests : IDisposable
         _cluster.Until(() => IsTurn(second));
     }
 
+    [Theory]
+    [InlineData(KeyType.List)]
+    [InlineData(KeyType.SortedSet)]
+    [InlineData(KeyType.Stream)]
+    [InlineData(null)]
+    public void The_waiters_of_a_node_that_has_just_hung_cost_a_live_one_a_single_turn(KeyType? type)
+    {
+        (int live, int hung) = (Leader(), (Leader() + 1) % 4);
+        StreamWait? stream = type == KeyType.Stream ? new StreamWait(default, "g"u8.ToArray(), Count: 1) : null;
+        if (type is KeyType.Stream or null)
+        {
+            Call(Function.XGroupCreate, ["q", "g", "$", "MKSTREAM"]);
+        }
+
+        ulong[] waits = [.. Enumerable.Range(1, 31).Select(ticket => Wait((ulong)ticket, ticket <= 30 ? hung : live, Long, type, stream))];
+        _cluster.Steps(20);
+        _cluster[(uint)hung].IsPaused = true;
+        _down = hung;
+        long pausedMs = _cluster.NowMs;
+        _sessions[live].Submit(type switch
+        {
+            KeyType.List => Fakes.Requests.Call(++_id, Function.RPush, ["q", "a"]),
+            KeyType.SortedSet => Fakes.Requests.Call(++_id, Function.ZAdd, ["q", "1", "a"]),
+            KeyType.Stream => Fakes.Requests.Call(++_id, Function.XAdd, ["q", "1", "a", "b"]),
+            _ => Fakes.Requests.Encode(new Request { Id = ++_id, Operation = Operation.Delete, Key = "q"u8 }),
+        });
+
+        _cluster.Until(() => IsTurn(waits[^1]));
+        Assert.InRange(_cluster.NowMs - pausedMs, 1_000, 1_300);
+
+        // The first one's client may have disconnected meanwhile, so it must not use its old turn.
+        _cluster[(uint)hung].IsPaused = false;
+        _cluster.Until(() => waits.All(wait => _sink.Find(wait) is not null));
+        Assert.DoesNotContain(waits[..^1], IsTurn);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_waiters_of_a_node_or_proxy_that_is_down_delay_nobody(bool isProxy)
+    {
+        (int live, int dead) = (Leader(), (Leader() + 1) % 4);
+        TestProxy? proxy = isProxy ? _cluster.StartProxy("proxy:1", join: 0) : null;
+        if (proxy is not null)
+        {
+            _cluster.Until(() => proxy.WaitingFor is null);
+            _cluster.Steps(200);
+            _sessions[dead] = proxy.Engine.Open(_sink);
+        }
+
+        ulong[] waits = [.. Enumerable.Range(1, 30).Select(ticket => Wait((ulong)ticket, dead))];
+        _cluster.Steps(3_000);
+        Assert.All(waits, wait => Assert.Null(_sink.Find(wait)));
+
+        string address = proxy?.Address ?? TestCluster.AddressOf((uint)dead);
+        _cluster.Network.LosesBetween = (from, to) => from == address || to == address;
+        _down = dead;
+        _cluster.Steps(1_700);
+        Push("a");
+        ulong late = Wait(ticket: 31, live);
+        _cluster.Steps(20);
+        Assert.True(IsTurn(late));
+    }
+
     [Fact]
     public void Who_has_waited_long_enough_is_told_so()
     {
@@ -236,14 +300,14 @@ public sealed class ElementWaitTests : IDisposable
     private ulong Read(ulong ticket, ulong after = 0, string? group = null) =>
         Wait(ticket, (int)ticket % 4, Long, KeyType.Stream, new StreamWait(new StreamId(after, 0), group is null ? null : Encoding.ASCII.GetBytes(group), Count: 1));
 
-    private ulong Wait(ulong ticket, int node, long milliseconds = Long, KeyType type = KeyType.List, StreamWait? stream = null)
+    private ulong Wait(ulong ticket, int node, long milliseconds = Long, KeyType? type = KeyType.List, StreamWait? stream = null)
     {
         byte[] wait = new byte[ElementWait.Size + (stream?.Size ?? 0)];
-        new ElementWait(type, HasWaited: false, ticket) { Stream = stream }.Write(wait);
+        new ElementWait(type, HasWaited: false, type is null ? new UInt128(ticket, ticket) : ticket) { Stream = stream }.Write(wait);
         _sessions[node].Submit(Fakes.Requests.Encode(new Request
         {
             Id = ++_id,
-            Operation = Operation.Await,
+            Operation = type is null ? Operation.AwaitAbsence : Operation.Await,
             Key = "q"u8,
             Value = wait,
             Argument = milliseconds,
@@ -266,6 +330,8 @@ public sealed class ElementWaitTests : IDisposable
         _cluster.Until(() => _sink.Find(id) is not null);
         Assert.True(_sink.Find(id)!.IsDone, _sink.Find(id)!.Payload);
     }
+
+    private int Leader() => (int)Replicas().Single(replica => replica.IsLeader).Raft.Id.Node.Value;
 
     private PartitionReplica[] Replicas() => [.. _cluster.Nodes.SelectMany(node => node.Engine.Replicas.OfType<PartitionReplica>())];
 }

@@ -75,6 +75,15 @@ public sealed class ProxySessionsTests : IEngineChannel, IReplySink, IDisposable
     }
 
     [Fact]
+    public void The_other_engine_learns_that_the_sender_is_silent()
+    {
+        Submit(_client, Fakes.Requests.Put(1, "key", "value"));
+        _client.NoteSilent(nowMicros: 7);
+        Settle();
+        Assert.Equal(42, ProxySession.SilentAtMicros);
+    }
+
+    [Fact]
     public void What_an_engine_has_not_read_is_counted_until_it_has()
     {
         _sides[Here].ProxySessions.Submit(There, _client, Fakes.Requests.Put(1, "key", new string('x', 1 << 20)));
@@ -117,7 +126,7 @@ public sealed class ProxySessionsTests : IEngineChannel, IReplySink, IDisposable
                 for (ReadOnlySpan<byte> items = next.MessageBatch.Items; !items.IsEmpty;)
                 {
                     ReadOnlySpan<byte> bytes = MessageBatch.Take(ref items, out ItemHead head);
-                    _sides[next.To].ProxySessions.Receive(next.MessageBatch.From, head, bytes);
+                    _sides[next.To].ProxySessions.Receive(next.MessageBatch.From, head, bytes, nowMicros: 42);
                 }
 
                 next.MessageBatch.IsRead = true;
