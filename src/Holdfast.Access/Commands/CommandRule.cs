@@ -25,6 +25,9 @@ public sealed record CommandRule
     /// <summary>Whether it is about all commands.</summary>
     public bool IsOfAll => Subject == All;
 
+    /// <summary>Whether it names a command that doesn't exist, and so has no effect.</summary>
+    public bool IsUnknown => !Subject.StartsWith('@') && !CommandNames.Contains(Subject);
+
     /// <summary>A rule for all commands.</summary>
     public static CommandRule OfAll(bool allows) => new(allows, All, CommandCategories.None);
 

@@ -19,6 +19,9 @@ public sealed class CommandRules
     /// <summary>How many rules there are.</summary>
     public int Count => _rules.Length;
 
+    /// <summary>The rules that name a command that doesn't exist.</summary>
+    public IEnumerable<CommandRule> Unknown => _rules.Where(static rule => rule.IsUnknown);
+
     /// <summary>Whether a command is allowed.</summary>
     public bool Allows(in CommandWord word)
     {

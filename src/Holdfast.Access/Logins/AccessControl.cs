@@ -79,6 +79,11 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
     public Login? LogIn(string? name, ReadOnlySpan<byte> secret, Caller caller)
     {
         UserDirectory directory = Users;
+        if (directory.IsProvisional)
+        {
+            return null;
+        }
+
         SecretHash hash = SecretHash.Of(secret);
         (User User, Secret Secret)? found = FindSecret(directory, name, hash);
         if (found is { } known && IsAsSaid(known.User, name) && known.User.IsOn && !known.Secret.HasEnded(clock.UnixMs))
@@ -180,7 +185,7 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
     /// both nodes would allow the same.
     /// </summary>
     public Login? Delegate(string name, ulong usersVersion, Caller caller, LoginKind kind) =>
-        Users is var directory && directory.Version == usersVersion && directory.Find(name) is { IsOn: true } user
+        Users is { IsProvisional: false } directory && directory.Version == usersVersion && directory.Find(name) is { IsOn: true } user
             ? new Login(directory, user, caller, kind) { IsDelegated = true }
             : null;
 

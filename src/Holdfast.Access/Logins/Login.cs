@@ -51,6 +51,9 @@ public sealed class Login
     /// <summary>When it ends by itself, in ms since the Unix epoch; 0 is never.</summary>
     public long EndsMs { get; internal init; }
 
+    /// <inheritdoc cref="UserDirectory.IsProvisional"/>
+    public bool IsProvisional => Directory.IsProvisional;
+
     /// <summary>The version of the users that it was checked against.</summary>
     public ulong UsersVersion => Directory.Version;
 

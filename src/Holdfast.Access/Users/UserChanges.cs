@@ -36,7 +36,7 @@ public static class UserChanges
             return (null, null);
         }
 
-        (User? after, string problem) = UserWords.Apply(before ?? new User(change.Name), change.Rules);
+        (User? after, string problem) = UserWords.Apply(before ?? new User(change.Name), change.Rules, change.KeepsUnknownCommands);
         if (after is null)
         {
             return (null, Bad(problem));
@@ -74,6 +74,11 @@ public static class UserChanges
         if (change.Name.Length is 0 or > MaxNameLength || change.Name.Any(static letter => char.IsWhiteSpace(letter) || char.IsControl(letter)))
         {
             return Bad($"a user name must have 1 to {MaxNameLength} characters and no spaces");
+        }
+
+        if (change.IfVersion is { } version && version != users.Version)
+        {
+            return new Fault(FaultCode.ConditionFailed, Outcome.NotApplied, "another change to the users came first");
         }
 
         if (before is not null && (change.Kind == UserChangeKind.Add || (change.OnlyIfUnprotected && before.IsProtected)))

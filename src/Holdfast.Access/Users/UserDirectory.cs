@@ -30,6 +30,25 @@ public sealed class UserDirectory
     /// <summary>The users of a cluster in which nobody has made any.</summary>
     public static UserDirectory Open { get; } = new(0, [], default);
 
+    /// <summary>Stands in for the users while a node that requires a login doesn't have them yet. It admits nobody.</summary>
+    public static UserDirectory Locked { get; } = new(0, [new User(User.DefaultName)], default) { IsProvisional = true };
+
+    /// <summary>Stands in for the users while a node doesn't know whether its cluster has any. Clients may only read its status.</summary>
+    public static UserDirectory StatusOnly { get; } = new(
+        0,
+        [UserWords.Apply(User.Open, ["resetkeys", "resetchannels", "nocommands", "+@connection", "-@dangerous", "+info"]).User!],
+        default)
+    {
+        IsProvisional = true,
+    };
+
+    /// <summary>Whether it stands in for users that are not known yet. A refused client should retry.</summary>
+    public bool IsProvisional { get; private init; }
+
+    /// <summary>The stored rules that name a command that doesn't exist, each with its user's name.</summary>
+    public IReadOnlyList<(string User, CommandRule Rule)> UnknownRules =>
+        field ??= [.. All.SelectMany(static user => user.Commands.Unknown.Select(rule => (user.Name, rule)))];
+
     /// <summary>Grows with each change; 0 until the first.</summary>
     public ulong Version { get; }
 

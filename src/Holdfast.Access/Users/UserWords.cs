@@ -11,13 +11,17 @@ public static class UserWords
 
     private const int MaxWordBytes = Limits.MaxShortKeyBytes;
 
-    /// <summary>Applies words to a user in their order.</summary>
-    /// <returns>The user; null when a word is none, and why.</returns>
-    public static (User? User, string Problem) Apply(User user, IEnumerable<string> words)
+    /// <summary>Validates rules and applies them to a user, in order. Rules from every source pass through here.</summary>
+    /// <param name="user">The user before.</param>
+    /// <param name="words">The rules.</param>
+    /// <param name="keepsUnknownCommands">Whether to accept rules for commands that don't exist, as earlier versions did.</param>
+    /// <returns>The user, or null and what is wrong with a rule.</returns>
+    public static (User? User, string Problem) Apply(User user, IEnumerable<string> words, bool keepsUnknownCommands = false)
     {
         foreach (string word in words)
         {
-            (User? next, string problem) = Apply(user, word);
+            bool isUnknown = !keepsUnknownCommands && word is ['+' or '-', _, ..] && CommandRule.Read(word) is { IsUnknown: true };
+            (User? next, string problem) = isUnknown ? (null, "Unknown command or category name in ACL") : Apply(user, word);
             if (next is null)
             {
                 return (null, $"'{word}': {problem}");

@@ -67,6 +67,14 @@ public sealed record UserChange
     /// <summary>Whether to refuse the change if the user exists and is disabled or needs a secret.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnlyIfUnprotected { get; init; }
+
+    /// <summary>Refuses the change unless the users have this version; null accepts any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ulong? IfVersion { get; init; }
+
+    /// <summary>Whether to accept rules for commands that don't exist, which old backups and configurations may have.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsUnknownCommands { get; init; }
 }
 
 /// <summary>A secret of a user, as the cluster keeps it.</summary>

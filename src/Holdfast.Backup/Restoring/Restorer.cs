@@ -258,7 +258,9 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         foreach (UserChange user in users.OrderByDescending(static user => user.Rules.Contains("+@all")))
         {
             UserChange asked = user with { AskedMs = clock.GetUtcNow().ToUnixTimeMilliseconds(), SessionKey = RandomNumberGenerator.GetBytes(SessionKeyBytes) };
-            asked = asked with { Force = true }; // The backup's administrator may come after the user that replaces this cluster's.
+
+            // The backup's administrator may come after the user that replaces this cluster's. The status shows mistyped rules.
+            asked = asked with { Force = true, KeepsUnknownCommands = true };
             byte[] change = JsonSerializer.SerializeToUtf8Bytes(asked, UserJson.Default.UserChange);
             await _calls.AskAsync(new Request { Operation = Operation.SetUser, Value = change }, cancellation);
         }

@@ -13,15 +13,20 @@ internal static class SecurityChecks
     public static string? AdminSecret =>
         Environment.GetEnvironmentVariable("HOLDFAST_ADMIN_SECRET") is { Length: > 0 } secret ? secret : null;
 
-    /// <exception cref="UsageException">The options are unsafe.</exception>
-    public static void RefuseUnsafe(FrontOptions options)
+    /// <exception cref="UsageException">The first user's secret could be guessed.</exception>
+    public static void RefuseShortSecret(string? adminSecret)
     {
-        if (options.AdminSecret is { Length: < MinSecretLength })
+        if (adminSecret is { Length: < MinSecretLength })
         {
             throw new UsageException(
                 $"HOLDFAST_ADMIN_SECRET must have at least {MinSecretLength} characters; generate one with 'openssl rand -hex 32'");
         }
+    }
 
+    /// <exception cref="UsageException">The options are unsafe.</exception>
+    public static void RefuseUnsafe(FrontOptions options)
+    {
+        RefuseShortSecret(options.AdminSecret);
         if (options is { AdminSecret: not null, ClusterSecretFile: null, Tls.PeerCertificate: null })
         {
             throw new UsageException(

@@ -381,7 +381,9 @@ internal static class ServerSettings
             Partitions = Partitions.In(sources),
             PartitionBy = PartitionKey.In(sources),
             Timing = TimingSettings.Options(sources),
+            AdminSecret = SecurityChecks.AdminSecret,
         };
+        SecurityChecks.RefuseShortSecret(options.AdminSecret);
         return Math.Max(options.Port, options.RespClusterPort ?? 0) + options.Nodes - 1 <= ushort.MaxValue
             ? options
             : throw new UsageException(

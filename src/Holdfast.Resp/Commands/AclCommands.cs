@@ -96,9 +96,9 @@ internal static class AclCommands
         for (int i = 3; i < command.Count; i++)
         {
             string word = Text(command[i]);
-            if (RefuseWord(word) is { } problem)
+            if (RefusePassword(word) is { } problem)
             {
-                session.Writer.Error($"ERR Error in ACL SETUSER modifier '{(word.StartsWith('>') ? ">" : word)}': {problem}");
+                session.Writer.Error($"ERR Error in ACL SETUSER modifier '>': {problem}");
                 return;
             }
 
@@ -134,7 +134,7 @@ internal static class AclCommands
         }
 
         string[] rules = password.Length == 0 ? ["nopass"] : ["resetpass", ">" + Text(password)];
-        string? refusal = RefuseWord(rules[^1]) ?? AddUserChange(session.Server, reply, User.DefaultName, rules);
+        string? refusal = RefusePassword(rules[^1]) ?? AddUserChange(session.Server, reply, User.DefaultName, rules);
         if (session.Login.User.Name == User.DefaultName && !session.Context.IsCall)
         {
             reply.AddWork(() =>
@@ -260,19 +260,10 @@ internal static class AclCommands
     private static string Describe(User user) => string.Join(
         ' ', ["user", user.Name, user.Words[0], .. user.Secrets.Select(secret => "#" + secret.HashText), .. user.Words.Skip(1)]);
 
-    private static string? RefuseWord(string word) => word switch
-    {
-        ['+' or '-', not '@', ..] when !IsCommand(word[1..]) => "Unknown command or category name in ACL",
-        ['>', ..] when PasswordRules.IsShort(word) && (word.Contains('\uFFFD', StringComparison.Ordinal) || word.EndsWith('\0')) =>
-            "the password must be UTF-8 text",
-        _ => null,
-    };
-
-    /// <summary>Rules may also name what only other protocols do, such as <c>list</c>.</summary>
-    private static bool IsCommand(string name) =>
-        CommandTable.FindByFullName(Encoding.UTF8.GetBytes(name)) is not null
-        || name.ToLowerInvariant() is "etcd" or "etcd|read" or "etcd|write"
-        || Enum.GetValues<Operation>().Any(operation => string.Equals(operation.Row().Command, name, StringComparison.OrdinalIgnoreCase));
+    private static string? RefusePassword(string word) =>
+        word is ['>', ..] && PasswordRules.IsShort(word) && (word.Contains('\uFFFD', StringComparison.Ordinal) || word.EndsWith('\0'))
+            ? "the password must be UTF-8 text"
+            : null;
 
     /// <summary>Adds the steps that hash the passwords and change a user. Returns the error, if one is known already.</summary>
     private static string? AddUserChange(RespServer server, SequentialReply reply, string name, IReadOnlyList<string> words)

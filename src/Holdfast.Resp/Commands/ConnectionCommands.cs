@@ -128,7 +128,8 @@ internal static class ConnectionCommands
         {
             session.Writer.Error("ERR syntax error"u8);
         }
-        else if (command.Count == 2 && !session.Options.Sentinel && session.Server.Access.Users.Default.NeedsNoSecret)
+        else if (command.Count == 2 && !session.Options.Sentinel
+            && session.Server.Access.Users is { IsProvisional: false, Default.NeedsNoSecret: true })
         {
             session.Writer.Error(NoPassword);
         }

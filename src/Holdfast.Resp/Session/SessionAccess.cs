@@ -4,6 +4,7 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Sentinel;
 using Holdfast.Resp.Server;
@@ -71,10 +72,11 @@ internal sealed class SessionAccess
     /// <summary>Logs in with a secret, or returns false with the error reply.</summary>
     public bool TryLogIn(string? name, ReadOnlySpan<byte> secret, out string error)
     {
+        bool isStarting = _control.Users.IsProvisional;
         if (_control.LogIn(name, secret, _caller) is not { } login)
         {
-            error = _control.NeedsPasswordCheck(name, secret)
-                ? "TRYAGAIN not-applied: too many password checks are waiting"
+            error = isStarting ? FaultText.Starting
+                : _control.NeedsPasswordCheck(name, secret) ? "TRYAGAIN not-applied: too many password checks are waiting"
                 : "WRONGPASS invalid username-password pair or user is disabled.";
             return false;
         }
@@ -180,6 +182,11 @@ internal sealed class SessionAccess
         if (Login.IsNobody)
         {
             return Deny("NOAUTH Authentication required.");
+        }
+
+        if (Login.IsProvisional && !_allowedCommands[spec.Number])
+        {
+            return Deny(FaultText.Starting);
         }
 
         if (!_allowedCommands[spec.Number])

@@ -31,7 +31,7 @@ internal sealed class Admission(IRequestGate gate, AccessControl access, Browser
         login = found ?? access.Begin(connection.Caller);
         return needs == Right.OfAnybody || found is { IsUnchecked: true } ? null
             : found is not null ? Check(connection, needs, found)
-            : gate.PartitionCount == 0 ? Problem.Of(FaultCode.Starting, "The node has not loaded the cluster's users yet.")
+            : gate.PartitionCount == 0 ? Starting()
             : IsOfAnotherNode(http) ? Check(connection, needs, login)
             : RefuseCredentials(http);
     }
@@ -62,6 +62,11 @@ internal sealed class Admission(IRequestGate gate, AccessControl access, Browser
             return Problem.Of(FaultCode.LoginRequired, "Log in first: send 'Authorization: Bearer SECRET'.");
         }
 
+        if (login.IsProvisional && !needs.IsOf(login.User))
+        {
+            return Starting();
+        }
+
         if (!needs.IsOf(login.User))
         {
             access.Refused(login, "command", needs.Name);
@@ -73,6 +78,8 @@ internal sealed class Admission(IRequestGate gate, AccessControl access, Browser
             : login.Meter.Refuse(bytes: 0, access.Clock.MonotonicMs) is { } limit ? TooMany(limit)
             : null;
     }
+
+    private static Problem Starting() => Problem.Of(FaultCode.Starting, "The node has not loaded the cluster's users yet.");
 
     private static Problem TooMany(string detail) => Problem.Of(FaultCode.TooManyRequests, detail);
 }

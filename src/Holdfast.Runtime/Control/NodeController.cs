@@ -56,7 +56,8 @@ internal sealed class NodeController : INodeRole, IReplicaListener
         };
         var tally = new LevelTally(options.Self.Value, options.MaxFeatureLevel, [options.Self.Value]);
         var loads = new LoadHistory(options.UnixOffsetMs);
-        _problems = new NodeProblems(_node, peers, marks, parts.GroupProblems, parts.OtherEngines, parts.Host, recovered.Damage, clock);
+        _problems = new NodeProblems(
+            _node, peers, marks, parts.GroupProblems, parts.OtherEngines, parts.Host, parts.Requests.Records, recovered.Damage, clock);
         _reporter = new NodeReporter(parts, marks, tally, loads, _problems);
         _levels = new LevelRaiser(_node, groups, manifest, peers, tally, _reporter);
 
@@ -179,8 +180,12 @@ internal sealed class NodeController : INodeRole, IReplicaListener
     /// <summary>Every tick.</summary>
     public void TickFormation() => _founder.Tick(_parts.Clock.Micros);
 
-    /// <summary>Every tick: a new map may have been waiting for the log to reach the disk.</summary>
-    public void AdoptMap() => _follower.AdoptMap();
+    /// <summary>Every tick: a new map may have been waiting for the log to reach the disk, and the users for group 0 to catch up.</summary>
+    public void AdoptMapAndUsers()
+    {
+        _follower.AdoptMap();
+        _follower.AdoptUsers();
+    }
 
     /// <summary>Every 50 ms.</summary>
     public void SaveWatchInterest() => _unwatched.Keep(

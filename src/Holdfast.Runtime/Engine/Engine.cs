@@ -133,6 +133,13 @@ public sealed partial class Engine : IEngine, IMemoryControl
         set => _parts.Host.Backup = value;
     }
 
+    /// <inheritdoc/>
+    public IReadOnlyList<HostProblem> HostProblems
+    {
+        get => _parts.Host.Problems;
+        set => _parts.Host.Problems = value;
+    }
+
     /// <summary>Called when the node has been removed from its cluster: it has no replicas left and should stop.</summary>
     public Action<NodeStoppedException>? WhenRemoved
     {

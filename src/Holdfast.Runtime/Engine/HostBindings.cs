@@ -14,6 +14,9 @@ internal sealed class HostBindings
         set => _backup = value;
     }
 
+    /// <inheritdoc cref="IEngine.HostProblems"/>
+    public IReadOnlyList<HostProblem> Problems { get; set; } = [];
+
     /// <inheritdoc cref="IEngine.EventSource"/>
     public IEventSource? EventSource { get; set; }
 

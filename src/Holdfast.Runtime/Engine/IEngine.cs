@@ -37,6 +37,9 @@ public interface IEngine : IDisposable
     /// <summary>How the backups stand that this process takes; null when it takes none. Any thread may set it.</summary>
     BackupView? Backup { get; set; }
 
+    /// <summary>The problems that the host has found in its configuration. Any thread may set them.</summary>
+    IReadOnlyList<HostProblem> HostProblems { get; set; }
+
     /// <summary>Who serves which keys, for those on the engine's thread; where keys lie, for all.</summary>
     IRouteMap Routes { get; }
 

@@ -124,7 +124,7 @@ internal sealed class PeriodicTasks(
         _log.Tick(_time.Micros);
         parts.Memory.Budget.Tick();
         parts.Capacity.UpdateAdmission();
-        controller?.AdoptMap();
+        controller?.AdoptMapAndUsers();
 
         // These run before the replicas are ticked: some skip a group with pending work, which every leader has right after a tick.
         if (IsDue(RetryTicks))

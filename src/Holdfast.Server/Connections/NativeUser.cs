@@ -44,7 +44,7 @@ internal sealed class NativeUser(AccessControl access, IRequestGate gate, LoopCo
     /// <summary>Asks the store, or answers by itself; true when the store will answer.</summary>
     public bool TrySubmit(in Request request, ReadOnlySpan<byte> encoded, IBufferWriter<byte> output)
     {
-        if (gate.PartitionCount == 0 && (request.Operation == Operation.LogIn || Current is not { IsNobody: false }))
+        if (gate.PartitionCount == 0 && (request.Operation == Operation.LogIn || Current is not { IsNobody: false, IsProvisional: false }))
         {
             Answer(request.Id, new Fault(FaultCode.Starting, Outcome.NotApplied,
                 "the node is starting and has not loaded the cluster's users yet"), output);

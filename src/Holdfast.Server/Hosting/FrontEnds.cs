@@ -84,7 +84,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         _clientLimit = clients;
         _tls = tls;
         _respOptions = new RespOptions { MaxKeysReply = options.MaxKeysReply };
-        ConfiguredUsers configured = _configuredUsers = new(options.Users, files, () => engine.Users, log);
+        ConfiguredUsers configured = _configuredUsers = new(options, files, engine, log);
         engine.View.FindOtherWait = () => configured.IsPending ? "the configured users to be stored" : null;
         var gate = new LoopGate(engines, heldBy: configured);
         var clock = new SystemClock();
@@ -188,7 +188,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     /// <summary>Where the console is. While the default user needs no secret, whoever opens that address within ten minutes is logged in as that, wherever the browser runs.</summary>
     public string MakeConsoleLink()
     {
-        string link = _access.Users.Default.NeedsNoSecret ? $"#link={_app.Services.GetRequiredService<LoginLinks>().Make()}" : string.Empty;
+        string link = !_access.Users.Default.IsProtected ? $"#link={_app.Services.GetRequiredService<LoginLinks>().Make()}" : string.Empty;
         return $"{(_tls is null ? "http" : "https")}://{_address}/console/{link}";
     }
 
@@ -218,7 +218,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     /// <summary>Starts to serve HTTP; the rest is served once the loop runs.</summary>
     public Task StartAsync()
     {
-        _users.Start(stop => _configuredUsers.ApplyAsync(new LoopGate(_engines), stop));
+        _users.Start(_configuredUsers, new LoopGate(_engines));
         _loops[0].Resp.Start();
         _push = MetricsPush.Start(_options.OtlpEndpoint, _address.ToString(), _app.Services.GetRequiredService<NodeMetrics>(), _log);
         _backups.Start();

@@ -7,11 +7,15 @@ namespace Holdfast.Server;
 /// <param name="Rules">The rules of ACL SETUSER, which may contain passwords.</param>
 public sealed record ConfiguredUser(string Name, IReadOnlyList<string> Rules)
 {
+    /// <summary>Where it is defined, such as a file and line, for messages.</summary>
+    public string Source { get; init; } = "the configuration";
+
     /// <summary>Whether one of its passwords is short enough to be guessed.</summary>
     public bool HasShortPassword => Rules.Any(PasswordRules.IsShort);
 
     /// <summary>Why the rules are not valid; null if they are. Passwords are left out of the check, and so of the message.</summary>
-    public string? FindProblem()
+    /// <param name="keepsUnknownCommands">Whether to accept rules for commands that don't exist.</param>
+    public string? FindProblem(bool keepsUnknownCommands)
     {
         if (Rules.Where((rule, index) => rule is ['<', ..] && !Rules.Take(index).Contains(">" + rule[1..])).Any())
         {
@@ -20,6 +24,6 @@ public sealed record ConfiguredUser(string Name, IReadOnlyList<string> Rules)
 
         string[] rules = [.. Rules.Where(rule => rule is not ['>' or '<', ..])];
         var change = new Api.UserChange { Kind = Api.UserChangeKind.Set, Name = Name, Rules = rules, Force = true };
-        return UserChanges.Apply(UserDirectory.Open, change).Fault?.Detail;
+        return UserChanges.Apply(UserDirectory.Open, change with { KeepsUnknownCommands = keepsUnknownCommands }).Fault?.Detail;
     }
 }

@@ -26,6 +26,9 @@ public sealed record DevOptions
     /// <summary>The file with the cluster's secret, as <see cref="FrontOptions.ClusterSecretFile"/>; null is none.</summary>
     public string? ClusterSecretFile { get; init; }
 
+    /// <inheritdoc cref="FrontOptions.AdminSecret"/>
+    public string? AdminSecret { get; init; }
+
     /// <summary>How TLS is spoken. Without a certificate one is made in <see cref="Data"/>.</summary>
     public TlsOptions Tls { get; init; } = new();
 

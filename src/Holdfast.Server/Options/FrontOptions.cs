@@ -36,7 +36,7 @@ public record FrontOptions
     /// <summary>Whether nodes without a secret are heard until there are users, whom they could pass by.</summary>
     public bool SecretWaitsForUsers { get; init; }
 
-    /// <summary>The secret of the first user, which a cluster without users gets; null is none.</summary>
+    /// <summary>The secret of the first administrator. With one, every client must log in; null is none.</summary>
     public string? AdminSecret { get; init; }
 
     /// <summary>How TLS is spoken.</summary>

@@ -133,7 +133,8 @@ public static class DevProgram
         Engines = 1,
         SharesProcess = true,
         ClusterSecretFile = options.ClusterSecretFile ?? Path.Combine(options.Data, "cluster-secret"),
-        SecretWaitsForUsers = options.ClusterSecretFile is null,
+        SecretWaitsForUsers = options is { ClusterSecretFile: null, AdminSecret: null },
+        AdminSecret = options.AdminSecret,
         Tls = options.Tls,
         Log = options.Log,
         Partitions = options.Partitions,
@@ -161,6 +162,12 @@ public static class DevProgram
         bool usesTls = options.Tls.Mode != TlsMode.Off;
         string file = authority ?? "CA-FILE";
         string curl = usesTls ? $"curl --cacert {file} -X PUT https://localhost" : "curl -X PUT localhost";
+        if (options.AdminSecret is not null)
+        {
+            Console.WriteLine("Clients must log in as 'admin', with the secret in HOLDFAST_ADMIN_SECRET.");
+            return;
+        }
+
         Console.WriteLine("Try, in another terminal:");
         Console.WriteLine($"  {curl}:{options.Port}/v1/kv/greeting -d hello");
         Console.WriteLine($"  redis-cli {(usesTls ? $"--tls --cacert {file} " : string.Empty)}-p {options.Port + options.Nodes - 1} GET greeting");

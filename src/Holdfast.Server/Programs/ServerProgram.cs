@@ -5,6 +5,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime;
 using Holdfast.Server.Hosting;
 using Holdfast.Server.Logging;
+using Holdfast.Server.Users;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server;
@@ -28,6 +29,11 @@ public static class ServerProgram
             return Fail(output, null,
                 $"--bind {bind} would expose the data to the network without encryption or authentication: add --tls-cert and "
                 + $"--cluster-secret-file, or add --insecure to accept the risk");
+        }
+
+        if (UserConfigurationCheck.RefuseNewCluster(options) is { } mistake)
+        {
+            return Fail(output, null, mistake);
         }
 
         NodeId self;

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Runtime;
 using Holdfast.Server.Hosting;
 using Holdfast.Server.Logging;
 using Microsoft.Extensions.Logging;
@@ -9,28 +10,67 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Server.Users;
 
 /// <summary>
-/// Stores the users of a Redis configuration in the cluster. The node admits nobody until that is done. It records a slow hash of each
-/// definition that it has stored, so that a restart with the same configuration doesn't bring back a password that was replaced since.
+/// Stores the users of HOLDFAST_ADMIN_SECRET or of a Redis configuration in the cluster. The node serves nobody until that is done. It
+/// records a slow hash of each definition that it has stored, so that a restart doesn't bring back a password that was replaced since.
 /// </summary>
-/// <param name="users">The configured users.</param>
-/// <param name="files">The node's data directory.</param>
-/// <param name="stored">The users that the cluster has.</param>
-/// <param name="log">Takes messages for the operator.</param>
-internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataFiles? files, Func<UserDirectory> stored, ILogger log)
+internal sealed class ConfiguredUsers
 {
     private const string FileName = "configured-users";
     private const int FailuresBeforeLogging = 30;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly UserDirectory Locked = new(0, [new User(User.DefaultName)], default);
 
-    private volatile bool _isPending = users.Count > 0;
+    private readonly FrontOptions _options;
+    private readonly DataFiles? _files;
+    private readonly IEngine _engine;
+    private readonly ILogger _log;
+    private readonly FirstAdministrator? _admin;
+    private readonly UserConfigurationCheck _check;
+    private readonly bool _mayHaveUsers;
+    private UserDirectory? _checked;
+    private volatile bool _isPending;
+
+    /// <param name="options">The configuration.</param>
+    /// <param name="files">The node's data directory; null for a proxy.</param>
+    /// <param name="engine">Has the stored users, and shows problems.</param>
+    /// <param name="log">Takes messages for the operator.</param>
+    public ConfiguredUsers(FrontOptions options, DataFiles? files, IEngine engine, ILogger log)
+    {
+        (_options, _files, _engine, _log) = (options, files, engine, log);
+        _admin = options.AdminSecret is { } secret ? new FirstAdministrator(secret) : null;
+        _check = new UserConfigurationCheck(options.Users, _admin);
+        _mayHaveUsers = options.ProvesPeers;
+        _isPending = options.Users.Count > 0 || _admin is not null;
+    }
 
     /// <summary>Whether the node must not serve clients yet.</summary>
     public bool IsPending => _isPending;
 
     /// <summary>The users that the front ends go by.</summary>
-    public UserDirectory Current => _isPending ? Locked : stored();
+    public UserDirectory Current =>
+        _admin is not null ? _admin.Restrict(_engine.Users)
+        : _isPending ? UserDirectory.Locked
+        : _mayHaveUsers && _engine.PartitionCount == 0 ? WhileStarting(_engine.Users)
+        : _engine.Users;
+
+    /// <summary>A salt for the slow hash of a password.</summary>
+    public static byte[] NewSalt() => RandomNumberGenerator.GetBytes(PasswordHash.SaltBytes);
+
+    /// <summary>Logs and shows what the node ignores of its configuration. Call it periodically, after <see cref="ApplyAsync"/>.</summary>
+    public void ReportProblems()
+    {
+        if (_engine.Users is var users && users != _checked)
+        {
+            _checked = users;
+            HostProblem[] problems = [.. _check.FindProblems(users)];
+            foreach (HostProblem problem in problems.Except(_engine.HostProblems))
+            {
+                _log.ConfigurationWarning($"this {(_files is null ? "proxy" : "node")} {problem.What}: {problem.Remedy}");
+            }
+
+            _engine.HostProblems = problems;
+        }
+    }
 
     /// <summary>Stores the users whose definitions are new to this node, and retries until that succeeds.</summary>
     public async Task ApplyAsync(IRequestGate gate, CancellationToken cancellation)
@@ -40,9 +80,10 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
             await Task.Delay(RetryInterval, cancellation);
         }
 
+        await SecureClusterAsync(gate, cancellation);
         Dictionary<string, string> before = ReadRecord();
         List<string> record = [];
-        foreach (ConfiguredUser user in users)
+        foreach (ConfiguredUser user in _options.Users)
         {
             string definition = string.Join('\n', user.Rules);
             PasswordHash? applied = PasswordHash.Read(before.GetValueOrDefault(user.Name, ""));
@@ -61,53 +102,81 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
         {
             if (record.Count > 0 || before.Count > 0)
             {
-                files?.Replace(FileName, Encoding.UTF8.GetBytes(string.Concat(record)));
+                _files?.Replace(FileName, Encoding.UTF8.GetBytes(string.Concat(record)));
             }
         }
         catch (IOException failure)
         {
-            log.UserRecordNotWritten(FileName, failure.Message);
+            _log.UserRecordNotWritten(FileName, failure.Message);
         }
 
         _isPending = false;
     }
 
-    private static byte[] NewSalt() => RandomNumberGenerator.GetBytes(PasswordHash.SaltBytes);
+    /// <summary>The node's copy may still lack the change that closed the cluster.</summary>
+    private static UserDirectory WhileStarting(UserDirectory users) => users.Default.IsProtected ? users : UserDirectory.StatusOnly;
 
-    private bool IsProtected(ConfiguredUser user) => stored().Find(user.Name) is { IsProtected: true };
+    private static long NowMs() => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+
+    private async Task SecureClusterAsync(IRequestGate gate, CancellationToken cancellation)
+    {
+        int failures = 0;
+        while (_admin?.NextChange(_engine.Users, NowMs()) is { } change)
+        {
+            if (await UserQuestion.AskAsync(gate, change, NowMs()).WaitAsync(cancellation) is { } fault)
+            {
+                await WaitToRetryAsync(change, fault, ++failures, cancellation);
+            }
+            else if (change.Name == FirstAdministrator.Name)
+            {
+                _log.FirstUserCreated(change.Name);
+            }
+            else
+            {
+                _log.AnonymousAccessDisabled();
+            }
+        }
+    }
+
+    private Task WaitToRetryAsync(UserChange change, Fault fault, int failures, CancellationToken cancellation)
+    {
+        if (failures == FailuresBeforeLogging)
+        {
+            _log.ConfiguredUserNotSaved(change.Name, fault.Detail);
+        }
+
+        return Task.Delay(RetryInterval, cancellation);
+    }
+
+    private bool IsProtected(ConfiguredUser user) => _engine.Users.Find(user.Name) is { IsProtected: true };
 
     private async Task StoreAsync(IRequestGate gate, ConfiguredUser user, bool onlyIfUnprotected, CancellationToken cancellation)
     {
-        List<string> rules = PasswordRules.Hash(stored().Find(user.Name) ?? new User(user.Name), user.Rules, NewSalt);
+        List<string> rules = PasswordRules.Hash(_engine.Users.Find(user.Name) ?? new User(user.Name), user.Rules, NewSalt);
         var change = new UserChange
         {
             Kind = UserChangeKind.Set,
             Name = user.Name,
             Rules = rules,
             Force = true,
+            KeepsUnknownCommands = true,
             OnlyIfUnprotected = onlyIfUnprotected,
         };
         for (int failures = 1; ; failures++)
         {
-            long nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-            if (await UserQuestion.AskAsync(gate, change, nowMs).WaitAsync(cancellation) is not { } fault)
+            if (await UserQuestion.AskAsync(gate, change, NowMs()).WaitAsync(cancellation) is not { } fault)
             {
-                log.ConfiguredUserSaved(user.Name);
+                _log.ConfiguredUserSaved(user.Name);
                 return;
             }
 
             if (fault.Code == FaultCode.AlreadyExists && onlyIfUnprotected && IsProtected(user))
             {
-                log.ConfiguredUserIgnored(user.Name);
+                _log.ConfiguredUserIgnored(user.Name);
                 return;
             }
 
-            if (failures == FailuresBeforeLogging)
-            {
-                log.ConfiguredUserNotSaved(user.Name, fault.Detail);
-            }
-
-            await Task.Delay(RetryInterval, cancellation);
+            await WaitToRetryAsync(change, fault, failures, cancellation);
         }
     }
 
@@ -116,7 +185,7 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
         Dictionary<string, string> hashes = [];
         try
         {
-            foreach (string line in Encoding.UTF8.GetString(files?.Read(FileName) ?? []).Split('\n'))
+            foreach (string line in Encoding.UTF8.GetString(_files?.Read(FileName) ?? []).Split('\n'))
             {
                 if (line.Split(' ') is [var name, var hash])
                 {
@@ -126,7 +195,7 @@ internal sealed class ConfiguredUsers(IReadOnlyList<ConfiguredUser> users, DataF
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            log.UserRecordNotRead(FileName, failure.Message);
+            _log.UserRecordNotRead(FileName, failure.Message);
         }
 
         return hashes;

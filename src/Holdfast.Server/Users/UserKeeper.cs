@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Users;
 
-/// <summary>What a node sees to about users by itself: that there is a first one, that one who was locked out gets in,
+/// <summary>What a node sees to about users by itself: that the configured ones are stored, that one who was locked out gets in,
 /// that the session key is rotated, and that it is on record when secrets were used.</summary>
 /// <param name="options">What the node was started with.</param>
 /// <param name="directory">Its data; null where it has none.</param>
@@ -22,8 +22,6 @@ internal sealed class UserKeeper(
     FrontOptions options, string? directory, IRequestGate gate, IClusterViewSource views, AccessControl access, ClusterSecret? secret,
     ILogger log) : IAsyncDisposable
 {
-    private const string FirstName = "admin";
-
     /// <summary>The first attempts can fail in a healthy cluster: it has no leader yet, or another node makes the same change.</summary>
     private const int FailuresBeforeLogging = 3;
 
@@ -38,8 +36,8 @@ internal sealed class UserKeeper(
     private bool _isReset;
     private int _failures;
 
-    /// <summary>Begins, with work that must end before the rest starts.</summary>
-    public void Start(Func<CancellationToken, Task> first) => _work = Task.Run(() => RunAsync(first));
+    /// <summary>Stores the configured users through a gate that doesn't wait for them, and then starts the periodic work.</summary>
+    public void Start(ConfiguredUsers configured, IRequestGate openGate) => _work = Task.Run(() => RunAsync(configured, openGate));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -49,13 +47,14 @@ internal sealed class UserKeeper(
         _stopping.Dispose();
     }
 
-    private async Task RunAsync(Func<CancellationToken, Task> first)
+    private async Task RunAsync(ConfiguredUsers configured, IRequestGate openGate)
     {
         try
         {
-            await first(_stopping.Token);
+            await configured.ApplyAsync(openGate, _stopping.Token);
             while (true)
             {
+                configured.ReportProblems();
                 await Task.Delay(SharedWakeUps.TimeToNext(Period), _stopping.Token);
                 if (gate.PartitionCount == 0)
                 {
@@ -63,7 +62,7 @@ internal sealed class UserKeeper(
                 }
 
                 await ResetAsync().WaitAsync(_stopping.Token);
-                await MakeFirstAsync().WaitAsync(_stopping.Token);
+                WarnIfOnlyLocal();
                 await RotateSessionKeyAsync().WaitAsync(_stopping.Token);
                 await RecordUsesAsync().WaitAsync(_stopping.Token);
                 if (options.SecretWaitsForUsers && secret is not null)
@@ -109,23 +108,9 @@ internal sealed class UserKeeper(
         }
     }
 
-    private async Task MakeFirstAsync()
+    private void WarnIfOnlyLocal()
     {
-        if (access.Users.Version > 0)
-        {
-            return;
-        }
-
-        if (options.AdminSecret is { } admin)
-        {
-            // In this order: whoever looks between the two finds a cluster that somebody can administer.
-            if (await TryAskAsync(ResetFile.AdministratorOf(FirstName, admin) with { Kind = UserChangeKind.Add })
-                && await TryAskAsync(new UserChange { Kind = UserChangeKind.Set, Name = User.DefaultName, Rules = ["off"] }))
-            {
-                log.FirstUserCreated(FirstName);
-            }
-        }
-        else if (options is { OpenAddress: not null, Insecure: false })
+        if (access.Users.Version == 0 && options is { OpenAddress: not null, Insecure: false })
         {
             UnlessRepeated("local", null)?.OnlyLocalClients();
         }

@@ -10,12 +10,17 @@ public sealed class UserWordsTests
     [InlineData("%R~a* %w~b* %RW~c* %wr~c*", "off %R~a* %W~b* ~c* -@all")]
     [InlineData("~a* resetkeys ~b* &news resetchannels &chat", "off ~b* &chat -@all")]
     [InlineData("on cert reset", "off -@all")]
+    [InlineData("+@all -SHUTDOWN -module|load -cluster -etcd|write -clear", "off +@all -shutdown -module|load -cluster -etcd|write -clear")]
     public void Words_change_a_user_in_their_order(string words, string expected) =>
         Assert.Equal(expected, string.Join(' ', Apply(words).Words));
 
     [Theory]
     [InlineData("nopass")]
     [InlineData("+@nonsense")]
+    [InlineData("-flushal")]
+    [InlineData("-config|sett")]
+    [InlineData("-get|x")]
+    [InlineData("-client|")]
     [InlineData("~")]
     [InlineData("%X~a*")]
     [InlineData("%RR~a*")]

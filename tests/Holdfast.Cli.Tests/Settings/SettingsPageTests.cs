@@ -43,7 +43,7 @@ public sealed partial class SettingsPageTests
         | Environment variable | Meaning |
         | --- | --- |
         | `HOLDFAST_SECRET` | The secret (API key) that client commands log in with. The configuration key is `secret`. |
-        | `HOLDFAST_ADMIN_SECRET` | On nodes and proxies: the secret of the first user of a cluster without users. At least 32 characters. |
+        | `HOLDFAST_ADMIN_SECRET` | On nodes and proxies: requires a login, and is the secret of the first user. At least 32 characters. |
         | `REDISCLI_AUTH` | The password of the old server in `holdfast migrate`. |
 
         """;

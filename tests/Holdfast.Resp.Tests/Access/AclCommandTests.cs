@@ -67,6 +67,23 @@ public sealed class AclCommandTests : IDisposable
         Assert.DoesNotContain("short", answer, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true, "-NOAUTH", "-NOAUTH")]
+    [InlineData(false, "+PONG", "-LOADING")]
+    public void Until_the_users_are_known_a_client_can_change_nothing_and_a_login_is_retried(bool isLocked, string ping, string refusal)
+    {
+        _users.Replace(isLocked ? Holdfast.Access.UserDirectory.Locked : Holdfast.Access.UserDirectory.StatusOnly);
+        Assert.StartsWith(ping, _client.Call("PING"), StringComparison.Ordinal);
+        Assert.All(
+            ["ACL SETUSER eve on +@all", "CONFIG SET timeout 1", "CLIENT LIST", "SUBSCRIBE a", "PUBLISH a b", "MONITOR", "GET a"],
+            (string command) => Assert.StartsWith(refusal, _client.Call(command.Split(' ')), StringComparison.Ordinal));
+        Assert.StartsWith("-LOADING", _client.Call("AUTH", FakeUsers.SecretOf("default")), StringComparison.Ordinal);
+
+        _users.Set(FakeUsers.Named("default", "on +@all"));
+        Assert.StartsWith("-NOAUTH", _client.Call("PING"), StringComparison.Ordinal);
+        Assert.Equal("+OK\r\n", _client.Call("AUTH", FakeUsers.SecretOf("default")));
+    }
+
     [Fact]
     public void The_default_user_is_not_deleted() =>
         Assert.Equal("-ERR The 'default' user cannot be removed\r\n", _client.Call("acl", "deluser", "ada", "default"));

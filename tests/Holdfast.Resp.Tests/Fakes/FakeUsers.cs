@@ -30,6 +30,8 @@ internal sealed class FakeUsers : IAccessClock, IAccessLog
 
     public static string SecretOf(string name) => string.Concat(Enumerable.Repeat(name, 12));
 
+    public void Replace(UserDirectory users) => _users = users;
+
     /// <summary>Sets all users; the default one is open unless it is among them.</summary>
     public void Set(params User[] users) => _users = new UserDirectory(_users.Version + 1, users, default);
 }

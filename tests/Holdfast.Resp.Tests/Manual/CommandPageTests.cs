@@ -36,6 +36,12 @@ public sealed class CommandPageTests
             Assert.Equal(note.Kind != CommandNote.Missing, CommandTable.Rows.Any(row => row.FullName == note.Command)));
 
     [Fact]
+    public void A_rule_can_name_every_command_of_Holdfast_and_of_Redis() =>
+        Assert.DoesNotContain(
+            CommandTable.Rows.Select(row => row.FullName).Concat(_notes.Select(note => note.Command)),
+            name => !Holdfast.Access.CommandNames.Contains(name));
+
+    [Fact]
     public void Every_difference_that_migrate_check_reports_has_a_note() =>
         Assert.Empty(CommandPage.Commands
             .Where(row => row.Limits.Length > 0)

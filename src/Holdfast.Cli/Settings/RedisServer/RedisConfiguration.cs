@@ -200,8 +200,13 @@ internal sealed class RedisConfiguration
         foreach (Directive line in _directives.Where(directive => directive.Name == "user"))
         {
             string name = line.Words.Count > 0 ? line.Words[0] : throw line.Error("expected a name");
-            var user = new ConfiguredUser(name, [.. reset, .. line.Words.Skip(1)]);
-            if ((users.Exists(other => other.Name == user.Name) ? "the user is defined twice" : user.FindProblem()) is { } problem)
+            var user = new ConfiguredUser(name, [.. reset, .. line.Words.Skip(1)]) { Source = line.From };
+
+            // Whether an unknown command stops the start depends on the data directory, so the node decides that.
+            string? problem = users.Exists(other => other.Name == user.Name)
+                ? "the user is defined twice"
+                : user.FindProblem(keepsUnknownCommands: true);
+            if (problem is not null)
             {
                 throw line.Error(problem);
             }
@@ -210,11 +215,12 @@ internal sealed class RedisConfiguration
         }
 
         // As in Redis, the passwords of a user line win. An old requirepass beside them may have been revoked.
-        IReadOnlyList<string> rules = users.Find(user => user.Name == DefaultUser)?.Rules ?? [];
+        ConfiguredUser ofLine = users.Find(user => user.Name == DefaultUser) ?? new ConfiguredUser(DefaultUser, []);
+        IReadOnlyList<string> rules = ofLine.Rules;
         if (!rules.Any(static rule => rule is ['>' or '#', ..]) && Use("requirepass")?.Value() is { Length: > 0 } password)
         {
             users.RemoveAll(user => user.Name == DefaultUser);
-            users.Add(new ConfiguredUser(DefaultUser, [.. rules, "resetpass", ">" + password]));
+            users.Add(ofLine with { Rules = [.. rules, "resetpass", ">" + password] });
         }
 
         // CONFIG REWRITE in Redis writes a line for the default user even if it is unchanged. That line alone needs no cluster secret.

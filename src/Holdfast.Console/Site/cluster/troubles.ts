@@ -160,6 +160,9 @@ const TELL: Readonly<Record<string, Tell>> = {
   }),
   'address-changed': () => ({ title: 'A node is not running at its registered address', standsAlone: true }),
   'setting-ignored': () => ({ title: 'A node is ignoring one of its settings', standsAlone: true }),
+  'secret-ignored': () => ({ title: 'A node is ignoring a secret in its configuration', standsAlone: true }),
+  'anonymous-refused': () => ({ title: 'A node is refusing the anonymous clients that the cluster allows', standsAlone: true }),
+  'unknown-rule': () => ({ title: 'A permission rule names a command that does not exist', standsAlone: true }),
   'fails-on-purpose': () => ({ title: 'A node has been injecting faults for a test' }),
   'older-copy': () => ({
     title: 'A node has been running on an outdated copy of its data',

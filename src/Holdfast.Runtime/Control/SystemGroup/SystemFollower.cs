@@ -59,6 +59,27 @@ internal sealed class SystemFollower(
         }
     }
 
+    public void AdoptUsers()
+    {
+        if (parts.Groups.System is not { State.Map: not null } system)
+        {
+            return;
+        }
+
+        if ((system.State.Users?.Version ?? 0) != _records.Users.Version)
+        {
+            _records.SetUsers(system.State.Users);
+            _requests.Users.Process();
+        }
+
+        // Serving any earlier could admit a user who was just removed. A new node has the map before it has received the users.
+        if (!_knowsUsers && !(system.IsFilling && _node.Options.ProvesPeers) && !HasUnappliedUserChange(system.Raft))
+        {
+            _knowsUsers = true;
+            UpdatePartitionCount();
+        }
+    }
+
     /// <summary>Adopts a newer map that another node sent directly (<see cref="MapAnnouncer"/>).</summary>
     public void ReceiveWelcome(ReadOnlySpan<byte> body)
     {
@@ -168,27 +189,6 @@ internal sealed class SystemFollower(
         }
 
         return hasLeft;
-    }
-
-    private void AdoptUsers()
-    {
-        if (parts.Groups.System is not { State.Map: not null } system)
-        {
-            return;
-        }
-
-        if ((system.State.Users?.Version ?? 0) != _records.Users.Version)
-        {
-            _records.SetUsers(system.State.Users);
-            _requests.Users.Process();
-        }
-
-        // Serving any earlier could admit a user who was just removed.
-        if (!_knowsUsers && !HasUnappliedUserChange(system.Raft))
-        {
-            _knowsUsers = true;
-            UpdatePartitionCount();
-        }
     }
 
     private void AdoptLibraries()

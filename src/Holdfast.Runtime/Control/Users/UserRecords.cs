@@ -79,7 +79,7 @@ internal static class UserRecords
         User user = new(record.Name);
         foreach (string word in record.Rules)
         {
-            user = UserWords.Apply(user, [word]).User ?? user;
+            user = UserWords.Apply(user, [word], keepsUnknownCommands: true).User ?? user;
         }
 
         return user with

@@ -34,7 +34,7 @@ internal sealed class ClusterDescriber(
     /// <param name="waitingFor">What this node waits for before it can serve; null when it can.</param>
     /// <param name="level">The feature level; null before the cluster is formed.</param>
     /// <param name="startProblems">What is wrong with how nodes were started.</param>
-    public ClusterView Describe(string? waitingFor, FeatureLevelView? level, IEnumerable<(uint Node, NodeProblem Problem)> startProblems)
+    public ClusterView Describe(string? waitingFor, FeatureLevelView? level, IEnumerable<(uint? Node, NodeProblem Problem)> startProblems)
     {
         List<NodeView> nodes = [];
         List<PartitionView> partitions = [];

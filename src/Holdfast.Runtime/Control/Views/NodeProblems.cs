@@ -1,6 +1,8 @@
 using Holdfast.Consensus;
 using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
+using Holdfast.Runtime.Control.SystemGroup;
+using Holdfast.Runtime.Control.Users;
 using Holdfast.Runtime.Data.Replication;
 using Holdfast.Runtime.Durability.Recovery;
 using Holdfast.Runtime.Peers;
@@ -17,6 +19,7 @@ internal sealed class NodeProblems(
     GroupProblems groups,
     OtherEngines others,
     HostBindings host,
+    SystemRecords records,
     string? directoryDamage,
     RaftClock clock)
 {
@@ -28,8 +31,10 @@ internal sealed class NodeProblems(
 
     public void Update() => Own = node.Manifest.Formation is { } formation ? [.. FindOwn(formation).OfType<NodeProblem>()] : [];
 
-    /// <summary>This node's problems, followed by those that peers report or that show in their reports.</summary>
-    public IEnumerable<(uint Node, NodeProblem Problem)> FindAll()
+    /// <summary>This node's problems, those that peers report or that show in their reports, and those of the stored users.</summary>
+    public IEnumerable<(uint? Node, NodeProblem Problem)> FindAll() => FindOfNodes().Concat(UserProblems.Find(records.Users));
+
+    private IEnumerable<(uint? Node, NodeProblem Problem)> FindOfNodes()
     {
         foreach (NodeProblem problem in Own)
         {
@@ -65,6 +70,7 @@ internal sealed class NodeProblems(
             .. StartCheck.IgnoredSettings(options, self, formation, ClusterNodes.Of(node.Manifest)),
             .. groups.Find(),
             .. others.Statuses.SelectMany(static other => other.Groups.Problems),
+            .. host.Problems.Select(problem => problem.About($"node {node.Id}")),
             FindDamage(),
             NodeReports.ProblemOf(host.Backup, node.Id),
             options.FailsOnPurpose is { } flag ? StartCheck.OnPurpose(options, flag) : null,

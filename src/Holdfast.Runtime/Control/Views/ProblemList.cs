@@ -33,7 +33,7 @@ internal sealed class ProblemList
         IReadOnlyList<PartitionView> partitions,
         MissingReplicas missing,
         bool hasSystemLeader,
-        IEnumerable<(uint Node, NodeProblem Problem)> startProblems,
+        IEnumerable<(uint? Node, NodeProblem Problem)> startProblems,
         IReadOnlyList<LoadSpan> load,
         long unixMs)
     {
@@ -49,7 +49,7 @@ internal sealed class ProblemList
         FindMissingReplicas(missing);
         FindOtherPolicies(nodes);
         FindAhead(load, isCache: nodes.Any(static node => node.MakesRoom));
-        foreach ((uint node, NodeProblem problem) in startProblems)
+        foreach ((uint? node, NodeProblem problem) in startProblems)
         {
             Add(problem.Code, problem.What, problem.Remedy, node);
         }

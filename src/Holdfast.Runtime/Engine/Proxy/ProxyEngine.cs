@@ -7,6 +7,7 @@ using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.Metrics;
 using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Control.Users;
 using Holdfast.Runtime.Control.Views;
 using Holdfast.Runtime.Data;
 using Holdfast.Runtime.Data.Groups;
@@ -125,6 +126,9 @@ public sealed class ProxyEngine : IEngine
 
     /// <inheritdoc/>
     public BackupView? Backup { get; set; }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<HostProblem> HostProblems { get; set; } = [];
 
     /// <inheritdoc/>
     public bool IsLightlyLoaded => _requests.Load.IsLight;
@@ -299,7 +303,8 @@ public sealed class ProxyEngine : IEngine
     {
         FeatureLevelView? level = _cluster.Tag == 0 ? null : new FeatureLevelView(_cluster.FeatureLevel, FeatureLevels.Newest, []);
         long nowMs = (_clock.Micros / 1_000) + _options.UnixOffsetMs;
-        return _describer.Describe(_cluster.WaitingFor(), level, startProblems: []) with
+        IEnumerable<(uint?, NodeProblem)> own = HostProblems.Select(static problem => ((uint?)null, problem.About("this proxy")));
+        return _describer.Describe(_cluster.WaitingFor(), level, UserProblems.Find(Users).Concat(own)) with
         {
             Events = _events.All,
             Placement = _manifest.Map is { } map ? _rounds.Describe(map, _manifest.Formation, _startedMicros, nowMs) : null,

@@ -69,4 +69,7 @@ internal static partial class SecurityEvents
     [LoggerMessage(5017, LogLevel.Warning,
         "can't read {File}, so the users in this node's configuration are saved to the cluster again: {Reason}")]
     public static partial void UserRecordNotRead(this ILogger log, string file, string reason);
+
+    [LoggerMessage(5018, LogLevel.Information, "disabled the user 'default', because HOLDFAST_ADMIN_SECRET is set")]
+    public static partial void AnonymousAccessDisabled(this ILogger log);
 }

@@ -55,6 +55,51 @@ public sealed class UserRequestsTests : IDisposable
     }
 
     [Fact]
+    public void A_new_node_serves_nothing_before_it_has_received_all_users()
+    {
+        // Each entry holds all of the user's rules, so that the entries don't fit into one message.
+        for (int i = 0; i < 50; i++)
+        {
+            Assert.Equal(FaultCode.None, Answer(0, Change(UserChangeKind.Set, "ada", $"~{i}{new string('x', 400)}")).Fault);
+        }
+
+        _cluster.Network.Bandwidth = (_, _) => 1;
+        EngineOptions options = _cluster.Options(3, 0, 4) with { Peers = [TestCluster.AddressOf(0)], Joins = true, ProvesPeers = true };
+        TestNode node = _cluster.Start(3, options);
+        _cluster.Until(() => node.Engine.PartitionCount > 0);
+        Assert.Equal(50UL, node.Engine.Users.Version);
+    }
+
+    [Fact]
+    public void A_mistyped_rule_is_refused_unless_it_is_an_old_one_which_the_status_then_shows()
+    {
+        UserChange change = Change(UserChangeKind.Add, "ada", "on", "+@all", "-flushal");
+        Assert.Contains("'-flushal': Unknown command", Answer(0, change).Payload, StringComparison.Ordinal);
+        Assert.Equal(FaultCode.None, Answer(0, change with { KeepsUnknownCommands = true }).Fault);
+        Assert.Equal(FaultCode.None, Answer(1, Change(UserChangeKind.Update, "ada", "~a*")).Fault);
+
+        ProblemView problem = Assert.Single(_cluster[1].Engine.BuildView().Problems, problem => problem.Code == "unknown-rule");
+        Assert.Contains("'-flushal' of user 'ada'", problem.What, StringComparison.Ordinal);
+
+        Answer(1, Change(UserChangeKind.Update, "ada", "+@all", "-flushall"));
+        Assert.DoesNotContain(_cluster[1].Engine.BuildView().Problems, problem => problem.Code == "unknown-rule");
+    }
+
+    [Fact]
+    public void A_change_that_was_planned_for_an_older_version_is_refused()
+    {
+        Assert.Equal(FaultCode.None, Answer(0, Change(UserChangeKind.Add, "ada") with { IfVersion = 0 }).Fault);
+        Assert.Equal(FaultCode.ConditionFailed, Answer(1, Change(UserChangeKind.Add, "bob") with { IfVersion = 0 }).Fault);
+    }
+
+    [Fact]
+    public void A_problem_in_the_configuration_of_one_node_shows_on_the_others()
+    {
+        _cluster[2].Engine.HostProblems = [new HostProblem("secret-ignored", "ignores its secret", "change it")];
+        _cluster.Until(() => _cluster[0].Engine.BuildView().Problems.Any(problem => problem.What == "node 2 ignores its secret"));
+    }
+
+    [Fact]
     public void A_proxy_makes_users_and_knows_them()
     {
         TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);

@@ -1,0 +1,166 @@
+using System.Net;
+using System.Text;
+using Holdfast.Cli.Tests.Support;
+using Holdfast.Client;
+using Holdfast.Redis;
+using Holdfast.RedisClient;
+using Holdfast.Server;
+using Holdfast.TestKit.Nodes;
+
+namespace Holdfast.Cli.Tests.Servers;
+
+/// <summary>A node that is restarted with different secrets and users in its configuration.</summary>
+public sealed class ConfiguredUserTests : IAsyncLifetime, IDisposable
+{
+    private static readonly string First = new('a', 40);
+    private static readonly string Second = new('b', 40);
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly HttpClient _http = new();
+    private readonly ServerOptions _options;
+    private Running? _node;
+
+    public ConfiguredUserTests() => _options = new ServerOptions
+    {
+        Port = PortRange.Default.FindFree(),
+        RespClusterPort = 0,
+        Data = _directory.PathOf("data"),
+        ClusterSecretFile = _directory.PathOf("secret"),
+        Partitions = 1,
+        Replicas = 1,
+        Fsync = false,
+    };
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => StopAsync();
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _directory.Dispose();
+    }
+
+    [Fact]
+    public async Task A_node_with_an_admin_secret_needs_a_login_before_it_has_a_cluster()
+    {
+        await StartAsync(_options with { AdminSecret = First, Replicas = 3, Peers = [new("127.0.0.1", PortRange.Default.FindFree())] });
+        await UntilAsync(async () => (await GetAsync("/health/live")).Status == HttpStatusCode.OK);
+
+        Assert.Equal(HttpStatusCode.Unauthorized, (await GetAsync("/v1/cluster")).Status);
+        Assert.StartsWith("NOAUTH", await CallAsync("CONFIG SET timeout 1"), StringComparison.Ordinal);
+        Assert.StartsWith("LOADING", await CallAsync($"AUTH admin {First}"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_start_that_created_the_administrator_but_left_the_cluster_open_is_completed()
+    {
+        await ServeAsync(_options);
+        Assert.Equal("OK", await CallAsync($"ACL SETUSER admin on >{First} ~* &* +@all"));
+
+        await ServeAsync(_options with { AdminSecret = First });
+        Assert.StartsWith("NOAUTH", await CallAsync("SET k v"), StringComparison.Ordinal);
+
+        await ServeAsync(_options);
+        Assert.StartsWith("NOAUTH", await CallAsync("SET k v"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_admin_secret_closes_a_new_cluster_and_one_that_differs_later_is_a_problem()
+    {
+        await ServeAsync(_options with { AdminSecret = First });
+        Assert.StartsWith("NOAUTH", await CallAsync("SET k v"), StringComparison.Ordinal);
+        Assert.Equal("OK", await CallAsync($"AUTH admin {First}", "ACL SETUSER default on"));
+
+        await ServeAsync(_options with { AdminSecret = Second });
+        Assert.StartsWith("NOAUTH", await CallAsync("SET k v"), StringComparison.Ordinal);
+        Assert.StartsWith("WRONGPASS", await CallAsync($"AUTH admin {Second}"), StringComparison.Ordinal);
+        await UntilStatusShowsAsync("secret-ignored", "anonymous-refused");
+    }
+
+    [Fact]
+    public async Task A_mistyped_rule_stops_a_new_cluster_and_is_a_problem_in_an_existing_one()
+    {
+        var shop = new ConfiguredUser("shop", ["on", ">" + Second, "+@all", "-flushal"]) { Source = "users.acl:1" };
+        ServerOptions mistyped = _options with { Users = [shop] };
+        Assert.Equal(1, await ServerProgram.RunAsync(mistyped, CancellationToken.None));
+
+        await ServeAsync(_options);
+        Assert.Equal("OK", await CallAsync($"ACL SETUSER admin on >{First} +@all", "ACL SETUSER default off"));
+        Assert.Equal("OK", await CallAsync($"AUTH admin {First}", "ACL SETUSER shop on >another"));
+
+        await ServeAsync(mistyped);
+        await UntilStatusShowsAsync("unknown-rule", "users.acl:1", "secret-ignored");
+    }
+
+    private static async Task UntilAsync(Func<Task<bool>> condition)
+    {
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        using var timeout = new CancellationTokenSource(ServedNode.Patience);
+        while (!await condition())
+        {
+            await poll.WaitForNextTickAsync(timeout.Token);
+        }
+    }
+
+    private Task UntilStatusShowsAsync(params string[] texts) => UntilAsync(async () =>
+        (await GetAsync("/v1/cluster", First)).Body is var body && texts.All(text => body.Contains(text, StringComparison.Ordinal)));
+
+    private async Task StartAsync(ServerOptions options)
+    {
+        await StopAsync();
+        var stop = new CancellationTokenSource();
+        _node = new Running(stop, ServerProgram.RunAsync(options, stop.Token));
+    }
+
+    private async Task ServeAsync(ServerOptions options)
+    {
+        await StartAsync(options);
+        await UntilAsync(async () => (await GetAsync("/health/ready")).Status == HttpStatusCode.OK);
+    }
+
+    private async Task StopAsync()
+    {
+        if (_node is { } node)
+        {
+            _node = null;
+            await node.Stop.CancelAsync();
+            Assert.Equal(0, await node.Status);
+            node.Stop.Dispose();
+        }
+    }
+
+    private async Task<(HttpStatusCode? Status, string Body)> GetAsync(string path, string? secret = null)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"http://127.0.0.1:{_options.Port}{path}");
+        request.Headers.ConnectionClose = true;
+        request.Headers.Authorization = secret is null ? null : new("Bearer", secret);
+        try
+        {
+            using HttpResponseMessage response = await _http.SendAsync(request);
+            return (response.StatusCode, await response.Content.ReadAsStringAsync());
+        }
+        catch (HttpRequestException)
+        {
+            return (null, "");
+        }
+    }
+
+    /// <summary>Sends commands on a new connection, and returns the last reply.</summary>
+    private async Task<string> CallAsync(params string[] commands)
+    {
+        var options = new HoldfastClientOptions { Timeout = ServedNode.Patience };
+        await using RedisLink link =
+            await RedisLink.OpenAsync(RedisAddress.Parse($"redis://127.0.0.1:{_options.Port}"), options, CancellationToken.None);
+        string last = "";
+        foreach (string command in commands)
+        {
+            RedisReply reply = await link.CallAsync([.. command.Split(' ').Select(word => (RedisWord)word)], CancellationToken.None);
+            last = Encoding.UTF8.GetString(reply.Bytes ?? []);
+        }
+
+        return last;
+    }
+
+    private sealed record Running(CancellationTokenSource Stop, Task<int> Status);
+}
