@@ -39,7 +39,15 @@ public sealed class RequestCountsTests
     private static long LatencyOf(Operation operation) => Math.Min(1L << (int)operation, LatencyCounts.LongestMicros);
 
     [Fact]
-    public void What_a_client_makes_up_is_counted_too() => _counts.Add((Operation)255, FaultCode.BadRequest, Outcome.NotApplied, long.MaxValue);
+    public void An_unknown_operation_is_counted_as_rejected_but_not_timed()
+    {
+        const Operation unknown = (Operation)byte.MaxValue;
+
+        _counts.Add(unknown, FaultCode.BadRequest, Outcome.NotApplied, 100);
+
+        Assert.All(Enum.GetValues<RequestOutcome>(), each => Assert.Equal(each == RequestOutcome.Rejected ? 1 : 0, _counts[unknown, each]));
+        Assert.Equal(0, _counts.Reads.SumMicros + _counts.Writes.SumMicros);
+    }
 
     [Fact]
     public void A_latency_is_told_at_most_a_quarter_too_high()
