@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Builds, then runs one tier of the tests. CONTRIBUTING.md describes the tiers.
+# Builds, then runs one tier of the tests, or both. CONTRIBUTING.md describes the tiers.
 set -uo pipefail
 
 usage() {
   cat <<'END'
-usage: ./test.sh [--quick [COMMIT] | --extended] [--analyze | --no-build]
+usage: ./test.sh [--quick [COMMIT] | --extended | --all] [--analyze | --no-build]
        ./test.sh --seed N [SIMULATOR OPTIONS]
        ./test.sh --soak [DURATION] [SIMULATOR OPTIONS]
 
@@ -12,6 +12,7 @@ usage: ./test.sh [--quick [COMMIT] | --extended] [--analyze | --no-build]
   --quick      the default tier's tests of the projects that changed since COMMIT, and smoke tests;
                COMMIT defaults to where this branch left its upstream, or main
   --extended   the tests that the default tier leaves out
+  --all        the default and the extended tier
   --analyze    run the analyzers in the build
   --no-build   use the last build
   --seed N     one seed of the simulator, with its event log
@@ -49,8 +50,8 @@ esac
 tier=default build=plain since=
 while [ $# -gt 0 ]; do
   case "$1" in
-    --quick | --extended)
-      [ "$tier" = default ] || usage_error "choose one tier; .ci/run runs all tests"
+    --quick | --extended | --all)
+      [ "$tier" = default ] || usage_error "choose one of --quick, --extended and --all"
       tier=${1#--}
       if [ "$tier" = quick ] && [[ ${2:--} != -* ]]; then
         since=$(git rev-parse --quiet --verify "$2^{commit}") || usage_error "'$2' is not a commit"
@@ -70,6 +71,9 @@ done
 simulator=Holdfast.Simulation.Tests
 end_to_end=Holdfast.EndToEnd
 results=$PWD/.build/test-results/$tier
+packages=$PWD/.build/test-packages
+
+includes_extended() { [[ $tier == @(extended|all) ]]; }
 
 fail() {
   echo "$1" >&2
@@ -116,74 +120,114 @@ build_projects() {
 
 # The extended tier runs the native executable of the x64 packages, because code that Native AOT breaks fails only at run time. The tier
 # starts hundreds of processes, and a native node needs a sixth of the CPU time to start. The default tier covers the JIT compiler.
-publish_program() {
-  local target=$PWD/.build/test-program
-  [ "$(uname -s)-$(uname -m)" = Linux-x86_64 ] || return 0
-  export HOLDFAST_TEST_PROGRAM=$target/holdfast
-  rm -rf "$target"
-  COMPRESSION=1 deploy/linux/pack.sh "$target" linux-x64 -p:RunAnalyzers=false &&
-    tar -xzf "$target"/*.tar.gz -C "$target" --strip-components=1
+build_packages() {
+  rm -rf "$packages"
+  "tests/$end_to_end/Packages/pack.sh" "$packages" && tar -xzf "$packages"/packages/*.tar.gz -C "$packages" --strip-components=1
 }
+
+use_packages() {
+  export HOLDFAST_TEST_PACKAGES=$packages
+  [ "$(uname -s)-$(uname -m)" != Linux-x86_64 ] || export HOLDFAST_TEST_PROGRAM=$packages/holdfast
+}
+
+build_releases() { "tests/$end_to_end/Upgrades/released.sh" newest && "tests/$end_to_end/Upgrades/released.sh" first; }
 
 assembly_of() { echo "tests/$1/bin/Release/net10.0/$1.dll"; }
 
 # The filters of the default and the extended tier are complements: each test is in exactly one of them.
 filter_of() {
   case "$tier $1" in
+    "all "*) echo '(Tier=Extended|Tier!=Extended)' ;;
     "extended "*) echo 'Tier=Extended' ;;
     "quick $simulator" | "quick $end_to_end") echo 'Tier=Smoke' ;;
     *) echo 'Tier!=Extended' ;;
   esac
 }
 
-# Prints "JOB PROJECT FILTER" for each job, the longest first. The size of an assembly is a good enough guess at its time.
-list_jobs() {
-  local project filter folder first='' second=''
-  filter=$(filter_of "$end_to_end")
-  if [ "$tier" = quick ]; then
-    echo "$end_to_end $end_to_end $filter"
-  else
-    # The end-to-end tests run one at a time and take longer than all others together, so they are split into two complementary jobs.
-    for folder in Tools WebConsole Tls Users Packages; do
-      first+="|FullyQualifiedName~$end_to_end.$folder."
-      second+="&FullyQualifiedName!~$end_to_end.$folder."
+# list_end_to_end_jobs PREFIX NEEDS FILTER GROUP...: a job for each comma-separated group of folders, and one for all other folders.
+# The end-to-end tests run one at a time and take longer than all others together, so the workers share them.
+list_end_to_end_jobs() {
+  local group folder needs chosen others=''
+  for group in "${@:4}"; do
+    chosen='' needs=$2
+    for folder in ${group//,/ }; do
+      chosen+="|FullyQualifiedName~$end_to_end.$folder."
+      others+="&FullyQualifiedName!~$end_to_end.$folder."
     done
-    echo "$end_to_end.1 $end_to_end $filter&(${first#|})"
-    echo "$end_to_end.2 $end_to_end $filter$second"
-  fi
+    [[ $needs != packages || $group != Upgrades* ]] || needs=releases
+    echo "$1.${group%%,*} $end_to_end $needs $3&(${chosen#|})"
+  done
+  echo "$1.others $end_to_end $2 $3$others"
+}
+
+# Prints "JOB PROJECT NEEDS FILTER" for each job. The jobs that need the packages come last, so that the others run while those are built.
+# Within each part, the longest jobs come first. The size of an assembly is a good enough guess at its time.
+list_jobs() {
+  local project
+  case "$tier" in
+    quick) echo "$end_to_end $end_to_end - $(filter_of "$end_to_end")" ;;
+    default | all) list_end_to_end_jobs "$end_to_end" - 'Tier!=Extended' Tools,WebConsole,Tls,Users,Packages ;;
+  esac
   for project in "${projects[@]}"; do
     [[ $project == @("$simulator"|"$end_to_end") ]] ||
-      echo "$(stat -c %s "$(assembly_of "$project")" 2>/dev/null || echo 0) $project $project $(filter_of "$project")"
+      echo "$(stat -c %s "$(assembly_of "$project")" 2>/dev/null || echo 0) $project $project - $(filter_of "$project")"
   done | sort -rn | cut -d' ' -f2-
+  ! includes_extended || list_end_to_end_jobs "$end_to_end.Extended" packages Tier=Extended \
+    Tools WebConsole Failures,Backups Libraries,RedisCluster Upgrades,Collections Durability Etcd Packages,Tls,Users
+}
+
+# print_result JOB START: shows the log of a job that failed.
+print_result() {
+  if [ -f "$results/$1.ok" ]; then
+    printf '%5d s  ok      %s\n' $((SECONDS - $2)) "$1"
+  else
+    printf '%5d s  FAILED  %s\n%s\n' $((SECONDS - $2)) "$1" "$(<"$results/$1.log")"
+  fi
 }
 
 # run_job JOB PROJECT FILTER [HANG TIMEOUT]
 run_job() {
-  local started=$SECONDS log=$results/$1.log
+  local started=$SECONDS
   # Given the project instead of its assembly, MSBuild would evaluate all references again.
-  if dotnet test "$(assembly_of "$2")" --filter "$3" --blame-hang-timeout "${4:-8min}" --results-directory "$results" \
-    --logger "trx;LogFileName=$1.trx" --logger 'console;verbosity=minimal' >"$log" 2>&1 </dev/null && [ -f "$results/$1.trx" ]; then
-    touch "$results/$1.ok"
-    printf '%5d s  ok      %s\n' $((SECONDS - started)) "$1"
-  else
-    printf '%5d s  FAILED  %s\n%s\n' $((SECONDS - started)) "$1" "$(<"$log")"
-  fi
+  dotnet test "$(assembly_of "$2")" --filter "$3" --blame-hang-timeout "${4:-8min}" --results-directory "$results" \
+    --logger "trx;LogFileName=$1.trx" --logger 'console;verbosity=minimal' >"$results/$1.log" 2>&1 </dev/null &&
+    [ -f "$results/$1.trx" ] && touch "$results/$1.ok"
+  print_result "$1" "$started"
+}
+
+# run_build NAME: builds the packages or the releases, and then lets the jobs start that need them.
+run_build() {
+  local started=$SECONDS
+  "build_$1" >"$results/$1.log" 2>&1 </dev/null && touch "$results/$1.ok"
+  print_result "$1" "$started"
+  touch "$results/claimed/$1.ended"
 }
 
 # run_worker FIRST_PORT: takes the next unclaimed job until there is none.
 run_worker() {
-  local job project filter
+  local job project needs filter
   export HOLDFAST_E2E_FIRST_PORT=$1
-  while read -r job project filter; do
-    if mkdir "$results/claimed/$job" 2>/dev/null; then
+  while read -r job project needs filter; do
+    mkdir "$results/claimed/$job" 2>/dev/null || continue
+    if [ "$needs" = - ]; then
       run_job "$job" "$project" "$filter"
+    else
+      until [ -f "$results/claimed/$needs.ended" ]; do sleep 1; done
+      [ ! -f "$results/packages.ok" ] || (use_packages && run_job "$job" "$project" "$filter")
     fi
   done <"$results/jobs"
 }
 
-# The simulator has its own clock, so a busy machine can't disturb it: it gets the CPU time that the workers leave over.
-run_simulator() {
+# Builds and the simulator don't depend on timing, so a busy machine can't disturb them: they get the CPU time that the workers leave over.
+run_in_background() {
   renice -n 19 "$BASHPID" >/dev/null
+  if includes_extended; then
+    # The running compiler and MSBuild processes have normal priority, so these builds start their own.
+    export SharedCompilationId=holdfast-background-$UID MSBUILDDISABLENODEREUSE=1
+    run_build packages
+    # Built here so that it doesn't count against a test's timeout. If it fails, the tests that need it say why.
+    run_build releases
+  fi
   optimize_hot_code
   run_job "$simulator" "$simulator" "$(filter_of "$simulator")" 20min
 }
@@ -199,12 +243,11 @@ stop_jobs() {
 run_jobs() {
   list_jobs >"$results/jobs"
   mkdir "$results/claimed"
-  trap stop_jobs INT TERM HUP
   # With job control, each worker has a process group to stop, and its tests don't inherit an ignored SIGINT.
   set -m
   run_worker 11000 &
   run_worker 16000 &
-  run_simulator &
+  run_in_background &
   set +m
   wait
   rm -r "$results/claimed"
@@ -213,6 +256,7 @@ run_jobs() {
 # A job that failed without a failed test, because it crashed or hung, counts as one failure.
 count_broken_jobs() {
   local job broken=0
+  ! includes_extended || [ -f "$results/packages.ok" ] || broken=1
   for job in $(cut -d' ' -f1 "$results/jobs") "$simulator"; do
     [ -f "$results/$job.ok" ] || grep -qs '<UnitTestResult .* outcome="Failed"' "$results/$job.trx" || broken=$((broken + 1))
   done
@@ -229,7 +273,7 @@ report() {
     awk -F '\t' '{ n[$2]++ } END { print n["passed"] + 0, n["failed"] + 0, n["skipped"] + 0 }' "$results/tests.tsv")
   failed=$((failed + $(count_broken_jobs)))
   [ $((passed + failed)) -gt 0 ] || fail "no test ran"
-  echo "The $tier tier took $((SECONDS / 60)) min $((SECONDS % 60)) s, of which $setup_seconds s for tools and the build."
+  echo "The run took $((SECONDS / 60)) min $((SECONDS % 60)) s, of which $setup_seconds s for tools and the build."
   echo "$passed passed, $failed failed, $skipped skipped" | tee "$results/summary"
   [ "$failed" -eq 0 ]
 }
@@ -242,12 +286,15 @@ else
   mapfile -t projects < <(test_projects)
 fi
 
+# Installing mostly waits for the network, so the build runs meanwhile.
+trap stop_jobs INT TERM HUP
+set -m
+{ [ "$build" = no-build ] || build_projects; } </dev/null &
+set +m
+building=$!
 install_default_tools
-[ "$tier" != extended ] || install_extended_tools
-[ "$build" = no-build ] || build_projects || fail "the build failed"
-[ "$tier" != extended ] || publish_program || fail "publishing the program failed"
-# Built here so that it doesn't count against a test's timeout. If it fails, the tests that need it say why.
-[ "$tier" != extended ] || "tests/$end_to_end/Upgrades/released.sh" >/dev/null
+! includes_extended || install_extended_tools
+wait "$building" || fail "the build failed"
 setup_seconds=$SECONDS
 
 run_jobs

@@ -18,7 +18,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: [.ci/run, tests/plant.sh]
+        script:
+          - .ci/run
+          - tests/plant.sh
+          - HOLDFAST_RELEASES=all dotnet test tests/Holdfast.EndToEnd -c Release -p:RunAnalyzers=false --filter EndToEnd.Upgrades
+          # A known vulnerability in any package is an error. Other builds skip the audit, because it needs nuget.org.
+          - dotnet restore Holdfast.slnx -p:NuGetAudit=true -p:NuGetAuditMode=all
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:
@@ -34,7 +39,7 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
-          # The linters need their baseline commit, and the upgrade tests build a released one.
+          # The linters need their baseline commit, and the upgrade tests build released ones.
           fetch-depth: 0
       - uses: actions/setup-dotnet@v5
         with:

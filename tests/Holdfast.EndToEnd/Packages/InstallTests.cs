@@ -22,7 +22,6 @@ public sealed partial class InstallTests(PackageFolder packages)
     [Fact]
     public async Task The_archive_with_the_JIT_compiler_starts_a_cluster()
     {
-        await packages.PackWithJitAsync();
         string folder = await UnpackAsync("jit-archive", from: "jit-packages");
         await AssertNoticesAsync(Path.Combine(folder, "THIRD-PARTY-NOTICES"));
         await StartsAClusterAsync("jit-archive", [Path.Combine(folder, "holdfast")]);

@@ -7,9 +7,7 @@ namespace Holdfast.EndToEnd.Packages;
 public sealed class PackageFolder : IAsyncLifetime, IDisposable, ICollectionFixture<PackageFolder>
 {
     /// <summary>A compiler starts anew here, and may share the processors with others.</summary>
-    private static readonly TimeSpan Bound = TimeSpan.FromMinutes(10);
-
-    private static readonly string[] Quick = ["-p:RunAnalyzers=false", "-p:PublishReadyToRun=false"];
+    private static readonly TimeSpan Bound = TimeSpan.FromMinutes(15);
 
     private const string Sources = """
         <configuration>
@@ -23,19 +21,20 @@ public sealed class PackageFolder : IAsyncLifetime, IDisposable, ICollectionFixt
     /// <summary>A file or folder in it.</summary>
     public string this[string name] => _folder[name];
 
+    /// <summary>Provides the folders <c>packages</c> and <c>jit-packages</c>. Builds them unless test.sh has done so.</summary>
     public async Task InitializeAsync()
     {
         await File.WriteAllTextAsync(_folder["nuget.config"], Sources);
-        string[] command = ["RUNTIMES=linux-x64", "COMPRESSION=1", Path.Combine(Repository.Root, "pack.sh"), _folder["packages"], .. Quick];
-        (await Tool.RunAsync("env", command, patience: Bound)).Succeeded();
-    }
-
-    /// <summary>Builds the x64 archive with the JIT compiler, as the ARM64 archive has it, in the folder <c>jit-packages</c>.</summary>
-    public async Task PackWithJitAsync()
-    {
-        string script = Path.Combine(Repository.Root, "deploy", "linux", "pack.sh");
-        string[] command = ["NATIVE=0", "COMPRESSION=1", script, _folder["jit-packages"], "linux-x64", .. Quick];
-        (await Tool.RunAsync("env", command, patience: Bound)).Succeeded();
+        if (Environment.GetEnvironmentVariable("HOLDFAST_TEST_PACKAGES") is { } built)
+        {
+            (await Tool.RunAsync("cp", ["-r", Path.Combine(built, "packages"), Path.Combine(built, "jit-packages"), _folder.Path]))
+                .Succeeded();
+        }
+        else
+        {
+            string script = Path.Combine(Repository.Root, "tests", "Holdfast.EndToEnd", "Packages", "pack.sh");
+            (await Tool.RunAsync(script, [_folder.Path], patience: Bound)).Succeeded();
+        }
     }
 
     /// <summary>Makes a folder in it.</summary>

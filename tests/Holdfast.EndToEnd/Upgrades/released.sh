@@ -1,30 +1,37 @@
 #!/usr/bin/env bash
-# Builds the released program from the repository's history, once for all clones of this user, and prints where it is.
-#   released.sh --check   only tells whether it can: if not, the status is 3, and the reason is on standard error
+# Builds a release from the repository's history, once for all clones of this user, and prints the path of its program.
+#   released.sh VERSION | first | newest      tests/releases.txt lists the versions
 set -euo pipefail
 
-commit=d89fa4fa430cacfb8f411075abd58a4c25fcefea
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/../../.." && pwd)
+commit=$(awk -v wanted="${1:-}" '
+  /^[0-9]/ && ($1 == wanted || wanted == "newest" || (wanted == "first" && !commit)) { commit = $2 }
+  END { print commit }' "$root/tests/releases.txt")
+if [ -z "$commit" ]; then
+  echo "usage: released.sh VERSION | first | newest    (tests/releases.txt lists the versions)" >&2
+  exit 2
+fi
+
 cache="${XDG_CACHE_HOME:-$HOME/.cache}/holdfast/released"
 program="$cache/$commit/holdfast.dll"
 
 build() {
   local work="$cache/$commit.work"
+  if ! git -C "$root" cat-file -e "$commit^{commit}" 2>/dev/null; then
+    echo "released.sh: the history lacks commit ${commit:0:8}; in a shallow clone, run git fetch --unshallow" >&2
+    exit 1
+  fi
   rm -rf "$work"
   mkdir "$work"
-  git -C "$root" archive "$commit" src global.json Directory.Build.props Directory.Packages.props | tar -x -C "$work"
-  # Packages come from where this clone's come from. The build's servers stay: they must hold neither the lock nor the caller's pipe.
+  git -C "$root" archive "$commit" | tar -x -C "$work" --exclude=tests --exclude=docs --exclude=bench
+  # The packages come from this clone's sources. Without a runtime identifier, nothing is compiled ahead of time.
+  # The build's servers keep running, so they must inherit neither the lock nor the caller's pipe.
   dotnet publish "$work/src/Holdfast.Cli" -c Release -o "$work/program" -p:RestoreRootConfigDirectory="$root" \
-    -p:RunAnalyzers=false -nologo -v quiet -clp:NoSummary >"$work/log" 2>&1 9>&- || { cat "$work/log" >&2; return 1; }
+    -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -p:TreatWarningsAsErrors=false -p:WarningLevel=0 \
+    -nologo -v quiet -clp:NoSummary >"$work/log" 2>&1 9>&- || { cat "$work/log" >&2; exit 1; }
   mv "$work/program" "$cache/$commit"
   rm -rf "$work"
 }
-
-if ! git -C "$root" cat-file -e "$commit^{commit}" 2>/dev/null; then
-  echo "not possible here: the released commit ${commit:0:7} from this clone's history (git fetch --unshallow)" >&2
-  exit 3
-fi
-[ "${1:-}" != --check ] || exit 0
 
 if [ ! -f "$program" ]; then
   mkdir -p "$cache"
