@@ -5,13 +5,9 @@ namespace Holdfast.Api.Tests;
 /// <summary>Logs and requests hold calls of functions, so their definitions are frozen in Functions.txt.</summary>
 public sealed class FunctionDefinitionTests
 {
-    // A release raises both. Adding a function changes neither.
-    private const uint NewestReleasedLevel = 17;
-    private const int ReleasedFunctions = 186;
-
     private static readonly string LevelAdvice = $"""
         The feature level is the first one at which every node knows the function. A new function needs a level that no release has,
-        which is above {NewestReleasedLevel}, even if its data type is older. With a released level, a cluster would accept the function
+        which is above {Release.Newest.Level}, even if its data type is older. With a released level, a cluster would accept the function
         during a rolling upgrade, and each older node would stop at that log entry. See docs/internals/adding-a-command.md.
         """;
 
@@ -44,11 +40,14 @@ public sealed class FunctionDefinitionTests
     }
 
     [Fact]
-    public void No_function_is_added_to_a_released_level()
+    public void No_function_is_added_to_a_released_level() => Assert.All(Release.All, release =>
     {
-        int count = FunctionTable.All.Count(function => function.Row().Level <= NewestReleasedLevel);
-        Assert.True(count == ReleasedFunctions, $"{count} functions have a released level, not {ReleasedFunctions}.\n{LevelAdvice}");
-    }
+        int count = FunctionTable.All.Count(function => function.Row().Level <= release.Level);
+        Assert.True(count == release.Functions, $"{count} functions have a level of {release}.\n{LevelAdvice}");
+    });
+
+    [Fact]
+    public void At_most_one_level_is_unreleased() => Assert.InRange(FeatureLevels.Newest, Release.Newest.Level, Release.Newest.Level + 1);
 
     [Fact]
     public void Every_function_has_a_definition_with_a_level_that_this_version_reaches() => Assert.All(FunctionTable.All, function =>

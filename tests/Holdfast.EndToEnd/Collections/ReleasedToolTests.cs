@@ -5,13 +5,14 @@ using Xunit.Abstractions;
 
 namespace Holdfast.EndToEnd.Collections;
 
-/// <summary>What the released program, which knows strings alone, is told by nodes that have other types.</summary>
+/// <summary>The command line of the first release, which knows only strings, with nodes that have other types.</summary>
 [Trait("Tier", "Extended")]
-public sealed class ReleasedToolTests(ReleasedProgram released, ITestOutputHelper output) : IClassFixture<ReleasedProgram>
+public sealed class ReleasedToolTests(ITestOutputHelper output)
 {
-    [FactWithReleasedProgram]
+    [ReleaseFact]
     public async Task It_lists_and_exports_strings_and_is_told_why_it_can_not_read_the_rest()
     {
+        string released = await ReleasedProgram.BuildAsync(Release.First);
         await using Cluster cluster = await Cluster.StartAsync(output, 3);
         await CollectionCopyTests.LeveledAsync(cluster);
         await using ConnectionMultiplexer redis = await ConnectionMultiplexer.ConnectAsync(cluster.AddressOf(0));
@@ -40,6 +41,6 @@ public sealed class ReleasedToolTests(ReleasedProgram released, ITestOutputHelpe
         Assert.Equal(["put\tb\t2"], (await RunAsync("watch", "--limit", "1", "--from", from)).Succeeded().Lines);
         Assert.Equal(["2"], (await RunAsync("get", "b")).Succeeded().Lines);
 
-        Task<Ended> RunAsync(params string[] arguments) => Tool.RunAsync("dotnet", [released.File, .. arguments, "--endpoint", cluster.AddressOf(0)]);
+        Task<Ended> RunAsync(params string[] arguments) => Tool.RunAsync("dotnet", [released, .. arguments, "--endpoint", cluster.AddressOf(0)]);
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Reflection;
 using System.Text.Json;
 using Holdfast.EndToEnd.Harness;
 using Xunit.Abstractions;
@@ -20,7 +21,7 @@ public sealed class OldDataTests(ITestOutputHelper output)
     /// <param name="has">What it has besides.</param>
     [Theory]
     [InlineData("data-0.1.tar.gz", First, "no times to live, batches, sessions or watches: it is of the first version")]
-    [InlineData("data-d89fa4f.tar.gz", 0, "format version 1 of everything: it is of the released version")]
+    [InlineData("data-d89fa4f.tar.gz", 0, "format version 1 of everything: it is of release 0.1.0")]
     [InlineData("data-6ee2e50.tar.gz", 1, "calls in the log and snapshots of version 2")]
     [InlineData("data-0922553.tar.gz", 2, "users")]
     [InlineData("data-3438bb6.tar.gz", 3, "events and a name")]
@@ -59,6 +60,16 @@ public sealed class OldDataTests(ITestOutputHelper output)
             await OldKeyspaces.CheckAsync(cluster.PortOf(0), "default", compacted: 3);
             await OldKeyspaces.CheckAsync(eventsPort, "events", compacted: 10);
         }
+    }
+
+    [Fact]
+    public void Every_released_level_has_a_directory()
+    {
+        MethodInfo theory = typeof(OldDataTests).GetMethod(nameof(A_directory_of_an_earlier_version_is_read_written_and_read_again))!;
+        IEnumerable<int> levels = theory.GetCustomAttributes<InlineDataAttribute>().Select(row => (int)row.GetData(theory).Single()[1]);
+
+        int[] missing = [.. Enumerable.Range(0, (int)Release.Newest.Level + 1).Except(levels)];
+        Assert.True(missing.Length == 0, $"Level {string.Join(", ", missing)} has no sample directory. See docs/internals/releasing.md.");
     }
 
     private static async Task CheckAsync(NodeClient node, int level, int counter)

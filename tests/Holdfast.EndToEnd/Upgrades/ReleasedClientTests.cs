@@ -3,9 +3,9 @@ using Xunit.Abstractions;
 
 namespace Holdfast.EndToEnd.Upgrades;
 
-/// <summary>A program that was compiled with the released .NET client.</summary>
+/// <summary>A program that was compiled with the .NET client of a release.</summary>
 [Trait("Tier", "Extended")]
-public sealed class ReleasedClientTests(ReleasedProgram released, ITestOutputHelper output) : IClassFixture<ReleasedProgram>
+public sealed class ReleasedClientTests(ITestOutputHelper output)
 {
     private const string Project = """
         <Project Sdk="Microsoft.NET.Sdk">
@@ -69,13 +69,18 @@ public sealed class ReleasedClientTests(ReleasedProgram released, ITestOutputHel
         "hello", "a=hello", "b=both", "n=4", "ConditionFailed NotApplied", "Put a", "Put n", "Put n", "Put b", "Put n", "Delete a",
     ];
 
-    [FactWithReleasedProgram]
-    public async Task It_runs_with_that_client_and_with_this_one_and_on_nodes_of_both_versions()
+    // The first client is the strictest: it fails on error codes that it doesn't know.
+    public static TheoryData<string> Versions() => [.. ReleasedProgram.Selected.Union([Release.First]).Select(release => release.Version)];
+
+    [ReleaseTheory]
+    [MemberData(nameof(Versions))]
+    public async Task It_runs_with_that_client_and_with_this_one_and_on_nodes_of_both_versions(string version)
     {
+        string released = await ReleasedProgram.BuildAsync(Release.Of(version));
         using var folder = new TemporaryFolder();
         await File.WriteAllTextAsync(folder["app.csproj"], Project);
         await File.WriteAllTextAsync(folder["Program.cs"], Program);
-        string[] build = ["build", "-o", "released", $"-p:Released={Path.GetDirectoryName(released.File)}", "-nodeReuse:false", "-p:UseSharedCompilation=false"];
+        string[] build = ["build", "-o", "released", $"-p:Released={Path.GetDirectoryName(released)}", "-nodeReuse:false", "-p:UseSharedCompilation=false"];
         (await Tool.RunAsync("dotnet", build, folder: folder.Path)).Succeeded();
         Directory.CreateDirectory(folder["present"]);
         foreach (string file in Directory.GetFiles(folder["released"]))
@@ -84,7 +89,7 @@ public sealed class ReleasedClientTests(ReleasedProgram released, ITestOutputHel
             File.Copy(File.Exists(present) ? present : file, Path.Combine(folder["present"], Path.GetFileName(file)));
         }
 
-        foreach (string server in (string[])[released.File, Repository.Program])
+        foreach (string server in (string[])[released, Repository.Program])
         {
             await using var cluster = new Cluster(output, nodes: 1);
             cluster.Start(0, server);

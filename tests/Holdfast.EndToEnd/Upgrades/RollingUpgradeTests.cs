@@ -1,12 +1,12 @@
-using System.Text.Json;
 using Holdfast.EndToEnd.Harness;
+using Holdfast.Primitives;
 using Xunit.Abstractions;
 
 namespace Holdfast.EndToEnd.Upgrades;
 
 /// <summary>A cluster whose nodes change their version one after the other, while clients use it.</summary>
 [Trait("Tier", "Extended")]
-public sealed class RollingUpgradeTests(ReleasedProgram released, ITestOutputHelper output) : IClassFixture<ReleasedProgram>
+public sealed class RollingUpgradeTests(ITestOutputHelper output)
 {
     /// <summary>Of 1 MiB each: more than a log keeps in memory.</summary>
     private const int LargeWrites = 20;
@@ -14,50 +14,67 @@ public sealed class RollingUpgradeTests(ReleasedProgram released, ITestOutputHel
     /// <summary>In the partition of a counter, whose clients go on meanwhile.</summary>
     private const string LargeKey = "{w/plain-0}/large";
 
-    [FactWithReleasedProgram]
-    public async Task Nodes_of_the_released_version_are_upgraded_one_by_one_and_back_and_for_good_and_clients_lose_nothing()
+    public static TheoryData<string> Versions() => [.. ReleasedProgram.Selected.Select(release => release.Version)];
+
+    [ReleaseTheory]
+    [MemberData(nameof(Versions))]
+    public async Task A_release_is_upgraded_rolled_back_and_upgraded_again_node_by_node_and_clients_lose_nothing(string version)
     {
+        var release = Release.Of(version);
+        int level = (int)release.Level;
+        string released = await ReleasedProgram.BuildAsync(release);
+
         // Nodes that poll would take the few processors from those that start.
         await using var cluster = new Cluster(output, nodes: 3, "--idle-poll", "off");
         foreach (int id in cluster.Ids)
         {
-            cluster.Start(id, released.File);
+            cluster.Start(id, released);
         }
 
         await cluster.ReadyAsync();
-        await using Traffic traffic = await Traffic.StartAsync(cluster, Repository.Program, released.File);
-        await ReplaceAllAsync(cluster, traffic, Repository.Program, hasToCatchUp: true, "--max-feature-level", "0");
-        Assert.Equal(0, (await LevelAsync(cluster, 0)).Active);
+
+        // The first release doesn't report its level.
+        if (level > 0)
+        {
+            await WaitForLevelAsync(cluster, level);
+        }
+
+        await using Traffic traffic = await Traffic.StartAsync(cluster, release, Repository.Program, released);
+        await ReplaceAllAsync(cluster, traffic, Repository.Program, hasToCatchUp: true, "--max-feature-level", $"{level}");
+        Assert.Equal(level, await LevelAsync(cluster, 0));
 
         // This version answers all requests before it stops, so nobody is left in doubt.
         string[] doubts = [.. traffic.Doubts];
-        await ReplaceAllAsync(cluster, traffic, released.File, hasToCatchUp: true);
+        await ReplaceAllAsync(cluster, traffic, released, hasToCatchUp: true);
         Assert.Equal(doubts, traffic.Doubts);
 
         await ReplaceAllAsync(cluster, traffic, Repository.Program, hasToCatchUp: false);
-        foreach (int id in cluster.Ids)
-        {
-            await cluster.UntilAsync(
-                $"node {id} sees the newest feature level", async () => await LevelAsync(cluster, id) is var (active, newest) && active == newest);
-        }
-
+        await WaitForLevelAsync(cluster, (int)FeatureLevels.Newest);
         await traffic.GoOnAsync();
         output.WriteLine(await traffic.CheckAsync());
 
-        // The released version closes connections when it stops, with requests on them.
+        // The first release closes connections when it stops, with requests on them.
         Assert.All(traffic.Doubts, doubt => Assert.Equal("''", doubt));
         Assert.All(cluster.Ids, id => Assert.False(cluster[id].HasExited));
 
-        await StopAsync(cluster, 0);
-        Assert.Equal(1, await cluster.Start(0, released.File).ExitAsync());
-        Assert.Contains("start the newer program", cluster[0].Log, StringComparison.Ordinal);
+        if (level < FeatureLevels.Newest)
+        {
+            await StopAsync(cluster, 0);
+            Assert.Equal(1, await cluster.Start(0, released).ExitAsync());
+            Assert.Contains("start the newer ", cluster[0].Log, StringComparison.Ordinal);
+        }
     }
 
-    /// <summary>The cluster's feature level as a node sees it, and the newest one that the node knows.</summary>
-    private static async Task<(int Active, int Newest)> LevelAsync(Cluster cluster, int id)
+    /// <summary>The cluster's feature level as a node sees it.</summary>
+    private static async Task<int> LevelAsync(Cluster cluster, int id) =>
+        (await cluster.Clients[id].JsonAsync("/v1/cluster")).GetProperty("feature_level").GetProperty("active").GetInt32();
+
+    private static async Task WaitForLevelAsync(Cluster cluster, int level)
     {
-        JsonElement level = (await cluster.Clients[id].JsonAsync("/v1/cluster")).GetProperty("feature_level");
-        return (level.GetProperty("active").GetInt32(), level.GetProperty("newest").GetInt32());
+        foreach (int id in cluster.Ids)
+        {
+            await cluster.UntilAsync($"node {id} is at feature level {level}", async () => await LevelAsync(cluster, id) == level);
+        }
     }
 
     /// <summary>Stops one node after the other, and starts another version on its directory.</summary>

@@ -3,12 +3,13 @@ using System.Net;
 using Holdfast.EndToEnd.Failures;
 using Holdfast.EndToEnd.Harness;
 using Holdfast.EndToEnd.Lifecycle;
+using Holdfast.EndToEnd.Upgrades.Workloads;
 
 namespace Holdfast.EndToEnd.Upgrades;
 
 /// <summary>
-/// Clients of every protocol and of both versions, each with a counter of its own, a reader of all counters, and watches of them. What
-/// they were answered must hold at any time, whichever versions the nodes run.
+/// The load on a cluster during an upgrade: clients of every protocol and of both versions, each with its own counter, a reader and
+/// watchers of the counters, and the workloads that the release supports. Their replies must hold whichever versions the nodes run.
 /// </summary>
 internal sealed class Traffic : IAsyncDisposable
 {
@@ -21,13 +22,15 @@ internal sealed class Traffic : IAsyncDisposable
     private readonly CountingClient[] _plain;
     private readonly ShellClient[] _shells;
     private readonly Watcher[] _watchers;
+    private readonly Workload[] _workloads;
     private readonly Task _watching;
     private Task[] _writing = [];
     private int _reads;
 
-    private Traffic(Cluster cluster, string[] programs)
+    private Traffic(Cluster cluster, Release release, string[] programs)
     {
         _cluster = cluster;
+        _workloads = [.. Workload.SupportedAt(release.Level, cluster)];
         _plain = [.. cluster.Ids.Select(id => new CountingClient(cluster, $"w/plain-{id}", isHttp: id % 2 == 0, id, Pause))];
         _shells = [.. programs.Select((program, i) => new ShellClient(cluster, program, $"w/client-{i}", Pause))];
         _watchers = [.. cluster.Ids.Select(id => new Watcher(cluster, id))];
@@ -42,9 +45,9 @@ internal sealed class Traffic : IAsyncDisposable
     public IEnumerable<string> Doubts => _plain.SelectMany(client => client.Unknown);
 
     /// <summary>Begins to use a cluster that is ready, among others with the .NET clients of some versions of the program.</summary>
-    public static async Task<Traffic> StartAsync(Cluster cluster, params string[] programs)
+    public static async Task<Traffic> StartAsync(Cluster cluster, Release release, params string[] programs)
     {
-        var traffic = new Traffic(cluster, programs);
+        var traffic = new Traffic(cluster, release, programs);
         foreach ((string key, _) in traffic.Counters)
         {
             // The released version forgets a partition's changes at its first write that speaks of time. This one comes before all of them.
@@ -52,29 +55,34 @@ internal sealed class Traffic : IAsyncDisposable
             answer.EnsureSuccessStatusCode();
         }
 
+        await Task.WhenAll(traffic._workloads.Select(workload => workload.PrepareAsync()));
         await cluster.UntilAsync("all watch", () => Task.FromResult(Array.TrueForAll(traffic._watchers, watcher => watcher.IsConnected)));
         CancellationToken stop = traffic._stopWriting.Token;
         traffic._writing =
         [
             .. traffic._plain.Select(client => client.RunAsync(stop)),
             .. traffic._shells.Select(client => client.RunAsync(stop)),
+            .. traffic._workloads.SelectMany(workload => workload.Start(stop)),
             traffic.ReadAsync(stop),
         ];
         await traffic.GoOnAsync();
         return traffic;
     }
 
-    /// <summary>Waits until every client was served again.</summary>
+    /// <summary>Waits until every client was served again, and those of the workloads by every node.</summary>
     public async Task GoOnAsync()
     {
         (string Key, int Acknowledged)[] before = [.. Counters];
         int reads = _reads;
-        await _cluster.UntilAsync("every client is served", () =>
+        RoamingClient[] roaming = [.. _workloads.SelectMany(workload => workload.Clients)];
+        Array.ForEach(roaming, client => client.ForgetProgress());
+        await WaitAsync(
+            "every counter grows",
+            () => _reads > reads + before.Length && Counters.Zip(before).All(pair => pair.First.Acknowledged > pair.Second.Acknowledged));
+        foreach (RoamingClient client in roaming)
         {
-            Assert.Null(_writing.FirstOrDefault(client => client.IsFaulted)?.Exception);
-            return Task.FromResult(
-                _reads > reads + before.Length && Counters.Zip(before).All(pair => pair.First.Acknowledged > pair.Second.Acknowledged));
-        });
+            await WaitAsync($"every node serves {client.Name}", () => client.IsServedByAllNodes);
+        }
     }
 
     /// <summary>Ends it, and compares what the nodes hold and told with what the clients were answered.</summary>
@@ -99,7 +107,9 @@ internal sealed class Traffic : IAsyncDisposable
         await _stopWatching.CancelAsync();
         await _watching;
         Assert.All(_watchers, watcher => Assert.True(watcher.Broken is null, watcher.Broken));
-        return string.Join(", ", Counters.Select(counter => $"{counter.Key}: {counter.Acknowledged}").Append($"{_reads} reads"));
+        await Task.WhenAll(_workloads.Select(workload => workload.CheckAsync()));
+        IEnumerable<string> counters = Counters.Select(counter => $"{counter.Key}: {counter.Acknowledged}");
+        return string.Join('\n', [.. counters, $"{_reads} reads", .. _workloads.Select(workload => workload.ToString())]);
     }
 
     public async ValueTask DisposeAsync()
@@ -114,6 +124,14 @@ internal sealed class Traffic : IAsyncDisposable
         _stopWriting.Dispose();
         _stopWatching.Dispose();
     }
+
+    /// <summary>Waits for a condition, but fails as soon as a client has failed.</summary>
+    private Task WaitAsync(string description, Func<bool> condition) => _cluster.UntilAsync(description, () =>
+    {
+        Exception? failure = _writing.FirstOrDefault(client => client.IsFaulted)?.Exception;
+        Assert.True(failure is null, failure?.ToString());
+        return Task.FromResult(condition());
+    });
 
     /// <summary>What a counter holds; all nodes must agree.</summary>
     private async Task<int> HeldAsync(string key)

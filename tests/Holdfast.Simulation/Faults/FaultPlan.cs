@@ -10,6 +10,9 @@ public sealed class FaultPlan
 {
     private const int MostAtOnce = 3;
 
+    private static readonly uint[] OlderReleasedLevels =
+        [.. Release.All.Select(release => release.Level).Where(level => level < FeatureLevels.Newest).Distinct()];
+
     private readonly World _world;
     private readonly SeededRandom _random;
     private readonly List<FaultAction> _actions;
@@ -53,7 +56,7 @@ public sealed class FaultPlan
     /// <summary>Chooses the programs that the nodes start with, and what goes wrong from the start.</summary>
     public void Prepare()
     {
-        uint level = !Includes(FaultKind.Upgrade) ? FeatureLevels.Newest : _random.Chance(0.5) ? 0 : FeatureLevels.Newest - 1;
+        uint level = Includes(FaultKind.Upgrade) ? _random.Pick(OlderReleasedLevels) : FeatureLevels.Newest;
         foreach (SimHost host in _world.Hosts)
         {
             host.MaxFeatureLevel = host.Joins ? FeatureLevels.Newest : level;
