@@ -168,11 +168,14 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
         }
     }
 
-    // What still has the revision that was read had it when the last value was.
+    // The result shows the moment of the first check. A key that has its revision later had it then, too. An absent key may have been
+    // created and deleted at any other time, so absent keys come first.
     private void Check(RespSession session)
     {
         BatchBuilder batch = new();
-        foreach ((byte[] name, Revision revision) in _lookup.Revisions.Skip(_checked))
+        IEnumerable<KeyValuePair<byte[], Revision>> reads =
+            _lookup.Revisions.OrderBy(static read => read.Value != Revision.None).Prepend(new(key, _revision));
+        foreach ((byte[] name, Revision revision) in reads.Skip(_checked))
         {
             if (!TryAddCheck(batch, name, revision))
             {

@@ -88,6 +88,18 @@ public sealed class SortCommandTests
     }
 
     [Fact]
+    public void A_value_that_is_created_and_deleted_between_the_parts_gives_no_result_that_never_existed()
+    {
+        _client.Call(["RPUSH", "many", .. Enumerable.Range(0, 10_000).Select(i => $"{i:D5}")]);
+        _client.Feed("SORT many BY w_* ALPHA DESC LIMIT 0 1\r\n");
+        _node.Gate.Deliver(1);
+        _other.Feed("SET w_00000 y\r\nSET w_09999 x\r\n");
+        _node.Gate.Deliver(2);
+        _other.Feed("SET w_new z\r\nRPUSH many new\r\nDEL w_00000\r\n");
+        Assert.Equal("*1\r\n$3\r\nnew\r\n", _client.Send(""));
+    }
+
+    [Fact]
     public void A_key_of_another_type_has_no_value_however_often_it_is_asked()
     {
         Assert.Equal("*4\r\n$-1\r\n$1\r\n1\r\n$-1\r\n$1\r\n2\r\n", _client.Call("SORT", "l", "BY", "w_*", "GET", "w_*->f", "GET", "w_*"));
