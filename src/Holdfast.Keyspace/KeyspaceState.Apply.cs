@@ -47,6 +47,7 @@ public sealed partial class KeyspaceState
         }
 
         Effects.KeepReceipts();
+        Marks.RemoveEnded();
         Lookahead.Clear();
         _history.Trim(TimeMs);
     }
@@ -92,6 +93,9 @@ public sealed partial class KeyspaceState
                 break;
             case CommandKind.Resolve:
                 Resolve(command, ref result);
+                break;
+            case CommandKind.MarkAbsent:
+                Marks.Mark(command, ref result);
                 break;
             case CommandKind.Touch:
             case CommandKind.Compare:
@@ -195,7 +199,7 @@ public sealed partial class KeyspaceState
     {
         CommandKind.Expire => Expire(target, command, ref result),
         CommandKind.Get or CommandKind.Measure => Measure(target, command, ref result),
-        CommandKind.Check => ApplyStatus.Applied,
+        CommandKind.Check => Marks.Meets(target.Place, command.Condition) ? ApplyStatus.Applied : ApplyStatus.ConditionFailed,
         CommandKind.Copy or CommandKind.Rename => Copy(target, command, ref result),
         CommandKind.Call => CallAsUse(command, ref result),
         _ => throw Invariant.Unreachable("a command is of a known kind"),
@@ -215,6 +219,8 @@ public sealed partial class KeyspaceState
                 RemoveTarget(target, command.ReturnsOldValue, ref result);
             }
 
+            // For WATCH, the key was created and has expired. A script that set a short TTL has even seen it.
+            Marks.NoteCreated(target.Place);
             return ApplyStatus.Applied;
         }
 
@@ -266,6 +272,11 @@ public sealed partial class KeyspaceState
     {
         if (target.Record.IsNone)
         {
+            if ((command.Flags & CommandFlags.Transient) != CommandFlags.None)
+            {
+                Marks.NoteCreated(target.Place);
+            }
+
             return ApplyStatus.NotFound;
         }
 

@@ -25,6 +25,11 @@ public sealed partial class KeyspaceState
     {
         Record old = target.Stored;
         Causes.NotePrior(old, target.Record, type);
+        if (target.Record.IsNone)
+        {
+            Marks.NoteCreated(target.Place);
+        }
+
         bool held = !old.IsNone && IsHeld(target.Place, old);
         if (!old.IsNone && target.Record.IsNone)
         {

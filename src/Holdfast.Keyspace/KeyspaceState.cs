@@ -42,6 +42,7 @@ public sealed partial class KeyspaceState : IDisposable
         _options = options;
         _hasher = options.Hasher;
         Effects = new EffectsRunner(this, _hasher);
+        Marks = new AbsenceMarks(this);
         Elements = new ElementHasher(_hasher);
         _expiry = new ExpirySweep(this, history);
         Lookahead = new CommandLookahead(this);
@@ -65,6 +66,9 @@ public sealed partial class KeyspaceState : IDisposable
 
     /// <summary>Applies the effects of scripts, and finds their receipts.</summary>
     public EffectsRunner Effects { get; }
+
+    /// <summary>The marks of watched keys that are absent.</summary>
+    public AbsenceMarks Marks { get; }
 
     /// <summary>How many keys have a deadline.</summary>
     public long CountWithDeadline => _state.CountWithDeadline;

@@ -9,6 +9,9 @@ public static class FeatureLevels
     /// <summary>The highest level that this program knows.</summary>
     public const uint Newest = 18;
 
+    /// <summary>The first level at which partitions store marks for the absent keys that clients watch.</summary>
+    public const uint AbsenceMarks = 18;
+
     /// <summary>The first level at which keys may hold spaces, the keyspaces of the etcd API.</summary>
     public const uint Spaces = 17;
 

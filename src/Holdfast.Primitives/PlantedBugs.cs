@@ -128,6 +128,9 @@ public sealed record PlantedBugs
     /// <summary>A read-only transaction over partitions is answered although its keys have changed while it read them.</summary>
     public bool SkipsReadValidation { get => Enabled && field; init; }
 
+    /// <summary>A watched key that is absent again counts as unchanged, although it was created in between.</summary>
+    public bool IgnoresAbsenceMarks { get => Enabled && field; init; }
+
     /// <summary>A lock is released whatever its token is.</summary>
     public bool ReleasesLocksOfOthers { get => Enabled && field; init; }
 

@@ -20,7 +20,7 @@ public class OperationTests
             Operation.Put, Operation.Append, Operation.Delete, Operation.Increment, Operation.Clear, Operation.Flush, Operation.Expire,
             Operation.Batch, Operation.Copy, Operation.Rename, Operation.Call,
             Operation.Prepare, Operation.Decide, Operation.Finish, Operation.Resolve, Operation.Cut, Operation.RaiseRevision,
-            Operation.Script, Operation.Effects,
+            Operation.Script, Operation.Effects, Operation.MarkAbsent,
         ];
         Assert.Equal(writes, Enum.GetValues<Operation>().Where(operation => operation.IsWrite()));
     }
@@ -32,7 +32,7 @@ public class OperationTests
         [
             Operation.Get, Operation.Measure, Operation.Put, Operation.Append, Operation.Delete, Operation.Increment, Operation.Expire, Operation.Deadline,
             Operation.Batch, Operation.Check, Operation.Copy, Operation.Rename,
-            Operation.Call, Operation.Query, Operation.Await, Operation.AwaitAbsence, Operation.Effects,
+            Operation.Call, Operation.Query, Operation.Await, Operation.AwaitAbsence, Operation.Effects, Operation.MarkAbsent,
         ];
         Assert.Equal(keyed, Enum.GetValues<Operation>().Where(operation => operation.HasKey()));
     }

@@ -29,7 +29,7 @@ public sealed class RequestCountsTests
         Operation[] writes =
         [
             Operation.Put, Operation.Append, Operation.Delete, Operation.Increment, Operation.Clear, Operation.Flush, Operation.Expire, Operation.Batch, Operation.Call,
-            Operation.Script,
+            Operation.Script, Operation.MarkAbsent,
         ];
         Assert.Equal(reads.Sum(LatencyOf), _counts.Reads.SumMicros);
         Assert.Equal(writes.Sum(LatencyOf), _counts.Writes.SumMicros);

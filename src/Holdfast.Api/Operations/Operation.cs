@@ -219,6 +219,12 @@ public enum Operation : byte
     /// reply's payload is their replies, concatenated, as far as they came in time.
     /// </summary>
     Broadcast = 49,
+
+    /// <summary>
+    /// Gives an absent key an <see cref="AbsenceMark"/>, or renews the one that it has. The reply's revision is the mark. If the key
+    /// exists, the reply says Found and has the key's revision.
+    /// </summary>
+    MarkAbsent = 50,
 }
 
 /// <summary>How an operation is to be done. The numbers are on the wire: never change or reuse one.</summary>

@@ -74,6 +74,11 @@ public static class OperationTable
         new("set-setting", OperationPlace.Request, KeyUse.None) { Command = "config|set", IsAdmin = true, Refuses = ~RequestFlags.None },
         Unknown,
         new("broadcast", OperationPlace.Request, KeyUse.None) { IsAdmin = true, Refuses = ~RequestFlags.None },
+        new("mark-absent", OperationPlace.Request, KeyUse.One)
+        {
+            Command = "exists", Access = KeyAccess.Read, IsWrite = true, NeedsTime = true, Refuses = ~RequestFlags.None,
+            Level = FeatureLevels.AbsenceMarks,
+        },
     }];
 
     private static OperationRow OfScripts(string name, OperationPlace place, KeyUse keys) =>

@@ -81,6 +81,7 @@ public sealed partial class KeyspaceState
     private void PutImagesBack()
     {
         Effects.DropReceipts();
+        Marks.KeepAll();
         _history.CutBack(_undo.Mark);
         ReadOnlySpan<BatchUndo.Image> images = _undo.Images;
         for (int i = images.Length - 1; i >= 0; i--)

@@ -161,6 +161,10 @@ public sealed partial class KeyspaceState
                 _history.AddFinalEdit(edit, TimeMs);
                 RemoveTarget(target, show: false, ref unused);
             }
+            else if (!edit.Replaces)
+            {
+                Marks.NoteCreated(target.Place);
+            }
 
             return;
         }

@@ -100,6 +100,9 @@ public ref partial struct Command
         Slot slot, ReadOnlySpan<byte> key, Condition condition = default, CommandFlags flags = CommandFlags.None) =>
         new() { Kind = CommandKind.Delete, Flags = flags, Slot = slot, Key = key, Condition = condition };
 
+    /// <summary>Gives a key a mark if it is absent.</summary>
+    public static Command MarkAbsent(Slot slot, ReadOnlySpan<byte> key) => new() { Kind = CommandKind.MarkAbsent, Slot = slot, Key = key };
+
     /// <summary>Carries out a function.</summary>
     /// <param name="body">A whole <see cref="Api.CallBody"/>.</param>
     /// <param name="slots">The slots of its keys, each a u16.</param>

@@ -134,7 +134,8 @@ public static partial class CommandCodec
     {
         bool known = inBatch
             ? BatchOperations.MayHold(command.Kind)
-            : command.Kind is (>= CommandKind.Put and <= CommandKind.Batch) or (>= CommandKind.Touch and <= CommandKind.Evict);
+            : command.Kind is (>= CommandKind.Put and <= CommandKind.Batch) or (>= CommandKind.Touch and <= CommandKind.Evict)
+                or CommandKind.MarkAbsent;
         if (!known)
         {
             return CommandError.UnknownKind;
@@ -296,8 +297,9 @@ public static partial class CommandCodec
         if (command.Kind is CommandKind.Put or CommandKind.Delete or CommandKind.Check)
         {
             var kind = (ConditionKind)reader.Byte();
-            Revision revision = kind == ConditionKind.RevisionIs ? new Revision(reader.UInt64()) : Revision.None;
-            if (!Condition.TryMake(kind, revision, out Condition condition) && !reader.Failed)
+            Revision revision = Condition.HasRevision(kind) ? new Revision(reader.UInt64()) : Revision.None;
+            if ((kind == ConditionKind.StillAbsent && command.Kind != CommandKind.Check)
+                || (!Condition.TryMake(kind, revision, out Condition condition) && !reader.Failed))
             {
                 return CommandError.OutOfRange;
             }
@@ -359,7 +361,7 @@ public static partial class CommandCodec
     private static CommandFlags FlagsOf(CommandKind kind) => kind switch
     {
         CommandKind.Put => CommandFlags.ReturnOldValue | ExpiryFlags,
-        CommandKind.Delete => CommandFlags.ReturnOldValue,
+        CommandKind.Delete => CommandFlags.ReturnOldValue | CommandFlags.Transient,
         CommandKind.Clear => CommandFlags.RevisionPerKey,
         CommandKind.Copy or CommandKind.Rename => CommandFlags.IfDestinationAbsent,
         CommandKind.Expire => CommandFlags.ReturnOldValue | CommandFlags.HasDeadline | CommandFlags.HasTimeToLive,

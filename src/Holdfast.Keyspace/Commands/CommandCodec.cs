@@ -55,6 +55,7 @@ public enum CommandError
 /// compare
 /// skip       revision u64
 /// evict      u32+bytes: for each key slot u16, revision u64, key u16+bytes
+/// mark absent   slot u16, key u16+bytes
 ///
 /// get        slot u16, key u16+bytes
 /// measure    slot u16, key u16+bytes
@@ -96,7 +97,7 @@ public static partial class CommandCodec
         CommandKind.Batch => sizeof(byte) + StoredBatch.SizeOfCount(command.Limit) + sizeof(uint) + command.Value.Length,
         CommandKind.Call => command.Value.Length + command.Slots.Length,
         (>= CommandKind.Prepare and <= CommandKind.Resolve) or CommandKind.Effects => command.Value.Length,
-        CommandKind.Get or CommandKind.Measure => sizeof(ushort) + SizeOfKey(command.Key),
+        CommandKind.Get or CommandKind.Measure or CommandKind.MarkAbsent => sizeof(ushort) + SizeOfKey(command.Key),
         CommandKind.Copy or CommandKind.Rename => (2 * sizeof(ushort)) + SizeOfKey(command.Key) + SizeOfKey(command.End),
         _ => throw Invariant.Unreachable("a command is of a known kind"),
     };
@@ -194,7 +195,7 @@ public static partial class CommandCodec
         if (command.Kind is CommandKind.Put or CommandKind.Delete or CommandKind.Check)
         {
             writer.Byte((byte)command.Condition.Kind);
-            if (command.Condition.Kind == ConditionKind.RevisionIs)
+            if (Condition.HasRevision(command.Condition.Kind))
             {
                 writer.UInt64(command.Condition.Revision.Value);
             }
@@ -247,7 +248,7 @@ public static partial class CommandCodec
     };
 
     private static int SizeOf(Condition condition) =>
-        sizeof(byte) + (condition.Kind == ConditionKind.RevisionIs ? sizeof(ulong) : 0);
+        sizeof(byte) + (Condition.HasRevision(condition.Kind) ? sizeof(ulong) : 0);
 
     private static int SizeOf(Lifetime lifetime) => lifetime.Kind is LifetimeKind.At or LifetimeKind.After ? sizeof(ulong) : 0;
 

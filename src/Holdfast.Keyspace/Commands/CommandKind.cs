@@ -80,6 +80,9 @@ public enum CommandKind : byte
 
     /// <summary>What scripts have read and written in the partition (<see cref="Api.ScriptEffects"/>). Only in a batch.</summary>
     Effects = 26,
+
+    /// <summary>Gives an absent key a mark, or renews it (<see cref="AbsenceMarks"/>). Never in a batch.</summary>
+    MarkAbsent = 27,
 }
 
 /// <summary>
@@ -114,6 +117,9 @@ public enum CommandFlags : ushort
     /// older programs lack it, and have one revision for all that they removed.
     /// </summary>
     RevisionPerKey = 32,
+
+    /// <summary>The key of a delete was created only in a private copy. It loses its mark as if it had been created here.</summary>
+    Transient = 64,
 
     /// <summary>A block with the leader's time goes before the fields: <see cref="Command.StampMs"/>.</summary>
     HasStamp = 1 << 8,

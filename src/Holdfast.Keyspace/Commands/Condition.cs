@@ -16,6 +16,9 @@ public enum ConditionKind : byte
 
     /// <summary>Met when the key exists with exactly that revision.</summary>
     RevisionIs = 3,
+
+    /// <summary>Met when the key does not exist and still has that mark (<see cref="AbsenceMarks"/>). Only for checks.</summary>
+    StillAbsent = 4,
 }
 
 /// <summary>What must hold of a key for a put or delete to apply. A condition that is not met changes nothing.</summary>
@@ -30,7 +33,7 @@ public readonly record struct Condition
     /// <summary>The kind.</summary>
     public ConditionKind Kind { get; }
 
-    /// <summary>The revision asked for by <see cref="ConditionKind.RevisionIs"/>; else <see cref="Revision.None"/>.</summary>
+    /// <summary>The required revision or mark; <see cref="Revision.None"/> if the kind has neither.</summary>
     public Revision Revision { get; }
 
     /// <summary>Always met.</summary>
@@ -46,17 +49,23 @@ public readonly record struct Condition
     public static Condition RevisionIs(Revision revision) =>
         revision == Revision.None ? Absent : new(ConditionKind.RevisionIs, revision);
 
+    /// <summary>Met when the key does not exist and still has that mark.</summary>
+    public static Condition StillAbsent(Revision mark) => mark == Revision.None ? Absent : new(ConditionKind.StillAbsent, mark);
+
+    internal static bool HasRevision(ConditionKind kind) => kind is ConditionKind.RevisionIs or ConditionKind.StillAbsent;
+
     internal static bool TryMake(ConditionKind kind, Revision revision, out Condition condition)
     {
         condition = new(kind, revision);
-        return kind <= ConditionKind.RevisionIs && (kind == ConditionKind.RevisionIs) == (revision != Revision.None);
+        return kind <= ConditionKind.StillAbsent && HasRevision(kind) == (revision != Revision.None);
     }
 
     /// <summary>Whether the condition is met by a key of that revision, <see cref="Revision.None"/> standing for no key.</summary>
+    /// <remarks>The caller verifies a mark.</remarks>
     public bool IsMetBy(Revision current) => Kind switch
     {
         ConditionKind.None => true,
-        ConditionKind.Absent => current == Revision.None,
+        ConditionKind.Absent or ConditionKind.StillAbsent => current == Revision.None,
         ConditionKind.Present => current != Revision.None,
         ConditionKind.RevisionIs => current == Revision,
         _ => throw Invariant.Unreachable("a condition is of a known kind"),

@@ -35,7 +35,7 @@ public sealed class EffectsRunner
 
     internal EffectsRunner(KeyspaceState keyspace, SipHash13 hasher) => (_keyspace, _hasher) = (keyspace, hasher);
 
-    /// <summary>Whether a transaction is being finished. Its prepare has verified the receipts and listings, so it must not fail.</summary>
+    /// <summary>Whether a prepared transaction runs again. Its receipts, listings and marks were verified, so it must not fail.</summary>
     internal bool IsPrepared { get; set; }
 
     /// <summary>What a name adds to <see cref="ScriptListing.Digest"/>.</summary>

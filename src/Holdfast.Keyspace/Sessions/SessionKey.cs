@@ -12,6 +12,7 @@ namespace Holdfast.Keyspace;
 /// result   1 u8, id u64 big-endian, first number of its block u64 big-endian, place in the block u8
 /// token    2 u8, token
 /// transaction  3 u8, id u64 u64 big-endian
+/// absence mark  4 u8, hash of the absent key u64 big-endian
 /// </code>
 /// </summary>
 internal static class SessionKey
@@ -24,7 +25,9 @@ internal static class SessionKey
     private const byte SessionMark = 1;
     private const byte TokenMark = 2;
     private const byte TransactionMark = 3;
+    private const byte AbsenceMark = 4;
 
+    public const int AbsenceSize = 1 + sizeof(ulong);
     public const int TransactionSize = 1 + TransactionId.Size;
 
     /// <summary>Writes the key of a result of its own, which begins with its block's and that with its session's.</summary>
@@ -56,6 +59,15 @@ internal static class SessionKey
         BinaryPrimitives.WriteUInt64BigEndian(key[1..], id.High);
         BinaryPrimitives.WriteUInt64BigEndian(key[(1 + sizeof(ulong))..], id.Low);
     }
+
+    /// <summary>Writes the key of an absent key's mark.</summary>
+    public static void WriteAbsence(Span<byte> key, ulong hash)
+    {
+        key[0] = AbsenceMark;
+        BinaryPrimitives.WriteUInt64BigEndian(key[1..], hash);
+    }
+
+    public static bool IsAbsence(ReadOnlySpan<byte> key) => key.Length == AbsenceSize && key[0] == AbsenceMark;
 
     /// <summary>Whose key it is, of a transaction.</summary>
     public static TransactionId TransactionOf(ReadOnlySpan<byte> key) => new(

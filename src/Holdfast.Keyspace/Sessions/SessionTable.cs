@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
@@ -35,6 +36,8 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     // More than all that a command may add beside what its result holds of keys and values: a session, a block, and a result or a token.
     private const int Reserve = 1024;
 
+    private const int AbsenceBytes = SessionKey.AbsenceSize + sizeof(ulong) + RecordCost;
+
     private static Slot Slot => default;
 
     public RecordTable State => state;
@@ -45,8 +48,11 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     /// <summary>The sessions, those included whose life ended and that were not removed yet.</summary>
     public long SessionCount { get; private set; }
 
+    /// <summary>The number of <see cref="AbsenceMarks"/>, which have a limit of their own.</summary>
+    public long AbsenceCount { get; private set; }
+
     /// <summary>The logical bytes held of sessions and tokens, which are limited: the same on all replicas.</summary>
-    public long Bytes => state.LogicalBytes + (state.Count * RecordCost) - TransactionBytes;
+    public long Bytes => state.LogicalBytes + (state.Count * RecordCost) - TransactionBytes - (AbsenceCount * AbsenceBytes);
 
     /// <summary>The snapshot going on, if there is one.</summary>
     public StateWalk? Walk { get; set; }
@@ -100,6 +106,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
                 : SessionKey.IsBlock(key) ? !record.HasDeadline && ResultBlock.IsWellFormed(record.Value)
                 : SessionKey.IsResult(key) ? !record.HasDeadline && KeptResult.TryRead(record.Value, ref result, out _)
                 : SessionKey.IsTransaction(key) ? TransactionNote.TryRead(record, out _)
+                : SessionKey.IsAbsence(key) ? record.HasDeadline && record.ValueLength == sizeof(ulong)
                 : SessionKey.IsToken(key) && record.HasDeadline && record.Value.Length >= FingerprintSize
                     && KeptResult.TryRead(record.Value[FingerprintSize..], ref result, out _));
     }
@@ -109,12 +116,42 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     {
         state.Add(place, record);
         SessionCount += SessionKey.IsSession(record.Key) ? 1 : 0;
+        AbsenceCount += SessionKey.IsAbsence(record.Key) ? 1 : 0;
         TransactionBytes += BytesOfTransaction(record);
         NoteOpen(record);
     }
 
-    private void Remove(Record record)
+    /// <summary>The record of the mark of the key with this hash, if there is one.</summary>
+    public Record FindAbsence(ulong hash)
     {
+        Span<byte> key = stackalloc byte[SessionKey.AbsenceSize];
+        SessionKey.WriteAbsence(key, hash);
+        return state.Find(state.PlaceOf(Slot, key), Slot, key);
+    }
+
+    /// <summary>Stores a mark in place of the record that <see cref="FindAbsence"/> returned.</summary>
+    public void StoreAbsence(ulong hash, Record old, Revision mark, ulong deadlineMs)
+    {
+        Span<byte> key = stackalloc byte[SessionKey.AbsenceSize];
+        SessionKey.WriteAbsence(key, hash);
+        Record record = state.Records.Create(Slot, key, sizeof(ulong));
+        BinaryPrimitives.WriteUInt64LittleEndian(record.Resize(sizeof(ulong)), mark.Value);
+        record.DeadlineMs = deadlineMs;
+        record.Revision = NextChange();
+        if (old.IsNone)
+        {
+            state.Add(state.PlaceOf(record), record);
+            AbsenceCount++;
+        }
+        else
+        {
+            Replace(state.PlaceOf(record), old, record);
+        }
+    }
+
+    public void Remove(Record record)
+    {
+        AbsenceCount -= SessionKey.IsAbsence(record.Key) ? 1 : 0;
         KeyPlace place = state.PlaceOf(record);
         bool held = IsHeld(place, record);
         _recent.Forget(record);

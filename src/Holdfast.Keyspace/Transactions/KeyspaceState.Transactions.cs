@@ -59,7 +59,9 @@ public sealed partial class KeyspaceState
         {
             // Asked again, it gives the same.
             Unlock(body.Id);
+            Effects.IsPrepared = true;
             Run(body, note.TimeMs, BatchUse.Trial, ref result, output);
+            Effects.IsPrepared = false;
             KeepMoment(body);
             Lock(body);
             return;

@@ -29,7 +29,7 @@ internal sealed class OwnWrites
     /// <summary>A request is sent.</summary>
     public void OnRequest(in Request request)
     {
-        if (!request.Operation.IsWrite())
+        if (!request.Operation.IsWrite() || request.Operation == Operation.MarkAbsent)
         {
             return;
         }

@@ -99,18 +99,14 @@ internal sealed class Transaction
         _watchIsElsewhere = true;
     }
 
-    /// <summary>Watches a key: EXEC does nothing when its revision is another then. Zero: when it is there.</summary>
-    public void Watch(byte[] key, Revision revision)
+    /// <summary>Watches a key: EXEC does nothing unless it still has this revision or, if it doesn't exist, this mark.</summary>
+    public void Watch(byte[] key, bool exists, Revision revision)
     {
         Invariant.Require(!IsOpen, "keys are watched before the transaction begins");
         Join(key);
-        Batch.Add(new Request
-        {
-            Operation = Operation.Check,
-            Flags = revision == default ? RequestFlags.IfAbsent : RequestFlags.IfRevision,
-            Revision = revision,
-            Key = key,
-        });
+        Batch.Add(exists
+            ? new Request { Operation = Operation.Check, Flags = RequestFlags.IfRevision, Revision = revision, Key = key }
+            : AbsenceMark.Check(key, revision));
         _checks++;
     }
 

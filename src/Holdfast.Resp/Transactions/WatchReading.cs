@@ -5,19 +5,31 @@ using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Transactions;
 
-/// <summary>WATCH: reads the revision of each key. All are watched then, or none when one can't be read.</summary>
+/// <summary>
+/// WATCH: gets the revision of each key, or its <see cref="AbsenceMark"/> if it doesn't exist. If that fails for one key, none is watched.
+/// </summary>
 internal sealed class WatchReading(Transaction transaction, byte[][] keys) : GatheredReply
 {
-    private readonly Revision[] _revisions = new Revision[keys.Length];
+    private readonly (bool Exists, Revision Revision)[] _states = new (bool, Revision)[keys.Length];
     private int _sent;
 
     /// <summary>Asks for the first keys.</summary>
     public void Start(RespSession session) => SendWindow(session);
 
     /// <inheritdoc/>
+    /// <remarks>Until all nodes are upgraded, a key gets no mark, and EXEC only checks that it is absent.</remarks>
+    protected override bool IsResult(FaultCode fault) => fault == FaultCode.Unsupported;
+
+    /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
-        _revisions[part] = (reply.Flags & ReplyFlags.Found) != ReplyFlags.None ? reply.Revision : default;
+        bool exists = (reply.Flags & ReplyFlags.Found) != ReplyFlags.None;
+        _states[part] = (exists, reply.Fault == FaultCode.None ? reply.Revision : Revision.None);
+        if (!exists && reply is { Fault: FaultCode.None, Number: AbsenceMark.IsNeeded } && !Failed)
+        {
+            Send(session, part, Operation.MarkAbsent, argument: 0);
+        }
+
         return false;
     }
 
@@ -32,7 +44,7 @@ internal sealed class WatchReading(Transaction transaction, byte[][] keys) : Gat
 
         for (int i = 0; i < keys.Length; i++)
         {
-            transaction.Watch(keys[i], _revisions[i]);
+            transaction.Watch(keys[i], _states[i].Exists, _states[i].Revision);
         }
 
         transaction.EndWatch();
@@ -45,8 +57,14 @@ internal sealed class WatchReading(Transaction transaction, byte[][] keys) : Gat
     {
         while (_sent < keys.Length && Outstanding < KeyScatter.Window)
         {
-            Outstanding++;
-            session.Send(new Request { Operation = Operation.Measure, Key = keys[_sent], Id = RequestId.Of(Number, _sent++) }, mayBeStale: false);
+            Send(session, _sent++, Operation.Measure, AbsenceMark.Argument);
         }
+    }
+
+    private void Send(RespSession session, int part, Operation operation, long argument)
+    {
+        Outstanding++;
+        var request = new Request { Operation = operation, Key = keys[part], Argument = argument, Id = RequestId.Of(Number, part) };
+        session.Send(request, mayBeStale: false);
     }
 }

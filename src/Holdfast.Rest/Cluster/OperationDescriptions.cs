@@ -10,6 +10,7 @@ internal static class OperationDescriptions
     {
         Operation.Get => "read a string (GET)",
         Operation.Measure or Operation.Check => "check a key (EXISTS, STRLEN, …)",
+        Operation.MarkAbsent => "watch an absent key (WATCH)",
         Operation.Put => "write a string (SET)",
         Operation.Append => "append to a string (APPEND)",
         Operation.Delete => "delete a key (DEL)",

@@ -101,6 +101,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         lrem: writer admin
         lset: writer admin
         ltrim: writer admin
+        mark-absent: reader writer admin
         measure: reader writer admin
         memory usage: reader writer admin
         move: admin

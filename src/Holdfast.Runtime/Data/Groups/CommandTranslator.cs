@@ -97,6 +97,8 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     {
         Operation.Put => PutOf(request, slot),
         Operation.Append => Command.Append(slot, request.Key, request.Value),
+        Operation.Delete when AbsenceMark.IsTransientDelete(request) =>
+            Command.Delete(slot, request.Key, ConditionOf(request), CommandFlags.Transient),
         Operation.Delete => Command.Delete(slot, request.Key, ConditionOf(request), FlagsOf(request)),
         Operation.Increment => Command.Increment(slot, request.Key, request.Argument),
         Operation.Expire => Command.Expire(slot, request.Key, ExpiryOf(request), DeadlineConditionOf(request), FlagsOf(request)),
@@ -105,6 +107,8 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         Operation.RaiseRevision => Command.Skip(request.Revision),
         Operation.Get => Command.Get(slot, request.Key),
         Operation.Measure or Operation.Deadline => Command.Measure(slot, request.Key),
+        Operation.MarkAbsent => Command.MarkAbsent(slot, request.Key),
+        Operation.Check when AbsenceMark.IsCheck(request) => Command.Check(slot, request.Key, Condition.StillAbsent(request.Revision)),
         Operation.Check => Command.Check(slot, request.Key, ConditionOf(request)),
         Operation.Copy or Operation.Rename => CopyOf(request, slot, SlotHash.Of(request.Value, partitionBy)),
         Operation.Call or Operation.Query => Command.Call(request.Value, _slots.Of(request.Value, partitionBy)),

@@ -253,6 +253,12 @@ internal sealed partial class PartitionMachine(
     {
         if (!State.TryGet(slot, request.Key, out ValueView value) || IsGoneByOwnClock(value.DeadlineMs))
         {
+            if (request is { Argument: AbsenceMark.Argument, Operation: Operation.Measure })
+            {
+                reply.Revision = State.Marks.Of(request.Key);
+                reply.Number = State.Marks.IsFresh(request.Key, NowMs) ? 0 : AbsenceMark.IsNeeded;
+            }
+
             return;
         }
 
@@ -287,6 +293,10 @@ internal sealed partial class PartitionMachine(
             reply.Revision = value.Revision;
             reply.Number = (long)Math.Min(value.DeadlineMs, long.MaxValue);
             reply.TimeToLiveMs = TimeToLive(value.DeadlineMs);
+        }
+        else if (request.Argument == AbsenceMark.Argument)
+        {
+            reply.Revision = State.Marks.Of(request.Key);
         }
     }
 

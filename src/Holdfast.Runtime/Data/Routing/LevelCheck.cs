@@ -76,6 +76,11 @@ internal static class LevelCheck
     // Two functions are older than a type that they may bring.
     private static uint LevelOf(in Request request)
     {
+        if (AbsenceMark.IsCheck(request) || AbsenceMark.IsTransientDelete(request))
+        {
+            return FeatureLevels.AbsenceMarks;
+        }
+
         if (request.Operation == Operation.Call && CallBody.TryRead(request.Value, out CallBody body)
             && NewerOptions.LevelOf(body) is > 0 and uint level)
         {

@@ -127,7 +127,7 @@ internal sealed partial class Router
         }
 
         // A level that all nodes support is active soon, as in the first moments of a new cluster.
-        if (isSpread && missing > 0 && _systemGroup.SupportedLevel >= missing)
+        if (missing > 0 && (isSpread || request.Operation == Operation.MarkAbsent) && _systemGroup.SupportedLevel >= missing)
         {
             HoldOrRefuse(session, encoded, request, replica.Group.Partition, deadlineMicros);
             return false;

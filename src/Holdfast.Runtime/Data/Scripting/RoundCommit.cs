@@ -28,6 +28,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     // The parts that are in the batch. The others hold only operations of a script that was not accepted.
     private readonly List<Part> _used = [];
     private readonly bool _hasEvents = services.FeatureLevel() >= FeatureLevels.KeyEvents;
+    private readonly bool _hasMarks = services.FeatureLevel() >= FeatureLevels.AbsenceMarks;
     private long _eventBytes;
     private int _operations;
     private int _acceptedKeys;
@@ -69,6 +70,11 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         hasWritten = false;
         CollectionLogs? logs = null;
         Bytes += ScriptReceipt.HeaderBytes + sizeof(long) + replyBytes;
+        foreach ((ScriptKey key, Revision mark) in workspace.CheckedMarks)
+        {
+            Add(key, AbsenceMark.Check(key.Name, mark));
+        }
+
         foreach (ScriptKey key in workspace.IsGivenUp ? [] : workspace.Pending)
         {
             if (!TryAddChange(key, ref logs, ref hasWritten) || !Fits())
@@ -157,7 +163,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private bool TryAddChange(ScriptKey key, ref CollectionLogs? logs, ref bool hasWritten)
     {
         bool exists = workspace.State!.TryGet(key.Slot, key.Name, out ValueView now);
-        if (now.Revision == key.Committed)
+        bool isTransient = !exists && key.Committed == Revision.None && _hasMarks && workspace.State.Revision != workspace.ScriptStart
+            && (logs ??= new CollectionLogs(workspace.State, workspace.ScriptStart, workspace.IsCopy)).Contains(key.Name);
+        if (now.Revision == key.Committed && !isTransient)
         {
             hasWritten |= AddEvents(key, operations: 0, write: default, ref logs);
             return true;
@@ -165,6 +173,8 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
         ulong deadlineMs = DeadlineInPartition(key, now.DeadlineMs);
         var change = new Request { Operation = exists ? Operation.Put : Operation.Delete, Key = key.Name };
+        change.Argument = isTransient ? AbsenceMark.Argument : 0;
+        key.IsWritten = true;
         if (exists && now.Type == KeyType.String && _mayNest && now.Value.Length > MaxWholeStringBytes)
         {
             logs ??= new CollectionLogs(workspace.State, workspace.ScriptStart, workspace.IsCopy);

@@ -27,6 +27,9 @@ internal sealed class CollectionLogs : IChangeVisitor
         Invariant.Require(!result.HasGap && !result.More, "a scratch keyspace keeps all its changes");
     }
 
+    /// <summary>Whether a key was changed at all, even if it is as absent now as it was before.</summary>
+    public bool Contains(byte[] key) => _logs.ContainsKey(key);
+
     /// <summary>The steps of a changed collection, or those that build it if some are missing; null if that exceeds a batch.</summary>
     public byte[]? Of(byte[] key, ValueView now)
     {

@@ -47,7 +47,9 @@ internal sealed partial class Coordinator
         _asked.Add(number, new Asked(operation, transaction, null, transaction.Id) { Key = key });
         uint timeoutMs = (uint)Math.Max(1, (transaction.Request.DeadlineMicros - _nowMicros) / 1_000);
         byte[] value = operation == Operation.Query ? KeyContent.Ask(key.Name) : [];
-        new Request { Operation = operation, Key = key.Name, Value = value, Id = number, TimeoutMs = timeoutMs }.Write(_steps);
+        long argument = operation == Operation.Deadline ? AbsenceMark.Argument : 0;
+        new Request { Operation = operation, Key = key.Name, Value = value, Argument = argument, Id = number, TimeoutMs = timeoutMs }
+            .Write(_steps);
     }
 
     private void Read(Transaction transaction, in Asked asked, in Reply reply)

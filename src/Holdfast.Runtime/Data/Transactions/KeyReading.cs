@@ -68,6 +68,12 @@ internal sealed class ReadKey(byte[] name)
     /// <summary>Its revision; none when it was absent.</summary>
     public Revision Revision => _ofValue ?? Revision.None;
 
+    /// <summary>Its <see cref="AbsenceMark"/>; none if it has none.</summary>
+    public Revision Mark { get; private set; }
+
+    /// <summary>Whether a <see cref="ScratchRun"/> has relied on <see cref="Mark"/>.</summary>
+    public bool IsMarkChecked { get; set; }
+
     /// <summary>Whether all answers have come.</summary>
     public bool IsDone => _ofValue is not null && _ofDeadline is not null;
 
@@ -101,6 +107,7 @@ internal sealed class ReadKey(byte[] name)
             DeadlineMs = (ulong)reply.Number;
             PartitionMs = BinaryPrimitives.TryReadUInt64LittleEndian(reply.Payload, out ulong timeMs) ? timeMs : 0;
             _ofDeadline = revision;
+            Mark = revision == Revision.None ? reply.Revision : Revision.None;
         }
     }
 }

@@ -208,6 +208,11 @@ internal sealed class ScratchRun : IDisposable
                 Flags = wasThere ? RequestFlags.IfRevision : RequestFlags.IfAbsent,
                 Revision = key.Revision,
             };
+            if (key.IsMarkChecked && !TryAdd(changes, AbsenceMark.Check(key.Name, key.Mark)))
+            {
+                return null;
+            }
+
             bool isThere = _machine.State.TryGet(SlotHash.Of(key.Name, _partitionBy), key.Name, out ValueView now);
             if (!_isFailed && isThere && now.Revision > _lastRead)
             {
@@ -236,6 +241,11 @@ internal sealed class ScratchRun : IDisposable
             else if (!_isFailed && wasThere && !isThere && !IsGone(key.Name))
             {
                 change.Operation = Operation.Delete;
+            }
+            else if (!_isFailed && !wasThere && !isThere && FeatureLevel >= FeatureLevels.AbsenceMarks
+                && (logs ??= new CollectionLogs(_machine.State, _lastRead)).Contains(key.Name))
+            {
+                (change.Operation, change.Argument) = (Operation.Delete, AbsenceMark.Argument);
             }
 
             int writes = change.Operation == Operation.Check ? 0 : 1;
@@ -276,12 +286,20 @@ internal sealed class ScratchRun : IDisposable
             : Math.Min(deadlineMs + (key.PartitionMs - _nowMs), long.MaxValue);
 
     // A condition on a revision is met here by the copy's, where it is met by the key's.
-    private Request Renumber(Request operation, KeyReading reading)
+    private static Request Renumber(Request operation, KeyReading reading)
     {
+        if (AbsenceMark.IsCheck(operation))
+        {
+            ReadKey watched = reading.Find(operation.Key);
+            bool hasMark = watched.Mark == operation.Revision;
+            watched.IsMarkChecked |= hasMark;
+            return CopyConditions.WithoutMark(operation.Key, hasMark);
+        }
+
         if ((operation.Flags & RequestFlags.IfRevision) != RequestFlags.None)
         {
             ReadKey key = reading.Find(operation.Key);
-            operation.Revision = operation.Revision == key.Revision ? key.Copy : Revision.None;
+            operation.Revision = CopyConditions.Renumber(operation.Revision, key.Revision, key.Copy);
         }
 
         return operation;

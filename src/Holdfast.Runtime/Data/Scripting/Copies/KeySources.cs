@@ -27,6 +27,9 @@ internal sealed class FetchedKey(byte[] name, PartitionId partition, bool withCo
     /// <summary>Its partition's time.</summary>
     public ulong PartitionMs { get; set; }
 
+    /// <summary>Its <see cref="AbsenceMark"/>; none if it has none.</summary>
+    public Revision Mark { get; set; }
+
     /// <summary>The encoded reply to <see cref="Operation.Measure"/>, if the content was not requested.</summary>
     public byte[]? Measure { get; set; }
 
@@ -145,7 +148,7 @@ internal sealed class KeySources(ScriptServices services, long deadlineMicros, b
                 : services.FeatureLevel() < FeatureLevels.Collections ? Operation.Get
                 : Operation.Query;
             Send(key, new Request { Operation = read, Key = key.Name, Value = read == Operation.Query ? KeyContent.Ask(key.Name) : [] });
-            Send(key, new Request { Operation = Operation.Deadline, Key = key.Name });
+            Send(key, new Request { Operation = Operation.Deadline, Key = key.Name, Argument = AbsenceMark.Argument });
         }
     }
 
@@ -181,6 +184,7 @@ internal sealed class KeySources(ScriptServices services, long deadlineMicros, b
         {
             key.DeadlineMs = (ulong)reply.Number;
             key.PartitionMs = BinaryPrimitives.TryReadUInt64LittleEndian(reply.Payload, out ulong timeMs) ? timeMs : 0;
+            key.Mark = revision == Revision.None ? reply.Revision : Revision.None;
             FoundCount += revision == Revision.None ? 0 : 1;
         }
         else if (operation == Operation.Measure)

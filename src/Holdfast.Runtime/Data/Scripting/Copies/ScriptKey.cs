@@ -58,6 +58,9 @@ internal sealed class ScriptKey(byte[] name, Slot slot, PartitionId partition)
     /// <summary>Whether the commit has a condition on <see cref="Revision"/>.</summary>
     public bool IsChecked { get; set; }
 
+    /// <summary>Whether the commit changes it, or at least ends its mark.</summary>
+    public bool IsWritten { get; set; }
+
     /// <summary>Whether a script of the run has sent a write for it.</summary>
     public bool MayBeChanged { get; set; }
 
@@ -69,6 +72,10 @@ internal sealed class ScriptKey(byte[] name, Slot slot, PartitionId partition)
 
     /// <summary>Whether the run needed its value.</summary>
     public bool NeedsContent { get; set; }
+
+    /// <summary>Whether it is known to have lost a mark, in its partition or through an earlier script of the run.</summary>
+    public bool HasLost(Revision mark) =>
+        IsWritten || (Replica?.Machine.State.Marks.HasLost(name, mark) ?? (Fetched is not null && Fetched.Mark != mark));
 
     /// <summary>Notes what its replica holds. A hash whose last field has expired by the run's time counts as an expired key.</summary>
     public void Take(in ValueView value, ulong partitionMs, ulong nowMs)

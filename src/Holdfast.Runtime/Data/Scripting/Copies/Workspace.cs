@@ -52,6 +52,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>The keys that the running script has sent a write for.</summary>
     public List<ScriptKey> Pending { get; } = [];
 
+    /// <summary>The marks of absent keys that the running script has relied on.</summary>
+    public List<(ScriptKey Key, Revision Mark)> CheckedMarks { get; } = [];
+
     /// <summary>The ranges that were listed.</summary>
     public KeyListings Listings { get; }
 
@@ -106,6 +109,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     {
         Pending.ForEach(static key => key.IsPending = false);
         Pending.Clear();
+        CheckedMarks.Clear();
         (IsGivenUp, IsSpanning, _firstPartition, ScriptStart) = (false, false, null, State?.Revision ?? Revision.None);
     }
 
@@ -361,12 +365,23 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     // A condition on a revision is met here by the copy's where it is met by the key's.
     private Request WithCopyRevision(Request operation)
     {
+        if (AbsenceMark.IsCheck(operation))
+        {
+            ScriptKey watched = Open(operation.Key);
+            bool hasMark = !watched.HasLost(operation.Revision);
+            if (hasMark)
+            {
+                CheckedMarks.Add((watched, operation.Revision));
+            }
+
+            return CopyConditions.WithoutMark(operation.Key, hasMark);
+        }
+
         if ((operation.Flags & RequestFlags.IfRevision) != RequestFlags.None)
         {
             ScriptKey key = Open(operation.Key);
             operation.Revision = (operation.Revision.Value & OfRun) != 0 ? new Revision(operation.Revision.Value & ~OfRun)
-                : operation.Revision == key.Revision ? key.CopyRevision
-                : Revision.None;
+                : CopyConditions.Renumber(operation.Revision, key.Revision, key.CopyRevision);
         }
 
         return operation;

@@ -1,0 +1,110 @@
+using System.Buffers.Binary;
+using Holdfast.Primitives;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>
+/// The marks of the absent keys that clients watch (docs/adr/0071). A key loses its mark when it is created, and a number is never used
+/// twice. So a key that still has the mark that WATCH saw has been absent ever since.
+/// </summary>
+/// <remarks>
+/// Marks are records of the <see cref="SessionTable"/>, which puts them in snapshots and checksums, and removes them at their deadlines.
+/// They are stored under the key's 64-bit hash. A collision can abort a transaction, but can't hide a change. The constants are part of
+/// what the log means: they never change.
+/// </remarks>
+public sealed class AbsenceMarks
+{
+    /// <summary>Twice as many as one transaction can watch.</summary>
+    internal const int MaxCount = 500_000;
+
+    /// <summary>From this many marks on, a WATCH is good for <see cref="ShortLifeMs"/> instead of <see cref="LongLifeMs"/>.</summary>
+    internal const int MaxLongLived = 4_096;
+
+    internal const ulong LongLifeMs = 3_600_000;
+    internal const ulong ShortLifeMs = 60_000;
+
+    private readonly KeyspaceState _keyspace;
+
+    // The session table can't be undone, so these marks stay until the command that created their keys is known to stand.
+    private readonly List<ulong> _ended = [];
+
+    internal AbsenceMarks(KeyspaceState keyspace) => _keyspace = keyspace;
+
+    /// <summary>How many marks are stored.</summary>
+    public long Count => Table.AbsenceCount;
+
+    private static ReadOnlySpan<byte> TooMany => "a partition already tracks 500000 watched keys that don't exist; retry later"u8;
+
+    private SessionTable Table => _keyspace.Sessions;
+
+    private ulong LifeMs => Count < MaxLongLived ? LongLifeMs : ShortLifeMs;
+
+    /// <summary>A key's mark; none if it has none.</summary>
+    public Revision Of(ReadOnlySpan<byte> key) => MarkIn(Find(HashOf(key)));
+
+    /// <summary>Whether a key has a mark that lasts long enough for a WATCH at this time, which then needs no log entry.</summary>
+    public bool IsFresh(ReadOnlySpan<byte> key, ulong nowMs) =>
+        Find(HashOf(key)) is { IsNone: false } record && record.DeadlineMs >= nowMs + LifeMs;
+
+    /// <summary>Whether a key has lost a mark for good. A replica that is behind may not have seen the mark yet.</summary>
+    public bool HasLost(ReadOnlySpan<byte> key, Revision mark) => mark <= Table.Changes && Of(key) != mark;
+
+    /// <summary>Applies <see cref="CommandKind.MarkAbsent"/>.</summary>
+    internal void Mark(in Command command, ref ApplyResult result)
+    {
+        if (_keyspace.TryGet(command.Slot, command.Key, out ValueView value))
+        {
+            (result.Found, result.Revision) = (true, value.Revision);
+            return;
+        }
+
+        ulong hash = HashOf(command.Key);
+        Record old = Find(hash);
+        if (old.IsNone && Count >= MaxCount)
+        {
+            result.Status = ApplyStatus.InvalidArgument;
+            result.Payload = TooMany;
+            return;
+        }
+
+        // The extra eighth lets the next watchers of the key share the mark without renewing it.
+        ulong deadlineMs = Lifetime.After(LifeMs + (LifeMs / 8)).DeadlineAt(_keyspace.TimeMs, present: 0);
+        result.Revision = old.IsNone ? Table.Changes.Next : MarkIn(old);
+        Table.StoreAbsence(hash, old, result.Revision, old.IsNone ? deadlineMs : Math.Max(deadlineMs, old.DeadlineMs));
+    }
+
+    /// <summary>Whether an absent key meets a check. A prepared transaction has passed it, even if the mark has expired since.</summary>
+    internal bool Meets(KeyPlace place, Condition condition) => condition.Kind != ConditionKind.StillAbsent
+        || _keyspace.Effects.IsPrepared || MarkIn(Find(place.Hash)) == condition.Revision || _keyspace.Bugs.IgnoresAbsenceMarks;
+
+    /// <summary>Called when an absent key is created, even if it is gone again at once.</summary>
+    internal void NoteCreated(KeyPlace place)
+    {
+        if (!Find(place.Hash).IsNone)
+        {
+            _ended.Add(place.Hash);
+        }
+    }
+
+    /// <summary>Called when a batch is undone.</summary>
+    internal void KeepAll() => _ended.Clear();
+
+    /// <summary>Called at the end of each command.</summary>
+    internal void RemoveEnded()
+    {
+        for (; _ended.Count > 0; _ended.RemoveAt(_ended.Count - 1))
+        {
+            if (Find(_ended[^1]) is { IsNone: false } record)
+            {
+                Table.Remove(record);
+            }
+        }
+    }
+
+    private static Revision MarkIn(Record record) =>
+        record.IsNone ? Revision.None : new Revision(BinaryPrimitives.ReadUInt64LittleEndian(record.Value));
+
+    private ulong HashOf(ReadOnlySpan<byte> key) => _keyspace.PlaceOf(default, key).Hash;
+
+    private Record Find(ulong hash) => Count == 0 ? Record.None : Table.FindAbsence(hash);
+}
