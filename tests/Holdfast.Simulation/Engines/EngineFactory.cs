@@ -139,6 +139,7 @@ public sealed class EngineFactory : ISimNodeFactory
         StartsScriptsEarly = bug == PlantedBug.StartsScriptsEarly,
         ScriptsIgnorePendingWrites = bug == PlantedBug.ScriptsIgnorePendingWrites,
         ForgetsScriptReceipts = bug == PlantedBug.ForgetsScriptReceipts,
+        IgnoresAbsenceMarks = bug == PlantedBug.IgnoresAbsenceMarks,
         StretchesLeases = bug == PlantedBug.StretchesLeases,
         ReportsProgressEarly = bug == PlantedBug.ReportsProgressEarly,
         LosesEventsOnRejoin = bug == PlantedBug.LosesEventsOnRejoin,

@@ -165,6 +165,9 @@ public enum PlantedBug
     /// <summary>A read-only transaction over partitions is answered although its keys have changed while it read them.</summary>
     SkipsReadValidation,
 
+    /// <summary>A watched key that is absent again counts as unchanged, although it was created in between.</summary>
+    IgnoresAbsenceMarks,
+
     /// <summary>A leader's lease grows with its own election timeout, although its followers may have shorter ones.</summary>
     StretchesLeases,
 

@@ -123,6 +123,11 @@ public sealed class SeedRunner : IDisposable
             _sides.Add(new EtcdTraffic(_world));
         }
 
+        if (_options.World.HasClaims)
+        {
+            _sides.Add(new ClaimTraffic(_world));
+        }
+
         _sides.ForEach(side => side.Start());
     }
 

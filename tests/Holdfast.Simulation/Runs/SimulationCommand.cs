@@ -9,7 +9,7 @@ public static class SimulationCommand
 {
     private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]"
         + " [--streams yes|no] [--pipelines yes|no] [--eviction yes|no] [--engines N] [--loading yes|no] [--bursts yes|no]"
-        + " [--timing mixed|fixed] [--etcd yes|no]";
+        + " [--timing mixed|fixed] [--etcd yes|no] [--claims yes|no]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
@@ -25,6 +25,9 @@ public static class SimulationCommand
 
     // Two of so many have the clients of an etcd keyspace.
     private const int EtcdEach = 5;
+
+    // One of so many has clients that WATCH absent keys.
+    private const int ClaimsEach = 5;
 
     // In one of so many, nodes run up to so many engines.
     private const int EnginesEach = 5;
@@ -92,6 +95,7 @@ public static class SimulationCommand
         }
 
         options = IsOpen("--etcd") && IsOpen("--plant") && seed % EtcdEach < 2 ? options.WithEtcd() : options;
+        options = IsOpen("--claims") && IsOpen("--plant") && seed % ClaimsEach == 4 ? options.Claiming() : options;
         options = IsOpen("--types") && seed % 2 == 0 ? OfAllTypes(options) : options;
         options = IsOpen("--locks") && seed % 4 < 2 ? WithLocks(options) : options;
         options = IsOpen("--bursts") && IsOpen("--plant") && seed % BurstsEach == 0 ? options.Bursting() : options;
@@ -141,6 +145,9 @@ public static class SimulationCommand
                     break;
                 case "--etcd" when value is "yes" or "no":
                     options = value == "yes" ? options.WithEtcd() : options;
+                    break;
+                case "--claims" when value is "yes" or "no":
+                    options = value == "yes" ? options.Claiming() : options;
                     break;
                 case "--bursts" when value is "yes" or "no":
                     options = value == "yes" ? options.Bursting() : options;

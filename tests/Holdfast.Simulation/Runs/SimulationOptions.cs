@@ -44,6 +44,7 @@ public sealed record SimulationOptions
                 HasLocks = true,
                 HasStreams = false,
                 HasPipelines = false,
+                HasClaims = false,
                 HasCollections = false,
                 HasEtcd = false,
             },
@@ -56,6 +57,9 @@ public sealed record SimulationOptions
 
     /// <summary>The same with the clients of an etcd keyspace.</summary>
     public SimulationOptions WithEtcd() => this with { World = World with { HasEtcd = true } };
+
+    /// <summary>The same with clients that WATCH absent keys.</summary>
+    public SimulationOptions Claiming() => this with { World = World with { HasClaims = true } };
 
     /// <summary>The same with more clients, which send their transactions in bursts.</summary>
     public SimulationOptions Bursting() => this with { World = World with { HasBursts = true } };
@@ -77,6 +81,7 @@ public sealed record SimulationOptions
         PlantedBug.ForgetsLastStreamId or PlantedBug.DeliversAgain => this with { World = World with { HasStreams = true } },
         PlantedBug.LeaksFailedMembers or PlantedBug.ForgetsMergedRetries or PlantedBug.SkipsReadValidation => Bursting(),
         >= PlantedBug.RetriesOvertakenReads and <= PlantedBug.ForgetsScriptReceipts => Pipelining(),
+        PlantedBug.IgnoresAbsenceMarks => Claiming(),
         PlantedBug.StretchesLeases => MixingTiming(),
         >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => WithEtcd(),
 
@@ -140,6 +145,7 @@ public sealed record SimulationOptions
             PlantedBug.ForgetsMergedRetries => [FaultKind.ConnectionBreak, FaultKind.CrashInTransaction],
             PlantedBug.SkipsLeaseGrace => [FaultKind.PowerLoss, FaultKind.LeadershipTransfer],
             >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => [],
+            PlantedBug.IgnoresAbsenceMarks => [],
             PlantedBug.PreparedTooSoon => [FaultKind.Upgrade],
             PlantedBug.LosesLocksInSnapshots or PlantedBug.TakesOpenForCommitted or PlantedBug.TakesOpenForAborted => [FaultKind.CrashInTransaction, FaultKind.ForcedSnapshot],
             _ => Faults,

@@ -137,6 +137,12 @@ public enum WorkKind
     /// <summary>A transaction was decided in one round with others.</summary>
     Merged,
 
+    /// <summary>A transaction that watched an absent key committed.</summary>
+    WatchedCommit,
+
+    /// <summary>Such a transaction aborted.</summary>
+    WatchedAbort,
+
     /// <summary>An etcd keyspace got a revision.</summary>
     EtcdRevision,
 

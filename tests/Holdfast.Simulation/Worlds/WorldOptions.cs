@@ -43,6 +43,9 @@ public sealed record WorldOptions
     /// <summary>Whether further clients send pipelines, over the Redis protocol and the native one.</summary>
     public bool HasPipelines { get; init; }
 
+    /// <summary>Whether further clients WATCH absent keys that others create and delete.</summary>
+    public bool HasClaims { get; init; }
+
     /// <summary>Whether the clients send mostly batches, and all at the same moments, so that transactions are merged.</summary>
     public bool HasBursts { get; init; }
 
@@ -71,6 +74,7 @@ public sealed record WorldOptions
     internal string Arguments =>
         $"{(Bug == PlantedBug.None ? "" : $" --plant {Bug}")}{(HasCollections ? " --types all" : "")}{(HasLocks ? " --locks yes" : "")}{(HasEviction ? " --eviction yes" : "")}"
         + (HasEtcd ? " --etcd yes" : "")
+        + (HasClaims ? " --claims yes" : "")
         + (HasBursts ? " --bursts yes" : "")
         + (HasMixedTiming ? " --timing mixed" : "")
         + $"{(HasStreams ? " --streams yes" : "")}{(HasPipelines ? " --pipelines yes" : "")}{(LoadsSlowly ? " --loading yes" : "")}"
