@@ -24,6 +24,7 @@ public sealed class LockAttempt(byte[] key, string name, long milliseconds, ulon
     public const long MostWaitMs = 1_000;
 
     private readonly byte[] _holder = LockHolder.Of(id, name);
+    private readonly bool _isRepeated = isRepeated;
     private bool _looks = isRepeated;
     private ulong _arrival;
     private bool _isTurn;
@@ -66,6 +67,9 @@ public sealed class LockAttempt(byte[] key, string name, long milliseconds, ulon
         {
             _isTurn = (flags & ReplyFlags.Found) != ReplyFlags.None;
             _arrival = (ulong)number;
+
+            // An earlier request with the same ID may have taken the lock in the meantime.
+            _looks = _isRepeated && !_isTurn;
             return;
         }
 

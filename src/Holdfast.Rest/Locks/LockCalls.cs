@@ -58,9 +58,10 @@ internal sealed class LockCalls(GateCallPool calls, CancellationToken stopping)
             return problem;
         }
 
-        if (call.Aborted.IsCancellationRequested)
+        // A caller with an Idempotency-Key may already have the same token from a retry, so its lock stays until the TTL ends.
+        if (call.Aborted.IsCancellationRequested && !question.IsRepeated)
         {
-            // Who asked for it is gone, and would keep it from all others until its end.
+            // The caller has left, and its lock would block all others until the TTL ends.
             await TellAsync(call, question, new LockStep(Operation.Call, LockCall.Unlock(question.Key, attempt.Token)));
             call.Aborted.ThrowIfCancellationRequested();
         }
@@ -125,6 +126,7 @@ internal sealed class LockCalls(GateCallPool calls, CancellationToken stopping)
                     return Problem.LockHeld(attempt.HeldToken, attempt.HeldBy);
                 }
 
+                call.Aborted.ThrowIfCancellationRequested();
                 long leftMs = question.WaitMs - (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds;
                 LockStep step = attempt.Next(leftMs);
 

@@ -106,6 +106,25 @@ public sealed class LockTests : HostedTest
     }
 
     [Fact]
+    public async Task An_abandoned_call_does_not_release_the_lock_of_its_retry()
+    {
+        const string Header = "Idempotency-Key: nightly-17";
+        Answer retry = await Host.SendAsync("POST", Lock, Header);
+        Gate.Holds = seen => seen.Operation == Operation.Call;
+        using (TcpClient gone = await Host.ConnectAsync())
+        {
+            await gone.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"POST {Lock} HTTP/1.1\r\nHost: localhost\r\n{Header}\r\n\r\n"));
+            await Eventually.HoldsAsync(() => Gate.HeldCount == 1);
+        }
+
+        await Eventually.HoldsAsync(() => Host.Left == 1);
+        Gate.Release();
+
+        Assert.Equal(409, (await Host.SendAsync("POST", $"{Lock}?wait=200ms")).Status);
+        Assert.Equal(retry.Text, (await Host.SendAsync("POST", Lock, Header)).Text);
+    }
+
+    [Fact]
     public async Task A_call_that_is_sent_again_under_its_name_gets_the_same_token()
     {
         Answer first = await Host.SendAsync("POST", Lock, "Idempotency-Key: nightly-17");
