@@ -95,6 +95,9 @@ public sealed record PlantedBugs
     /// <summary>An etcd watcher joins the shared feed although the feed is one revision ahead of it.</summary>
     public bool LosesEventsOnRejoin { get => Enabled && field; init; }
 
+    /// <summary>An abandoned etcd Lock call deletes its key, although a retry of the call holds the lock with that key.</summary>
+    public bool DeletesKeysOfLockRetries { get => Enabled && field; init; }
+
     /// <summary>An etcd transaction succeeds whatever its compares say.</summary>
     public bool IgnoresCompares { get => Enabled && field; init; }
 

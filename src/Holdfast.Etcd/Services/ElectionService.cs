@@ -48,12 +48,12 @@ internal static class ElectionService
             (SpaceHeader header, SpaceKeyValue? leader) = await line.FindOwnerAsync();
             if (leader is null)
             {
-                await line.WatchAsync(line.Keys, header.Revision).AnyAsync(call.Cancellation);
+                await line.WatchAsync([line.Keys], header.Revision).AnyAsync(call.Cancellation);
                 continue;
             }
 
             await stream.WriteAsync(ResponseOf(call, header, leader));
-            await foreach (WatchEvent change in line.WatchAsync(new SpaceKeys(leader.Key), header.Revision))
+            await foreach (WatchEvent change in line.WatchAsync([new SpaceKeys(leader.Key)], header.Revision))
             {
                 if (change.IsDeletion)
                 {
@@ -65,7 +65,7 @@ internal static class ElectionService
         }
     }
 
-    private static SpaceCompare IsCurrent(LeaderKey? leader) => WaitingLine.IsCreatedAt(
+    private static SpaceCompare IsCurrent(LeaderKey? leader) => LockWaiter.IsCreatedAt(
         Operations.Keys((leader ?? throw Error("\"leader\" field must be provided")).Key, ByteString.Empty), leader.Rev);
 
     private static LeaderResponse ResponseOf(EtcdCall call, SpaceHeader header, SpaceKeyValue leader) =>

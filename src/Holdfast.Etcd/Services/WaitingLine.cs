@@ -1,6 +1,7 @@
 using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.EtcdWatch;
 
@@ -13,24 +14,20 @@ namespace Holdfast.Etcd;
 internal sealed class WaitingLine(EtcdCall call, ByteString name)
 {
     private const long DefaultLeaseSeconds = 60;
+    private const int CleanupRetryMs = 1000;
 
     private readonly SpaceKeys _keys = Operations.Keys(Join(name, "/"), Join(name, "0"));
 
     public SpaceKeys Keys => _keys;
 
-    /// <summary>A condition that holds while a key has not been deleted since it was created at a revision.</summary>
-    public static SpaceCompare IsCreatedAt(SpaceKeys key, long revision) =>
-        new(key, SpaceCompareField.CreateRevision, SpaceRelation.Equal) { Number = revision };
-
     /// <summary>Reads the key that owns the lock or leads the election; null if there is none.</summary>
     public async ValueTask<SpaceReply<SpaceKeyValue?>> FindOwnerAsync()
     {
-        var oldest = new SpaceRange(_keys) { SortBy = SpaceSortField.CreateRevision, Limit = 1 };
-        (SpaceHeader header, SpaceTxnResult result) = await KeyService.RunAsync(call, SpaceTxn.Of(oldest));
-        return new(header, FirstKeyOf(result));
+        (SpaceHeader header, SpaceTxnResult result) = await KeyService.RunAsync(call, SpaceTxn.Of(LockWaiter.OldestOf(_keys)));
+        return new(header, result.Results is [SpaceRangeResult { Items: [var oldest] }] ? oldest : null);
     }
 
-    /// <summary>Adds a key for a lease, and returns it once it is the oldest. If the wait fails, it deletes the key again.</summary>
+    /// <summary>Adds a key for a lease, and returns it once it is the oldest. If the wait fails, it gives up its place.</summary>
     /// <param name="lease">The lease. Zero creates one that is not renewed.</param>
     /// <param name="value">The key's value; null keeps the value of an existing key.</param>
     public async ValueTask<SpaceReply<SpaceKeyValue>> AcquireAsync(long lease, ByteString? value)
@@ -39,32 +36,35 @@ internal sealed class WaitingLine(EtcdCall call, ByteString name)
         lease = lease != 0 ? lease : (await LeaseService.GrantAsync(call, new LeaseGrantRequest { TTL = DefaultLeaseSeconds })).ID;
         string hex = lease < 0 ? $"-{-lease:x}" : $"{lease:x}";
         SpacePut put = Operations.Of(new PutRequest { Key = Join(name, "/" + hex), Value = value ?? ByteString.Empty, Lease = lease });
-        var key = new SpaceKeys(put.Key);
-        var read = new SpaceRange(key);
-
-        // An existing key is written again, so that an earlier call for this lease, which is just leaving, does not delete it.
-        var add = new SpaceTxn([IsCreatedAt(key, 0)], [put, read], [put with { KeepsValue = value is null }, read]);
-        await KeyService.AuthorizeAsync(call, add);
-        SpaceKeyValue own = FirstKeyOf((await call.SendUncanceledAsync(SpaceCalls.Txn(call.Space.Name, add))).Result)!;
+        var waiter = new LockWaiter(_keys, put, replacesValue: value is not null);
+        await KeyService.AuthorizeAsync(call, waiter.Next!);
         try
         {
             SpaceHeader header = default;
-            await call.RunUntilStoppedAsync(async () => header = await WaitForOlderKeysAsync(own));
-            return new(header, own);
+            await call.RunUntilStoppedAsync(async () => header = await WaitAsync(waiter));
+            return new(header, waiter.Key!);
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException)
         {
-            await LeaveAsync(own);
+            if (waiter.Cleanup is { } cleanup && !await TrySendAsync(call.Space, cleanup))
+            {
+                _ = RetryAsync(call.Space, cleanup);
+            }
+
             throw;
         }
     }
 
     /// <summary>Yields the changes of some keys after a revision. It ends if they have been compacted.</summary>
-    public async IAsyncEnumerable<WatchEvent> WatchAsync(SpaceKeys keys, long afterRevision)
+    public async IAsyncEnumerable<WatchEvent> WatchAsync(IReadOnlyList<SpaceKeys> watched, long afterRevision)
     {
         using var watch = new HostedWatch(call);
-        var spec = new WatchSpec(keys) { StartRevision = afterRevision + 1, AllowsFragments = true };
-        await watch.RequestAsync(stream => stream.Create(spec));
+        foreach (SpaceKeys keys in watched)
+        {
+            var spec = new WatchSpec(keys) { StartRevision = afterRevision + 1, AllowsFragments = true };
+            await watch.RequestAsync(stream => stream.Create(spec));
+        }
+
         while (true)
         {
             foreach (WatchResponse response in await watch.TakeAsync())
@@ -90,50 +90,56 @@ internal sealed class WaitingLine(EtcdCall call, ByteString name)
     private static ByteString Join(ByteString name, string suffix) =>
         ByteString.CopyFrom([.. name.Span, .. Encoding.ASCII.GetBytes(suffix)]);
 
-    private static SpaceKeyValue? FirstKeyOf(SpaceTxnResult result) =>
-        result.Results[^1] is SpaceRangeResult { Items: [var first, ..] } ? first : null;
-
-    // Each waiter watches only the key before its own, so a release wakes one of them.
-    private async Task<SpaceHeader> WaitForOlderKeysAsync(SpaceKeyValue own)
+    // Without a leader the cleanup fails, and the client's session could keep the dead key alive for good.
+    private static async Task RetryAsync(EtcdSpace space, SpaceTxn cleanup)
     {
-        var previous = new SpaceRange(_keys)
+        do
         {
-            Created = new RevisionBounds(0, own.CreateRevision - 1),
-            SortBy = SpaceSortField.CreateRevision,
-            IsDescending = true,
-            KeysOnly = true,
-            Limit = 1,
-        };
-        var check = new SpaceTxn([IsCreatedAt(new SpaceKeys(own.Key), own.CreateRevision)], [previous], []);
-        while (true)
+            await Task.Delay(CleanupRetryMs, CancellationToken.None);
+        }
+        while (!space.Node.Stopping.IsCancellationRequested && !await TrySendAsync(space, cleanup));
+    }
+
+    // False if another attempt may succeed.
+    private static async Task<bool> TrySendAsync(EtcdSpace space, SpaceTxn cleanup)
+    {
+        try
         {
-            call.CheckLogin();
-            (SpaceHeader header, SpaceTxnResult result) = await KeyService.RunAsync(call, check);
-            if (!result.Succeeded)
-            {
-                throw new RpcException(new Status(StatusCode.Unknown, "mutex: session is expired"));
-            }
-
-            if (FirstKeyOf(result) is not { } older)
-            {
-                return header;
-            }
-
-            await WatchAsync(new SpaceKeys(older.Key), header.Revision).AnyAsync(static change => change.IsDeletion, call.Cancellation);
+            SpaceCall<SpaceTxnResult> delete = SpaceCalls.Txn(space.Name, cleanup);
+            await space.SendAsync(delete, isStale: false, EtcdSpace.DefaultTimeoutMs, UserMeter.Unlimited, CancellationToken.None);
+            return true;
+        }
+        catch (RpcException failure)
+        {
+            return failure.StatusCode is not (StatusCode.Unavailable or StatusCode.ResourceExhausted);
         }
     }
 
-    private async Task LeaveAsync(SpaceKeyValue own)
+    private async Task<SpaceHeader> WaitAsync(LockWaiter waiter)
     {
-        var key = new SpaceKeys(own.Key);
-        var isUnchanged = new SpaceCompare(key, SpaceCompareField.ModRevision, SpaceRelation.Equal) { Number = own.ModRevision };
-        try
+        SpaceHeader header = default;
+        while (waiter.Next is { } next)
         {
-            await call.SendUncanceledAsync(SpaceCalls.Txn(call.Space.Name, new SpaceTxn([isUnchanged], [new SpaceDelete(key)], [])));
+            if (waiter.Awaited.Count > 0)
+            {
+                await WatchAsync(waiter.Awaited, header.Revision).AnyAsync(static change => change.IsDeletion, call.Cancellation);
+            }
+
+            call.Cancellation.ThrowIfCancellationRequested();
+            call.CheckLogin();
+            try
+            {
+                SpaceCall<SpaceTxnResult> step = SpaceCalls.Txn(call.Space.Name, next);
+                (header, SpaceTxnResult result) = await (step.IsWrite ? call.SendUncanceledAsync(step) : call.SendAsync(step));
+                waiter.Complete(result);
+            }
+            catch (RpcException failure) when (waiter.Key is not null && failure.Is(SpaceError.LeaseNotFound))
+            {
+                break;
+            }
         }
-        catch (RpcException)
-        {
-            // The key then lasts as long as its lease.
-        }
+
+        call.Cancellation.ThrowIfCancellationRequested();
+        return waiter.IsGranted ? header : throw new RpcException(new Status(StatusCode.Unknown, "mutex: session is expired"));
     }
 }

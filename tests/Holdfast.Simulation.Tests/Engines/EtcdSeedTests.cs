@@ -32,7 +32,7 @@ public class EtcdSeedTests(ITestOutputHelper output)
     /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
     [Theory]
     [Trait("Tier", "Extended")]
-    [InlineData(PlantedBug.ForgetsSessions, SpaceOrder.UniqueRule, 3)]
+    [InlineData(PlantedBug.ForgetsSessions, SpaceOrder.UniqueRule, 4)]
     [InlineData(PlantedBug.SkipsReadIndex, SpaceOrder.RealTimeRule, 1)]
     [InlineData(PlantedBug.IgnoresCompares, SpaceOrder.ResultRule, 1)]
     [InlineData(PlantedBug.LosesEventsOnRejoin, WatchRecord.EventRule, 1)]
@@ -40,6 +40,7 @@ public class EtcdSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.IgnoresRenewals, SpaceLeases.EarlyRule, 1)]
     [InlineData(PlantedBug.SkipsLeaseGrace, SpaceLeases.EarlyRule, 1)]
     [InlineData(PlantedBug.ProlongsLeasesForever, EtcdTraffic.LeasesEndRule, 1)]
+    [InlineData(PlantedBug.DeletesKeysOfLockRetries, SpaceLocks.ExclusionRule, 1)]
     public void A_planted_bug_is_found(PlantedBug bug, string rule, ulong seed)
     {
         SeedResult? found = BugHunt.Find(bug, Options, new EngineFactory(), seed, MostHunted, rule);

@@ -143,6 +143,7 @@ public sealed class EngineFactory : ISimNodeFactory
         StretchesLeases = bug == PlantedBug.StretchesLeases,
         ReportsProgressEarly = bug == PlantedBug.ReportsProgressEarly,
         LosesEventsOnRejoin = bug == PlantedBug.LosesEventsOnRejoin,
+        DeletesKeysOfLockRetries = bug == PlantedBug.DeletesKeysOfLockRetries,
         IgnoresCompares = bug == PlantedBug.IgnoresCompares,
         IgnoresRenewals = bug == PlantedBug.IgnoresRenewals,
         SkipsLeaseGrace = bug == PlantedBug.SkipsLeaseGrace,

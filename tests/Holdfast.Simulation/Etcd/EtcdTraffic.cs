@@ -16,6 +16,7 @@ internal sealed class EtcdTraffic : ISideWork
     private readonly SpaceHistory _history;
     private readonly SpaceArchive _archive;
     private readonly SpaceLeases _leases;
+    private readonly SpaceLocks _locks;
     private readonly List<SpaceWriter> _writers = [];
     private readonly List<SpaceCache> _caches = [];
     private readonly Dictionary<SimHost, HostedHub> _hubs = [];
@@ -26,6 +27,7 @@ internal sealed class EtcdTraffic : ISideWork
         _history = new SpaceHistory(world, _random.Fork());
         _archive = new SpaceArchive(world, _history);
         _leases = new SpaceLeases(world, _history, _archive, _random.Fork());
+        _locks = new SpaceLocks(world, _random.Fork());
     }
 
     private IEnumerable<WatchRecord> Records => _caches.SelectMany(static cache => cache.Records);
@@ -42,6 +44,7 @@ internal sealed class EtcdTraffic : ISideWork
             _writers[i].Next();
             _caches[i].List();
             _leases.Hold();
+            _locks.Start(lease: i + 1);
         }
     }
 
@@ -52,6 +55,9 @@ internal sealed class EtcdTraffic : ISideWork
         long target = _history.Seen;
         Await("etcd clients make progress in calm", () => _history.Seen > target && _caches.TrueForAll(cache => cache.Revision > target));
         _writers.ForEach(static writer => writer.IsStopped = true);
+        int grants = _locks.Grants;
+        Await("etcd locks are granted in calm", () => _locks.Grants > grants);
+        _locks.IsStopped = true;
 
         // After most clocks went back, the time of the partition may stand still for days.
         Await(LeasesEndRule, () => _world.ClocksLostAt != long.MaxValue
@@ -70,6 +76,7 @@ internal sealed class EtcdTraffic : ISideWork
         _leases.Check(new SpaceOrder(_world, _history, _archive).Check());
         Records.ToList().ForEach(record => record.Check(_world, _archive, _history.MaxCompacted));
         _caches.ForEach(cache => _world.Expect("a list and its watch add up to a later list", cache.FindDifference(_archive)));
+        _world.Expect(SpaceLocks.ExclusionRule, _locks.Overlap);
     }
 
     /// <inheritdoc/>

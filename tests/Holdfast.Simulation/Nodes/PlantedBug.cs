@@ -177,6 +177,9 @@ public enum PlantedBug
     /// <summary>An etcd watcher joins the shared feed although the feed is one revision ahead of it.</summary>
     LosesEventsOnRejoin,
 
+    /// <summary>An abandoned etcd Lock call deletes its key, although a retry of the call holds the lock with that key.</summary>
+    DeletesKeysOfLockRetries,
+
     /// <summary>An etcd transaction succeeds whatever its compares say.</summary>
     IgnoresCompares,
 
