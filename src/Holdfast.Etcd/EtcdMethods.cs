@@ -36,7 +36,7 @@ internal static class EtcdMethods
             NeedsLogin = false,
         },
         new UnaryMethod<EmptyRequest, StatusResponse>(Maintenance, "Status", ClusterService.ShowStatusAsync, "maintenance/status"),
-        new UnaryMethod<AlarmRequest, HeaderResponse>(Maintenance, "Alarm", ClusterService.AlarmAsync, "maintenance/alarm"),
+        new UnaryMethod<AlarmRequest, AlarmResponse>(Maintenance, "Alarm", ClusterService.AlarmAsync, "maintenance/alarm"),
         new UnaryMethod<EmptyRequest, HeaderResponse>(Maintenance, "Defragment", ClusterService.DefragmentAsync, "maintenance/defragment"),
 
         new UnaryMethod<AuthenticateRequest, AuthenticateResponse>(Auth, "Authenticate", AuthService.AuthenticateAsync, "auth/authenticate")

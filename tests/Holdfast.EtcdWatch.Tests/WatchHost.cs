@@ -73,7 +73,7 @@ internal sealed class WatchHost : IDisposable
     public void Sweep()
     {
         var advance = new SpaceAdvance(_nowMs += 6000, ServingSinceMs: 0, HistoryMs: 0, IsMemoryShort: false);
-        while (advance.FindDue(_state, out Slot slot, out ReadOnlySpan<byte> key) <= _nowMs)
+        while (SpaceAdvance.FindDue(_state, (_, _) => advance, out _, out Slot slot, out ReadOnlySpan<byte> key) <= _nowMs)
         {
             var command = new ArrayBufferWriter<byte>();
             advance.Encode(slot, key, command);

@@ -35,6 +35,9 @@ public enum SpaceError
 
     /// <summary>The arguments can't be decoded, or exceed <see cref="SpaceLimits"/>.</summary>
     Malformed,
+
+    /// <summary>A transaction would exceed <see cref="SpaceLimits.MaxVisitedKeys"/>.</summary>
+    TooMuchWork,
 }
 
 /// <summary>The texts of <see cref="SpaceError"/>. Replicas store them to answer retries, so they never change.</summary>
@@ -52,6 +55,7 @@ public static class SpaceErrors
         SpaceError.DuplicateKey => "duplicate key given in txn request",
         SpaceError.ReplyTooLarge => "the response would be larger than 32 MiB",
         SpaceError.Malformed => "the call is malformed",
+        SpaceError.TooMuchWork => "the transaction would visit too many keys; split it, or narrow its ranges",
         _ => throw Invariant.Unreachable("every error has a text"),
     };
 

@@ -15,6 +15,9 @@ public static class SpaceLimits
     /// <summary>The most compares and operations of a transaction, including those of nested ones.</summary>
     public const int MaxOperations = 10_000;
 
+    /// <summary>The most keys that a transaction may visit, not counting its largest compare or operation.</summary>
+    public const int MaxVisitedKeys = 500_000;
+
     /// <summary>The deepest nesting of transactions.</summary>
     public const int MaxDepth = 32;
 

@@ -19,16 +19,22 @@ internal static class EtcdSettings
         new(Subject.Memory, "time", "How long etcd keyspaces keep old revisions, or off to keep them until a client compacts", "1h"),
         ServerOptions.DefaultEtcdHistory, TryParseHistory, "a duration from 1s to 24d, such as 30m, or off");
 
+    private static readonly Setting<IReadOnlyDictionary<string, long>> Quotas = new(
+        "etcd-quota",
+        new(Subject.Memory, "sizes", "Size at which an etcd keyspace refuses puts: [NAME=]SIZE[,...], such as 2GiB,events=512MiB"),
+        ReadOnlyDictionary<string, long>.Empty, TryParseQuotas,
+        $"a list of [NAME=]SIZE in which no name repeats, such as 2GiB,events=512MiB; {SpaceName.Rule}");
+
     public static IReadOnlyList<Setting> OfProxy { get; } = [Ports];
 
-    public static IReadOnlyList<Setting> OfServer { get; } = [Ports, History];
+    public static IReadOnlyList<Setting> OfServer { get; } = [Ports, History, Quotas];
 
     /// <exception cref="UsageException">A setting can't be read.</exception>
     public static ProxyOptions AddTo(ProxyOptions options, SettingSources sources) => options with { EtcdPorts = Ports.In(sources) };
 
     /// <exception cref="UsageException">A setting can't be read.</exception>
     public static ServerOptions AddTo(ServerOptions options, SettingSources sources) =>
-        options with { EtcdPorts = Ports.In(sources), EtcdHistory = History.In(sources) };
+        options with { EtcdPorts = Ports.In(sources), EtcdHistory = History.In(sources), EtcdQuotas = Quotas.In(sources) };
 
     private static bool TryParsePorts(string text, out IReadOnlyDictionary<int, SpaceName> value)
     {
@@ -40,6 +46,18 @@ internal static class EtcdSettings
             SpaceName? name = SpaceName.Default;
             return (parts.Length == 1 || SpaceName.TryParse(parts[0], out name)) && Parsers.Port(parts[^1], out int port)
                 && !ports.ContainsValue(name) && ports.TryAdd(port, name);
+        });
+    }
+
+    private static bool TryParseQuotas(string text, out IReadOnlyDictionary<string, long> value)
+    {
+        Dictionary<string, long> quotas = new(StringComparer.Ordinal);
+        value = quotas;
+        return Parsers.Words(text, out IReadOnlyList<string> items) && items.All(item =>
+        {
+            string[] parts = item.Split('=', 2, StringSplitOptions.TrimEntries);
+            return (parts.Length == 1 || SpaceName.TryParse(parts[0], out _)) && Parsers.Bytes(parts[^1], out long bytes)
+                && quotas.TryAdd(parts.Length == 1 ? "" : parts[0], bytes);
         });
     }
 

@@ -32,7 +32,7 @@ internal static class EtcdErrors
             SpaceError.Compacted or SpaceError.FutureRevision or SpaceError.LeaseTtlTooLarge => StatusCode.OutOfRange,
             SpaceError.LeaseNotFound => StatusCode.NotFound,
             SpaceError.LeaseExists => StatusCode.FailedPrecondition,
-            SpaceError.ReplyTooLarge => StatusCode.ResourceExhausted,
+            SpaceError.ReplyTooLarge or SpaceError.TooMuchWork => StatusCode.ResourceExhausted,
             _ => StatusCode.InvalidArgument,
         },
         error.Text());

@@ -62,19 +62,39 @@ internal static class ClusterService
             response.Errors.Add(EtcdErrors.NoLeader.Status.Detail);
         }
 
+        response.Errors.Add(FindAlarms(call, size).Select(static alarm => $"memberID:{alarm.MemberID} alarm:NOSPACE "));
         return response;
     }
 
-    public static ValueTask<HeaderResponse> AlarmAsync(EtcdCall call, AlarmRequest request) =>
-        request.Action == AlarmRequest.Types.AlarmAction.Activate
-            ? throw EtcdErrors.Of(StatusCode.Unimplemented, "Holdfast has no alarms; 'holdfast status' shows its problems")
-            : ReadHeaderAsync(call);
+    /// <summary>An alarm lasts as long as its cause, so disarming it succeeds and does nothing.</summary>
+    public static async ValueTask<AlarmResponse> AlarmAsync(EtcdCall call, AlarmRequest request)
+    {
+        if (request.Action == AlarmRequest.Types.AlarmAction.Activate)
+        {
+            throw EtcdErrors.Of(StatusCode.Unimplemented, "Holdfast raises and clears alarms by itself; 'holdfast status' shows them");
+        }
+
+        (SpaceHeader header, SpaceSize size) = await ReadSizeAsync(call);
+        bool lists = request is { Action: AlarmRequest.Types.AlarmAction.Get, Alarm: AlarmType.None or AlarmType.Nospace };
+        return new AlarmResponse { Header = call.Space.Headers.Of(header), Alarms = { lists ? FindAlarms(call, size) : [] } };
+    }
 
     /// <summary>There is nothing to defragment, but maintenance scripts expect success.</summary>
-    public static ValueTask<HeaderResponse> DefragmentAsync(EtcdCall call, EmptyRequest _) => ReadHeaderAsync(call);
-
-    private static async ValueTask<HeaderResponse> ReadHeaderAsync(EtcdCall call) =>
+    public static async ValueTask<HeaderResponse> DefragmentAsync(EtcdCall call, EmptyRequest _) =>
         new() { Header = call.Space.Headers.Of((await ReadSizeAsync(call)).Header) };
+
+    // One alarm for each node on which the space lacks room. The size is newer than the node's view of the cluster.
+    private static IEnumerable<AlarmMember> FindAlarms(EtcdCall call, SpaceSize size)
+    {
+        ClusterView view = call.Node.Cluster.Current;
+        PartitionView? partition = call.Space.Headers.Partition;
+        SpaceTally space = (partition?.Spaces ?? []).FirstOrDefault(known => known.Name == call.Space.Name.ToString()) with { Size = size };
+        return from node in view.Nodes
+               where partition?.Replicas.Any(replica => replica.Node == node.Id) == true
+               where space.IsOverQuota() || space.FillsMemoryOf(node)
+                   || view.Problems.Any(problem => problem.RefusesWrites && problem.Node == node.Id)
+               select new AlarmMember { MemberID = ResponseHeaders.MemberIdOf(node.Id), Alarm = AlarmType.Nospace };
+    }
 
     // Stale, because operators need the status most when there is no leader.
     private static ValueTask<SpaceReply<SpaceSize>> ReadSizeAsync(EtcdCall call)

@@ -12,7 +12,7 @@ internal unsafe struct CollectionHead
     public byte* Items;
 
     /// <summary>Of a sorted set, the root of the members, in the order of their hashes and with their scores.</summary>
-    /// <remarks>Of a hash, the root of its <see cref="FieldDeadlines"/>.</remarks>
+    /// <remarks>Of a hash, the root of its <see cref="FieldDeadlines"/>. A space stores <see cref="HistoryBytes"/> here.</remarks>
     public byte* Members;
 
     public long Count;
@@ -22,4 +22,11 @@ internal unsafe struct CollectionHead
 
     /// <summary>What the items add up to, however they are laid out.</summary>
     public ulong Sum;
+
+    /// <summary>Of a space, the part of <see cref="Bytes"/> that is replaced versions. It is derived, and in no snapshot.</summary>
+    public long HistoryBytes
+    {
+        readonly get => (long)Members;
+        set => Members = (byte*)value;
+    }
 }

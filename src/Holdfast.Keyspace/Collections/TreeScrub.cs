@@ -25,7 +25,8 @@ internal sealed unsafe class TreeScrub
     public TreeScrub(ElementHasher hasher, Record record)
     {
         CollectionHead head = record.Collection;
-        (_hasher, _type, _items, _members, _count, Expected) = (hasher, record.Type, new Block(head.Items), new Block(head.Members), head.Count, head.Sum);
+        (_hasher, _type, _items, _members) = (hasher, record.Type, new Block(head.Items), record.SecondTree);
+        (_count, Expected) = (head.Count, head.Sum);
         Bytes = head.Bytes;
         BlockHeap.Share(_items);
         BlockHeap.Share(_members);

@@ -11,6 +11,11 @@ public sealed partial class KeyspaceState
     // They have collections in common with the present state.
     private readonly Queue<KeyspaceCut> _endedCuts = new();
 
+    /// <summary>Whether items that were removed from a large collection may still count in <see cref="UsedBytes"/>.</summary>
+    public bool HoldsRemovedItems =>
+        _walk is not null || _cuts.Count + _endedCuts.Count + _state.Abandoned.Count > 0
+        || _state.IsScrubbingTrees || _state.Records.Blocks.HasEnded;
+
     // Those that can't be read any more, until somebody hears of it.
     private readonly Dictionary<TransactionId, CutLoss> _lostCuts = [];
 

@@ -50,6 +50,9 @@ internal ref struct CallContext
     /// <summary>Whether the partition has reached <see cref="FeatureLevels.StreamSettings"/>.</summary>
     public readonly bool HasStreamSettings => _keyspace.FeatureLevel >= FeatureLevels.StreamSettings;
 
+    /// <summary>Whether the partition has reached <see cref="FeatureLevels.BoundedSpaces"/>.</summary>
+    public readonly bool HasBoundedSpaces => _keyspace.FeatureLevel >= FeatureLevels.BoundedSpaces;
+
     /// <summary>The longest value, in bytes.</summary>
     public readonly int MaxValueBytes => _keyspace.MaxValueBytes;
 

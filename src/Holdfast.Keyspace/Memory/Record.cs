@@ -51,6 +51,9 @@ internal readonly unsafe struct Record(byte* address) : IEquatable<Record>
     /// <summary>What the record of a large collection has.</summary>
     public ref CollectionHead Collection => ref Unsafe.AsRef<CollectionHead>(ValueAddress);
 
+    /// <summary>The root of a large collection's second tree; none if it has only one.</summary>
+    public Block SecondTree => new(Type == KeyType.Space ? null : Collection.Members);
+
     /// <summary>Whether it is a hash with field deadlines. Only those have <see cref="FieldTimes"/>.</summary>
     public bool HasFieldDeadlines => IsTree && ValueLength > CollectionHead.Size;
 

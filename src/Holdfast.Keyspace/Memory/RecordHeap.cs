@@ -69,7 +69,7 @@ internal sealed unsafe class RecordHeap(SlabHeap heap, ValueChains? chains = nul
         if (record.IsTree)
         {
             BlockHeap.Share(new Block(record.Collection.Items));
-            BlockHeap.Share(new Block(record.Collection.Members));
+            BlockHeap.Share(record.SecondTree);
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed unsafe class RecordHeap(SlabHeap heap, ValueChains? chains = nul
     public void ReleaseTree(Record record)
     {
         Blocks.Release(new Block(record.Collection.Items));
-        Blocks.Release(new Block(record.Collection.Members));
+        Blocks.Release(record.SecondTree);
     }
 
     public void Free(Record record)

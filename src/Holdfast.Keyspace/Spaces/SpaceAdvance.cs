@@ -32,24 +32,37 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
     /// <summary>Compaction waits until the history is longer by this fraction, so that it doesn't follow every write.</summary>
     private const int HistorySlack = 10;
 
+    /// <summary>Chooses the entry for the space with a key.</summary>
+    public delegate SpaceAdvance Planner(ReadOnlySpan<byte> key, SpaceUsage usage);
+
+    /// <summary>
+    /// How much of the oldest history to free, however young it is. If <see cref="HistoryMs"/> is zero, only compacted history is freed.
+    /// It needs <see cref="IsMemoryShort"/> and <see cref="FeatureLevels.BoundedSpaces"/>.
+    /// </summary>
+    public long FreeBytes { get; init; }
+
     internal static FunctionImplementation Implementation { get; } = SpaceFunction.Of(Function.SpaceAdvance, Run, EffortOf);
+
+    private bool FreesBySize => FreeBytes > 0 && HistoryMs > 0;
 
     /// <summary>When the next entry is due for any space of a partition; <see cref="long.MaxValue"/> if none ever is.</summary>
     /// <param name="state">The partition.</param>
-    /// <param name="slot">The slot of that space.</param>
+    /// <param name="plan">Chooses the entry for each space.</param>
+    /// <param name="advance">The entry that is due first.</param>
+    /// <param name="slot">The slot of its space.</param>
     /// <param name="key">Its key, valid until the next change.</param>
-    public long FindDue(KeyspaceState state, out Slot slot, out ReadOnlySpan<byte> key)
+    public static long FindDue(KeyspaceState state, Planner plan, out SpaceAdvance advance, out Slot slot, out ReadOnlySpan<byte> key)
     {
         long earliestMs = long.MaxValue;
-        slot = default;
+        (advance, slot) = (default, default);
         key = default;
         TreeCursor cursor = state.Table.Seek(SpaceName.Prefix, exclusive: false);
         for (; cursor.Current is { IsNone: false } record && record.Key.StartsWith(SpaceName.Prefix); cursor.MoveNext())
         {
-            if (record.Type == KeyType.Space && SpaceName.IsKey(record.Key)
-                && DueMsOf(SpaceView.Of(record)) is var dueMs && dueMs < earliestMs)
+            if (record.Type == KeyType.Space && SpaceName.IsKey(record.Key) && plan(record.Key, SpaceUsage.Of(record)) is var planned
+                && planned.DueMsOf(SpaceView.Of(record)) is var dueMs && dueMs < earliestMs)
             {
-                (earliestMs, slot) = (dueMs, record.Slot);
+                (earliestMs, advance, slot) = (dueMs, planned, record.Slot);
                 key = record.Key;
             }
         }
@@ -66,6 +79,11 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
         fields.Number(ServingSinceMs);
         fields.Number(HistoryMs);
         fields.Flag(IsMemoryShort);
+        if (FreeBytes > 0)
+        {
+            fields.Number(FreeBytes);
+        }
+
         byte[] body = new byte[CallBody.HeaderBytes + CallBodyWriter.SizeOf(key) + CallBodyWriter.SizeOf(argument.WrittenSpan)];
         var writer = new CallBodyWriter(body, Function.SpaceAdvance, keys: 1, arguments: 2);
         writer.Add(key);
@@ -79,13 +97,14 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
     {
         var input = new SpaceDecoder(argument);
         var advance = new SpaceAdvance(input.Number(), input.Number(), input.Number(), input.Flag());
-        return input.IsComplete && advance is { NowMs: <= VersionId.MaxRevision, ServingSinceMs: >= 0, HistoryMs: >= 0 }
+        advance = input.IsComplete ? advance : advance with { FreeBytes = input.Number() };
+        return input.IsComplete && advance is { NowMs: <= VersionId.MaxRevision, ServingSinceMs: >= 0, HistoryMs: >= 0, FreeBytes: >= 0 }
             && advance.ServingSinceMs <= advance.NowMs ? advance : null;
     }
 
     private static SpaceError Run(in CallContext call, SpaceEdit space, ReadOnlyMemory<byte> argument, SpaceOutput output)
     {
-        if (Decode(argument) is not { } advance)
+        if (Decode(argument) is not { } advance || (advance.FreeBytes > 0 && !call.HasBoundedSpaces))
         {
             return SpaceError.Malformed;
         }
@@ -113,9 +132,15 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
             space.Compact(revision);
         }
 
+        if (advance.FreesBySize && advance.RevisionToFree(space.View) is var last && last > space.View.Head.Compacted)
+        {
+            space.Compact(last);
+        }
+
         if (advance.SweepDueMsOf(space.View) <= advance.NowMs)
         {
-            space.Sweep(advance.SweepEndOf(space.View), MaxSweptBytes, advance.NowMs - MinEventAgeMs);
+            long throughMs = advance.FreeBytes > 0 ? long.MaxValue : advance.NowMs - MinEventAgeMs;
+            space.Sweep(advance.SweepEndOf(space.View), MaxSweptBytes, throughMs);
         }
 
         return SpaceError.None;
@@ -134,13 +159,27 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
         return work >= MaxLeaseWork ? int.MaxValue : work;
     }
 
+    // The revision through which one sweep frees enough, or as far as one sweep gets. Zero if all versions are swept.
+    private long RevisionToFree(SpaceView view)
+    {
+        (long revision, long freed, long budget) = (0, 0, MaxSweptBytes);
+        for (ItemCursor items = view.From(view.VersionsFrom(view.Head.Swept).Start); freed < FreeBytes && budget > 0 && items.MoveNext();)
+        {
+            var version = SpaceVersion.Read(items.Current);
+            long bytes = view.TryGetPrevious(version, out SpaceEntry replaced) ? view.ItemOf(replaced).Length : 0;
+            (revision, freed, budget) = (version.Id.Revision, freed + bytes, budget - bytes - SpaceEdit.VisitBytes);
+        }
+
+        return revision;
+    }
+
     private bool TryGetDue(SpaceView view, long rank, out StoredLease lease) =>
         view.TryGetDue(rank, out lease) && lease.DeadlineMs <= NowMs;
 
     // A sweep is never overdue, so that the leases of all spaces come first.
     private long DueMsOf(SpaceView view) => Math.Min(
         view.TryGetDue(rank: 0, out StoredLease lease) ? lease.DeadlineMs : long.MaxValue,
-        Math.Min(CompactionDueMsOf(view), Math.Max(SweepDueMsOf(view), NowMs)));
+        Math.Min(CompactionDueMsOf(view), FreesBySize ? NowMs : Math.Max(SweepDueMsOf(view), NowMs)));
 
     private long CompactionDueMsOf(SpaceView view) =>
         HistoryMs is > 0 and < VersionId.MaxRevision / 2 && view.VersionsFrom(new VersionId(view.Head.Compacted + 1)) is { Count: > 0 } kept
@@ -150,7 +189,7 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
     private long SweepDueMsOf(SpaceView view) =>
         view.VersionsFrom(view.Head.Swept) is { Count: > 0 } left && view.VersionAt(left.Start) is var next
         && next.Id.IsBefore(SweepEndOf(view))
-            ? next.TimeMs + MinEventAgeMs
+            ? FreeBytes > 0 ? NowMs : next.TimeMs + MinEventAgeMs
             : long.MaxValue;
 
     private VersionId SweepEndOf(SpaceView view) => new(view.Head.Compacted + (IsMemoryShort ? 1 : 0));

@@ -9,11 +9,18 @@ namespace Holdfast.Keyspace;
 /// </summary>
 internal sealed class SpaceEdit : CollectionEdit
 {
+    /// <summary>What the visit of a version counts for in a <see cref="Sweep"/>.</summary>
+    public const int VisitBytes = 4096;
+
     // A larger buffer is not kept for the next call.
     private const int KeptBytes = 1 << 16;
 
     private readonly byte[] _key = new byte[SpaceLimits.MaxKeyBytes];
     private byte[] _version = [];
+    private long _historyBytes;
+
+    /// <inheritdoc/>
+    public override CollectionHead Head => base.Head with { HistoryBytes = _historyBytes };
 
     /// <summary>The space as it is now.</summary>
     public SpaceView View => new(Items.Root, Count);
@@ -23,7 +30,7 @@ internal sealed class SpaceEdit : CollectionEdit
     {
         BlockHeap.Share(other.Items.Root);
         Items.Open(Blocks, other.Items.Root, other.Count);
-        (IsLarge, Bytes, Sum) = (true, other.Bytes, other.Sum);
+        (IsLarge, Bytes, Sum, _historyBytes) = (true, other.Bytes, other.Sum, other._historyBytes);
     }
 
     /// <summary>Sets the counters, and creates the space if it is absent.</summary>
@@ -122,7 +129,6 @@ internal sealed class SpaceEdit : CollectionEdit
     /// <param name="throughMs">The sweep stops at a version that was written later.</param>
     public void Sweep(VersionId end, long maxBytes, long throughMs)
     {
-        const int VisitBytes = 4096;
         Create();
         SpaceHead head = View.Head;
         long index = View.IndexOf(head.Swept, out _);
@@ -158,6 +164,9 @@ internal sealed class SpaceEdit : CollectionEdit
     /// <inheritdoc/>
     public override void Load(ReadOnlySpan<byte> item)
     {
+        // Past items come before all versions, and without them no version has been replaced.
+        bool isHistory = item[0] == (byte)SpacePart.Past || (item[0] == (byte)SpacePart.Version && _historyBytes > 0 && IsReplaced(item));
+        _historyBytes += isHistory ? StoredBytesOf(item) : 0;
         base.Load(item);
         Sum += Hasher.SumOf(item);
     }
@@ -171,6 +180,12 @@ internal sealed class SpaceEdit : CollectionEdit
 
     /// <summary>A space becomes a tree before it gets its first item.</summary>
     protected override void Spread() => (Sum, Bytes) = (0, 0);
+
+    /// <inheritdoc/>
+    protected override void OpenMembers(in CollectionHead head) => _historyBytes = head.HistoryBytes;
+
+    private bool IsReplaced(ReadOnlySpan<byte> item) => SpaceVersion.Read(item) is { IsDeletion: false } version
+        && !(View.TryGet(version.Key, out SpaceEntry current) && current.Id == version.Id);
 
     private void Create()
     {
@@ -200,6 +215,7 @@ internal sealed class SpaceEdit : CollectionEdit
         if (exists)
         {
             past = new SpaceItemWriter(buffer, SpacePart.Past).Add(escapedKey).Add(version.Id).Add(former.Fields).Written;
+            _historyBytes += StoredBytesOf(past) + StoredBytesOf(View.ItemOf(former));
         }
 
         if (puts > 0)
@@ -244,6 +260,7 @@ internal sealed class SpaceEdit : CollectionEdit
 
         long replaced = View.IndexOf(new SpaceEntry(Items[past]).Id, out _);
         int bytes = Items[replaced].Length;
+        _historyBytes -= StoredBytesOf(Items[past]) + StoredBytesOf(Items[replaced]);
         RemoveAt(replaced);
         RemoveAt(past);
         return bytes;

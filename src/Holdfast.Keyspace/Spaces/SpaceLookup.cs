@@ -3,9 +3,40 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
+/// <summary>The memory use of a space.</summary>
+/// <param name="Bytes">Its size, as in <see cref="SpaceSize.Bytes"/>.</param>
+/// <param name="HistoryBytes">The part of its size that compaction can free.</param>
+public readonly record struct SpaceUsage(long Bytes, long HistoryBytes)
+{
+    internal static SpaceUsage Of(Record record) => record.IsNone ? default : new(record.Collection.Bytes, record.Collection.HistoryBytes);
+}
+
 /// <summary>What the engine reads of spaces without a call.</summary>
 public static class SpaceLookup
 {
+    /// <summary>The memory use of a space, which may be absent.</summary>
+    public static SpaceUsage SpaceUsageOf(this KeyspaceState state, Slot slot, ReadOnlySpan<byte> key) =>
+        SpaceUsage.Of(state.FindSpace(slot, key));
+
+    /// <summary>Adds up the history that each space of a partition has beyond a size.</summary>
+    /// <returns>The sum, and a number that changes whenever a sweep advances.</returns>
+    public static (long Bytes, long SweepMark) SpaceHistoryBeyond(this KeyspaceState state, long keptBytes)
+    {
+        (long bytes, long mark) = (0, 0);
+        TreeCursor cursor = state.Table.Seek(SpaceName.Prefix, exclusive: false);
+        for (; cursor.Current is { IsNone: false } record && SpaceName.IsReserved(record.Key); cursor.MoveNext())
+        {
+            if (record.Type == KeyType.Space && SpaceName.IsKey(record.Key))
+            {
+                bytes += Math.Max(0, record.Collection.HistoryBytes - keptBytes);
+                VersionId swept = SpaceView.Of(record).Head.Swept;
+                mark += swept.Revision + swept.Index;
+            }
+        }
+
+        return (bytes, mark);
+    }
+
     /// <summary>Whether a partition holds a space, in constant time.</summary>
     public static bool HasSpaces(this KeyspaceState state) => state.Table.Spaces > 0;
 
@@ -28,7 +59,8 @@ public static class SpaceLookup
             if (record is { Type: KeyType.Space, Collection.Count: > 1 } && SpaceName.OfKey(record.Key) is { } name)
             {
                 var view = SpaceView.Of(record);
-                spaces.Add(new SpaceTally(name.ToString(), view.Revision, view.Header.Compacted, view.SizeWith(record.Collection.Bytes)));
+                (long bytes, long history) = SpaceUsage.Of(record);
+                spaces.Add(new(name.ToString(), view.Revision, view.Header.Compacted, view.SizeWith(bytes)) { HistoryBytes = history });
             }
         }
 

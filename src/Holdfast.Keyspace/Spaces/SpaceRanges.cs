@@ -56,7 +56,7 @@ internal static class SpaceRanges
     {
         ItemRange later = view.VersionsFrom(new VersionId(revision + 1));
         long count = 0;
-        if (walk.ItemsLeft < later.Count)
+        if (keys.IsSingle || walk.ItemsLeft < later.Count)
         {
             while (walk.TryNext(out _))
             {

@@ -10,15 +10,18 @@ internal struct SpaceTxnPlan
 {
     private readonly SpaceView _view;
     private readonly WorkMeter _meter;
+    private readonly long _maxVisitedKeys;
+    private SpaceTxnCost _cost;
     private SpaceError _putError;
     private SpaceError _rangeError;
     private bool _hasWrites;
     private SpacePut? _firstPut;
     private HashSet<byte[]>? _putKeys;
 
-    public SpaceTxnPlan(SpaceView view, SpaceTxn txn, WorkMeter meter)
+    public SpaceTxnPlan(SpaceEdit space, SpaceTxn txn, long maxVisitedKeys)
     {
-        (_view, _meter) = (view, meter);
+        (_view, _meter, _maxVisitedKeys) = (space.View, space.Meter, maxVisitedKeys);
+        _cost = new SpaceTxnCost(_view, space.Head.Bytes);
         Succeeded = AllHold(txn);
         Check(Succeeded ? txn.Success : txn.Failure);
     }
@@ -30,15 +33,18 @@ internal struct SpaceTxnPlan
     public List<bool>? Nested { get; private set; }
 
     /// <summary>The first error. As in etcd 3.5, those of puts come before those of ranges.</summary>
-    public readonly SpaceError Error => _putError != SpaceError.None ? _putError : _rangeError;
+    public readonly SpaceError Error => IsTooCostly ? SpaceError.TooMuchWork : _putError != SpaceError.None ? _putError : _rangeError;
 
     /// <summary>Whether an operation that follows a write may still fail, by the size of its result or for lack of its key.</summary>
     public bool MayFailLate { get; private set; }
 
+    private readonly bool IsTooCostly => _cost.VisitedKeys > _maxVisitedKeys;
+
     private void Check(IReadOnlyList<SpaceOperation> branch)
     {
-        for (int i = 0; i < branch.Count; i++)
+        for (int i = 0; i < branch.Count && !IsTooCostly; i++)
         {
+            _cost.Add(branch[i]);
             switch (branch[i])
             {
                 case SpaceRange range:
@@ -84,11 +90,12 @@ internal struct SpaceTxnPlan
             : SpaceError.None;
     }
 
-    private readonly bool AllHold(SpaceTxn txn)
+    private bool AllHold(SpaceTxn txn)
     {
         for (int i = 0; i < txn.Compares.Count; i++)
         {
-            if (!Holds(txn.Compares[i]))
+            _cost.Add(txn.Compares[i]);
+            if (IsTooCostly || !Holds(txn.Compares[i]))
             {
                 return false;
             }

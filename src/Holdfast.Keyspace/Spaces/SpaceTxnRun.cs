@@ -24,7 +24,7 @@ internal struct SpaceTxnRun
     public static SpaceError Run(in CallContext call, SpaceEdit space, SpaceTxn txn, SpaceOutput output)
     {
         txn = call.Bugs.IgnoresCompares ? txn with { Compares = [] } : txn;
-        var plan = new SpaceTxnPlan(space.View, txn, call.Meter);
+        var plan = new SpaceTxnPlan(space, txn, call.HasBoundedSpaces ? SpaceLimits.MaxVisitedKeys : long.MaxValue);
         SpaceError error = plan.Error;
         if (error == SpaceError.None && plan.MayFailLate)
         {

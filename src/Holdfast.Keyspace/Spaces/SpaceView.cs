@@ -60,12 +60,15 @@ internal readonly struct SpaceView(Block root, long count)
 
     public SpaceVersion VersionAt(long index) => SpaceVersion.Read(this[index]);
 
-    public SpaceVersion VersionOf(SpaceEntry entry)
+    public SpaceVersion VersionOf(SpaceEntry entry) => SpaceVersion.Read(ItemOf(entry));
+
+    /// <summary>The <see cref="SpacePart.Version"/> item of an entry.</summary>
+    public ReadOnlySpan<byte> ItemOf(SpaceEntry entry)
     {
         Span<byte> buffer = stackalloc byte[SpaceVersion.NameSize];
         ReadOnlySpan<byte> item = BlockTree.ItemNamed(root, new SpaceItemWriter(buffer, SpacePart.Version).Add(entry.Id).Written);
         Invariant.Require(!item.IsEmpty, "the version of a key is stored");
-        return SpaceVersion.Read(item);
+        return item;
     }
 
     /// <summary>Finds the current version of a key.</summary>

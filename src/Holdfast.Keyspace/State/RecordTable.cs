@@ -67,6 +67,9 @@ internal sealed class RecordTable
     /// <summary>How many of those are spaces.</summary>
     public long Spaces { get; private set; }
 
+    /// <summary>Whether the scrub still reads a large collection as it was earlier.</summary>
+    public bool IsScrubbingTrees => _scrubbedTrees.Count > 0;
+
     /// <summary>About what the blocks of evicted collections take that a snapshot or a cut still has, or that wait to be freed.</summary>
     public long EvictedBytes { get; set; }
 

@@ -78,6 +78,9 @@ public sealed record EngineOptions
     /// <summary>How long the spaces that are led here keep old revisions, in ms; zero until a client compacts them.</summary>
     public long SpaceHistoryMs { get; init; } = 3_600_000;
 
+    /// <summary>The sizes at which the spaces that are led here refuse puts, by name. The empty name stands for all others.</summary>
+    public IReadOnlyDictionary<string, long>? SpaceQuotas { get; init; }
+
     /// <summary>
     /// Whether leaders here answer reads by their lease instead of a round of messages. Trusts the clocks of all nodes, as far as
     /// <see cref="MaxClockDrift"/>, and all of them to have <see cref="RaftOptions.KeepsLeases"/>.

@@ -80,6 +80,7 @@ internal static class NodeSettings
             SentinelPort = options.SentinelPort ?? 0,
             EtcdPorts = [.. options.EtcdPorts.Select(static port => (port.Value.ToString(), port.Key))],
             SpaceHistoryMs = (long)(options.EtcdHistory?.TotalMilliseconds ?? 0),
+            SpaceQuotas = options.EtcdQuotas,
             AlignsIdleTicks = options.SharesProcess,
             ClientPort = options.PeerPort is null ? 0 : options.Port,
             FailsOnPurpose = options.DiskFaults is null ? null : "--disk-faults",

@@ -67,6 +67,8 @@ internal static class SettingsReport
         ("max-value-bytes", options.MaxValueBytes),
         ("watch-history", options.WatchHistory is { } history ? $"{Format(history.Bytes)},{Format(history.Time)}" : null),
         ("etcd-history", options.EtcdHistory ?? (object)"off"),
+        ("etcd-quota", options.EtcdQuotas.Count == 0 ? null
+            : string.Join(',', options.EtcdQuotas.Select(static quota => $"{quota.Key}={Format(quota.Value)}".TrimStart('=')))),
         ("max-feature-level", options.MaxFeatureLevel),
         ("resp-cluster-port", NodeSettings.ClusterPortOf(options) ?? (object)"off"),
     ];

@@ -87,6 +87,9 @@ public sealed record ServerOptions : FrontOptions
     /// <summary>How long etcd keyspaces keep old revisions; null until a client compacts them.</summary>
     public TimeSpan? EtcdHistory { get; init; } = DefaultEtcdHistory;
 
+    /// <summary>The sizes at which etcd keyspaces refuse puts, by name. The empty name stands for all others.</summary>
+    public IReadOnlyDictionary<string, long> EtcdQuotas { get; init; } = new Dictionary<string, long>(StringComparer.Ordinal);
+
     /// <summary>The default of <see cref="EtcdHistory"/>.</summary>
     public static TimeSpan DefaultEtcdHistory => TimeSpan.FromHours(1);
 

@@ -26,7 +26,17 @@ public sealed class EtcdSettingsTests
         Assert.Equal(seconds, (int?)_cli.Server!.EtcdHistory?.TotalSeconds);
     }
 
+    [Fact]
+    public async Task A_quota_without_a_name_is_for_all_other_keyspaces()
+    {
+        Assert.Equal(0, await _cli.RunAsync("server", "--etcd-quota", "2GiB,events=1MiB"));
+        Assert.Equal((2L << 30, 1L << 20), (_cli.Server!.EtcdQuotas[""], _cli.Server.EtcdQuotas["events"]));
+    }
+
     [Theory]
+    [InlineData("--etcd-quota", "1GiB,2GiB")]
+    [InlineData("--etcd-quota", "Events=1GiB")]
+    [InlineData("--etcd-quota", "0")]
     [InlineData("--etcd-port", "2379,events=2379")]
     [InlineData("--etcd-port", "2379,default=2381")]
     [InlineData("--etcd-port", "Events=2381")]

@@ -90,11 +90,12 @@ internal sealed class SpaceKeyspace : IDisposable
     public ApplyStatus StatusOf<T>(SpaceCall<T> call) => Send(call.ToRequest().Value, out _);
 
     /// <summary>Applies the leader's entries while they are due, and returns their number.</summary>
-    public int Advance(long servingSinceMs = 0, long historyMs = 0, bool isMemoryShort = false)
+    public int Advance(long servingSinceMs = 0, long historyMs = 0, bool isMemoryShort = false, long keptHistoryBytes = long.MaxValue)
     {
-        var advance = new SpaceAdvance(NowMs, servingSinceMs, historyMs, isMemoryShort);
+        SpaceAdvance Plan(ReadOnlySpan<byte> key, SpaceUsage usage) =>
+            new(NowMs, servingSinceMs, historyMs, isMemoryShort) { FreeBytes = Math.Max(0, usage.HistoryBytes - keptHistoryBytes) };
         int entries = 0;
-        for (; advance.FindDue(State, out Slot slot, out ReadOnlySpan<byte> key) <= NowMs; entries++)
+        for (; SpaceAdvance.FindDue(State, Plan, out SpaceAdvance advance, out Slot slot, out ReadOnlySpan<byte> key) <= NowMs; entries++)
         {
             Assert.InRange(entries, 0, 10_000);
             var command = new ArrayBufferWriter<byte>();
@@ -131,9 +132,11 @@ internal sealed class SpaceKeyspace : IDisposable
     public void Reload()
     {
         (byte[] snapshot, ulong checksum) = (State.SnapshotAll(), State.Checksum);
+        SpaceUsage usage = State.SpaceUsageOf(default, Name.Key.Span);
         State.Dispose();
         State = Collect.Load(_arena, snapshot, _options);
         Assert.Equal((checksum, checksum), (State.Checksum, State.RecomputeChecksum()));
+        Assert.Equal(usage, State.SpaceUsageOf(default, Name.Key.Span));
     }
 
     public void Dispose()

@@ -31,7 +31,7 @@ internal static class GroupReports
             Keys = (replica as PartitionReplica)?.Machine.State.Count ?? 0,
             KeysWithDeadline = (replica as PartitionReplica)?.Machine.State.CountWithDeadline ?? 0,
             Databases = { ((replica as PartitionReplica)?.Machine.State.Databases ?? []).Select(ToReport) },
-            Spaces = { ((replica as PartitionReplica)?.Machine.State.TallySpaces() ?? []).Select(ToReport) },
+            Spaces = { (replica is PartitionReplica led ? led.SpaceMemory.Tally(led.Machine.State) : []).Select(ToReport) },
             ExpiredKeys = expired.Keys,
             SweptKeys = expired.SweptKeys,
             ExpiredFields = expired.Fields,
@@ -70,7 +70,12 @@ internal static class GroupReports
         report is null ? default : new(report.ExpiredKeys, report.SweptKeys, report.ExpiredFields, report.SweptFields);
 
     private static SpaceTally ToTally(SpaceReport report) => new(
-        report.Name, report.Revision, report.Compacted, new(Exists: true, report.Keys, report.Versions, report.Leases, report.Bytes));
+        report.Name, report.Revision, report.Compacted, new(Exists: true, report.Keys, report.Versions, report.Leases, report.Bytes))
+    {
+        HistoryBytes = report.HistoryBytes,
+        QuotaBytes = report.QuotaBytes,
+        IsCompactionOff = report.IsCompactionOff,
+    };
 
     private static SpaceReport ToReport(SpaceTally space) => new()
     {
@@ -81,6 +86,9 @@ internal static class GroupReports
         Versions = space.Size.Versions,
         Leases = space.Size.Leases,
         Bytes = space.Size.Bytes,
+        HistoryBytes = space.HistoryBytes,
+        QuotaBytes = space.QuotaBytes,
+        IsCompactionOff = space.IsCompactionOff,
     };
 
     private static DatabaseTally ToTally(DatabaseReport report) =>

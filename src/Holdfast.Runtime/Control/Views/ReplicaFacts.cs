@@ -50,7 +50,7 @@ internal readonly struct ReplicaFacts(PartitionReplica replica)
 
     public IReadOnlyList<DatabaseTally> Databases { get; } = replica.Machine.State.Databases;
 
-    public IReadOnlyList<SpaceTally> Spaces { get; } = replica.Machine.State.TallySpaces();
+    public IReadOnlyList<SpaceTally> Spaces { get; } = replica.SpaceMemory.Tally(replica.Machine.State);
 
     public ExpiryTally Expired { get; } = replica.Machine.State.Expired.Tally;
 

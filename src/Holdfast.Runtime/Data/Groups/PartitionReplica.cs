@@ -74,6 +74,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>The same for spaces, and when this replica was last seen unable to renew their leases.</summary>
     public (EntryId LastAdvance, long BlockedMicros) Spaces { get; set; }
 
+    /// <summary>The settings of its spaces, and the memory that they are about to take or free.</summary>
+    public SpaceMemory SpaceMemory { get; } = new();
+
     /// <summary>Since when a raise of the feature level has waited for prepared transactions; null if none waits.</summary>
     public long? RaiseWaitsSinceMicros { get; set; }
 

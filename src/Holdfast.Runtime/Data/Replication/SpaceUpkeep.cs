@@ -14,15 +14,13 @@ namespace Holdfast.Runtime.Data.Replication;
 /// </summary>
 internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, EngineClock clock, MemoryBudget memory, long historyMs)
 {
-    /// <summary>The history when memory is short. Kubernetes compacts to a revision that is five to ten minutes old.</summary>
-    private const long ShortHistoryMs = 600_000;
-
     private readonly ArrayBufferWriter<byte> _command = new();
 
     /// <summary>Proposes an entry if one is due. Returns when the next one is, in ms of cluster time.</summary>
     public ulong Tick(PartitionReplica replica)
     {
         long nowMicros = clock.Raft.Micros;
+        memory.TrackSpaces(replica, nowMicros);
         if (!replica.Serves || replica.AppliedTerm != replica.Raft.Term || !wallClock.IsSettled)
         {
             replica.Spaces = replica.Spaces with { BlockedMicros = nowMicros };
@@ -31,10 +29,9 @@ internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, Engin
 
         long nowMs = (long)wallClock.UnixMs;
         long sinceMicros = Math.Max(Math.Max(replica.LeaderSinceMicros, replica.Spaces.BlockedMicros), clock.ResumedMicros);
-        bool isShort = memory.Limit is not null && memory.FindFullest(replica) is { } node && node.ExcessBytes >= -node.MaxBytes / 10;
         long sinceMs = Math.Max(0, nowMs - ((nowMicros - sinceMicros) / 1_000));
-        var advance = new SpaceAdvance(nowMs, sinceMs, isShort ? Math.Min(historyMs, ShortHistoryMs) : historyMs, isShort);
-        long dueMs = advance.FindDue(replica.Machine.State, out Slot slot, out ReadOnlySpan<byte> key);
+        SpaceAdvance.Planner plan = PlannerFor(replica, nowMs, sinceMs);
+        long dueMs = SpaceAdvance.FindDue(replica.Machine.State, plan, out SpaceAdvance advance, out Slot slot, out ReadOnlySpan<byte> key);
         if (dueMs <= nowMs)
         {
             _command.ResetWrittenCount();
@@ -44,5 +41,17 @@ internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, Engin
         }
 
         return (ulong)dueMs;
+    }
+
+    private SpaceAdvance.Planner PlannerFor(PartitionReplica replica, long nowMs, long sinceMs)
+    {
+        FullestNode node = memory.Limit is null ? default : memory.FindFullest(replica) ?? default;
+        bool mayFreeBySize = replica.Machine.State.FeatureLevel >= FeatureLevels.BoundedSpaces;
+        return (key, space) =>
+        {
+            var advance = new SpaceAdvance(nowMs, sinceMs, historyMs, IsMemoryShort: false);
+            advance = HistoryPressure.OfMemory(space, node, memory.LowestMaxBytes).ApplyTo(advance, space, mayFreeBySize);
+            return HistoryPressure.OfQuota(space, replica.SpaceMemory.QuotaOf(key)).ApplyTo(advance, space, mayFreeBySize);
+        };
     }
 }

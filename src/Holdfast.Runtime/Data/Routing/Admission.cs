@@ -32,7 +32,7 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
     /// <summary>Why a write to a partition that is led here is not taken; null when it is.</summary>
     /// <param name="replica">The partition.</param>
     /// <param name="request">The write.</param>
-    /// <param name="mayWait">Whether evictions are about to make room for it.</param>
+    /// <param name="mayWait">Whether evictions or compactions are about to make room for it.</param>
     /// <param name="hasRunEarly">Whether it was admitted before, and the memory in use includes its own result.</param>
     public Fault? Refuse(PartitionReplica replica, in Request request, out bool mayWait, bool hasRunEarly = false)
     {
@@ -43,8 +43,20 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
                 "partitions are still loading from disk and may need all the remaining memory; retry later", default, 200);
         }
 
+        bool growsSpace = SpaceName.IsReserved(request.Key) && request.IsOnSpace() && WriteNeeds.Of(request) == WriteNeed.Value;
+        if (growsSpace && SpaceQuota.Refuse(replica, request.Key, out mayWait) is { } overQuota)
+        {
+            return overQuota;
+        }
+
         bool hasMemory = hasRunEarly || memory.TryTake(replica, BytesOf(request));
-        return hasMemory && !IsDiskFull && !IsLogHeld ? null : RefuseByNeed(replica, request, hasMemory, ref mayWait);
+        Fault? fault = hasMemory && !IsDiskFull && !IsLogHeld ? null : RefuseByNeed(replica, request, hasMemory, ref mayWait);
+        if (growsSpace && fault is null)
+        {
+            replica.SpaceMemory.Admitted(replica.Raft, BytesOf(request));
+        }
+
+        return fault;
     }
 
     /// <summary>A write was proposed.</summary>
@@ -77,7 +89,7 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
         }
 
         mayWait = !memory.TryTake(replica, BytesOf(request));
-        return mayWait ? new Fault(FaultCode.Overloaded, Outcome.NotApplied, "keys are being evicted to free memory; retry later",
+        return mayWait ? new Fault(FaultCode.Overloaded, Outcome.NotApplied, "memory is being freed; retry later",
             default, 50) : null;
     }
 

@@ -51,6 +51,7 @@ internal sealed class GroupStarter(
             wallClock)
         {
             PartitionBy = table.PartitionBy,
+            SpaceMemory = { IsCompactionOff = options.SpaceHistoryMs == 0, Quotas = options.SpaceQuotas },
             Pace = new CopyPace(clock, options.MaxLogBytes),
             Machine = { Bugs = options.Bugs },
             Cuts = { MaxBytes = options.MaxCutBytesOf(table.Ranges!.Partitions) },

@@ -38,6 +38,7 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryBudget memory)
     private long _nowMicros;
     private long _hopeMicros;
     private bool _isBarren;
+    private bool _hasSpare;
     private bool _siblingsHaveEvictable;
 
     /// <summary>This node's policy.</summary>
@@ -114,8 +115,9 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryBudget memory)
             return;
         }
 
-        _hopeMicros = node.IsFull ? _hopeMicros : nowMicros;
-        long excess = node.ExcessBytes + HeadroomOf(node.MaxBytes);
+        // Old history goes first. It counts twice, because it takes up to twice its size in memory.
+        _hopeMicros = node is { IsFull: true, SpareBytes: 0 } ? _hopeMicros : nowMicros;
+        long excess = node.ExcessBytes + HeadroomOf(node.MaxBytes) - (2 * node.SpareBytes);
         if (excess <= 0 || !mayPropose || Pending().Keys >= MostPendingKeys)
         {
             return;
@@ -134,7 +136,10 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryBudget memory)
     /// </summary>
     public bool TakeNews()
     {
-        if (_allowed == EvictionPolicy.NoEviction || memory.MaxBytes == 0)
+        // Compaction changes the use as quickly as eviction does.
+        bool hadSpare = _hasSpare;
+        _hasSpare = memory.SpareBytes > 0;
+        if ((_allowed == EvictionPolicy.NoEviction && !hadSpare && !_hasSpare) || memory.MaxBytes == 0)
         {
             return false;
         }
@@ -146,12 +151,16 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryBudget memory)
         return isNews;
     }
 
-    /// <summary>Evicts keys for a write that found no memory. True when there is room now or will be soon; false when the write is to be refused.</summary>
+    /// <summary>
+    /// Evicts keys for a write that found no memory, unless compaction is about to free some. True when there is room now or will be
+    /// soon; false when the write is to be refused.
+    /// </summary>
     public bool MakeRoom(PartitionReplica written)
     {
-        if (_allowed == EvictionPolicy.NoEviction || memory.FindFullest(written) is not { } node)
+        FullestNode? fullest = memory.FindFullest(written);
+        if (_allowed == EvictionPolicy.NoEviction || fullest is not { SpareBytes: 0 } node)
         {
-            return false;
+            return fullest?.SpareBytes > 0;
         }
 
         (int keys, long bytes) = Pending();

@@ -12,6 +12,9 @@ internal readonly record struct FullestNode(NodeId Id, long ExcessBytes, long Ma
     public bool IsFull => ExcessBytes >= 0;
 
     public long UsedBytes => MaxBytes + ExcessBytes;
+
+    /// <summary>The part of its memory that compaction of spaces can free (<see cref="SpaceMemory"/>).</summary>
+    public long SpareBytes { get; init; }
 }
 
 /// <summary>
@@ -22,8 +25,8 @@ internal readonly record struct FullestNode(NodeId Id, long ExcessBytes, long Ma
 /// <param name="replicas">The replicas of partitions that this engine has.</param>
 internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> replicas)
 {
-    // What this node may have before another one is full, and that one's limit.
-    private readonly Dictionary<NodeId, (long Room, long Most)> _others = [];
+    // What this node may have before another one is full, that one's limit, and how much more spare history it has than this one.
+    private readonly Dictionary<NodeId, (long Room, long Most, long ExtraSpare)> _others = [];
 
     // Of those that hold the same partitions: what they last told, and by how much that was more than these took here.
     private readonly Dictionary<NodeId, (long Told, long Surplus)> _twins = [];
@@ -32,7 +35,7 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
     private long _bytes;
 
     // What the other engines of this node last told.
-    private (long Bytes, int Replicas) _siblings;
+    private (long Bytes, int Replicas, long SpareBytes) _siblings;
 
     /// <summary>The most bytes that keys and values may take here; zero is no bound.</summary>
     public long MaxBytes
@@ -48,8 +51,29 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
     /// <summary>The bytes that keys and values take on this node.</summary>
     public long UsedBytes => OwnBytes + _siblings.Bytes;
 
-    /// <summary>Whether this node is above 90% of its limit.</summary>
-    public bool IsShort => MaxBytes > 0 && UsedBytes >= MaxBytes - (MaxBytes / 10);
+    /// <summary>Whether this node is so full that spaces are compacted by size.</summary>
+    public bool IsShort => MaxBytes > 0 && UsedBytes >= ShortAt(MaxBytes);
+
+    /// <summary>The lowest limit of any node, on which all nodes agree; zero if none has a limit.</summary>
+    public long LowestMaxBytes { get; private set; }
+
+    /// <summary>The part of <see cref="UsedBytes"/> that compaction of spaces can free.</summary>
+    public long SpareBytes => OwnSpareBytes + _siblings.SpareBytes;
+
+    /// <summary>The same for this engine.</summary>
+    public long OwnSpareBytes
+    {
+        get
+        {
+            long bytes = 0;
+            for (int i = 0; i < replicas.Count && LowestMaxBytes > 0; i++)
+            {
+                bytes += replicas[i].SpaceMemory.SpareBytes(replicas[i], LowestMaxBytes);
+            }
+
+            return bytes;
+        }
+    }
 
     /// <summary>Those of this engine.</summary>
     public long OwnBytes => replicas.Sum(replica => replica.Machine.State.UsedBytes);
@@ -57,11 +81,14 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
     /// <summary>What this node may have before it or another one is full; null when none has a limit.</summary>
     public long? Limit => _least == long.MaxValue ? null : _least;
 
+    /// <summary>The use at which room under a limit is short. It is below the use at which the status warns.</summary>
+    public static long ShortAt(long limitBytes) => limitBytes - (limitBytes / 8);
+
     /// <summary>The other engines of this node have so many bytes together, in so many replicas.</summary>
-    public void HeardSiblings(long bytes, int partitions)
+    public void HeardSiblings(long bytes, int partitions, long spareBytes = 0)
     {
         _bytes += bytes - _siblings.Bytes;
-        _siblings = (bytes, partitions);
+        _siblings = (bytes, partitions, spareBytes);
     }
 
     /// <summary>Whether a write to a partition that is led here may bring more bytes. They count as taken from then on.</summary>
@@ -89,12 +116,13 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
     public FullestNode? FindFullest(PartitionReplica? written)
     {
         CountAll();
-        FullestNode? fullest = MaxBytes == 0 ? null : new FullestNode(self, _bytes - MaxBytes, MaxBytes);
-        foreach ((NodeId node, (long room, long most)) in _others)
+        long spare = SpareBytes;
+        FullestNode? fullest = MaxBytes == 0 ? null : new FullestNode(self, _bytes - MaxBytes, MaxBytes) { SpareBytes = spare };
+        foreach ((NodeId node, (long room, long most, long extraSpare)) in _others)
         {
             if (!(fullest?.ExcessBytes >= _bytes - room) && (written is null ? HoldsAnyLed(node) : Holds(node, written)))
             {
-                fullest = new FullestNode(node, _bytes - room, most);
+                fullest = new FullestNode(node, _bytes - room, most) { SpareBytes = Math.Max(0, spare + extraSpare) };
             }
         }
 
@@ -105,7 +133,7 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
     /// Another node told what its keys and values take, and may take at most; zero is no bound. Where it holds the same partitions as this one, what they
     /// take is known better here, but for its surplus; else both are taken to grow alike until its next word.
     /// </summary>
-    public void Heard(NodeId node, long usedBytes, long mostBytes, uint partitions)
+    public void Heard(NodeId node, long usedBytes, long mostBytes, uint partitions, long spareBytes = 0)
     {
         if (mostBytes <= 0)
         {
@@ -114,7 +142,9 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
         }
 
         bool holdsTheSame = partitions == replicas.Count + _siblings.Replicas && replicas.All(replica => Holds(node, replica));
-        _others[node] = (holdsTheSame ? mostBytes - NoteSurplus(node, usedBytes) : UsedBytes + mostBytes - usedBytes, mostBytes);
+        _others[node] = holdsTheSame
+            ? (mostBytes - NoteSurplus(node, usedBytes), mostBytes, Math.Max(0, spareBytes - SpareBytes))
+            : (UsedBytes + mostBytes - usedBytes, mostBytes, spareBytes - SpareBytes);
         FindLeast();
     }
 
@@ -124,6 +154,16 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
         if (_least != long.MaxValue)
         {
             CountAll();
+        }
+    }
+
+    /// <summary>Called every tick, to follow the compaction of a replica's spaces.</summary>
+    public void TrackSpaces(PartitionReplica replica, long nowMicros)
+    {
+        if (LowestMaxBytes > 0)
+        {
+            bool isNearlyFull = _bytes >= _least - (LowestMaxBytes / 32);
+            replica.SpaceMemory.Tick(replica.Machine.State, LowestMaxBytes, isNearlyFull, nowMicros);
         }
     }
 
@@ -189,6 +229,7 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
     private void FindLeast()
     {
         _least = _others.Values.Aggregate(MaxBytes == 0 ? long.MaxValue : MaxBytes, static (least, other) => Math.Min(least, other.Room));
+        LowestMaxBytes = _others.Values.Aggregate(MaxBytes, static (low, other) => low == 0 ? other.Most : Math.Min(low, other.Most));
         Tick();
     }
 

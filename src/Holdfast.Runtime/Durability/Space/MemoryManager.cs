@@ -128,7 +128,7 @@ internal sealed class MemoryManager
     public void Apply(NodeId peer, NodeReport report, bool isLoading)
     {
         // A peer's headroom is estimated from how this node's keys grow. During a load that is misleading, and would evict keys.
-        Budget.Heard(peer, report.MemoryBytes, isLoading ? 0 : report.MaxMemoryBytes, report.Replicas);
+        Budget.Heard(peer, report.MemoryBytes, isLoading ? 0 : report.MaxMemoryBytes, report.Replicas, report.SpareHistoryBytes);
         Evictor.Heard(peer, EvictionPolicies.OfNumber(report.EvictionPolicy));
         Watches.Heard(report.HasWatchedAgoMs ? report.WatchedAgoMs : 0, _clock.Micros);
     }
@@ -136,7 +136,10 @@ internal sealed class MemoryManager
     /// <summary>Takes the other engines into account, after one of them sent its status.</summary>
     public void Apply(EngineStatus latest, EngineStatus[] all)
     {
-        Budget.HeardSiblings(all.Sum(static other => other.MemoryBytes), all.Sum(static other => other.Replicas.Length));
+        Budget.HeardSiblings(
+            all.Sum(static other => other.MemoryBytes),
+            all.Sum(static other => other.Replicas.Length),
+            all.Sum(static other => other.SpareHistoryBytes));
         Evictor.HeardSiblings(latest.EvictedMicros, Array.Exists(all, static other => other.HasEvictable));
         Watches.Heard(latest.WatchedAgoMs, _clock.Micros);
     }

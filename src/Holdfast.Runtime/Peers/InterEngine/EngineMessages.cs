@@ -78,6 +78,9 @@ internal sealed class EngineStatus : EngineMessage
 
     public bool HasEvictable { get; init; }
 
+    /// <summary>The part of its memory that compaction of spaces can free.</summary>
+    public long SpareHistoryBytes { get; init; }
+
     /// <summary>The disk space that the snapshots of its groups need.</summary>
     public long ReservedBytes { get; init; }
 

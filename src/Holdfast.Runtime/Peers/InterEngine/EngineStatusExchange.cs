@@ -58,6 +58,7 @@ internal sealed class EngineStatusExchange(
         StampedMs = requests.WallClock.StampedMs,
         WatchedAgoMs = memory.Watches.AgoMs(clock.Micros),
         MemoryBytes = _sentMemoryBytes,
+        SpareHistoryBytes = memory.Budget.OwnSpareBytes,
         AppliedWrites = totals.OwnAppliedWrites,
         EvictedKeys = memory.Evictor.EvictedKeys,
         EvictedMicros = memory.Evictor.EvictedMicros,

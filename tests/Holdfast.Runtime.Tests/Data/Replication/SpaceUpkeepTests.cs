@@ -87,7 +87,7 @@ public sealed class SpaceUpkeepTests : IDisposable
     [Fact]
     public void At_the_memory_limit_puts_fail_until_a_deletion_is_compacted()
     {
-        Begin(static options => options with { MaxMemoryBytes = 2 << 20 });
+        Begin(static options => options with { MaxMemoryBytes = 2 << 20, SpaceHistoryMs = 0 });
         FaultCode fault = FaultCode.None;
         for (int i = 0; i < 100 && fault == FaultCode.None; i++)
         {

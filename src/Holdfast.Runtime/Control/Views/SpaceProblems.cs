@@ -1,0 +1,31 @@
+using Holdfast.Api;
+
+namespace Holdfast.Runtime.Control.Views;
+
+/// <summary>Finds the etcd keyspaces that lack room.</summary>
+internal static class SpaceProblems
+{
+    public static IEnumerable<(string Code, string What, string Remedy)> Find(
+        IReadOnlyList<NodeView> nodes, IReadOnlyList<PartitionView> partitions)
+    {
+        string overQuota = NamesOf(partitions.SelectMany(static partition => partition.Spaces).Where(static space => space.IsOverQuota()));
+        if (overQuota.Length > 0)
+        {
+            yield return ("etcd-quota-exceeded", $"these etcd keyspaces have reached their --etcd-quota and refuse puts: {overQuota}",
+                "delete keys from them and compact, or raise --etcd-quota");
+        }
+
+        string filling = NamesOf(
+            from partition in partitions
+            from space in partition.Spaces
+            where nodes.Any(node => space.FillsMemoryOf(node) && partition.Replicas.Any(replica => replica.Node == node.Id))
+            select space);
+        if (filling.Length > 0)
+        {
+            yield return ("etcd-history-full", $"--etcd-history is off, and the history of these etcd keyspaces fills memory: {filling}",
+                "run 'etcdctl compact', or turn --etcd-history on");
+        }
+    }
+
+    private static string NamesOf(IEnumerable<SpaceTally> spaces) => string.Join(", ", spaces.Select(static space => space.Name));
+}

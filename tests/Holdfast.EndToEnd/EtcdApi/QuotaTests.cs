@@ -1,0 +1,30 @@
+using System.Text.Json.Nodes;
+using Holdfast.EndToEnd.Harness;
+using static Holdfast.EndToEnd.EtcdApi.EtcdText;
+
+namespace Holdfast.EndToEnd.EtcdApi;
+
+public sealed class QuotaTests
+{
+    [Fact]
+    public async Task A_keyspace_over_its_quota_has_an_alarm_that_a_deletion_clears()
+    {
+        using var http = new HttpClient();
+        await using var cluster = new Cluster(null, nodes: 1, "--etcd-quota", "100KiB", "--resp-cluster-port", "off");
+        await cluster.StartAllAsync();
+        var gateway = new GatewayClient(http, cluster.PortOf(0));
+        async Task<JsonNode?> ReadAlarmsAsync() => (await gateway.CallAsync("maintenance/alarm", new { action = "GET" }))["alarms"];
+        var small = new { key = Utf8("small") };
+        await cluster.UntilAsync("the node takes etcd writes", () => gateway.AcceptsAsync("kv/put", small));
+        Assert.Null(await ReadAlarmsAsync());
+
+        await gateway.PutAsync("large", new string('x', 200_000));
+        Assert.Equal(new GatewayError(429, 8, "etcdserver: mvcc: database space exceeded"), await gateway.FailAsync("kv/put", small));
+        await cluster.UntilAsync("there is an alarm", async () => await ReadAlarmsAsync() is not null);
+        Assert.Equal("""[{"memberID":"1","alarm":"NOSPACE"}]""", (await ReadAlarmsAsync())!.ToJsonString());
+
+        await gateway.CallAsync("kv/deleterange", new { key = Utf8("large") });
+        await cluster.UntilAsync("the alarm is gone", async () => await ReadAlarmsAsync() is null);
+        await gateway.CallAsync("kv/put", small);
+    }
+}
