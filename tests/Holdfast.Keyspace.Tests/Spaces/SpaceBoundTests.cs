@@ -52,7 +52,8 @@ public sealed class SpaceBoundTests
     {
         using SpaceKeyspace space = Filled(FeatureLevels.BoundedSpaces);
         var all = new SpaceRange(SpaceKeys.All);
-        SpaceOperation[] cheap = [.. Enumerable.Repeat(all with { Limit = 2 }, Keys), .. Enumerable.Repeat(all with { CountOnly = true }, Keys)];
+        SpaceOperation[] cheap =
+            [.. Enumerable.Repeat(all with { Limit = 2 }, Keys), .. Enumerable.Repeat(all with { CountOnly = true }, Keys)];
         space.Run(SpaceCalls.Txn(Name, new SpaceTxn([AllExist], cheap, [.. Enumerable.Repeat(all, Keys)])));
     }
 
@@ -60,7 +61,7 @@ public sealed class SpaceBoundTests
     public void A_single_step_is_never_refused_for_its_work()
     {
         using SpaceKeyspace space = Filled(FeatureLevels.BoundedSpaces);
-        SpaceCompare costly = AllExist with { Field = SpaceCompareField.Value, Relation = SpaceRelation.NotEqual, Value = new byte[1 << 20] };
+        var costly = AllExist with { Field = SpaceCompareField.Value, Relation = SpaceRelation.NotEqual, Value = new byte[1 << 20] };
         space.Run(SpaceCalls.Txn(Name, new SpaceTxn([costly], [Put("new")], [])));
         Assert.Equal(SpaceError.TooMuchWork, space.ErrorOf(SpaceCalls.Txn(Name, new SpaceTxn([costly, costly], [], []))));
     }

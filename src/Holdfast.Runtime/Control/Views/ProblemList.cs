@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Metrics;
+using Holdfast.Runtime.Control.Views;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime;
@@ -44,6 +45,11 @@ internal sealed class ProblemList
         foreach (NodeView node in nodes)
         {
             FindInNode(node);
+        }
+
+        foreach ((string code, string what, string remedy) in SpaceProblems.Find(nodes, partitions))
+        {
+            Add(code, what, remedy);
         }
 
         FindMissingReplicas(missing);

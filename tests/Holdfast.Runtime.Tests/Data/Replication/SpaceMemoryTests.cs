@@ -101,8 +101,13 @@ public sealed class SpaceMemoryTests : IDisposable
     private static Request Put(SpaceName space, string key) =>
         SpaceCalls.Txn(space, SpaceTxn.Of(new SpacePut(Encoding.UTF8.GetBytes(key), new byte[ValueBytes]))).ToRequest();
 
-    private static Request PutKey(string key) =>
-        new() { Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(key), Value = new byte[ValueBytes], Expiry = Expiry.After(900_000) };
+    private static Request PutKey(string key) => new()
+    {
+        Operation = Operation.Put,
+        Key = Encoding.UTF8.GetBytes(key),
+        Value = new byte[ValueBytes],
+        Expiry = Expiry.After(900_000),
+    };
 
     private static void AssertDone(List<KeptReply> replies) => Assert.Null(replies.Find(static reply => !reply.IsDone));
 
