@@ -47,9 +47,9 @@ internal sealed class ProblemList
             FindInNode(node);
         }
 
-        foreach ((string code, string what, string remedy) in SpaceProblems.Find(nodes, partitions))
+        foreach (NodeProblem problem in SpaceProblems.Find(nodes, partitions))
         {
-            Add(code, what, remedy);
+            Add(problem.Code, problem.What, problem.Remedy);
         }
 
         FindMissingReplicas(missing);

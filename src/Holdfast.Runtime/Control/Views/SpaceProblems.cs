@@ -1,18 +1,22 @@
 using Holdfast.Api;
+using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.Views;
 
 /// <summary>Finds the etcd keyspaces that lack room.</summary>
 internal static class SpaceProblems
 {
-    public static IEnumerable<(string Code, string What, string Remedy)> Find(
-        IReadOnlyList<NodeView> nodes, IReadOnlyList<PartitionView> partitions)
+    public static IEnumerable<NodeProblem> Find(IReadOnlyList<NodeView> nodes, IReadOnlyList<PartitionView> partitions)
     {
         string overQuota = NamesOf(partitions.SelectMany(static partition => partition.Spaces).Where(static space => space.IsOverQuota()));
         if (overQuota.Length > 0)
         {
-            yield return ("etcd-quota-exceeded", $"these etcd keyspaces have reached their --etcd-quota and refuse puts: {overQuota}",
-                "delete keys from them and compact, or raise --etcd-quota");
+            yield return new NodeProblem
+            {
+                Code = "etcd-quota-exceeded",
+                What = $"these etcd keyspaces have reached their --etcd-quota and refuse puts: {overQuota}",
+                Remedy = "delete keys from them and compact, or raise --etcd-quota",
+            };
         }
 
         string filling = NamesOf(
@@ -22,8 +26,12 @@ internal static class SpaceProblems
             select space);
         if (filling.Length > 0)
         {
-            yield return ("etcd-history-full", $"--etcd-history is off, and the history of these etcd keyspaces fills memory: {filling}",
-                "run 'etcdctl compact', or turn --etcd-history on");
+            yield return new NodeProblem
+            {
+                Code = "etcd-history-full",
+                What = $"--etcd-history is off, and the history of these etcd keyspaces fills memory: {filling}",
+                Remedy = "run 'etcdctl compact', or turn --etcd-history on",
+            };
         }
     }
 
