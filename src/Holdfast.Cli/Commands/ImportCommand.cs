@@ -124,6 +124,11 @@ internal sealed class ImportCommand : ClientCommand
         finally
         {
             progress.Clear();
+            if (import.Evictions.Summary is { } evicted)
+            {
+                Warn(evicted);
+            }
+
             if (import.HasPostponedDeadlines)
             {
                 Warn("the imported keys will not expire until you import the rest of the append-only file");

@@ -124,15 +124,21 @@ public sealed class Batch
     /// <param name="key">The key.</param>
     /// <param name="log">An <see cref="EditLog"/> that begins with <see cref="EditStep.Clear"/> or <see cref="EditStep.Resume"/>.</param>
     /// <param name="timeToLive">After how long the key expires; null for never, or as the part before said.</param>
-    internal static Batch Build(ReadOnlySpan<byte> key, ReadOnlySpan<byte> log, TimeSpan? timeToLive)
+    /// <param name="ifPresent">Whether the batch fails if the key is absent.</param>
+    internal static Batch Build(ReadOnlySpan<byte> key, ReadOnlySpan<byte> log, TimeSpan? timeToLive, bool ifPresent = false)
     {
         byte[] call = new byte[CallBody.HeaderBytes + CallBodyWriter.SizeOf(key) + CallBodyWriter.SizeOf(log) + CallBodyWriter.SizeOf(default)];
         var writer = new CallBodyWriter(call, Function.Edit, keys: 1, arguments: 3);
         writer.Add(key);
         writer.Add(log);
         writer.Add(default);
-        Batch batch = new Batch().Add(new Request { Operation = Operation.Call, Key = key, Value = call });
-        batch._isRepeatable = true;
+        var batch = new Batch { _isRepeatable = true };
+        if (ifPresent)
+        {
+            batch.Add(new Request { Operation = Operation.Check, Flags = RequestFlags.IfPresent, Key = key });
+        }
+
+        batch.Add(new Request { Operation = Operation.Call, Key = key, Value = call });
         return timeToLive is null ? batch : batch.Expire(key, timeToLive);
     }
 

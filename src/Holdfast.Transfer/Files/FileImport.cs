@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Client;
+using Holdfast.Transfer.Eviction;
 using Holdfast.Transfer.Files.Commands;
 using Holdfast.Transfer.Input;
 using Holdfast.Transfer.Replay;
@@ -10,9 +11,14 @@ namespace Holdfast.Transfer.Files;
 internal sealed class FileImport(
     IHoldfastClient client, ImportTarget target, TimeSpan retryFor, ImportSource source, Action<long> showCount, Action<string> showStatus)
 {
+    private EvictionGuard? _guard;
+
     public UnknownFields Unknown { get; } = new();
 
-    public Importer Records { get; } = new(client, retryFor, source.SkipReport, source.Clock);
+    public EvictionReport Evictions { get; } = new(source.Clock);
+
+    public Importer Records =>
+        field ??= new(client, retryFor, source.SkipReport, Evictions, source.Clock) { OnKey = key => _guard?.Add(key) };
 
     /// <summary>What runs the commands; null until they begin.</summary>
     public CommandSender? Commands { get; private set; }
@@ -33,6 +39,8 @@ internal sealed class FileImport(
             await target.CheckAsync(cancellationToken);
         }
 
+        await Evictions.UpdateAsync(client, cancellationToken);
+        _guard = content.OpenCommands is null ? null : BeginGuard();
         HasPostponedDeadlines = content.HasPostponedDeadlines;
         await Records.RunAsync(content.Records, showCount, cancellationToken);
         source.SkipReport.Missing.Add(Records.Oversized);
@@ -57,6 +65,21 @@ internal sealed class FileImport(
         }
 
         await target.RemoveMarkAsync(cancellationToken);
+        await Evictions.SettleAsync(client, cancellationToken);
+    }
+
+    private EvictionGuard BeginGuard()
+    {
+        if (source.FromLine > 1 && Evictions.State is { HasPolicy: true, Total: > 0 })
+        {
+            throw new TransferException(
+                "the cluster has evicted keys, so the commands after --from-line could recreate one with only a part of its value: "
+                + "delete the imported keys, then start over with --from-line 1");
+        }
+
+        var guard = new EvictionGuard(target, Evictions);
+        guard.Begin();
+        return guard;
     }
 
     private async Task RunAsync(CommandFile file, CancellationToken cancellationToken)
@@ -64,7 +87,7 @@ internal sealed class FileImport(
         // An earlier part, or an earlier run, may have postponed deadlines.
         HasPostponedDeadlines |= file.Kind == CommandFileKind.AppendOnly
             || (file.Kind == CommandFileKind.LikeAppendOnly && target.HasStartLine);
-        Commands = new CommandSender(target, source.SkipReport, Unknown, source.Clock);
+        Commands = new CommandSender(target, _guard!, source.SkipReport, Unknown, source.Clock);
         try
         {
             await Commands.RunAsync(file, source.FromLine, done => showStatus($"{done:N0} commands"), cancellationToken);

@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Primitives;
+using Holdfast.Transfer.Eviction;
 using Holdfast.Transfer.Input;
 using Holdfast.Transfer.Replay;
 
@@ -9,9 +10,11 @@ namespace Holdfast.Transfer.Files;
 
 /// <summary>
 /// Puts records, many at a time. Stops at the first that fails, once those on their way are answered. A dump can't be edited or resumed
-/// at a line, so a key of it that is too large is left out and reported.
+/// at a line, so a key of it that is too large is left out and reported. A collection in several parts ends up whole or absent:
+/// a later part is written only if the key still exists, and an import that stops deletes the collections that it has not finished.
 /// </summary>
-internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, SkipReport skipReport, TimeProvider clock)
+internal sealed class Importer(
+    IHoldfastClient client, TimeSpan retryFor, SkipReport skipReport, EvictionReport evictions, TimeProvider clock)
 {
     /// <summary>Enough to fill the batches of every partition; more only waits longer.</summary>
     private const int MaxInFlight = 512;
@@ -24,8 +27,12 @@ internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, SkipRe
     private readonly InFlightRecords _window = new(MaxInFlight, BytesInFlight);
     private readonly Lock _lock = new();
     private readonly HashSet<byte[]> _oversized = new(BytesComparer.Instance);
+    private readonly HashSet<CollectionParts> _failed = [];
     private (long Line, Exception Failure)? _first;
     private long _acknowledged;
+
+    /// <summary>Receives each key before it is written.</summary>
+    public Action<SourceKey>? OnKey { get; init; }
 
     /// <summary>The records that the cluster has acknowledged; a collection in parts counts once.</summary>
     public long Acknowledged => Volatile.Read(ref _acknowledged);
@@ -44,21 +51,29 @@ internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, SkipRe
     /// <exception cref="HoldfastException">The cluster refused the record on the line <see cref="Reached"/>.</exception>
     public async Task RunAsync(IAsyncEnumerable<KeyRecord> records, Action<long> progress, CancellationToken cancellationToken)
     {
+        // A part that is abandoned in flight could arrive after its collection was deleted.
+        using var grace = new GracePeriod(cancellationToken);
+        CollectionParts? parts = null;
         try
         {
             await foreach (KeyRecord record in records.WithCancellation(cancellationToken))
             {
                 Reached = record.Line;
+                parts = PartsOf(record, parts);
                 await _window.EnterAsync(record, cancellationToken);
-                if (HasFailed)
+                if (HasFailed || cancellationToken.IsCancellationRequested)
                 {
                     _window.Leave(record);
                     break;
                 }
 
-                _ = PutAsync(record, cancellationToken);
+                OnKey?.Invoke(SourceKeyOf(record.Key));
+                _ = PutAsync(record, parts, parts is null ? cancellationToken : grace.Token);
                 progress(Acknowledged);
             }
+
+            // Either the file has ended, or its last record was not sent.
+            parts?.MayContinue = false;
         }
         catch (BadLineException exception)
         {
@@ -68,6 +83,7 @@ internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, SkipRe
         {
             await _window.EmptyAsync();
             Reached = _first?.Line ?? Reached;
+            await DeleteIncompleteAsync([.. _failed.Append(parts).OfType<CollectionParts>().Distinct().Where(one => one.IsIncomplete)]);
         }
 
         cancellationToken.ThrowIfCancellationRequested();
@@ -107,33 +123,84 @@ internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, SkipRe
         }
     }
 
-    private async Task WriteAsync(KeyRecord record, CancellationToken cancellationToken)
+    private static CollectionParts? PartsOf(KeyRecord record, CollectionParts? previous)
     {
-        if (record.Type == KeyType.String)
+        bool continues = record.IsLaterPart && previous is not null && previous.Key.AsSpan().SequenceEqual(record.Key);
+        previous?.MayContinue = continues;
+        if (continues)
+        {
+            previous!.Count++;
+            return previous;
+        }
+
+        return record.Type == KeyType.String ? null : new CollectionParts(record);
+    }
+
+    private async Task DeleteIncompleteAsync(List<CollectionParts> incomplete)
+    {
+        using var timeout = new CancellationTokenSource(GracePeriod.Length, clock);
+        foreach (CollectionParts parts in incomplete)
+        {
+            Reached = Math.Min(Reached, parts.FirstLine);
+            Interlocked.Add(ref _acknowledged, parts.IsCounted ? -1 : 0);
+            try
+            {
+                await client.DeleteAsync(parts.Key, _options, timeout.Token);
+            }
+            catch (Exception failure) when (failure is HoldfastException or OperationCanceledException)
+            {
+                skipReport.Warn($"the key {SkipReport.Shown(SourceKeyOf(parts.Key).Bytes)} "
+                    + "may be incomplete, and could not be deleted: import it again");
+            }
+        }
+    }
+
+    private async Task WriteAsync(KeyRecord record, CollectionParts? parts, CancellationToken cancellationToken)
+    {
+        if (parts is null)
         {
             bool expires = record.TimeToLive is not null || record.DeadlineMs > 0;
             WriteOptions options = expires ? _options with { TimeToLive = record.TimeToLive, DeadlineMs = record.DeadlineMs } : _options;
             await client.PutAsync(record.Key, record.Value, options, cancellationToken);
-        }
-        else
-        {
-            await WriteCollectionAsync(record, cancellationToken);
+            Interlocked.Increment(ref _acknowledged);
+            return;
         }
 
-        // An import that is resumed within a collection counts it, too.
-        Interlocked.Add(ref _acknowledged, record.IsLaterPart && Acknowledged > 0 ? 0 : 1);
+        try
+        {
+            await WriteCollectionAsync(record, parts, cancellationToken);
+
+            // An import that is resumed within a collection counts it, too.
+            int added = parts.IsCounted || (record.IsLaterPart && Acknowledged > 0) ? 0 : 1;
+            parts.IsCounted |= added > 0;
+            Interlocked.Add(ref _acknowledged, added);
+        }
+        catch (HoldfastException absent) when (absent.Code == FaultCode.ConditionFailed)
+        {
+            parts.IsLost = true;
+            Interlocked.Add(ref _acknowledged, parts.IsCounted ? -1 : 0);
+            if (evictions.MayEvict && parts.IsTouched)
+            {
+                evictions.AddNoticed();
+            }
+            else
+            {
+                skipReport.AddKey(SourceKeyOf(record.Key), "the cluster doesn't have its earlier parts");
+            }
+        }
     }
 
-    private async Task WriteCollectionAsync(KeyRecord record, CancellationToken cancellationToken)
+    private async Task WriteCollectionAsync(KeyRecord record, CollectionParts parts, CancellationToken cancellationToken)
     {
-        Task BuildAsync(byte[] log)
+        long nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        async Task BuildAsync(byte[] log)
         {
-            var batch = Batch.Build(record.Key, log, record.TimeToLive);
+            var batch = Batch.Build(record.Key, log, record.TimeToLive, ifPresent: record.IsLaterPart && parts.MustExist(nowMs));
             batch = record.DeadlineMs > 0 ? batch.ExpireAt(record.Key, record.DeadlineMs) : batch;
-            return client.BatchAsync(batch, new WriteOptions { Timeout = retryFor }, cancellationToken);
+            await client.BatchAsync(batch, new WriteOptions { Timeout = retryFor }, cancellationToken);
+            parts.AddWritten(log);
         }
 
-        long nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
         try
         {
             await BuildAsync(record.HasFieldTtls
@@ -164,22 +231,32 @@ internal sealed class Importer(IHoldfastClient client, TimeSpan retryFor, SkipRe
     }
 
     /// <summary>Never throws: a failure is kept for the end.</summary>
-    private async Task PutAsync(KeyRecord record, CancellationToken cancellationToken)
+    private async Task PutAsync(KeyRecord record, CollectionParts? parts, CancellationToken cancellationToken)
     {
         try
         {
             try
             {
-                await (IsOversized(record.Key) ? Task.CompletedTask : WriteAsync(record, cancellationToken));
+                bool isSkipped = IsOversized(record.Key) || parts is { IsLost: true };
+                await (isSkipped ? Task.CompletedTask : WriteAsync(record, parts, cancellationToken));
             }
             catch (HoldfastException refusal) when (refusal.Code == FaultCode.ValueTooLarge && record.Line == 0)
             {
                 await LeaveOutAsync(record, cancellationToken);
+                parts?.IsLost = true;
             }
         }
         catch (Exception exception)
         {
             Fail(record.Line, exception);
+            if (parts is not null)
+            {
+                parts.IsTouched |= exception is not HoldfastException { Outcome: Outcome.NotApplied };
+                lock (_lock)
+                {
+                    _failed.Add(parts);
+                }
+            }
         }
         finally
         {

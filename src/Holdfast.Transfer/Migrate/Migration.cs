@@ -49,6 +49,12 @@ internal sealed record Migration(string From, MigrationState State, string Place
     /// <summary>The keys that the cluster couldn't take, as <see cref="Redis.Replay.MissingKeys"/> writes them.</summary>
     public string? Missing { get; init; }
 
+    /// <summary>The cluster's count of evicted keys when the copy began; -1 once that count has changed.</summary>
+    public long Evictions { get; init; }
+
+    /// <summary>How many keys the copy has newer. A Redis may evict the hash that lists them, and this shows if it has.</summary>
+    public int AheadKeys { get; init; }
+
     /// <summary>The names of commands that were left out, separated by blanks.</summary>
     public string? SkipReport { get; init; }
 

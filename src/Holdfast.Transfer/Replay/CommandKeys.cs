@@ -55,6 +55,8 @@ internal readonly record struct CommandKeys(SourceKey[] Inputs, SourceKey[] Outp
 
         return words.Length < 2 ? new([], [], []) : command.Name switch
         {
+            "SET" when words.Length > 3 && Array.Exists(["KEEPTTL", "NX", "XX"], option => IndexOf(words, option, 3) > 0) =>
+                Modify([new(command.Database, words[1])]),
             "SET" or "GETSET" or "SETEX" or "PSETEX" or "RESTORE" => new([], [new(command.Database, words[1])], []),
             var name when ModifyFirstKey.Contains(name) => Modify([new(command.Database, words[1])]),
             "DEL" or "UNLINK" or "GETDEL" => new([], [], Keys(1)),

@@ -5,7 +5,11 @@ namespace Holdfast.Transfer.Replay;
 /// <summary>The outcome of a transaction.</summary>
 /// <param name="Replies">The replies, which are empty if they were lost; null if the transaction was refused.</param>
 /// <param name="RetryCount">After a refusal, how many of the first commands to try next.</param>
-internal readonly record struct ReplayOutcome(IReadOnlyList<RedisReply>? Replies, int RetryCount = 0);
+internal readonly record struct ReplayOutcome(IReadOnlyList<RedisReply>? Replies, int RetryCount = 0)
+{
+    /// <summary>The <see cref="ReplayCommand.Requires"/> that were absent, if the transaction was not sent for that reason.</summary>
+    public IReadOnlyList<SourceKey>? Absent { get; init; }
+}
 
 /// <summary>A cluster that stores how far a replay is. Implementations retry after failures of nodes and connections.</summary>
 internal interface IReplayTarget

@@ -24,6 +24,9 @@ internal sealed record ReplayCommand(byte[][] Words, int Database)
     /// <summary>The line on which it begins, if it is from a file.</summary>
     public long Line { get; init; }
 
+    /// <summary>The keys that must exist when its transaction runs (see <see cref="RequiredKeys"/>).</summary>
+    public IReadOnlyList<SourceKey> Requires { get; init; } = [];
+
     /// <summary>Whether it deletes all keys, of one database or of all.</summary>
     public bool IsFlush => Name is "FLUSHDB" or "FLUSHALL";
 

@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
+using Holdfast.Transfer.Input;
 using static Holdfast.Transfer.Replay.CommandWords;
 
 namespace Holdfast.Transfer.Replay;
@@ -14,7 +15,7 @@ namespace Holdfast.Transfer.Replay;
 /// <param name="skipReport">Takes what the cluster doesn't.</param>
 /// <param name="isPropagated">Whether a Redis surely wrote the commands, so that each of them had an effect.</param>
 /// <param name="clock">The time.</param>
-internal sealed class Replayer(IReplayTarget target, PostponedDeadlines later, SkipReport skipReport, bool isPropagated, TimeProvider clock)
+internal sealed class Replayer(EvictionGuard target, PostponedDeadlines later, SkipReport skipReport, bool isPropagated, TimeProvider clock)
 {
     /// <summary>A node closes the connection at a command with more words.</summary>
     private const int MaxWords = 1 << 20;
@@ -98,12 +99,20 @@ internal sealed class Replayer(IReplayTarget target, PostponedDeadlines later, S
                 + "and this SWAPDB uses a higher database number; the keys of that database were not copied");
         }
 
+        // A command whose input was evicted stays as it is, and the guard replaces it.
         try
         {
-            return await _emulation.ExpandAsync(command, cancellationToken);
+            target.PrepareSwap(command);
+            IEnumerable<ReplayCommand> steps = await _emulation.ExpandAsync(command, cancellationToken);
+            return await target.HasLostAsync(keys.Inputs, cancellationToken) ? [command] : steps;
         }
         catch (RedisErrorException failure)
         {
+            if (await target.HasLostAsync(keys.Inputs, cancellationToken))
+            {
+                return [command];
+            }
+
             target.CheckFailure(command, failure.Message);
             Drop(command, keys, failure.Message);
             return [];
@@ -160,7 +169,21 @@ internal sealed class Replayer(IReplayTarget target, PostponedDeadlines later, S
     {
         for (int start = 0; start < _queue.Count;)
         {
-            start += await SendAsync(start, await _planner.CountAsync(_queue, start, cancellationToken), cancellationToken);
+            try
+            {
+                start += await SendAsync(start, await _planner.CountAsync(_queue, start, cancellationToken), cancellationToken);
+            }
+            catch (BadLineException) when (start > 0 && _queue[start - 1].After is null)
+            {
+                // The replay stops between two parts of one command. Deletions are admitted even when memory is full.
+                foreach (ReplayCommand deletion
+                    in Deletions(CommandKeys.Of(_queue[start - 1]).Outputs.Intersect(CommandKeys.Of(_queue[start]).Outputs)))
+                {
+                    await target.CallAsync(deletion.Database, [deletion.Words], cancellationToken);
+                }
+
+                throw;
+            }
         }
 
         if (_damaged.All.Count > 0)
@@ -207,6 +230,13 @@ internal sealed class Replayer(IReplayTarget target, PostponedDeadlines later, S
         if (_unknownNames.Contains(alone.Name) && start < _queue.Count - 1)
         {
             skipReport.AddCommand(alone, "");
+            return 1;
+        }
+
+        // The guard replaces a command that builds on an evicted key, and then it fits into a transaction.
+        if (await target.HasLostAsync(CommandKeys.Of(alone).Inputs, cancellationToken)
+            && (await target.ApplyAsync([alone], alone.After, cancellationToken)).Replies is not null)
+        {
             return 1;
         }
 

@@ -27,6 +27,15 @@ internal sealed class SkipReport(Action<string> notify)
     public IEnumerable<string> Lines => _commands.Select(command =>
         $"skipped {Plural.Grouped(command.Value.Count, $"{command.Key} command")}; the first was on {command.Value.First}");
 
+    /// <summary>Passes on a warning that is about no particular key.</summary>
+    public void Warn(string line)
+    {
+        lock (_lock)
+        {
+            notify(line);
+        }
+    }
+
     public void AddCommand(ReplayCommand command, string why)
     {
         lock (_lock)
@@ -55,6 +64,7 @@ internal sealed class SkipReport(Action<string> notify)
         }
     }
 
-    private static string Shown(byte[] word) =>
+    /// <summary>A key or word for a message.</summary>
+    public static string Shown(byte[] word) =>
         word.Length <= MaxShownBytes ? PlainText.Of(word) : $"{PlainText.Of(word.AsSpan(0, MaxShownBytes))}…";
 }

@@ -123,6 +123,7 @@ public sealed class EvictionTests : IDisposable
     [InlineData("holdfast:migration", "v", false)]
     [InlineData("holdfast:migration:switch", "v", false)]
     [InlineData("holdfast:mirror:ahead", "v", false)]
+    [InlineData("user:1:import-0123456789ab", "v", false)]
     [InlineData("page", "200 OK", true)]
     [InlineData("holdfast:cache", "v", true)]
     public void Locks_and_the_notes_of_migrations_are_spared_and_what_only_resembles_them_is_not(string key, string value, bool isEvictable)

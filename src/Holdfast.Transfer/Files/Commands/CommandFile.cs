@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
+using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Transfer.Input;
 using Holdfast.Transfer.Replay;
@@ -34,7 +35,7 @@ internal sealed class CommandFile(PipeReader text, long firstLine, string head, 
 {
     private const int MostKeyBytes = 200;
 
-    private readonly string _id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(head)).AsSpan(0, 6));
+    private readonly string _id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(head)))[..KeptKeys.ImportIdLength];
 
     /// <summary>
     /// The key that says how far the import of this file has come. It begins with the first key of the file, so that whoever may write only what begins so may write it.
@@ -129,6 +130,6 @@ internal sealed class CommandFile(PipeReader text, long firstLine, string head, 
     private byte[] MarkOf(FileCommand first)
     {
         byte[] key = CommandNames.IsOfKey(first.Name) && first.Words.Length > 1 ? first.Words[1] : [];
-        return [.. key.AsSpan(0, Math.Min(key.Length, MostKeyBytes)), .. Encoding.UTF8.GetBytes($":import-{_id}")];
+        return [.. key.AsSpan(0, Math.Min(key.Length, MostKeyBytes)), .. Encoding.UTF8.GetBytes(KeptKeys.ImportInfix + _id)];
     }
 }

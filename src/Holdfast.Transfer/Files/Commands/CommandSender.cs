@@ -8,7 +8,8 @@ namespace Holdfast.Transfer.Files.Commands;
 /// <summary>
 /// Has a cluster run the commands of a file in their order, each once: a script as it is, an append-only file as a replay.
 /// </summary>
-internal sealed class CommandSender(ImportTarget target, SkipReport skipReport, UnknownFields unknown, TimeProvider clock)
+internal sealed class CommandSender(
+    ImportTarget target, EvictionGuard guard, SkipReport skipReport, UnknownFields unknown, TimeProvider clock)
 {
     private Replayer? _replayer;
 
@@ -43,11 +44,12 @@ internal sealed class CommandSender(ImportTarget target, SkipReport skipReport, 
         bool isPropagated = file.Kind == CommandFileKind.AppendOnly;
         _replayer = file.Kind == CommandFileKind.Script
             ? null
-            : new Replayer(target, PostponedDeadlines.OfImport, skipReport, isPropagated, clock);
+            : new Replayer(guard, PostponedDeadlines.OfImport, skipReport, isPropagated, clock);
         await foreach (CommandBatch batch in CommandBatch.AllAsync(
             file.ReadAsync(fromLine, cancellationToken), mixesDatabases: _replayer is not null))
         {
             target.Mark = file.Mark;
+            await CheckGuardAsync(cancellationToken);
             target.MayLackKeys = isPropagated && (!unknown.IsEmpty || skipReport.HasKeys);
             List<ReplayCommand> commands =
             [
@@ -63,7 +65,10 @@ internal sealed class CommandSender(ImportTarget target, SkipReport skipReport, 
             }
             else
             {
-                await _replayer.ApplyAsync(commands, commands[^1].After!.Value, cancellationToken);
+                // A large command takes several transactions.
+                cancellationToken.ThrowIfCancellationRequested();
+                using var grace = new GracePeriod(cancellationToken);
+                await _replayer.ApplyAsync(commands, commands[^1].After!.Value, grace.Token);
                 Done += commands.Count;
             }
 
@@ -73,11 +78,22 @@ internal sealed class CommandSender(ImportTarget target, SkipReport skipReport, 
         target.Mark = file.Mark;
     }
 
+    /// <summary>A user who may only write can't see the eviction policy, nor which keys exist.</summary>
+    private async Task CheckGuardAsync(CancellationToken cancellationToken)
+    {
+        if (guard.IsOn && Done == 0
+            && (await target.CallAsync(0, [[CommandWords.Word("EXISTS"), target.Mark]], cancellationToken))[0] is { IsError: true } refusal)
+        {
+            guard.End();
+            skipReport.Warn($"can't check for evicted keys, so an eviction policy could leave keys incomplete: {refusal.Text}");
+        }
+    }
+
     private async Task RunAsync(List<ReplayCommand> commands, CancellationToken cancellationToken)
     {
         for (int count = commands.Count; commands.Count > 0;)
         {
-            ReplayOutcome outcome = await target.ApplyAsync(commands[..count], commands[count - 1].After, cancellationToken);
+            ReplayOutcome outcome = await guard.ApplyAsync(commands[..count], commands[count - 1].After, cancellationToken);
             if (outcome.Replies is not { } replies)
             {
                 // Those before it are fine. It may only have been one too many for a transaction.

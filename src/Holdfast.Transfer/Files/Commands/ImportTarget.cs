@@ -77,7 +77,9 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
                 }
 
                 Expect(found);
-                return await SendAsync(link, commands, next, cancellationToken);
+                return await RequiredKeys.WatchAsync(link, commands, cancellationToken) is [_, ..] absent
+                    ? new ReplayOutcome(null) { Absent = absent }
+                    : await SendAsync(link, commands, next, cancellationToken);
             },
             cancellationToken);
         (_expected, Reached) = outcome.Replies is null ? (_expected, Reached) : (next, after?.Offset ?? 0);
@@ -158,7 +160,7 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
         }
 
         return outcome.Exec.IsNull
-            ? throw new RedisErrorException("TRYAGAIN the key that tracks this import's progress was changed")
+            ? throw new RedisErrorException("TRYAGAIN a key that this import depends on was changed")
             : new ReplayOutcome(outcome.Replies);
     }
 

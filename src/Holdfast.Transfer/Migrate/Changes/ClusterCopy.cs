@@ -3,6 +3,7 @@ using Holdfast.Client;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Eviction;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
@@ -21,6 +22,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     private readonly Dictionary<byte[], KeyDelta> _stories = new(BytesComparer.Instance);
     private OrphanKeyScanner? _sweep;
     private Migration _record;
+    private EvictionReport? _evictions;
 
     /// <param name="client">The cluster.</param>
     /// <param name="link">Another connection to it; the copy's from now on.</param>
@@ -30,6 +32,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     public ClusterCopy(IHoldfastClient client, RedisLink link, CopyTarget target, Migration record, TimeProvider clock)
     {
         (_target, _record, Place) = (target, record, CopyPosition.Parse(record.Place));
+        Place = target.Ahead.Count < record.AheadKeys ? Place.Restart() : Place;
         _feed = new ClusterChangeReader(client, Place.Token, clock);
         _reader = new KeyReader(client, link);
     }
@@ -49,8 +52,28 @@ internal sealed class ClusterCopy : IAsyncDisposable
     /// <summary>Whether it has all that happened up to a place of a watch.</summary>
     public bool Has(string token) => Place.IsWhole && CopyPosition.PositionsOf(Place.Token).Zip(CopyPosition.PositionsOf(token)).All(position => position.First >= position.Second);
 
+    /// <summary>Whether it has stopped while it wrote keys whole, so that the target may have only a part of one.</summary>
+    public bool MayHaveUnfinished { get; private set; }
+
     /// <summary>Writes the keys whole that were being written when the last copy broke off.</summary>
-    public async Task BeginAsync(CancellationToken cancellationToken) => await WriteWholeAsync([.. _target.Ahead.Unfinished], cancellationToken);
+    public async Task BeginAsync(EvictionReport evictions, CancellationToken cancellationToken)
+    {
+        _evictions = evictions;
+        await CountEvictionsAsync(cancellationToken);
+        await WriteWholeAsync([.. _target.Ahead.Unfinished], cancellationToken);
+    }
+
+    /// <summary>Updates the report that <see cref="BeginAsync"/> was given.</summary>
+    public async Task CountEvictionsAsync(CancellationToken cancellationToken)
+    {
+        if (await _target.ReadEvictionsAsync(cancellationToken) is { } state)
+        {
+            _evictions!.Update(state);
+        }
+    }
+
+    /// <inheritdoc cref="CopyTarget.DeleteUnfinishedAsync"/>
+    public Task DeleteUnfinishedAsync(CancellationToken cancellationToken) => _target.DeleteUnfinishedAsync(cancellationToken);
 
     /// <summary>Takes the changes that have come, and goes on with what else is to be done. Waits for some time when there is nothing.</summary>
     public async Task StepAsync(TimeSpan patience, CancellationToken cancellationToken)
@@ -169,7 +192,9 @@ internal sealed class ClusterCopy : IAsyncDisposable
     /// <summary>Writes keys as they are now, whatever the copy has of them.</summary>
     private async Task WriteWholeAsync(IReadOnlyList<(uint Partition, byte[] Key)> keys, CancellationToken cancellationToken)
     {
-        var writer = new KeyWriter(_target.Ahead, _target.Features, [], commands => WriteAsync(commands, cancellationToken));
+        KeyWriter writer = NewWriter([], cancellationToken);
+        bool wasUnfinished = MayHaveUnfinished;
+        MayHaveUnfinished = true;
         await foreach (KeySnapshot key in _reader.ReadAsync(keys, cancellationToken))
         {
             await writer.AddAsync(key);
@@ -177,12 +202,31 @@ internal sealed class ClusterCopy : IAsyncDisposable
         }
 
         await writer.EndAsync();
+        MayHaveUnfinished = wasUnfinished;
     }
+
+    private KeyWriter NewWriter(ulong[] positions, CancellationToken cancellationToken) => new(
+        _target.Ahead, _target.Features, positions,
+        async (commands, continued) =>
+        {
+            // Without eviction a key is absent only if all its fields have expired, and then the next part is right to create it.
+            while (continued is not { } key || !_evictions!.MayEvict || (await _target.CountAsync([key], cancellationToken))[0] > 0)
+            {
+                if (await TryWriteAsync(commands, cancellationToken))
+                {
+                    return true;
+                }
+            }
+
+            _evictions!.AddNoticed();
+            return false;
+        });
 
     /// <summary>Copies the next keys of a partition.</summary>
     private async Task CopyAsync(uint partition, CancellationToken cancellationToken)
     {
-        var writer = new KeyWriter(_target.Ahead, _target.Features, CopyPosition.PositionsOf(Place.Token), commands => WriteAsync(commands, cancellationToken));
+        KeyWriter writer = NewWriter(CopyPosition.PositionsOf(Place.Token), cancellationToken);
+        MayHaveUnfinished = true;
         (IReadOnlyList<KeySnapshot> keys, bool isLast) = await _reader.ReadPageAsync(partition, Place.After, cancellationToken);
         foreach (KeySnapshot key in keys)
         {
@@ -193,6 +237,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
 
             if (key.Item!.Next > 0)
             {
+                await writer.EndAsync();
                 await WriteWholeAsync([(partition, key.Key)], cancellationToken);
             }
             else
@@ -203,6 +248,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
         }
 
         await writer.EndAsync();
+        MayHaveUnfinished = false;
         Place = isLast ? Place with { Left = [.. Place.Left.Skip(1)], After = [] } : Place with { After = keys[^1].Key };
         await WriteAsync([], cancellationToken);
     }
@@ -221,22 +267,25 @@ internal sealed class ClusterCopy : IAsyncDisposable
 
     private async Task WriteAsync(IReadOnlyList<KeyCommand> commands, CancellationToken cancellationToken)
     {
-        IReadOnlyList<(byte[] Key, string Why)>? failed = null;
-        while (failed is null)
+        while (!await TryWriteAsync(commands, cancellationToken))
         {
-            failed = await _target.TryWriteAsync(commands, RecordAt(Place), cancellationToken);
-        }
-
-        if (failed.Count > 0)
-        {
-            throw new RedisErrorException(failed[0].Why);
+            // A key that was counted has changed.
         }
     }
+
+    private async Task<bool> TryWriteAsync(IReadOnlyList<KeyCommand> commands, CancellationToken cancellationToken) =>
+        await _target.TryWriteAsync(commands, RecordAt(Place), cancellationToken) switch
+        {
+            null => false,
+            [var failed, ..] => throw new RedisErrorException(failed.Why),
+            _ => true,
+        };
 
     private Migration RecordAt(CopyPosition place) => _record = _record with
     {
         State = !place.IsWhole ? MigrationState.Copying : _record.State == MigrationState.Copying ? MigrationState.Following : _record.State,
         Place = place.ToString(),
+        AheadKeys = _target.Ahead.Count,
         Step = _record.Step + 1,
     };
 }

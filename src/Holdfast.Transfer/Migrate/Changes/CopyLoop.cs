@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Redis;
+using Holdfast.Transfer.Eviction;
 using Holdfast.Transfer.Migrate.Following;
 
 namespace Holdfast.Transfer.Migrate.Changes;
@@ -17,6 +18,7 @@ internal sealed class CopyLoop(TimeProvider clock, IHoldfastClient client, ITran
 
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(8);
 
+    private readonly EvictionReport _evictions = new(clock);
     private string? _trouble;
 
     /// <summary>Goes on until it is said to be over.</summary>
@@ -30,17 +32,20 @@ internal sealed class CopyLoop(TimeProvider clock, IHoldfastClient client, ITran
             try
             {
                 await using ClusterCopy copy = await open(cancellationToken);
-                await copy.BeginAsync(cancellationToken);
-                bool wasWhole = copy.Place.IsWhole;
-                do
+                try
                 {
-                    await copy.StepAsync(Patience, cancellationToken);
-                    backoff.Reset();
-                    wasWhole = Tell(copy, wasWhole, await lag.OfAsync(copy, cancellationToken));
+                    await RunAsync(copy, isOver, lag, backoff, cancellationToken);
+                    return;
                 }
-                while (!await isOver(copy, cancellationToken));
-
-                return;
+                catch (Exception failure) when (copy.MayHaveUnfinished && failure is not CopyConflictException)
+                {
+                    await DeleteUnfinishedAsync();
+                    throw;
+                }
+                finally
+                {
+                    _evictions.Log(progress, isLast: true);
+                }
             }
             catch (Exception failure) when (TextOf(failure) is { } text)
             {
@@ -56,6 +61,46 @@ internal sealed class CopyLoop(TimeProvider clock, IHoldfastClient client, ITran
             {
                 throw new TransferException(failure.Message);
             }
+        }
+    }
+
+    private async Task RunAsync(
+        ClusterCopy copy, Func<ClusterCopy, CancellationToken, Task<bool>> isOver, CopyLag lag, Backoff backoff,
+        CancellationToken cancellationToken)
+    {
+        await copy.BeginAsync(_evictions, cancellationToken);
+        bool wasWhole = copy.Place.IsWhole;
+        long counted = clock.GetTimestamp();
+        do
+        {
+            await copy.StepAsync(Patience, cancellationToken);
+            backoff.Reset();
+            wasWhole = Tell(copy, wasWhole, await lag.OfAsync(copy, cancellationToken));
+            if (clock.GetElapsedTime(counted) >= Patience)
+            {
+                counted = clock.GetTimestamp();
+                await copy.CountEvictionsAsync(cancellationToken);
+                _evictions.Log(progress);
+            }
+        }
+        while (!await isOver(copy, cancellationToken));
+
+        await copy.CountEvictionsAsync(cancellationToken);
+    }
+
+    /// <summary>The copy may not resume soon, or at all. Replies may be pending on its connections, so this opens others.</summary>
+    private async Task DeleteUnfinishedAsync()
+    {
+        using var timeout = new CancellationTokenSource(GracePeriod.Length, clock);
+        try
+        {
+            await using ClusterCopy copy = await open(timeout.Token);
+            await copy.DeleteUnfinishedAsync(timeout.Token);
+        }
+        catch (Exception failure) when (failure is IOException or RedisErrorException or HoldfastException or CopyConflictException
+            or OperationCanceledException)
+        {
+            // The first failure is the one to report. The copy rewrites the key when it resumes.
         }
     }
 

@@ -58,6 +58,10 @@ internal sealed record CopyPosition(string Token)
         After = Left.Count > 0 && Left[0] == partition ? [] : After,
     };
 
+    /// <summary>The same, with all keys to be compared and copied again.</summary>
+    public CopyPosition Restart() =>
+        new(Token) { HasMore = true, Left = [.. Enumerable.Range(0, PositionsOf(Token).Length).Select(partition => (uint)partition)] };
+
     /// <summary>Whether it has a key that the cluster has.</summary>
     public bool Covers(uint partition, ReadOnlySpan<byte> key)
     {

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Eviction;
 using Holdfast.Transfer.Redis;
 using Holdfast.Transfer.Replay;
 
@@ -21,6 +22,7 @@ internal sealed class CopyTarget : IAsyncDisposable
     private readonly byte[] _aheadKey;
     private byte[]? _record;
     private int _database;
+    private bool _mayEvictRecord;
 
     private CopyTarget(RedisLink link, byte[] recordKey) =>
         (_link, _recordKey, _aheadKey, Ahead) = (link, recordKey, [.. recordKey, .. Migration.AheadSuffix], new KeysAhead([.. recordKey, .. Migration.AheadSuffix]));
@@ -139,6 +141,41 @@ internal sealed class CopyTarget : IAsyncDisposable
         }
     }
 
+    /// <summary>What the server says about eviction; null if it refuses INFO.</summary>
+    public async Task<EvictionState?> ReadEvictionsAsync(CancellationToken cancellationToken)
+    {
+        RedisReply memory = await _link.CallAsync(["INFO", "memory"], cancellationToken);
+        RedisReply stats = await _link.CallAsync(["INFO", "stats"], cancellationToken);
+        var info = new RedisInfo($"{memory.Text}\n{stats.Text}");
+        string? policy = info.Text("maxmemory_policy");
+
+        // A cluster never evicts the record, but the Redis that gets a mirror does.
+        _mayEvictRecord = policy?.StartsWith("allkeys", StringComparison.Ordinal) == true && KeptKeys.Mirror.SequenceEqual(_recordKey);
+        return policy is null ? null : new EvictionState(policy != "noeviction", info.Number("evicted_keys"));
+    }
+
+    /// <summary>Deletes the keys that were written only in part. They stay noted, so the copy writes them again when it resumes.</summary>
+    public async Task DeleteUnfinishedAsync(CancellationToken cancellationToken)
+    {
+        KeyCommand[] deletions =
+        [
+            .. Ahead.Unfinished.Select(key =>
+                new KeyCommand(key.Key, KeyDatabase.Of(key.Key), ["DEL", KeyDatabase.NameOf(key.Key).ToArray()])),
+        ];
+
+        // A server without free memory refuses the transaction, but not a plain DEL.
+        foreach (KeyCommand deletion in deletions)
+        {
+            await AskAsync(_link, "DEL", [deletion.Key], cancellationToken);
+        }
+
+        // Changing the record aborts a transaction of the broken connection that has not run yet.
+        if (deletions.Length > 0 && Record is { } record)
+        {
+            await TryWriteAsync(deletions, record with { Step = record.Step + 1 }, cancellationToken);
+        }
+    }
+
     /// <summary>A page of the keys of a database, with where to go on; null of a database that there isn't.</summary>
     public async Task<(string Next, IReadOnlyList<byte[]> Keys)?> ScanAsync(int database, string from, CancellationToken cancellationToken)
     {
@@ -208,7 +245,7 @@ internal sealed class CopyTarget : IAsyncDisposable
         _record = await ReadWatchedAsync(cancellationToken);
         if (outcome.Exec.IsNull)
         {
-            return _record.AsSpan().SequenceEqual(before) ? null
+            return _record.AsSpan().SequenceEqual(before) || (_record is null && _mayEvictRecord) ? null
                 : throw new CopyConflictException(
                     $"another process is already copying data to {_link.Name}: run only one at a time");
         }

@@ -8,7 +8,7 @@ namespace Holdfast.Transfer.Migrate.Changes;
 /// <param name="target">What the copy supports.</param>
 /// <param name="positions">The revisions that the copy has got to in each partition; empty where all keys are to be taken for newer.</param>
 /// <param name="write">Carries out commands as one change.</param>
-internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] positions, Func<IReadOnlyList<KeyCommand>, Task> write)
+internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] positions, KeyWriter.Transaction write)
 {
     private const int MostCommands = 4_000;
     private const long MostBytes = 4 << 20;
@@ -16,10 +16,29 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
     private readonly List<KeyCommand> _commands = [];
     private long _bytes;
 
+    /// <summary>The last key that was added, if more parts of it follow.</summary>
+    private (byte[] Key, KeyType Type)? _unfinished;
+
+    /// <summary>The key of which an earlier transaction wrote the first parts.</summary>
+    private (byte[] Key, KeyType Type)? _continued;
+
+    /// <summary>The key that was evicted between two of its parts.</summary>
+    private byte[]? _evicted;
+
+    /// <summary>Carries out commands as one change. Returns false, and does nothing, if the key that they continue was evicted.</summary>
+    public delegate Task<bool> Transaction(IReadOnlyList<KeyCommand> commands, (byte[] Key, KeyType Type)? continued);
+
     /// <summary>Adds a key, or the next part of a long one.</summary>
     public async Task AddAsync(KeySnapshot read)
     {
         (uint partition, byte[] key, ListItem? item, ulong deadlineMs) = read;
+        if (item is not { From: > 0 })
+        {
+            // The pending commands may still continue an earlier key.
+            await (_continued is null ? Task.CompletedTask : EndAsync());
+            (_unfinished, _continued, _evicted) = (null, null, null);
+        }
+
         var commands = new KeyCommands(key, target);
         if (item is null)
         {
@@ -27,21 +46,10 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
             Add(commands.Take());
             Add(ahead.Forget(key));
         }
-        else
+        else if (_evicted is null)
         {
             Write(commands, item, deadlineMs);
-            KeyCommand[][] pieces = [.. commands.Take().Chunk(MostCommands)];
-            foreach (KeyCommand[] piece in pieces.SkipLast(1))
-            {
-                // A stream takes a command for each entry, which may be more than a transaction can have.
-                Add([.. piece, ahead.Set(key, partition, revision: 0)]);
-                await EndAsync();
-            }
-
-            Add(pieces.LastOrDefault([]));
-            ulong revision = item.Next > 0 ? 0 : item.Revision.Value;
-            bool isNewer = positions.Length == 0 || item.Revision.Value > positions[partition];
-            Add(isNewer || item.Next > 0 ? [ahead.Set(key, partition, revision)] : ahead.Forget(key));
+            await AddPiecesAsync(partition, key, item, [.. commands.Take().Chunk(MostCommands)]);
         }
 
         if (_commands.Count >= MostCommands || _bytes >= MostBytes)
@@ -53,12 +61,42 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
     /// <summary>Writes what is left.</summary>
     public async Task EndAsync()
     {
-        if (_commands.Count > 0)
+        if (_commands.Count == 0)
         {
-            await write(_commands);
-            _commands.Clear();
-            _bytes = 0;
+            return;
         }
+
+        if (!await write(_commands, _continued))
+        {
+            // All pending commands belong to that key. Its next change has it copied whole again.
+            (_evicted, _unfinished) = (_continued!.Value.Key, null);
+            await write([ahead.Remove(_evicted)], continued: null);
+        }
+
+        _continued = _unfinished;
+        _commands.Clear();
+        _bytes = 0;
+    }
+
+    private async Task AddPiecesAsync(uint partition, byte[] key, ListItem item, KeyCommand[][] pieces)
+    {
+        foreach (KeyCommand[] piece in pieces.SkipLast(1))
+        {
+            // A stream takes a command for each entry, which may be more than a transaction can have.
+            Add([.. piece, ahead.Set(key, partition, revision: 0)]);
+            _unfinished = (key, item.Type);
+            await EndAsync();
+            if (_evicted is not null)
+            {
+                return;
+            }
+        }
+
+        Add(pieces.LastOrDefault([]));
+        _unfinished = item.Next > 0 ? (key, item.Type) : null;
+        ulong revision = item.Next > 0 ? 0 : item.Revision.Value;
+        bool isNewer = positions.Length == 0 || item.Revision.Value > positions[partition];
+        Add(isNewer || item.Next > 0 ? [ahead.Set(key, partition, revision)] : ahead.Forget(key));
     }
 
     private static void Write(KeyCommands commands, ListItem item, ulong deadlineMs)

@@ -14,6 +14,8 @@ internal sealed class KeysAhead(byte[] hash)
     private readonly Dictionary<byte[], (uint Partition, ulong Revision)> _keys = new(BytesComparer.Instance);
     private readonly Dictionary<uint, PriorityQueue<byte[], ulong>> _byRevision = [];
 
+    public int Count => _keys.Count;
+
     /// <summary>The keys that were begun to be written, and may lack a part.</summary>
     public IEnumerable<(uint Partition, byte[] Key)> Unfinished => _keys.Where(key => key.Value.Revision == 0).Select(key => (key.Value.Partition, key.Key));
 
@@ -37,6 +39,13 @@ internal sealed class KeysAhead(byte[] hash)
 
     /// <summary>Forgets a key that is not there.</summary>
     public IEnumerable<KeyCommand> Forget(byte[] key) => _keys.Remove(key) ? [new KeyCommand(hash, 0, ["HDEL", hash, key])] : [];
+
+    /// <summary>As <see cref="Forget"/>, also if the command that it returned for the key was never sent.</summary>
+    public KeyCommand Remove(byte[] key)
+    {
+        _keys.Remove(key);
+        return new KeyCommand(hash, 0, ["HDEL", hash, key]);
+    }
 
     /// <summary>Forgets the keys that are not ahead any more.</summary>
     /// <param name="positions">The revision that the copy has got to in each partition.</param>

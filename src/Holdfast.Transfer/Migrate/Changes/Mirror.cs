@@ -56,7 +56,15 @@ internal sealed class Mirror(
         {
             if (target.Record is not { } record || record.Since != migration.Since)
             {
-                record = new Migration("a cluster of Holdfast", MigrationState.Following, migration.Since!) { Since = migration.Since };
+                // If an earlier mirror's record was evicted, replaying the changes would apply them twice.
+                var place = new CopyPosition(migration.Since!);
+                if (target.Record is null && await target.ReadEvictionsAsync(cancellationToken) is { HasPolicy: true, Total: > 0 })
+                {
+                    place = place.Restart();
+                    progress.Log($"{server} has evicted keys: comparing all keys first");
+                }
+
+                record = new Migration("a cluster of Holdfast", MigrationState.Following, place.ToString()) { Since = migration.Since };
                 await target.BeginAsync(record, [], cancellationToken);
                 progress.Log($"mirroring all changes since the switch to {server}");
             }

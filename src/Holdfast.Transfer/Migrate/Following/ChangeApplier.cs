@@ -1,4 +1,5 @@
 using Holdfast.Redis;
+using Holdfast.Transfer.Eviction;
 using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Following;
@@ -17,14 +18,25 @@ internal sealed class ChangeApplier : IReplayTarget
     /// <summary>The state to return to after a command that takes several transactions.</summary>
     private MigrationState? _interrupted;
 
-    public ChangeApplier(FollowedCluster cluster, Migration record, SkipReport skipReport, TimeProvider clock)
+    public ChangeApplier(FollowedCluster cluster, Migration record, SkipReport skipReport, EvictionReport evictions, TimeProvider clock)
     {
-        (_cluster, Record, _skipReport, _clock) = (cluster, record, skipReport, clock);
-        _replayer = new Replayer(this, new PostponedDeadlines(record.LaterMs), skipReport, isPropagated: true, clock);
+        (_cluster, Record, _skipReport, Evictions, _clock) = (cluster, record, skipReport, evictions, clock);
+        Guard = new EvictionGuard(this, evictions);
+        _replayer = new Replayer(Guard, new PostponedDeadlines(record.LaterMs), skipReport, isPropagated: true, clock);
     }
 
     /// <summary>The record as it is now.</summary>
     public Migration Record { get; private set; }
+
+    /// <summary>What the cluster has evicted.</summary>
+    public EvictionReport Evictions { get; }
+
+    /// <summary>It is on only after a copy that this process made while the cluster had an eviction policy.</summary>
+    public EvictionGuard Guard { get; }
+
+    /// <summary>Whether keys were evicted while the guard was off. Only a new copy can repair that.</summary>
+    public bool HasUnguardedEvictions => !Guard.IsOn && Evictions.State is { } state && state.Total != Record.Evictions
+        && (state.Total > 0 || Record.Evictions < 0);
 
     /// <summary>How many changes were applied.</summary>
     public long Applied { get; private set; }
@@ -41,8 +53,11 @@ internal sealed class ChangeApplier : IReplayTarget
         _interrupted = null;
         _skipReport.Missing.Load(null);
         ReplayCommand flush = new([CommandWords.Word("FLUSHALL")], 0);
-        ReplayOutcome outcome =
-            await WriteAsync([flush], record => record with { State = MigrationState.Copying, SkipReport = null }, cancellationToken);
+        Guard.Begin();
+        ReplayOutcome outcome = await WriteAsync(
+            [flush],
+            record => record with { State = MigrationState.Copying, SkipReport = null, Evictions = Evictions.State?.Total ?? 0 },
+            cancellationToken);
         if (outcome.Replies is null)
         {
             throw new TransferException($"can't start the copy, because the cluster refused FLUSHALL: {_cluster.Refusal}");
@@ -103,6 +118,7 @@ internal sealed class ChangeApplier : IReplayTarget
         IReadOnlyList<ReplayCommand> commands, Func<Migration, Migration> change, CancellationToken cancellationToken)
     {
         Migration next = change(Record);
+        next = Evictions.State?.Total > next.Evictions ? next with { Evictions = -1 } : next;
         string names = string.Join(' ', (next.SkipReport?.Split(' ') ?? []).Union(_skipReport.Names).Take(MaxLeftOutNames));
         next = next with { Step = Record.Step + 1, Missing = _skipReport.Missing.ToText(), SkipReport = names.Length > 0 ? names : null };
         ReplayOutcome outcome = await _cluster.ApplyAsync(commands, next, cancellationToken);

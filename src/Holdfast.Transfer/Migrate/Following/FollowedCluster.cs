@@ -139,6 +139,11 @@ internal sealed class FollowedCluster(HoldfastClientOptions options, TimeProvide
     private async Task<ReplayOutcome> TryApplyAsync(
         RedisLink link, IReadOnlyList<ReplayCommand> commands, byte[] record, CancellationToken cancellationToken)
     {
+        if (await RequiredKeys.WatchAsync(link, commands, cancellationToken) is [_, ..] absent)
+        {
+            return new ReplayOutcome(null) { Absent = absent };
+        }
+
         var transaction = new RedisTransaction(link);
         foreach (ReplayCommand command in commands)
         {

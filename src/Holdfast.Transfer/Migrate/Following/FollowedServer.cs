@@ -33,9 +33,10 @@ internal sealed class FollowedServer(RedisAddress server, HoldfastClientOptions 
     /// <summary>Requests its changes from where the cluster is, or everything.</summary>
     /// <param name="record">Where the cluster is.</param>
     /// <param name="nowMs">The time.</param>
+    /// <param name="needsCopy">Whether to request everything in any case.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <inheritdoc cref="ReplicationLink.OpenAsync" path="/exception"/>
-    public async Task<ReplicationLink> FollowAsync(Migration record, long nowMs, CancellationToken cancellationToken)
+    public async Task<ReplicationLink> FollowAsync(Migration record, long nowMs, bool needsCopy, CancellationToken cancellationToken)
     {
         ReplicationPosition after = PlaceOf(record);
         if (after != ReplicationPosition.None && await CountIfRestartedAsync(after.History, cancellationToken) is { } keys)
@@ -44,7 +45,7 @@ internal sealed class FollowedServer(RedisAddress server, HoldfastClientOptions 
         }
 
         // After a long break keys may have expired here whose life the server has extended.
-        bool canResume = after.Database >= 0 && nowMs - record.AppliedAtMs < record.LaterMs / 2;
+        bool canResume = !needsCopy && after.Database >= 0 && nowMs - record.AppliedAtMs < record.LaterMs / 2;
         return await ReplicationLink.OpenAsync(server, options, canResume ? after : ReplicationPosition.None, cancellationToken);
     }
 

@@ -39,7 +39,7 @@ internal sealed class RedisCopy(IHoldfastClient client, FollowedCluster cluster,
     {
         await applier.ClearAsync(cancellationToken);
         dump.Position = 0;
-        var importer = new Importer(client, RetryFor, skipReport, clock);
+        var importer = new Importer(client, RetryFor, skipReport, applier.Evictions, clock) { OnKey = applier.Guard.Add };
         var records = new RdbRecordReader(Unknown, skipReport, clock) { Later = new PostponedDeadlines(applier.Record.LaterMs), PassesLibraries = true };
         using var lost = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         void Show(long keys) => progress.ShowStatus(string.Create(CultureInfo.InvariantCulture, $"copying: {keys:N0} keys"));

@@ -4,6 +4,7 @@ using Holdfast.Client;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Eviction;
 using Holdfast.Transfer.Files;
 using Holdfast.Transfer.Replay;
 
@@ -28,6 +29,7 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
     private readonly FollowedCluster _cluster = new(options, clock);
     private readonly FollowedServer _server = new(server, options, client);
     private readonly SkipReport _skipReport = new(progress.Log);
+    private readonly EvictionReport _evictions = new(clock);
     private readonly Backoff _backoff = new(TimeSpan.FromSeconds(60));
     private bool _wasHealthy;
     private long _looked;
@@ -60,6 +62,7 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
         }
         finally
         {
+            _evictions.Log(progress, isLast: true);
             foreach (string line in _skipReport.Lines)
             {
                 progress.Log(line);
@@ -72,13 +75,15 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
 
     private async Task FollowUntilSwitchAsync(bool replace, CancellationToken cancellationToken)
     {
-        var applier = new ChangeApplier(_cluster, await BeginAsync(replace, cancellationToken), _skipReport, clock);
+        var applier = new ChangeApplier(_cluster, await BeginAsync(replace, cancellationToken), _skipReport, _evictions, clock);
         _skipReport.Missing.Load(applier.Record.Missing);
         while (applier.Record.State != MigrationState.Switched)
         {
             try
             {
-                await using ReplicationLink link = await _server.FollowAsync(applier.Record, NowMs, cancellationToken);
+                await _evictions.UpdateAsync(client, cancellationToken);
+                await using ReplicationLink link =
+                    await _server.FollowAsync(applier.Record, NowMs, applier.HasUnguardedEvictions, cancellationToken);
                 await FollowAsync(link, applier, cancellationToken);
             }
             catch (Exception lost) when (lost is IOException or RedisErrorException
@@ -214,6 +219,13 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
         if (clock.GetElapsedTime(_looked) >= Look)
         {
             _looked = clock.GetTimestamp();
+            await _evictions.UpdateAsync(client, cancellationToken);
+            _evictions.Log(progress);
+            if (applier.HasUnguardedEvictions)
+            {
+                throw new IOException("the cluster has started to evict keys, so it needs a new copy to keep each key whole");
+            }
+
             if (await SwitchRequest.TakeAsync(client, cancellationToken) is { } request)
             {
                 await SwitchoverOf(applier).RunAsync(changes, history, request.Hold, cancellationToken);
