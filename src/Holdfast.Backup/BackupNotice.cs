@@ -9,6 +9,9 @@ public enum BackupNoticeKind
     /// <summary>Changes left the history before they were backed up, so a new full backup is needed.</summary>
     ChangesLost,
 
+    /// <summary>Changes left the history of some partitions before they were backed up, so those were copied whole.</summary>
+    PartitionsCopied,
+
     /// <summary>A restore is about to change the cluster.</summary>
     RestoreStarted,
 

@@ -124,7 +124,7 @@ public sealed class BackupService(
         string source = await BackupList.FindClusterAsync(store, options.Cluster, cancellation);
         var keys = new KeyCounter(new RestoredKeys(options), options.At ?? DateTimeOffset.UtcNow);
         RestorePlan plan = await SoundPlans.FindAsync(store, source, options, keys, edited: null, progress, cancellation);
-        return (source, plan.Time, keys.Count, keys.SpaceNames);
+        return plan is { IsExact: false, Point: null } ? throw plan.DescribeGap() : (source, plan.Time, keys.Count, keys.SpaceNames);
     }
 
     private IBackupStore Store() => store

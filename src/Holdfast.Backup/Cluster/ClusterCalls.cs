@@ -42,6 +42,13 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             static answer => ((ulong)ReplyOf(answer).Number, BulkDeletion.ReadAll(ReplyOf(answer).Payload)),
             cancellation);
 
+    /// <summary>How much each partition's leader has added to its history.</summary>
+    public Task<HistoryUse[]> ReadHistoryUseAsync(CancellationToken cancellation) => AskAllAsync(
+        static partition =>
+            new Request { Operation = Operation.Changes, Flags = RequestFlags.FromNow, Partition = partition, Value = HistoryUse.Query },
+        static answer => HistoryUse.Read(ReplyOf(answer).Payload),
+        cancellation);
+
     /// <summary>One moment of all partitions: their revisions, the cluster's time and, on request, the number of keys.</summary>
     public async Task<Moment> TakeMomentAsync(bool countKeys, CancellationToken cancellation)
     {
@@ -103,15 +110,16 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         }
     }
 
-    /// <summary>A page of a partition's pairs: as they are, from whatever replica is near, or one of them as it was at a moment that is kept.</summary>
-    public Task<byte[]> ListAsync(int partition, ListPlace place, TransactionId moment, CancellationToken cancellation) => AskAsync(
+    /// <summary>A page of a partition's pairs: as they are, from the nearest replica, or as they were at a kept moment.</summary>
+    public Task<byte[]> ListAsync(
+        int partition, ListPlace place, TransactionId moment, bool isOneKey, CancellationToken cancellation) => AskAsync(
         new Request
         {
             Operation = Operation.List,
             Flags = place.IsAfter ? RequestFlags.AfterStart : RequestFlags.None,
             Partition = new PartitionId((uint)partition),
             Key = place.Key,
-            Argument = moment.IsNone ? 0 : 1,
+            Argument = isOneKey ? 1 : 0,
             MaxStalenessMs = moment.IsNone ? 0 : null,
             Cut = moment,
             Collections = place.Collections,

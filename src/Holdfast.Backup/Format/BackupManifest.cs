@@ -26,13 +26,16 @@ public enum BackupKind
 public sealed record BackupManifest
 {
     /// <summary>The newest format that this version reads.</summary>
-    public const int NewestFormat = 5;
+    public const int NewestFormat = 6;
 
     /// <summary>The first format whose data needs feature level 15.</summary>
     public const int NewerRedisFormat = 4;
 
     /// <summary>The first format with spaces.</summary>
     public const int SpacesFormat = 5;
+
+    /// <summary>The first format with <see cref="WholePartitions"/>.</summary>
+    public const int WholePartitionsFormat = 6;
 
     /// <summary>The oldest format that can hold the files' changes, so that older versions refuse what they can't restore.</summary>
     public int Format { get; init; } = 1;
@@ -63,6 +66,12 @@ public sealed record BackupManifest
 
     /// <summary>Of changes: for each partition the revision at which all its keys were deleted last; zero where they weren't.</summary>
     public IReadOnlyList<ulong> Flushed { get; init; } = [];
+
+    /// <summary>
+    /// Of changes: the partitions whose history had overflowed; null when none had. Each is stored as a flush just before
+    /// <see cref="To"/>, followed by all its keys at that revision.
+    /// </summary>
+    public IReadOnlyList<int>? WholePartitions { get; init; }
 
     /// <summary>How many pairs or changes the files hold.</summary>
     public long Count { get; init; }

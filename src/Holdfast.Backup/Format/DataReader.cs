@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Holdfast.Backup.Stores;
 
@@ -13,34 +14,32 @@ internal readonly record struct DataBlock(int Partition, ReadOnlyMemory<byte> Ch
 /// <summary>Reads data files, and what they should be.</summary>
 internal static class DataReader
 {
-    /// <summary>Reads a file that a manifest names.</summary>
+    /// <summary>Reads a file that a manifest names, and unpacks one block at a time.</summary>
     /// <exception cref="DamagedBackupException">It is missing, or isn't what was written.</exception>
-    public static async Task<IReadOnlyList<DataBlock>> ReadAsync(IBackupStore store, BackupFile file, CancellationToken cancellation)
+    public static async IAsyncEnumerable<DataBlock> ReadAsync(
+        IBackupStore store, BackupFile file, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        byte[] packed = await store.ReadAsync(file.Name, cancellation) ?? throw new DamagedBackupException(file.Name,
-            "the file is missing");
-        if (Convert.ToHexStringLower(SHA256.HashData(packed)) != file.Sha256)
-        {
-            throw new DamagedBackupException(file.Name, "the file is damaged");
-        }
-
-        byte[] content = new byte[file.Unpacked];
+        byte[] packed = await VerifyAsync(store, file, cancellation);
         await using var unpacker = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
-        await unpacker.ReadExactlyAsync(content, cancellation);
-        return Split(content);
+        byte[] header = new byte[DataWriter.BlockHeaderBytes];
+        for (int left = file.Unpacked; left > 0;)
+        {
+            await unpacker.ReadExactlyAsync(header, cancellation);
+            byte[] changes = new byte[BinaryPrimitives.ReadInt32LittleEndian(header.AsSpan(sizeof(int)))];
+            await unpacker.ReadExactlyAsync(changes, cancellation);
+            left -= header.Length + changes.Length;
+            yield return new DataBlock(BinaryPrimitives.ReadInt32LittleEndian(header), changes);
+        }
     }
 
-    private static List<DataBlock> Split(ReadOnlyMemory<byte> content)
+    /// <summary>Checks a file's checksum, and returns its packed content.</summary>
+    /// <exception cref="DamagedBackupException">It is missing, or isn't what was written.</exception>
+    public static async Task<byte[]> VerifyAsync(IBackupStore store, BackupFile file, CancellationToken cancellation)
     {
-        var blocks = new List<DataBlock>();
-        while (!content.IsEmpty)
-        {
-            int partition = BinaryPrimitives.ReadInt32LittleEndian(content.Span);
-            int length = BinaryPrimitives.ReadInt32LittleEndian(content.Span[sizeof(int)..]);
-            blocks.Add(new DataBlock(partition, content.Slice(DataWriter.BlockHeaderBytes, length)));
-            content = content[(DataWriter.BlockHeaderBytes + length)..];
-        }
-
-        return blocks;
+        byte[] packed = await store.ReadAsync(file.Name, cancellation)
+            ?? throw new DamagedBackupException(file.Name, "the file is missing");
+        return Convert.ToHexStringLower(SHA256.HashData(packed)) == file.Sha256
+            ? packed
+            : throw new DamagedBackupException(file.Name, "the file is damaged");
     }
 }

@@ -17,7 +17,11 @@ internal sealed class DataWriter(IBackupStore store, string cluster, string id) 
     /// <summary>The bytes before the changes of a block.</summary>
     public const int BlockHeaderBytes = 8;
 
-    private const int FileBytes = 16 << 20;
+    // Files are small so that a node with little memory can write and read them. A part above 1 GiB comes from a large node, and gets
+    // larger files to keep its manifest short.
+    private const int SmallFiles = 512;
+    private const int SmallFileBytes = 2 << 20;
+    private const int LargeFileBytes = 16 << 20;
     private const int UnpackedBytes = 64 << 20;
 
     private readonly List<BackupFile> _files = [];
@@ -39,7 +43,7 @@ internal sealed class DataWriter(IBackupStore store, string cluster, string id) 
         await _packer.WriteAsync(header, cancellation);
         await _packer.WriteAsync(changes, cancellation);
         _unpacked += header.Length + changes.Length;
-        if (_packed.Length >= FileBytes || _unpacked >= UnpackedBytes)
+        if (_packed.Length >= (_files.Count < SmallFiles ? SmallFileBytes : LargeFileBytes) || _unpacked >= UnpackedBytes)
         {
             await EndFileAsync(cancellation);
         }

@@ -24,7 +24,7 @@ internal static class ManifestFiles
             // A copy of all pairs is read back with the changes that it needs.
             foreach (BackupFile file in manifest.Files)
             {
-                await DataReader.ReadAsync(store, file, cancellation);
+                await DataReader.VerifyAsync(store, file, cancellation);
             }
         }
 

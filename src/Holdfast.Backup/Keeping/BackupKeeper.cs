@@ -1,5 +1,6 @@
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
+using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Stores;
 using Holdfast.Backup.Taking;
 
@@ -14,32 +15,41 @@ internal sealed class BackupKeeper : IAsyncDisposable
     /// <summary>Fewer bytes of changes than this don't cause a new copy.</summary>
     private const long MinChangedBytes = 256L << 20;
 
+    /// <summary>A restore holds all manifests of a chain in memory, so their number is limited in proportion to the data.</summary>
+    private const int MinParts = 10_000;
+    private const int CopyBytesPerPart = 16 << 10;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MinEarlyStepInterval = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan CopyProbeInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MinDamageReport = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetentionInterval = TimeSpan.FromHours(1);
 
     private readonly IBackupCluster _cluster;
     private readonly IBackupStore _store;
     private readonly Func<BackupSchedule> _schedule;
     private readonly TimeProvider _clock;
+    private readonly Action<BackupNotice> _log;
     private readonly MomentSampler _sampler;
+    private readonly HistoryGauge _gauge;
     private readonly BackupWork _work;
     private readonly FailureStreak _steps;
     private readonly FailureStreak _losses;
     private readonly FailureStreak _copies;
+    private readonly FailureStreak _listings;
     private readonly FailureStreak _checks;
+    private readonly FailureStreak _damage;
     private readonly FailureStreak _cleanups;
-    private Task? _checking;
+    private ChainAudit? _audit;
     private Task _cleaning = Task.CompletedTask;
-    private string? _checkedCopy;
     private long _copiedPairs;
     private long? _stepped;
     private long? _steppedEarly;
-    private long? _probed;
+    private long? _damaged;
     private long? _cleaned;
     private bool _hasResumed;
+    private bool _hasOverflowed;
+    private bool _followsGauge = true;
     private volatile bool _isStepRequested;
 
     /// <summary>Creates a keeper, which does nothing before <see cref="RunAsync"/>.</summary>
@@ -51,13 +61,16 @@ internal sealed class BackupKeeper : IAsyncDisposable
     public BackupKeeper(
         IBackupCluster cluster, IBackupStore store, Func<BackupSchedule> schedule, TimeProvider clock, Action<BackupNotice> log)
     {
-        (_cluster, _store, _schedule, _clock) = (cluster, store, schedule, clock);
+        (_cluster, _store, _schedule, _clock, _log) = (cluster, store, schedule, clock, log);
         _sampler = new MomentSampler(new ClusterCalls(cluster, clock), clock);
-        _work = new BackupWork(cluster, store, clock) { Sampler = _sampler };
+        _gauge = new HistoryGauge(new ClusterCalls(cluster, clock), clock);
+        _work = new BackupWork(cluster, store, clock) { Sampler = _sampler, OnPart = OnPart };
         _steps = new FailureStreak("the backup", log);
         _losses = new FailureStreak("backing up the changes", notice => log(notice with { Kind = BackupNoticeKind.ChangesLost }));
         _copies = new FailureStreak("the full backup", log);
+        _listings = new FailureStreak("listing the backup's files", log);
         _checks = new FailureStreak("verifying the backup", log);
+        _damage = new FailureStreak("verifying the backup", log);
         _cleanups = new FailureStreak("deleting old backups", log);
         Status = new BackupStatus { Progressed = clock.GetUtcNow() };
     }
@@ -68,10 +81,13 @@ internal sealed class BackupKeeper : IAsyncDisposable
     /// <summary>
     /// One failed copy or check isn't a problem yet while an earlier copy can be restored. A restore causes one loss of changes.
     /// </summary>
-    private string? Problem => _steps.Cause
+    private string? Problem => _steps.Cause ?? _listings.Cause
         ?? (_copies.Count > 1 || !_work.IsRestorable ? _copies.Cause : null)
         ?? (_checks.Count > 1 || !_work.IsRestorable ? _checks.Cause : null)
+        ?? (_damage.Cause is { } damage ? $"{damage}; a new full backup replaces the damaged one" : null)
         ?? (_losses.Count > 1 ? _losses.Cause : null);
+
+    private bool IsFailing => _steps.Count + _copies.Count > 0;
 
     /// <summary>Has the changes written now, ahead of the schedule. Thread-safe.</summary>
     public void RequestStep() => _isStepRequested = true;
@@ -79,13 +95,21 @@ internal sealed class BackupKeeper : IAsyncDisposable
     /// <summary>Works until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
-        Task sampling = _sampler.RunAsync(() => _schedule().IsPaused, cancellation);
+        Func<Task>[] loops =
+        [
+            () => _sampler.RunAsync(() => _schedule().IsPaused, cancellation),
+            () => _gauge.RunAsync(() => _schedule().IsPaused, cancellation),
+        ];
+        Task[] running = [.. loops.Select(static start => start())];
         while (true)
         {
-            if (sampling.Exception?.InnerException is { } failure)
+            for (int i = 0; i < loops.Length; i++)
             {
-                _steps.Add(failure);
-                sampling = _sampler.RunAsync(() => _schedule().IsPaused, cancellation);
+                if (running[i].Exception?.InnerException is { } failure)
+                {
+                    _steps.Add(failure);
+                    running[i] = loops[i]();
+                }
             }
 
             if (_schedule().IsPaused)
@@ -103,21 +127,26 @@ internal sealed class BackupKeeper : IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _work.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await EndAuditAsync();
+        await _work.DisposeAsync();
+    }
 
     private async Task WorkAsync(CancellationToken cancellation)
     {
+        await AuditAsync(cancellation);
         bool hasNewCopy = _work.HasCopyEnded && await _copies.TryAsync(_work.FinishCopyAsync, cancellation);
-        if (_checking is { IsCompleted: true } check)
+        bool isDue = hasNewCopy || IsStepDue();
+        if (isDue || (_followsGauge && !IsFailing && _gauge.IsHigh))
         {
-            _checking = null;
-            await _checks.TryAsync(() => FinishCheckAsync(check), cancellation);
-        }
-
-        if (hasNewCopy || IsStepDue())
-        {
-            (_stepped, _isStepRequested) = (_clock.GetTimestamp(), false);
+            (_stepped, _isStepRequested, _hasOverflowed) = (_clock.GetTimestamp(), false, false);
+            _gauge.Reset();
             await _steps.TryAsync(() => StepAsync(cancellation), cancellation);
+
+            // If even an early step comes too late, more of them would only copy the same keys more often.
+            _followsGauge = isDue || !_hasOverflowed;
+            await AuditAsync(cancellation);
         }
     }
 
@@ -131,19 +160,22 @@ internal sealed class BackupKeeper : IAsyncDisposable
             return true;
         }
 
-        bool isFailing = _steps.Count + _copies.Count + _checks.Count > 0;
-        return (_isStepRequested && !isFailing) || HasPassed(_stepped, isFailing && RetryInterval < every ? RetryInterval : every);
+        bool needsRetry = IsFailing || _listings.Count + _checks.Count + _damage.Count > 0;
+        return (_isStepRequested && !IsFailing) || HasPassed(_stepped, needsRetry && RetryInterval < every ? RetryInterval : every);
     }
 
     private async Task StepAsync(CancellationToken cancellation)
     {
         if (!_hasResumed)
         {
-            await _work.ResumeAsync(cancellation);
+            if (await _work.ResumeAsync(cancellation) is { } damage)
+            {
+                ReportDamage(damage);
+            }
+
             _hasResumed = true;
         }
 
-        long written = _work.ChangedBytes;
         try
         {
             await _work.StepAsync(cancellation);
@@ -151,14 +183,16 @@ internal sealed class BackupKeeper : IAsyncDisposable
         catch (ChangesLostException lost)
         {
             _losses.Add(lost);
+            _hasOverflowed = true;
         }
 
-        await ProbeCopyAsync(mayHaveWritten: _work.ChangedBytes != written || _steps.Count > 0, cancellation);
         DateTimeOffset now = _clock.GetUtcNow();
         if (_work.IsRestorable)
         {
             _losses.Reset();
-            Status = Status with { Until = _work.Until, Progressed = now };
+            await (_audit?.CopyId == _work.CopyId ? Task.CompletedTask : EndAuditAsync());
+            _audit ??= new ChainAudit(_cluster, _store, _clock, _work.CopyId!);
+            _audit.Confirm(_work.Reached!);
         }
         else if (_work.Progress.Pairs != _copiedPairs)
         {
@@ -170,47 +204,92 @@ internal sealed class BackupKeeper : IAsyncDisposable
         await StartDueWorkAsync(now, cancellation);
     }
 
-    /// <summary>
-    /// Changes are worthless without their copy, which a lifecycle rule or a replaced volume may have removed. It is looked for after each
-    /// write: a part that went to a briefly unmounted folder would otherwise leave a gap that nothing notices.
-    /// </summary>
-    private async Task ProbeCopyAsync(bool mayHaveWritten, CancellationToken cancellation)
+    private void OnPart(string name, BackupManifest part)
     {
-        bool isReadDue = HasPassed(_probed, CopyProbeInterval);
-        if (_work.CopyId is not { } copy || !(isReadDue || mayHaveWritten))
+        if (_audit is { } audit && audit.CopyId == _work.CopyId)
         {
-            return;
+            audit.Add(name, part);
         }
 
-        string name = BackupNames.Manifest(_cluster.View.Id!, copy, BackupKind.Pairs);
-
-        // The manifest of a large copy is large too, so between reads it is only listed.
-        bool isThere = isReadDue
-            ? await ManifestFiles.TryReadAsync(_store, name, cancellation) is not null
-            : await ManifestFiles.EnumerateAsync(_store, _cluster.View.Id!, BackupKind.Pairs, BackupNames.TimeOf(name), cancellation)
-                .AnyAsync(part => part.Id == copy, cancellation);
-        if (!isThere)
+        if (part.WholePartitions is { } partitions)
         {
-            _work.GiveUpCopy();
-            _copies.Add(new DamagedBackupException(name, "the file is missing or damaged"));
+            _hasOverflowed = true;
+            _log(new BackupNotice(BackupNoticeKind.PartitionsCopied, string.Join(", ", partitions)));
+        }
+    }
+
+    /// <summary>The status shows only times that the audit has confirmed.</summary>
+    private async Task AuditAsync(CancellationToken cancellation)
+    {
+        _audit?.StartDueWork();
+        if (_audit is { HasListingEnded: true } listed)
+        {
+            await _listings.TryAsync(() => FinishAuditWorkAsync(listed.FinishListingAsync), cancellation);
         }
 
-        _probed = isReadDue ? _clock.GetTimestamp() : _probed;
+        if (_audit is { HasReadingEnded: true } read)
+        {
+            await _checks.TryAsync(() => FinishAuditWorkAsync(read.FinishReadingAsync), cancellation);
+        }
+
+        if (_audit is { Until: { } until } audit)
+        {
+            DateTimeOffset progressed = until == Status.Until ? Status.Progressed : _clock.GetUtcNow();
+            Status = Status with { Until = until, Checked = audit.Checked ?? Status.Checked, Progressed = progressed };
+
+            // A small backup is replaced faster than the nodes learn of the problem.
+            if (audit.Checked is not null && HasPassed(_damaged, MinDamageReport))
+            {
+                _damage.Reset();
+            }
+        }
+    }
+
+    private async Task FinishAuditWorkAsync(Func<Task> finish)
+    {
+        try
+        {
+            await finish();
+        }
+        catch (Exception damage) when (damage is DamagedBackupException or NoBackupException)
+        {
+            if (_audit!.CopyId == _work.CopyId)
+            {
+                _work.GiveUpCopy();
+            }
+
+            await EndAuditAsync();
+            ReportDamage(damage);
+        }
+    }
+
+    private void ReportDamage(Exception damage)
+    {
+        _damage.Add(damage);
+        _damaged = _clock.GetTimestamp();
+        Status = Status with { Until = null };
+
+        // The first repair starts at once. A location that keeps losing files gets a copy only with each retry.
+        _isStepRequested |= _damage.Count == 1;
+    }
+
+    private async Task EndAuditAsync()
+    {
+        if (_audit is { } audit)
+        {
+            _audit = null;
+            await audit.DisposeAsync();
+        }
     }
 
     private async Task StartDueWorkAsync(DateTimeOffset now, CancellationToken cancellation)
     {
         BackupSchedule schedule = _schedule();
         if (!_work.IsCopying && (_work.Copy is not { } copy || now - copy.Time >= schedule.CopyEvery
-            || _work.ChangedBytes > Math.Max(copy.Bytes, MinChangedBytes)))
+            || _work.ChangedBytes > Math.Max(copy.Bytes, MinChangedBytes)
+            || (_work.IsRestorable && _audit?.Parts > Math.Max(copy.Bytes / CopyBytesPerPart, MinParts))))
         {
             await _work.BeginCopyAsync(cancellation);
-        }
-
-        if (_checking is null && _work.IsRestorable && _checkedCopy != _work.CopyId)
-        {
-            _checkedCopy = _work.CopyId;
-            _checking = _work.CheckAsync(keys: null, cancellation);
         }
 
         if (_cleaning.IsCompleted && HasPassed(_cleaned, RetentionInterval))
@@ -219,25 +298,6 @@ internal sealed class BackupKeeper : IAsyncDisposable
             _cleaning =
                 _cleanups.TryAsync(() => Retention.RunAsync(_store, _cluster.View.Id!, now - schedule.Keep, cancellation), cancellation);
         }
-    }
-
-    private async Task FinishCheckAsync(Task check)
-    {
-        // A check that fails is repeated.
-        string? copy = _checkedCopy;
-        _checkedCopy = null;
-        try
-        {
-            await check;
-        }
-        catch (Exception failure) when (failure is DamagedBackupException or Restoring.NoBackupException)
-        {
-            _work.GiveUpCopy();
-            throw;
-        }
-
-        _checkedCopy = copy;
-        Status = Status with { Checked = _clock.GetUtcNow() };
     }
 
     private bool HasPassed(long? since, TimeSpan interval) => since is not { } start || _clock.GetElapsedTime(start) >= interval;

@@ -1,3 +1,5 @@
+using Holdfast.Backup.Cluster;
+using Holdfast.Backup.Format;
 using Holdfast.Backup.Stores;
 using Holdfast.Backup.Taking;
 
@@ -21,7 +23,7 @@ internal static class BackupCheck
     /// <param name="stints">Has it rest, where there are clients to serve.</param>
     /// <param name="progress">Is told how far it is.</param>
     /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="Format.DamagedBackupException">A file isn't whole.</exception>
+    /// <exception cref="DamagedBackupException">A file isn't whole.</exception>
     public static async Task RunAsync(
         IBackupStore store, RestorePlan plan, KeyCounter? keys, EditedKeys? edited, Stints? stints, IProgress<BackupProgress>? progress,
         CancellationToken cancellation)
@@ -35,4 +37,11 @@ internal static class BackupCheck
             progress?.Report(new BackupProgress("checking", read.Done, all, "files"));
         }
     }
+
+    /// <summary>Records in the store that a plan's copy was read back.</summary>
+    public static Task RecordAsync(
+        IBackupCluster cluster, IBackupStore store, RestorePlan plan, DateTimeOffset time, CancellationToken cancellation) =>
+        ManifestFiles.WriteAsync(
+            store, ManifestFiles.New(cluster, BackupKind.Check, time) with { Checked = plan.Copy.Id }, BackupNames.NewId(time),
+            cancellation);
 }

@@ -35,15 +35,18 @@ internal sealed class EditedKeys
     }
 
     /// <summary>Whether the next change is to be made, and with which deadline.</summary>
-    public bool Counts(ref ChangeItem change)
+    /// <param name="change">The change.</param>
+    /// <param name="continues">Whether it builds on elements that an earlier change wrote.</param>
+    public bool Counts(ref ChangeItem change, out bool continues)
     {
+        EditScope scope = EditScopes.Of(change);
+        continues = scope == EditScope.Part;
         if (_stories.Count == 0 || !_stories.TryGetValue(HashOf(change.Key), out Story story))
         {
             return true;
         }
 
         ulong revision = change.Revision.Value;
-        EditScope scope = EditScopes.Of(change);
 
         // A collection that was read whole has the revision of its last step, which must not take its place.
         bool isSuperseded = scope == EditScope.Step ? revision <= story.Begin : revision < story.Begin;
@@ -52,7 +55,8 @@ internal sealed class EditedKeys
             return false;
         }
 
-        _stories[HashOf(change.Key)] = story with { Reached = revision };
+        continues |= scope == EditScope.Step && story.HasElements;
+        _stories[HashOf(change.Key)] = story with { Reached = revision, HasElements = change.Kind == ChangeKind.Edit };
 
         // A deadline that has passed by now, or does so meanwhile, may have been moved later.
         change.DeadlineMs = revision < story.Last ? 0 : change.DeadlineMs;
@@ -71,5 +75,6 @@ internal sealed class EditedKeys
     /// <param name="Begin">The last change that tells all that the key held: what is older counts no more.</param>
     /// <param name="Last">The last change.</param>
     /// <param name="Reached">What was made last.</param>
-    private readonly record struct Story(ulong Begin, ulong Last, ulong Reached);
+    /// <param name="HasElements">Whether that left a collection.</param>
+    private readonly record struct Story(ulong Begin, ulong Last, ulong Reached, bool HasElements = false);
 }

@@ -1,98 +1,236 @@
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
+using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Restoring;
 
-/// <summary>Writes what is restored to one partition, in order and many at a time.</summary>
-internal sealed class PartitionWriter(ClusterCalls calls, TimeProvider clock)
+/// <summary>
+/// Writes what is restored to one partition, in order and in batches. A write that builds on an earlier one takes effect only if its key
+/// still exists. Once a key is evicted, such writes are skipped until the backup replaces or deletes the key.
+/// </summary>
+internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evictions, TimeProvider clock)
 {
-    private const int MostOperations = 1_000;
-    private const int MostBytes = 1 << 20;
+    private const int MaxOperations = 1_000;
+    private const int MaxBytes = 1 << 20;
 
     private readonly WriteSession _session = new(clock);
-
-    // Each with one of its keys, and whether it does something to collections.
-    private readonly Queue<(BatchBuilder Batch, byte[] Key, bool HasEdits)> _full = new();
-    private BatchBuilder _next = new();
-    private byte[] _key = [];
-    private bool _hasEdits;
+    private readonly Queue<(List<Write> Writes, long Bytes)> _full = new();
+    private List<Write> _next = [];
+    private long _nextBytes;
+    private long _sentBytes;
     private Task _sent = Task.CompletedTask;
+
+    // The batch in flight owns these.
+    private readonly HashSet<UInt128> _evicted = [];
+    private readonly HashSet<byte[]> _doubtful = new(BytesComparer.Instance);
+    private byte[]?[] _maybeUnfinished = [];
+    private byte[]? _emptied;
 
     /// <summary>How many were added.</summary>
     public long Count { get; private set; }
 
+    /// <summary>The bytes of the writes that are buffered or in flight.</summary>
+    public long Bytes => _nextBytes + (_sent.IsCompleted ? 0 : _sentBytes);
+
     /// <summary>Adds a change under another name; true when it is time to <see cref="SendAsync"/>.</summary>
-    public bool Add(byte[] name, in ChangeItem change)
+    /// <param name="name">The name.</param>
+    /// <param name="change">The change.</param>
+    /// <param name="continues">Whether it builds on elements that were written before.</param>
+    public bool Add(byte[] name, in ChangeItem change, bool continues)
     {
         Count++;
         if (change.Kind != ChangeKind.Edit)
         {
-            return Add(change.Kind == ChangeKind.Put
-                ? new Request
-                {
-                    Operation = Operation.Put,
-                    Key = name,
-                    Value = change.Value,
-                    Expiry = change.DeadlineMs == 0 ? Expiry.Never : Expiry.At((long)change.DeadlineMs),
-                }
-                : new Request { Operation = Operation.Delete, Key = name });
+            Operation operation = change.Kind == ChangeKind.Put ? Operation.Put : Operation.Delete;
+            Add(new Write(operation, name, change.Value.ToArray()) { DeadlineMs = change.DeadlineMs });
+            return _full.Count > 0;
         }
 
-        bool isFull = false;
+        bool isHash = new EditReader(change.Value).Type == KeyType.Hash;
         foreach (byte[] call in EditCalls.Of(name, change.Value, change.DeadlineMs))
         {
-            isFull |= Add(new Request { Operation = Operation.Call, Key = name, Value = call });
+            Add(new Write(Operation.Call, name, call) { Continues = continues, IsHash = isHash });
+            continues = true;
         }
 
-        return isFull;
+        return _full.Count > 0;
     }
 
     /// <summary>Sends what was added, once what was sent before is done.</summary>
     public async Task SendAsync(CancellationToken cancellation)
     {
         EndBatch();
-        while (_full.TryDequeue(out (BatchBuilder Batch, byte[] Key, bool HasEdits) next))
+        while (_full.TryDequeue(out (List<Write> Writes, long Bytes) next))
         {
             await _sent;
-            _sent = calls.AskAsync(RequestOf(next.Batch, next.Key, next.HasEdits), cancellation);
+            (_sent, _sentBytes) = (WriteAsync(next.Writes, cancellation), next.Bytes);
         }
     }
 
-    /// <summary>Sends the last ones, and waits for them.</summary>
-    public async Task CompleteAsync(CancellationToken cancellation)
+    /// <summary>Sends what was added, and waits for it.</summary>
+    public async Task FlushAsync(CancellationToken cancellation)
     {
         await SendAsync(cancellation);
         await _sent;
     }
 
-    private bool Add(in Request operation)
+    /// <summary>Deletes the keys that may lack elements. Call it last, when <see cref="EvictionCounter.Count"/> has settled.</summary>
+    /// <param name="hasFailed">Whether the restore has stopped early, perhaps between two parts of a collection.</param>
+    /// <param name="cancellation">Cancels it.</param>
+    public async Task DeleteIncompleteAsync(bool hasFailed, CancellationToken cancellation)
     {
-        _next.Add(operation);
-        _key = operation.Key.ToArray();
-        _hasEdits |= operation.Operation == Operation.Call;
-        if (_next.Count < MostOperations && _next.Bytes < MostBytes)
+        await Task.WhenAny(_sent);
+        IEnumerable<byte[]> keys = (hasFailed ? _maybeUnfinished : []).OfType<byte[]>()
+            .Concat(hasFailed || evictions.Count > 0 ? _doubtful : []);
+        foreach (byte[][] some in keys.Chunk(MaxOperations))
         {
-            return false;
+            // The session also keeps an abandoned batch from being applied later.
+            await RunAsync([.. some.Select(static key => new Write(Operation.Delete, key, []))], hasSession: true, cancellation);
+        }
+    }
+
+    private static List<bool> FoundIn(byte[] answer)
+    {
+        var found = new List<bool>();
+        ReadOnlySpan<byte> items = ClusterCalls.ReplyOf(answer).Payload;
+        while (BatchItem.TryRead(ref items, out BatchItem item))
+        {
+            found.Add((item.Flags & BatchItemFlags.Found) != BatchItemFlags.None);
         }
 
-        EndBatch();
-        return true;
+        return found;
+    }
+
+    private void Add(Write write)
+    {
+        _next.Add(write);
+        _nextBytes += write.Key.Length + write.Value.Length;
+        if (_next.Count >= MaxOperations || _nextBytes >= MaxBytes)
+        {
+            EndBatch();
+        }
     }
 
     private void EndBatch()
     {
         if (_next.Count > 0)
         {
-            _full.Enqueue((_next, _key, _hasEdits));
-            (_next, _hasEdits) = (new BatchBuilder(), false);
+            _full.Enqueue((_next, _nextBytes));
+            (_next, _nextBytes) = ([], 0);
         }
     }
 
-    // Whatever became of a request, it may be sent again: the same puts and deletions again give the same, and what is done to collections is done once.
-    private Request RequestOf(BatchBuilder batch, byte[] key, bool hasEdits)
+    private async Task WriteAsync(List<Write> writes, CancellationToken cancellation)
     {
-        Request request = batch.ToRequest(key, anySlot: true);
-        request.Session = hasEdits ? _session.Next() : default;
-        return request;
+        // The parts of a collection are adjacent, so only the last key of a batch can be unfinished.
+        byte[]? open = writes[^1].Operation == Operation.Call ? writes[^1].Key : null;
+        _maybeUnfinished = [_maybeUnfinished.LastOrDefault(), open];
+        List<Write> required = [.. writes.DistinctBy(static write => write.Key, BytesComparer.Instance)
+            .Where(write => write.Continues && !IsEvicted(write.Key) && !write.Key.AsSpan().SequenceEqual(_emptied))];
+        while (true)
+        {
+            // A part can leave its collection empty, and the next part must not take that for an eviction.
+            List<Write> batch =
+            [
+                .. required.Select(static write => new Write(Operation.Check, write.Key, [])),
+                .. WithoutEvicted(writes),
+                .. open is null ? [] : (Write[])[new(Operation.Measure, open, [])],
+            ];
+            try
+            {
+                // Puts and deletions can be repeated. Edits need a session.
+                bool hasEdits = writes.Exists(static write => write.Operation == Operation.Call);
+                byte[] answer = await RunAsync(batch, hasEdits, cancellation);
+                _emptied = open is not null && !FoundIn(answer)[^1] ? open : null;
+                _evicted.ExceptWith(_evicted.Count == 0 ? []
+                    : writes.Where(static write => !write.Continues).Select(static write => EditedKeys.HashOf(write.Key)));
+                return;
+            }
+            catch (BackupRefusedException refused) when (refused.Fault.Code == FaultCode.ConditionFailed && required.Count > 0)
+            {
+                required = await RemoveAbsentAsync(required, cancellation);
+            }
+        }
+    }
+
+    private IEnumerable<Write> WithoutEvicted(List<Write> writes)
+    {
+        var replaced = new HashSet<byte[]>(BytesComparer.Instance);
+        foreach (Write write in writes)
+        {
+            if (!write.Continues && _evicted.Count > 0)
+            {
+                replaced.Add(write.Key);
+            }
+
+            if (!write.Continues || replaced.Contains(write.Key) || !IsEvicted(write.Key))
+            {
+                yield return write;
+            }
+        }
+    }
+
+    private async Task<List<Write>> RemoveAbsentAsync(List<Write> required, CancellationToken cancellation)
+    {
+        List<bool> found = FoundIn(await RunAsync(
+            [.. required.Select(static write => new Write(Operation.Measure, write.Key, []))], hasSession: false, cancellation));
+        foreach (Write absent in required.Where((_, i) => !found[i]))
+        {
+            // A hash also disappears when all its fields expire, and is then right to start again. Evictions are reported late.
+            if (!absent.IsHash || (evictions.MayEvict && evictions.Count > 0))
+            {
+                _evicted.Add(EditedKeys.HashOf(absent.Key));
+                evictions.Add();
+            }
+            else if (evictions.MayEvict)
+            {
+                _doubtful.Add(absent.Key);
+            }
+        }
+
+        return [.. required.Where((_, i) => found[i])];
+    }
+
+    private bool IsEvicted(byte[] key) => _evicted.Count > 0 && _evicted.Contains(EditedKeys.HashOf(key));
+
+    private Task<byte[]> RunAsync(List<Write> writes, bool hasSession, CancellationToken cancellation)
+    {
+        if (writes.Count == 0)
+        {
+            return Task.FromResult<byte[]>([]);
+        }
+
+        var batch = new BatchBuilder();
+        foreach (Write write in writes)
+        {
+            batch.Add(write.ToRequest());
+        }
+
+        Request request = batch.ToRequest(writes[0].Key, anySlot: true);
+        request.Session = hasSession ? _session.Next() : default;
+        return calls.AskAsync(request, cancellation);
+    }
+
+    private readonly record struct Write(Operation Operation, byte[] Key, byte[] Value)
+    {
+        public ulong DeadlineMs { get; init; }
+
+        public bool Continues { get; init; }
+
+        public bool IsHash { get; init; }
+
+        public Request ToRequest() => Operation switch
+        {
+            Operation.Put => new Request
+            {
+                Operation = Operation,
+                Key = Key,
+                Value = Value,
+                Expiry = DeadlineMs == 0 ? Expiry.Never : Expiry.At((long)DeadlineMs),
+            },
+            Operation.Call => new Request { Operation = Operation, Key = Key, Value = Value },
+            Operation.Check => new Request { Operation = Operation, Key = Key, Flags = RequestFlags.IfPresent },
+            _ => new Request { Operation = Operation, Key = Key },
+        };
     }
 }

@@ -18,10 +18,27 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
     /// <summary>The plan for the newest moment up to a time, or for the newest of all.</summary>
     /// <exception cref="DamagedBackupException">A manifest that is needed is damaged.</exception>
     /// <exception cref="NoBackupException">There is nothing to restore.</exception>
-    public async Task<RestorePlan> FindAsync(DateTimeOffset? at, CancellationToken cancellation) =>
-        await FollowAsync(
-            at, static part => !part.IsForUndo, at is { } time ? await ReadLaterAsync(time, cancellation) : [], null, cancellation)
-        ?? throw NoneUpTo(at);
+    public async Task<RestorePlan> FindAsync(DateTimeOffset? at, CancellationToken cancellation)
+    {
+        (List<ReadPart> truncated, List<IReadOnlyList<ulong>?> starts) =
+            at is { } time ? await ReadLaterAsync(time, cancellation) : ([], []);
+        RestorePlan plan = await FollowAsync(at, static part => !part.IsForUndo, truncated, null, cancellation) ?? throw NoneUpTo(at);
+
+        // The part that held the time may be lost. Then no later part starts where the plan ends.
+        bool isInGap = at > plan.Time.AddMilliseconds(1) && starts.Count > 0
+            && !starts.Exists(start => start?.AreUpTo(plan.Positions) == true);
+        return isInGap ? plan with { IsExact = false } : plan;
+    }
+
+    /// <summary>The plan for the newest moment, which must include the given revisions.</summary>
+    /// <exception cref="DamagedBackupException">A manifest that is needed is damaged or missing.</exception>
+    /// <exception cref="NoBackupException">There is nothing to restore.</exception>
+    public async Task<RestorePlan> FindReachingAsync(IReadOnlyList<ulong> positions, bool withUndoParts, CancellationToken cancellation)
+    {
+        RestorePlan plan = await FollowAsync(null, part => withUndoParts || !part.IsForUndo, [], null, cancellation)
+            ?? throw NoneUpTo(null);
+        return positions.AreUpTo(plan.Positions) ? plan : throw plan.DescribeGap();
+    }
 
     /// <summary>As <see cref="FindAsync"/>, without any part that was written after the time.</summary>
     public async Task<RestorePlan> FindWrittenByAsync(DateTimeOffset at, CancellationToken cancellation) =>
@@ -96,6 +113,7 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
         CancellationToken cancellation)
     {
         var changes = new Dictionary<string, ReadPart>(StringComparer.Ordinal);
+        var damaged = new List<(DateTimeOffset Time, DamagedBackupException Damage)>();
         foreach (NamedPart named
             in Enumerable.Reverse(await ManifestFiles.ListAsync(store, cluster, BackupKind.Pairs, null, writtenBy, cancellation)))
         {
@@ -109,16 +127,34 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
                 await ManifestFiles.ListAsync(store, cluster, BackupKind.Changes, named.Time - MaxClockSkew, writtenBy, cancellation);
             foreach (NamedPart[] some in names.Where(part => !changes.ContainsKey(part.Id)).Chunk(MaxInFlight))
             {
-                // The moments inside whole parts aren't needed, and a day has over 100,000.
-                foreach (ReadPart read in await Task.WhenAll(some.Select(async part =>
-                    new ReadPart(part, await ManifestFiles.ReadAsync(store, part.Name, cancellation) with { Moments = null }))))
+                foreach ((NamedPart part, Task<BackupManifest> reading)
+                    in some.Select(part => (part, ManifestFiles.ReadAsync(store, part.Name, cancellation))).ToArray())
                 {
-                    changes[read.Id] = read;
+                    try
+                    {
+                        // The moments inside whole parts aren't needed, and a day has over 100,000.
+                        changes[part.Id] = new ReadPart(part, await reading with { Moments = null });
+                    }
+                    catch (DamagedBackupException damage)
+                    {
+                        damaged.Add((part.Time, damage));
+                    }
                 }
             }
 
-            if (RestorePlan.Follow(copy, [.. changes.Values.Where(part => isUsable(part.Manifest)), .. truncated]) is { } plan
-                && (goal is null || goal.AreUpTo(plan.Positions)))
+            var plan = RestorePlan.Follow(copy, [.. changes.Values.Where(part => isUsable(part.Manifest)), .. truncated]);
+            if (plan is not null && goal?.AreUpTo(plan.Positions) == true)
+            {
+                return plan;
+            }
+
+            // Earlier damage doesn't matter. The copy may have been taken because of it.
+            if (damaged.Find(part => part.Time > (plan?.Time ?? named.Time)).Damage is { } needed)
+            {
+                throw needed;
+            }
+
+            if (plan is not null && goal is null)
             {
                 return plan;
             }
@@ -127,15 +163,21 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
         return null;
     }
 
-    /// <summary>The parts that were written after a time but start before it, each truncated to its last moment up to that time.</summary>
-    private async Task<List<ReadPart>> ReadLaterAsync(DateTimeOffset at, CancellationToken cancellation)
+    /// <summary>
+    /// Reads the first parts that were written after a time. Returns those that start before it, each truncated to its last moment up to
+    /// that time, and where each part starts: null for a damaged one.
+    /// </summary>
+    private async Task<(List<ReadPart> Truncated, List<IReadOnlyList<ulong>?> Starts)> ReadLaterAsync(
+        DateTimeOffset at, CancellationToken cancellation)
     {
         var truncated = new List<ReadPart>();
+        var starts = new List<IReadOnlyList<ulong>?>();
         await foreach (NamedPart part in ManifestFiles.EnumerateAsync(store, cluster, BackupKind.Changes, at, cancellation)
             .Where(part => part.Time > at).Take(MaxLaterParts))
         {
-            // Without a damaged part the restore ends at an earlier moment, and prints that.
-            if (await ManifestFiles.TryReadAsync(store, part.Name, cancellation) is not { Moments: { } moments } manifest)
+            BackupManifest? manifest = await ManifestFiles.TryReadAsync(store, part.Name, cancellation);
+            starts.Add(manifest?.From);
+            if (manifest is not { Moments: { } moments })
             {
                 continue;
             }
@@ -152,6 +194,6 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
             }
         }
 
-        return truncated;
+        return (truncated, starts);
     }
 }

@@ -35,7 +35,7 @@ internal static class Replay
             foreach (BackupFile file in part.Manifest.Files)
             {
                 done++;
-                foreach (DataBlock block in await DataReader.ReadAsync(store, file, cancellation))
+                await foreach (DataBlock block in DataReader.ReadAsync(store, file, cancellation))
                 {
                     count += CountOf(block, file);
                     int partition = block.Partition;

@@ -43,7 +43,13 @@ internal sealed record RestorePlan
     public IReadOnlyList<ulong> Positions => Parts.Last().Manifest.To;
 
     /// <summary>For each partition the revision at which all its keys were deleted last: what is older is gone.</summary>
-    public ulong[] Flushed => [.. Enumerable.Range(0, Positions.Count).Select(partition => Changes.Select(part => part.Manifest.Flushed[partition]).DefaultIfEmpty().Max())];
+    /// <remarks>A part that adds nothing to a partition doesn't count: the keys that follow its flush would be skipped.</remarks>
+    public ulong[] Flushed =>
+    [
+        .. Enumerable.Range(0, Positions.Count).Select(partition => Changes
+            .Where((part, i) => i == 0 || Changes[i - 1].Manifest.To[partition] < part.Manifest.To[partition])
+            .Select(part => part.Manifest.Flushed[partition]).DefaultIfEmpty().Max()),
+    ];
 
     /// <summary>The newest users on record at that moment; null when there were none.</summary>
     public BackupUsers? Users => Parts.LastOrDefault(static part => part.Manifest.Users is not null)?.Manifest.Users;
@@ -53,6 +59,11 @@ internal sealed record RestorePlan
 
     /// <summary>All of it, in the order in which it is to be read.</summary>
     public IEnumerable<ReadPart> Parts => Changes.Prepend(Copy);
+
+    /// <summary>The failure to report when changes after the plan's end are missing.</summary>
+    public DamagedBackupException DescribeGap() => new(
+        BackupNames.ManifestsOf(Copy.Manifest.Cluster, BackupKind.Changes),
+        $"an incremental backup is missing, so the data can be restored only up to {Time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}");
 
     /// <summary>
     /// The changes that go on where the copy or others end, as far as they come; null when that is before the copy's end. Several nodes may have written the same ones,
@@ -65,6 +76,7 @@ internal sealed record RestorePlan
 
         // Moments follow each other, so their revisions rise together, whatever the clocks of the nodes said.
         foreach (ReadPart next in changes
+            .Where(part => part.Manifest.Time >= copy.Manifest.Time || !part.Manifest.To.AreUpTo(copy.Manifest.From))
             .OrderBy(static part => part.Manifest.To.Aggregate(0UL, static (sum, position) => sum + position))
             .ThenBy(static part => part.Manifest.Time))
         {
@@ -77,7 +89,8 @@ internal sealed record RestorePlan
         }
 
         var plan = new RestorePlan(copy, taken);
-        bool isCutOff = changes.Any(part => !part.Manifest.To.AreUpTo(reached) && part.Manifest.Time - plan.Time > Precision);
+        bool isCutOff = changes.Any(part => !part.Manifest.To.AreUpTo(reached)
+            && (!part.Manifest.From.AreUpTo(reached) || part.Manifest.Time - plan.Time > Precision));
         return copy.Manifest.To.AreUpTo(reached) ? plan with { IsExact = !isCutOff } : null;
     }
 }

@@ -14,6 +14,9 @@ public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Key
     /// <summary>The number of puts and deletions that were replayed.</summary>
     public long Written { get; init; }
 
+    /// <summary>The number of keys, restored or not, that the cluster evicted meanwhile.</summary>
+    public long Evicted { get; init; }
+
     /// <summary>The names of the spaces restored.</summary>
     public IReadOnlyList<string> Spaces { get; init; } = [];
 
@@ -43,6 +46,8 @@ public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Key
             options.Prefix.IsEmpty ? null : $"prefix '{Encoding.UTF8.GetString(options.Prefix.Span)}'",
             options.Into.IsEmpty ? null : $"into '{Encoding.UTF8.GetString(options.Into.Span)}'",
             string.Create(CultureInfo.InvariantCulture, $"keys restored: {Keys}, deleted: {Deleted}"),
+            Evicted == 0 ? null : string.Create(CultureInfo.InvariantCulture, $"keys evicted: {Evicted}"),
+            IsExact ? null : "later writes are missing from the backup",
             Spaces.Count == 0 ? null : $"etcd keyspaces: {string.Join(", ", Spaces)}",
             Users.Count == 0 ? null : $"users: {string.Join(", ", Users)}",
             UndoPoint is null ? $"the restore can't be undone, because no restore point was saved: {UndoProblem}"

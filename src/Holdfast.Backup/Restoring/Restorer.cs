@@ -17,6 +17,11 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     private const int SessionKeyBytes = 32;
     private const int CountStep = 10_000;
 
+    /// <summary>For all partitions together. A request takes about three times its bytes while it is built and sent.</summary>
+    private const long MaxBufferedBytes = 4 << 20;
+
+    private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
+
     private readonly ClusterCalls _calls = new(cluster, clock);
     private readonly EditedKeys _edited = new();
     private Dictionary<SpaceName, SpaceWriter> _spaces = [];
@@ -67,7 +72,14 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         _spaces = keys.Spaces.ToDictionary(static space => space, space => new SpaceWriter(_calls, clock, space));
-        long written = await WriteAsync(plan, place, cancellation);
+        var evictions = new EvictionCounter(cluster, clock);
+        long written = await WriteAsync(plan, place, evictions, cancellation);
+        if (evictions.Count is > 0 and long evicted)
+        {
+            long left = place.HasKeys ? await CountExistingAsync(place, replaces: true, cancellation) : 0;
+            result = result with { Evicted = evicted, Keys = Math.Min(result.Keys, left) };
+        }
+
         await PublishSpacesAsync(options.Replaces, cancellation);
         if (place.AreAll && plan.Libraries is { All.Count: > 0 } libraries)
         {
@@ -189,18 +201,31 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         return deleted;
     }
 
-    private async Task<long> WriteAsync(RestorePlan plan, RestoredKeys place, CancellationToken cancellation)
+    private async Task<long> WriteAsync(RestorePlan plan, RestoredKeys place, EvictionCounter evictions, CancellationToken cancellation)
     {
-        PartitionWriter[] writers = [.. Enumerable.Range(0, _calls.Partitions).Select(_ => new PartitionWriter(_calls, clock))];
+        PartitionWriter[] writers = [.. Enumerable.Range(0, _calls.Partitions).Select(_ => new PartitionWriter(_calls, evictions, clock))];
         int all = plan.Parts.Sum(static part => part.Manifest.Files.Count);
-        await foreach (ReplayedBlock read in Replay.ReadAsync(store, plan, copyLast: false, cancellation))
+        try
         {
-            await WriteAsync(read, place, writers, cancellation);
-            await Task.WhenAll(_spaces.Values.Where(static space => space.IsDue).Select(space => space.SendAsync(cancellation)));
-            progress.Report(new BackupProgress("restoring", read.Done, all, "files"));
+            await foreach (ReplayedBlock read in Replay.ReadAsync(store, plan, copyLast: false, cancellation))
+            {
+                await WriteAsync(read, place, writers, cancellation);
+                await Task.WhenAll(_spaces.Values.Where(static space => space.IsDue).Select(space => space.SendAsync(cancellation)));
+                progress.Report(new BackupProgress("restoring", read.Done, all, "files"));
+            }
+
+            await Task.WhenAll(writers.Select(writer => writer.FlushAsync(cancellation)));
+            await evictions.SettleAsync(cancellation);
+            await Task.WhenAll(writers.Select(writer => writer.DeleteIncompleteAsync(hasFailed: false, cancellation)));
+        }
+        catch
+        {
+            // The first failure is the one to report, whatever becomes of the cleanup.
+            using var timeout = new CancellationTokenSource(CleanupTimeout, clock);
+            await Task.WhenAny(Task.WhenAll(writers.Select(writer => writer.DeleteIncompleteAsync(hasFailed: true, timeout.Token))));
+            throw;
         }
 
-        await Task.WhenAll(writers.Select(writer => writer.CompleteAsync(cancellation)));
         return writers.Sum(static writer => writer.Count);
     }
 
@@ -215,6 +240,11 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             {
                 await full.SendAsync(cancellation);
             }
+
+            if (writers.Sum(static writer => writer.Bytes) > MaxBufferedBytes)
+            {
+                await Task.WhenAll(writers.Select(writer => writer.FlushAsync(cancellation)));
+            }
         }
     }
 
@@ -224,12 +254,12 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         full = null;
         while (full is null && ChangeItem.TryRead(ref changes, out ChangeItem change))
         {
-            if (read.Includes(change) && place.NameOf(change) is { } name && _edited.Counts(ref change))
+            if (read.Includes(change) && place.NameOf(change) is { } name && _edited.Counts(ref change, out bool continues))
             {
                 PartitionWriter writer = writers[cluster.PartitionOf(name)];
-                full = writer.Add(name, change) ? writer : null;
+                full = writer.Add(name, change, continues) ? writer : null;
             }
-            else if (read.Includes(change) && place.SpaceOf(change) is { } space && _edited.Counts(ref change))
+            else if (read.Includes(change) && place.SpaceOf(change) is { } space && _edited.Counts(ref change, out _))
             {
                 _spaces[space].Add(change);
             }

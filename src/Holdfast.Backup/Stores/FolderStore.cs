@@ -40,15 +40,20 @@ internal sealed class FolderStore(string root, StoreTimeouts timeouts) : IBackup
     }, cancellation);
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<string> ListAsync(string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<StoredFile> ListFilesAsync(
+        string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
     {
         // In pages, so that a caller that stops early doesn't pay for the whole tree.
-        IEnumerator<string[]> pages = Walk(folder, after).Chunk(PageLength).GetEnumerator();
+        IEnumerator<StoredFile[]> pages = Walk(folder, after)
+            .Select(name => (Name: name, Info: new FileInfo(PathOf(name))))
+            .Where(static file => file.Info.Exists)
+            .Select(static file => new StoredFile(file.Name, file.Info.Length, file.Info.LastWriteTimeUtc.Ticks))
+            .Chunk(PageLength).GetEnumerator();
         while (await RunAsync(_ => pages.MoveNext(), cancellation))
         {
-            foreach (string name in pages.Current)
+            foreach (StoredFile file in pages.Current)
             {
-                yield return name;
+                yield return file;
             }
         }
     }

@@ -17,16 +17,31 @@ public interface IBackupStore
     /// <exception cref="BackupStoreException">It can't be read.</exception>
     Task<byte[]?> ReadAsync(string name, CancellationToken cancellation);
 
-    /// <summary>The names of all files below a folder, in the order of their bytes.</summary>
+    /// <summary>All files below a folder, in the byte order of their names.</summary>
     /// <param name="folder">The folder, with a <c>/</c> at its end.</param>
     /// <param name="after">Names up to this one are left out; empty for none.</param>
     /// <param name="cancellation">Ends it.</param>
     /// <exception cref="BackupStoreException">It can't be read.</exception>
-    IAsyncEnumerable<string> ListAsync(string folder, string after, CancellationToken cancellation);
+    IAsyncEnumerable<StoredFile> ListFilesAsync(string folder, string after, CancellationToken cancellation);
 
     /// <summary>Deletes a file, if it is there.</summary>
     /// <exception cref="BackupStoreException">It can't be deleted.</exception>
     Task DeleteAsync(string name, CancellationToken cancellation);
+}
+
+/// <summary>A file as a listing shows it.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Bytes">Its length.</param>
+/// <param name="Modified">A number that changes when the file is rewritten.</param>
+public readonly record struct StoredFile(string Name, long Bytes, long Modified);
+
+/// <summary>Helpers for stores.</summary>
+internal static class BackupStoreExtensions
+{
+    /// <summary>The names that <see cref="IBackupStore.ListFilesAsync"/> finds.</summary>
+    public static IAsyncEnumerable<string> ListAsync(
+        this IBackupStore store, string folder, string after, CancellationToken cancellation) =>
+        store.ListFilesAsync(folder, after, cancellation).Select(static file => file.Name);
 }
 
 /// <summary>The place of the backups can't be used; the message says why.</summary>

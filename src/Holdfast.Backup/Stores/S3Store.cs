@@ -57,7 +57,7 @@ internal sealed class S3Store(string bucket, string prefix, StoreTimeouts timeou
             deadline.AllowFor(length);
             using var content = new MemoryStream(length);
             await found.ResponseStream.CopyToAsync(content, deadline.Token);
-            return content.ToArray();
+            return content.Length == content.Capacity ? content.GetBuffer() : content.ToArray();
         }
         catch (AmazonS3Exception missing) when (missing.ErrorCode == "NoSuchKey")
         {
@@ -66,7 +66,8 @@ internal sealed class S3Store(string bucket, string prefix, StoreTimeouts timeou
     }, cancellation);
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<string> ListAsync(string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<StoredFile> ListFilesAsync(
+        string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
     {
         string? start = after.Length == 0 ? null : _before + after;
         var request = new ListObjectsV2Request { BucketName = bucket, Prefix = _before + folder, StartAfter = start };
@@ -79,7 +80,7 @@ internal sealed class S3Store(string bucket, string prefix, StoreTimeouts timeou
             // Web consoles and sync tools mark folders with empty objects whose names end in a slash.
             foreach (S3Object found in (page.S3Objects ?? []).Where(static found => !found.Key.EndsWith('/')))
             {
-                yield return found.Key[_before.Length..];
+                yield return new StoredFile(found.Key[_before.Length..], found.Size ?? 0, found.LastModified?.Ticks ?? 0);
             }
 
             request.ContinuationToken = page.NextContinuationToken;

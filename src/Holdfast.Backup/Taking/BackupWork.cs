@@ -26,6 +26,9 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
     /// <summary>See <see cref="BackupManifest.IsForUndo"/>.</summary>
     public bool IsForUndo { get; init; }
 
+    /// <summary>Receives the name and the manifest of each part that a step has written.</summary>
+    public Action<string, BackupManifest>? OnPart { get; init; }
+
     /// <summary>The last copy of all pairs; null before there is one that the changes follow.</summary>
     public BackupManifest? Copy { get; private set; }
 
@@ -37,6 +40,9 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
 
     /// <summary>All that was acknowledged before is written, though it can be restored only if there is a copy.</summary>
     public DateTimeOffset? Until => _changes?.Reached.Time;
+
+    /// <summary>The moment of <see cref="Until"/>.</summary>
+    public Moment? Reached => _changes?.Reached;
 
     /// <summary>The number of keys at that time, if it is known.</summary>
     public long? Keys => _changes?.Reached.Keys;
@@ -53,14 +59,14 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
     /// <summary>Whether the last copy can be restored with the changes until now.</summary>
     public bool IsRestorable => Copy is { } copy && _changes is { } changes && copy.To.AreUpTo(changes.Reached.Positions);
 
-    /// <summary>Continues where the newest backups of this cluster end. If their manifests are damaged, a new copy is needed.</summary>
-    public async Task ResumeAsync(CancellationToken cancellation)
+    /// <summary>Continues where the newest backups of this cluster end. Returns the damage if a new copy is needed instead.</summary>
+    public async Task<DamagedBackupException?> ResumeAsync(CancellationToken cancellation)
     {
         try
         {
             if (await FindNewestAsync(BackupKind.Pairs, from: null, cancellation) is not { } copy)
             {
-                return;
+                return null;
             }
 
             BackupManifest? last = (await FindNewestAsync(BackupKind.Changes, copy.Part.Time, cancellation))?.Manifest;
@@ -68,10 +74,12 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
             Start(new Moment(newest.Time, [.. last?.To ?? copy.Manifest.From], ClusterMs: 0) { Keys = newest.Keys });
             _changes!.TotalBytes = last?.TotalBytes ?? 0;
             (Copy, CopyId) = (copy.Manifest, copy.Id);
+            return null;
         }
-        catch (DamagedBackupException)
+        catch (DamagedBackupException damage)
         {
             // Changes that follow a damaged part could never be restored.
+            return damage;
         }
     }
 
@@ -108,7 +116,11 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
     {
         try
         {
-            ChangedBytes += _changes is null ? 0 : (await _changes.AdvanceAsync(cancellation))?.Bytes ?? 0;
+            if (_changes is not null && await _changes.AdvanceAsync(cancellation) is { } part)
+            {
+                ChangedBytes += part.Bytes;
+                OnPart?.Invoke(BackupNames.Manifest(part.Cluster, _changes.LastId!, BackupKind.Changes), part);
+            }
         }
         catch (ChangesLostException)
         {
@@ -149,8 +161,9 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
             // The schedule was paused for too long: it takes a new copy.
         }
 
-        if (!IsRestorable)
+        if (!IsRestorable || !await IsReachableAsync(cancellation))
         {
+            GiveUpCopy();
             await CopyAsync(progress, cancellation);
         }
 
@@ -165,11 +178,9 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
     /// <exception cref="DamagedBackupException">It isn't.</exception>
     public async Task CheckAsync(KeyCounter? keys, CancellationToken cancellation)
     {
-        DateTimeOffset time = clock.GetUtcNow();
         RestorePlan plan = await new PlanFinder(store, cluster.View.Id!).FindAsync(Until, cancellation);
         await BackupCheck.RunAsync(store, plan, keys, edited: null, new Stints(clock), progress: null, cancellation);
-        BackupManifest manifest = ManifestFiles.New(cluster, BackupKind.Check, time) with { Checked = plan.Copy.Id };
-        await ManifestFiles.WriteAsync(store, manifest, BackupNames.NewId(time), cancellation);
+        await BackupCheck.RecordAsync(cluster, store, plan, clock.GetUtcNow(), cancellation);
     }
 
     /// <summary>Waits until the copy that is being made has ended, up to a timeout, and takes it over if it has.</summary>
@@ -192,6 +203,20 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
             await _copyEnds!.CancelAsync();
             await Task.WhenAny(copying);
             _copyEnds.Dispose();
+        }
+    }
+
+    /// <summary>Whether the manifests lead to the present moment without a gap.</summary>
+    private async Task<bool> IsReachableAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await new PlanFinder(store, cluster.View.Id!).FindReachingAsync(Reached!.Positions, withUndoParts: true, cancellation);
+            return true;
+        }
+        catch (Exception failure) when (failure is DamagedBackupException or NoBackupException)
+        {
+            return false;
         }
     }
 

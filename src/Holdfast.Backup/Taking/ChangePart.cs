@@ -13,12 +13,14 @@ namespace Holdfast.Backup.Taking;
 /// <param name="from">The positions after which the changes start.</param>
 /// <param name="to">The moment at which they end.</param>
 /// <param name="stops">Positions in between.</param>
-internal sealed class ChangePart(ClusterCalls calls, DataWriter writer, ulong[] from, Moment to, IReadOnlyList<ulong[]> stops)
+/// <param name="overflows">The partitions to copy whole.</param>
+internal sealed class ChangePart(
+    ClusterCalls calls, DataWriter writer, ulong[] from, Moment to, IReadOnlyList<ulong[]> stops, Overflows overflows)
 {
-    private const int MaxHeldBytes = 32 << 20;
+    private const int MaxHeldBytes = 1 << 20;
 
-    private readonly List<IReadOnlyList<ulong>> _flushes = [];
-    private readonly List<IReadOnlyList<(ulong From, ulong Until)>> _gaps = [];
+    private readonly IReadOnlyList<ulong>[] _flushes = new IReadOnlyList<ulong>[from.Length];
+    private readonly IReadOnlyList<(ulong From, ulong Until)>[] _gaps = new IReadOnlyList<(ulong, ulong)>[from.Length];
 
     /// <summary>The number of changes written.</summary>
     public long Count { get; private set; }
@@ -27,7 +29,13 @@ internal sealed class ChangePart(ClusterCalls calls, DataWriter writer, ulong[] 
     /// <exception cref="ChangesLostException">The cluster no longer has all the changes.</exception>
     public async Task<bool> TryWriteAsync(CancellationToken cancellation)
     {
-        for (int partition = 0; partition < from.Length; partition++)
+        // These come first: a busy partition soon gives up the kept moment.
+        foreach (int partition in overflows.Partitions)
+        {
+            await WriteWholeAsync(partition, cancellation);
+        }
+
+        foreach (int partition in Enumerable.Range(0, from.Length).Except(overflows.Partitions))
         {
             var changes = new LastChanges();
             await WriteAsync(changes, partition, cancellation);
@@ -44,8 +52,7 @@ internal sealed class ChangePart(ClusterCalls calls, DataWriter writer, ulong[] 
 
             await block.WriteAsync(isLast: true, cancellation);
             Count += block.Count;
-            _flushes.Add(changes.Flushes);
-            _gaps.Add(changes.Gaps);
+            (_flushes[partition], _gaps[partition]) = (changes.Flushes, changes.Gaps);
         }
 
         return true;
@@ -53,11 +60,32 @@ internal sealed class ChangePart(ClusterCalls calls, DataWriter writer, ulong[] 
 
     /// <summary>For each partition the revision of its last flush up to a stop; zero when there was none.</summary>
     public ulong[] FlushedBy(ulong[] stop) =>
-        [.. _flushes.Select((flushes, partition) => flushes.LastOrDefault(revision => revision <= stop[partition]))];
+    [
+        .. stop.Select((end, partition) => overflows.Partitions.Contains(partition) && end == to.Positions[partition]
+            ? end - 1
+            : _flushes[partition].LastOrDefault(revision => revision <= end)),
+    ];
 
     /// <summary>Whether the content of all keys is known at a stop.</summary>
     public bool CanRestore(ulong[] stop) =>
         !_gaps.Where((gaps, partition) => gaps.Any(gap => gap.From <= stop[partition] && stop[partition] < gap.Until)).Any();
+
+    /// <summary>See <see cref="BackupManifest.WholePartitions"/>.</summary>
+    private async Task WriteWholeAsync(int partition, CancellationToken cancellation)
+    {
+        ulong end = to.Positions[partition];
+        var block = new PairBlock(writer, partition) { Revision = new Revision(end) };
+        ListPlace? next = ListPlace.At([]);
+        while (next is { } place)
+        {
+            byte[] page = await calls.ListAsync(partition, place, to.Kept, isOneKey: false, cancellation);
+            next = block.AddPage(page, overflows.Clock.DeadlineOf);
+            await block.WriteAsync(isLast: next is null, cancellation);
+        }
+
+        Count += block.Count;
+        (_flushes[partition], _gaps[partition]) = ([], [(from[partition] + 1, end)]);
+    }
 
     private async Task WriteAsync(LastChanges changes, int partition, CancellationToken cancellation)
     {

@@ -58,6 +58,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
                 Enumerable.Range(0, now.Length).First(partition => now[partition] < Reached.Positions[partition]));
         }
 
+        var overflows = new Overflows(calls, clock);
         for (int attempt = 1; ; attempt++)
         {
             // A moment that is kept takes memory, and hardly any backup needs it.
@@ -65,7 +66,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
                 await (attempt == 1 ? calls.TakeMomentAsync(countKeys: true, cancellation) : calls.KeepMomentAsync(cancellation));
             try
             {
-                if (await WriteAsync(moment, users, libraries, cancellation) is { } manifest)
+                if (await WriteAsync(moment, overflows, users, libraries, cancellation) is { } manifest)
                 {
                     return manifest;
                 }
@@ -81,8 +82,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         }
     }
 
-    /// <summary>Writes what has changed until a moment; null when collections have to be read for that, and the moment isn't kept.</summary>
-    private async Task<BackupManifest?> WriteAsync(Moment moment, BackupUsers? users, FunctionLibraries? libraries, CancellationToken cancellation)
+    /// <summary>Writes what has changed until a moment; null when that has to be repeated with a kept moment.</summary>
+    private async Task<BackupManifest?> WriteAsync(
+        Moment moment, Overflows overflows, BackupUsers? users, FunctionLibraries? libraries, CancellationToken cancellation)
     {
         IReadOnlyList<Sample> samples = Sampler?.Between(Reached, moment) ?? [];
         Moment[] moments = [Reached, .. samples.Select(static sample => new Moment(sample.Time, sample.Positions, ClusterMs: 0)), moment];
@@ -91,7 +93,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         await using var writer = new DataWriter(store, calls.Cluster.View.Id!, id);
         var part = new ChangePart(
             calls, writer, Reached.Positions, moment,
-            [.. samples.Select(static one => one.Positions), .. named.Select(static one => one.Positions)]);
+            [.. samples.Select(static one => one.Positions), .. named.Select(static one => one.Positions)], overflows);
         try
         {
             if (!await part.TryWriteAsync(cancellation))
@@ -99,11 +101,22 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
                 return null;
             }
         }
-        catch (ChangesLostException)
+        catch (Exception failure) when (failure is ChangesLostException
+            || (failure is BackupRefusedException { Fault.Code: FaultCode.SnapshotGone } && overflows.Partitions.Count > 0))
         {
+            if (await overflows.TryFindAsync(Reached.Positions, moment, cancellation))
+            {
+                return null;
+            }
+
             // A large deletion can overflow the history itself. The last backup is then the closest moment before it.
             named.ForEach(point => points.Add(point.MoveTo(Reached), part: null, flushed: []));
-            throw;
+            if (failure is ChangesLostException)
+            {
+                throw;
+            }
+
+            throw new ChangesLostException(overflows.Partitions.First());
         }
 
         BackupManifest manifest = ManifestFiles.New(calls.Cluster, BackupKind.Changes, moment.Time) with
@@ -111,6 +124,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             From = Reached.Positions,
             To = moment.Positions,
             Flushed = part.FlushedBy(moment.Positions),
+            WholePartitions = overflows.Partitions.Count > 0 ? [.. overflows.Partitions] : null,
             Count = part.Count,
             Keys = moment.Keys,
             Users = users,
@@ -118,7 +132,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             Moments = samples.Count == 0 ? null : Describe(samples, part),
             IsForUndo = IsForUndo,
             Files = await writer.CompleteAsync(cancellation),
-            Format = writer.Format,
+            Format = overflows.Partitions.Count > 0 ? BackupManifest.WholePartitionsFormat : writer.Format,
         };
         manifest = manifest with { TotalBytes = Sampler is null ? null : TotalBytes + manifest.Bytes };
         await ManifestFiles.WriteAsync(store, manifest, id, cancellation);

@@ -11,7 +11,10 @@ internal sealed class PairBlock(DataWriter writer, int partition)
 {
     private const int MostBytes = 1 << 20;
 
-    private readonly ArrayBufferWriter<byte> _changes = new(MostBytes);
+    private readonly ArrayBufferWriter<byte> _changes = new();
+
+    /// <summary>The revision to store in place of each pair's own; null to keep those.</summary>
+    public Revision? Revision { get; init; }
 
     /// <summary>How many were added.</summary>
     public long Count { get; private set; }
@@ -26,7 +29,7 @@ internal sealed class PairBlock(DataWriter writer, int partition)
         new ChangeItem
         {
             Kind = pair.Type == KeyType.String ? ChangeKind.Put : ChangeKind.Edit,
-            Revision = pair.Revision,
+            Revision = Revision ?? pair.Revision,
 
             // With its last part a collection gets it: it must not go in between.
             DeadlineMs = pair.Next > 0 ? 0 : deadlineMs,
@@ -35,6 +38,21 @@ internal sealed class PairBlock(DataWriter writer, int partition)
         }.Write(_changes);
         Count++;
         Bytes += _changes.WrittenCount - before;
+    }
+
+    /// <summary>Adds the pairs of a listing's reply. Returns where the listing continues; null at its end.</summary>
+    public ListPlace? AddPage(byte[] answer, Func<ulong, ulong> deadlineOf)
+    {
+        Reply reply = ClusterCalls.ReplyOf(answer);
+        ReadOnlySpan<byte> page = reply.Payload;
+        PageItem last = default;
+        while (PageItem.TryRead(ref page, out PageItem pair))
+        {
+            Add(pair, deadlineOf(pair.TimeToLiveMs));
+            last = pair;
+        }
+
+        return (reply.Flags & ReplyFlags.More) == ReplyFlags.None ? null : ListPlace.After(last);
     }
 
     /// <summary>Adds what a key held at a moment that the partitions keep, however much that is.</summary>
@@ -49,7 +67,7 @@ internal sealed class PairBlock(DataWriter writer, int partition)
         ListPlace? next = ListPlace.At(key);
         while (next is { } place)
         {
-            next = Take(await calls.ListAsync(partition, place, moment, cancellation), key, deadlineOf);
+            next = Take(await calls.ListAsync(partition, place, moment, isOneKey: true, cancellation), key, deadlineOf);
             await WriteAsync(isLast: false, cancellation);
         }
     }

@@ -13,7 +13,7 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
     private readonly Stints _stints = new(clock);
     private long _count;
     private long _bytes;
-    private long _aheadMs;
+    private ClusterClock _clusterClock;
 
     /// <summary>How many pairs and bytes were copied until now.</summary>
     public (long Pairs, long Bytes) Progress => (Volatile.Read(ref _count), Volatile.Read(ref _bytes));
@@ -25,7 +25,7 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
     public async Task<(string Id, BackupManifest Manifest)> RunAsync(Moment began, CancellationToken cancellation)
     {
         string id = BackupNames.NewId(began.Time);
-        _aheadMs = (long)began.ClusterMs - began.Time.ToUnixTimeMilliseconds();
+        _clusterClock = ClusterClock.At(began, clock);
         await using var writer = new DataWriter(store, calls.Cluster.View.Id!, id);
         for (int partition = 0; partition < began.Positions.Length; partition++)
         {
@@ -57,7 +57,8 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
         {
             try
             {
-                next = Take(await calls.ListAsync(partition, place, moment: default, cancellation), block);
+                byte[] page = await calls.ListAsync(partition, place, moment: default, isOneKey: false, cancellation);
+                next = block.AddPage(page, _clusterClock.DeadlineOf);
             }
             catch (BackupRefusedException changed) when (changed.Fault.Code == FaultCode.SnapshotGone)
             {
@@ -80,7 +81,7 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
             Moment moment = await calls.KeepMomentAsync(cancellation);
             try
             {
-                await block.AddAsync(calls, moment.Kept, key, DeadlineOf, cancellation);
+                await block.AddAsync(calls, moment.Kept, key, _clusterClock.DeadlineOf, cancellation);
                 return;
             }
             catch (BackupRefusedException lost) when (lost.Fault.Code == FaultCode.SnapshotGone && attempt < MostAttempts)
@@ -93,21 +94,4 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
             }
         }
     }
-
-    /// <summary>Takes a page; says where to go on, or null when nothing follows.</summary>
-    private ListPlace? Take(byte[] answer, PairBlock block)
-    {
-        Reply reply = ClusterCalls.ReplyOf(answer);
-        ReadOnlySpan<byte> page = reply.Payload;
-        PageItem last = default;
-        while (PageItem.TryRead(ref page, out PageItem pair))
-        {
-            block.Add(pair, DeadlineOf(pair.TimeToLiveMs));
-            last = pair;
-        }
-
-        return (reply.Flags & ReplyFlags.More) == ReplyFlags.None ? null : ListPlace.After(last);
-    }
-
-    private ulong DeadlineOf(ulong timeToLiveMs) => timeToLiveMs == 0 ? 0 : (ulong)(clock.GetUtcNow().ToUnixTimeMilliseconds() + _aheadMs) + timeToLiveMs;
 }

@@ -147,6 +147,11 @@ internal sealed class RestoreCommand : BackupCommand
             call.Say($"{Plural.Of(deleted, "key")} {be}deleted, {Plural.Of(keys, "key")} {be}restored");
         }
 
+        if (result.Evicted is { } evicted)
+        {
+            call.Say($"the cluster reached its memory limit and evicted {Plural.Of(evicted, "key")}; each restored key is whole");
+        }
+
         if (result.Keyspaces is { } keyspaces)
         {
             call.Say($"etcd keyspaces {(result.DryRun ? "that would be " : "")}restored: {string.Join(", ", keyspaces)}");
@@ -164,7 +169,7 @@ internal sealed class RestoreCommand : BackupCommand
 
         string?[] warnings =
         [
-            result is { Keys: 0, Deleted: > 0 }
+            result is { Keys: 0, Deleted: > 0, Evicted: null }
                 ? "the backup has no matching keys at the chosen restore point; 'holdfast backup list' shows other restore points" : null,
             result is { Exact: false, Point: not null }
                 ? "this restore point is incomplete: the writes made just before the keys were deleted are missing" : null,

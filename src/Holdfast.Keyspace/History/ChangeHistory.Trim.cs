@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
@@ -10,6 +11,12 @@ internal sealed unsafe partial class ChangeHistory
 
     // What it costs to let a change go, in bytes of a budget.
     private const long CostOfLettingGo = 256;
+
+    /// <summary>How much was added, and how much fits.</summary>
+    public HistoryUse Use => new(Bytes + _droppedBytes, _shareBytes, _ceilingBytes);
+
+    /// <summary>The group time of the oldest change; the maximum if there is none.</summary>
+    public ulong OldestMs => Count == 0 ? ulong.MaxValue : _blocks.At(_blocks.Settle(_first)).Fields.TimeMs;
 
     /// <summary>
     /// Lets the oldest changes go that are too many bytes or too old at that time, some tens after a small command, and frees the memory of some that
@@ -48,8 +55,11 @@ internal sealed unsafe partial class ChangeHistory
         Floor = Last = revision;
     }
 
-    /// <summary>Keeps so many bytes from now on, or what the options say if that is less.</summary>
-    public void Keep(long bytes) => _maxBytes = Math.Min(bytes, _mostBytes);
+    /// <summary>Keeps so many bytes from now on, up to the ceiling.</summary>
+    public void Keep(long bytes) => _maxBytes = Math.Min(bytes, _ceilingBytes);
+
+    /// <summary>Sets the ceiling of <see cref="Keep"/>. It is never below the size in the options.</summary>
+    public void SetCeiling(long bytes) => _ceilingBytes = Math.Max(bytes, _shareBytes);
 
     /// <summary>
     /// Frees changes that were let go while a snapshot walk needed them, and those beyond what is to be kept now. Returns whether there are more.
@@ -72,8 +82,8 @@ internal sealed unsafe partial class ChangeHistory
         return HasTooMany || _oldest < Releasable;
     }
 
-    // Up to what the options say, commands alone decide.
-    private bool HasTooMany => _maxBytes < _mostBytes && Bytes > _maxBytes;
+    // At the ceiling, only commands trim the history.
+    private bool HasTooMany => _maxBytes < _ceilingBytes && Bytes > _maxBytes;
 
     // No reader needs what is before this, nor does the walk.
     private long Releasable => _blocks.Settle(Math.Min(_first, _walk?.Needed ?? long.MaxValue));
@@ -101,6 +111,7 @@ internal sealed unsafe partial class ChangeHistory
     {
         Change change = _blocks.At(_first);
         int size = change.Size;
+        long kept = Bytes;
         if (change.IsLong)
         {
             ValueChain* chain = change.Chained.Chain;
@@ -110,6 +121,7 @@ internal sealed unsafe partial class ChangeHistory
         }
 
         Bytes -= size;
+        _droppedBytes += kept - Bytes;
         Count--;
         _first = _blocks.After(_first, size);
         Floor = change.Revision;

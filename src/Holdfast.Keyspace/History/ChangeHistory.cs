@@ -16,7 +16,7 @@ internal sealed unsafe partial class ChangeHistory
     private readonly ChangeBlocks _blocks;
     private readonly ChangeReader _reader;
     private readonly ValueChains _chains;
-    private readonly long _mostBytes;
+    private readonly long _shareBytes;
     private readonly ulong _maxAgeMs;
 
     // Readers see the changes from the first on. Those before it, from the oldest in memory on, wait for a snapshot to write them.
@@ -24,6 +24,8 @@ internal sealed unsafe partial class ChangeHistory
     private long _oldest;
     private HistoryWalk? _walk;
     private long _maxBytes;
+    private long _ceilingBytes;
+    private long _droppedBytes;
 
     // The one that was added last, which may be gone.
     private Change _last;
@@ -36,7 +38,8 @@ internal sealed unsafe partial class ChangeHistory
         _blocks = new ChangeBlocks(arena);
         _reader = new ChangeReader(_blocks);
         _chains = new ValueChains(arena);
-        (_maxBytes, _mostBytes, _maxAgeMs) = (options.MaxHistoryBytes, options.MaxHistoryBytes, options.HistoryMs);
+        _maxBytes = _ceilingBytes = _shareBytes = options.MaxHistoryBytes;
+        _maxAgeMs = options.HistoryMs;
         KeepsValues = options.KeepsValuesInHistory;
         Causes = new CauseRecorder(this) { IsOn = !KeepsValues };
         _first = _oldest = _blocks.End;

@@ -6,8 +6,17 @@ namespace Holdfast.Keyspace;
 /// <content>What changed, for watches.</content>
 public sealed partial class KeyspaceState
 {
-    /// <summary>Limits the history, unless the options allow less. <see cref="Reclaim(ref long)"/> frees the excess.</summary>
+    /// <summary>Limits the history, up to its ceiling. <see cref="Reclaim(ref long)"/> frees the excess.</summary>
     public void KeepHistory(long maxBytes) => _history.Keep(maxBytes);
+
+    /// <summary>Lets <see cref="KeepHistory"/> go above the size in the options, with memory that other partitions don't need.</summary>
+    public void SetHistoryCeiling(long bytes) => _history.SetCeiling(bytes);
+
+    /// <summary>How much was added to the history, and how much fits.</summary>
+    public HistoryUse HistoryUse => _history.Use;
+
+    /// <summary>The group time of the oldest change in the history; the maximum if there is none.</summary>
+    public ulong OldestChangeMs => _history.OldestMs;
 
     /// <summary>
     /// All changes after this revision are kept. It rises as commands are applied; after a snapshot without history it is the snapshot's

@@ -114,7 +114,8 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
             RestoreResult done = await audit.RecordAsync(backups.RestoreAsync(options, progress, audit.RecordStart, cancellation));
             return new RestoredBody(
                 done.Cluster, done.Time, done.Written, done.Users.Count, done.Keys, done.Deleted, done.Users, isDryRun, done.Point,
-                done.IsExact, done.UndoPoint, done.UndoProblem, done.Spaces.Count > 0 ? done.Spaces : null);
+                done.IsExact, done.UndoPoint, done.UndoProblem, done.Spaces.Count > 0 ? done.Spaces : null,
+                done.Evicted > 0 ? done.Evicted : null);
         });
     }
 

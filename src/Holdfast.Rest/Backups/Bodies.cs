@@ -76,4 +76,5 @@ public sealed record RestoredBody(
     [property: AlwaysSent] bool? Exact,
     string? UndoPoint,
     string? UndoProblem,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? Keyspaces = null);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? Keyspaces = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? Evicted = null);

@@ -30,6 +30,27 @@ internal sealed class StoreInMemory : IBackupStore
         }
     }
 
+    /// <summary>The names in folders of a name, while others write.</summary>
+    public string[] NamesIn(string folder)
+    {
+        lock (_lock)
+        {
+            return [.. Files.Keys.Where(name => name.Contains($"/{folder}/", StringComparison.Ordinal))];
+        }
+    }
+
+    /// <summary>Replaces a file by a function of its content, or deletes it for null.</summary>
+    public void Change(string name, Func<byte[], byte[]?> change)
+    {
+        lock (_lock)
+        {
+            if (Files.Remove(name, out byte[]? content) && change(content) is { } changed)
+            {
+                Files[name] = changed;
+            }
+        }
+    }
+
     public void Clear()
     {
         lock (_lock)
@@ -56,17 +77,20 @@ internal sealed class StoreInMemory : IBackupStore
         }
     }
 
-    public async IAsyncEnumerable<string> ListAsync(string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<StoredFile> ListFilesAsync(
+        string folder, string after, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        string[] names;
+        StoredFile[] files;
         lock (_lock)
         {
-            names = [.. Files.Keys.Where(name => name.StartsWith(folder, StringComparison.Ordinal) && string.CompareOrdinal(name, after) > 0)];
+            files = [.. Files
+                .Where(file => file.Key.StartsWith(folder, StringComparison.Ordinal) && string.CompareOrdinal(file.Key, after) > 0)
+                .Select(static file => new StoredFile(file.Key, file.Value.Length, RuntimeHelpers.GetHashCode(file.Value)))];
         }
 
-        foreach (string name in names)
+        foreach (StoredFile file in files)
         {
-            yield return name;
+            yield return file;
         }
 
         await Task.CompletedTask;

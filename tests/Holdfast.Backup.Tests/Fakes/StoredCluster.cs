@@ -15,6 +15,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     private readonly MemoryStore _store;
     private readonly Lock _lock = new();
     private readonly string _id;
+    private ulong _raised;
     private long _nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
     public StoredCluster(int partitions, string id = "0123456789abcdef0123456789abcdef")
@@ -185,11 +186,12 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         Enumerable.Range(0, 1_000).Select(i => $"{prefix}{i}").First(key => PartitionOf(Encoding.UTF8.GetBytes(key)) == partition);
 
     /// <summary>What changed until now isn't told any more.</summary>
-    public void LoseHistory()
+    public void LoseHistory(params int[] partitions)
     {
-        for (int partition = 0; partition < View.Partitions.Count; partition++)
+        var revision = new Revision(_raised += 1_000_000);
+        foreach (int partition in partitions.Length > 0 ? partitions : Enumerable.Range(0, View.Partitions.Count))
         {
-            Done(new Request { Operation = Operation.RaiseRevision, Partition = new PartitionId((uint)partition), Revision = new Revision(1_000_000) });
+            Done(new Request { Operation = Operation.RaiseRevision, Partition = new PartitionId((uint)partition), Revision = revision });
         }
     }
 

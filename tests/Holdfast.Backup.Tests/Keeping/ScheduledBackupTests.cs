@@ -134,6 +134,62 @@ public sealed class ScheduledBackupTests : IAsyncLifetime, IDisposable
         Assert.Equal(2, (await BackupService.VerifyAsync(_store, new RestoreOptions(), new Progress<BackupProgress>(), default)).Keys);
     }
 
+    [Theory]
+    [InlineData("changes", 1, "lost", false)]
+    [InlineData("changes", 2, "lost", false)]
+    [InlineData("changes", 1, "truncated", false)]
+    [InlineData("pairs", 0, "rewritten", false)]
+    [InlineData("data", 0, "rotten", false)]
+    [InlineData("data", 2, "lost", false)]
+    [InlineData("data", 3, "truncated", false)]
+    [InlineData("changes", 1, "lost", true)]
+    [InlineData("changes", 2, "truncated", true)]
+    [InlineData("data", 1, "lost", true)]
+    public async Task Damage_anywhere_in_the_chain_is_a_problem_until_a_new_full_backup_replaces_it(
+        string folder, int index, string how, bool whileMoved)
+    {
+        _service.Start();
+        await UntilHealthyAsync();
+        foreach (string key in (string[])["b", "c", "d"])
+        {
+            await PutAndAwaitBackupAsync(key);
+        }
+
+        if (whileMoved)
+        {
+            _cluster.ChangeView = static view => view with { System = view.System with { Leader = 7 } };
+            await UntilAsync(() => _service.Status is null);
+        }
+
+        _store.Change(_store.NamesIn(folder)[index], content =>
+        {
+            // A rotten file looks the same in a listing.
+            content[^2] ^= 1;
+            return how switch { "lost" => null, "truncated" => content[..^5], "rewritten" => [.. content], _ => content };
+        });
+        _cluster.ChangeView = static view => view;
+        await UntilAsync(() =>
+            _published.Any(static view => view?.Problem?.Contains("a new full backup", StringComparison.Ordinal) == true));
+        await UntilHealthyAsync();
+        Assert.Equal(2, _store.CountIn("pairs"));
+        Assert.Equal(4, (await BackupService.VerifyAsync(_store, new RestoreOptions(), new Progress<BackupProgress>(), default)).Keys);
+    }
+
+    [Fact]
+    public async Task Changes_are_written_before_they_fill_the_history()
+    {
+        _cluster.ChangeView = static view => view with { Backups = "86400 864000 8640000" };
+        _service.Start();
+        await UntilHealthyAsync();
+        string value = new('x', 1 << 20);
+        for (int i = 0; i < 20; i++)
+        {
+            _cluster.Put("busy", value);
+        }
+
+        await UntilAsync(() => _store.CountIn("changes") > 0);
+    }
+
     [Fact]
     public async Task Changes_are_written_while_old_backups_are_deleted()
     {
@@ -174,6 +230,13 @@ public sealed class ScheduledBackupTests : IAsyncLifetime, IDisposable
         {
             await Task.Delay(Poll, timeout.Token);
         }
+    }
+
+    private Task PutAndAwaitBackupAsync(string key)
+    {
+        _cluster.Put(key, "1");
+        DateTimeOffset written = _clock.GetUtcNow();
+        return UntilAsync(() => Latest?.Until >= written);
     }
 
     private Task UntilHealthyAsync() => UntilAsync(() => Latest is { Checked: not null, Until: not null, Problem: null });

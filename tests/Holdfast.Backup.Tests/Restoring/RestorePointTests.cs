@@ -253,6 +253,31 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_short_gap_is_reported_by_a_restore_of_any_time_after_it_and_by_verification()
+    {
+        var times = new List<DateTimeOffset>();
+        foreach (string key in (string[])["a", "b", "c"])
+        {
+            _cluster.Put(key, "1");
+            await _work.StepAsync(default);
+            times.Add(_work.Until!.Value);
+            _clock.Advance(TimeSpan.FromMilliseconds(10));
+        }
+
+        await _store.DeleteAsync(_store.NamesIn("changes")[^2], default);
+        var preview = new RestoreOptions { Replaces = true, IsDryRun = true };
+        Assert.True(await RestoreAsync(preview) is { Keys: 1, IsExact: false });
+        Assert.True(await RestoreAsync(preview with { At = times[1] }) is { Keys: 1, IsExact: false });
+        Assert.True(await RestoreAsync(preview with { At = times[0] }) is { Keys: 1, IsExact: true });
+        await Assert.ThrowsAsync<DamagedBackupException>(
+            () => BackupService.VerifyAsync(_store, new RestoreOptions(), new Progress<BackupProgress>(), default));
+
+        // The point that undoes a restore must not depend on the lost part.
+        RestoreResult result = await RestoreAsync(new RestoreOptions { Replaces = true });
+        Assert.Equal(["a=1", "b=1", "c=1"], await RestoreElsewhereAsync(new RestoreOptions { Point = result.UndoPoint }));
+    }
+
+    [Fact]
     public async Task A_restore_from_a_read_only_place_works_and_says_that_it_can_not_be_undone()
     {
         _cluster.Put("a", "1");

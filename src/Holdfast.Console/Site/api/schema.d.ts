@@ -694,6 +694,11 @@ export interface components {
             readonly undo_problem: string | null;
             /** @default null */
             readonly keyspaces?: readonly string[];
+            /**
+             * Format: int64
+             * @default null
+             */
+            readonly evicted?: number;
         };
         readonly Session: {
             readonly user: string;

@@ -44,6 +44,11 @@ internal sealed partial class PartitionMachine
                 deletion.Write(_page);
             }
 
+            if (request.Value.SequenceEqual(HistoryUse.Query))
+            {
+                State.HistoryUse.Write(_page);
+            }
+
             reply.Payload = _page.WrittenSpan;
             return;
         }

@@ -21,6 +21,10 @@ internal static partial class BackupEvents
     [LoggerMessage(6004, LogLevel.Error, "restore failed, and may be incomplete: {Reason}")]
     public static partial void RestoreFailed(this ILogger log, string reason);
 
+    [LoggerMessage(6005, LogLevel.Warning,
+        "the change history overflowed, so the backup copied all keys of these partitions: {Partitions}")]
+    public static partial void BackupPartitionsCopied(this ILogger log, string partitions);
+
     /// <summary>Logs what the backup service reports.</summary>
     public static void Report(this ILogger log, BackupNotice notice)
     {
@@ -37,6 +41,9 @@ internal static partial class BackupEvents
                 break;
             case BackupNoticeKind.ChangesLost:
                 log.BackupChangesLost(notice.Detail);
+                break;
+            case BackupNoticeKind.PartitionsCopied:
+                log.BackupPartitionsCopied(notice.Detail);
                 break;
             default:
                 log.BackupFailed(notice.Activity, notice.Detail, notice.Unexpected);

@@ -125,13 +125,14 @@ function confirm(place: string, { time, keys, deleted, keyspaces }: Restored, do
 }
 
 function tell(
-  { cluster, time, keys, deleted, users, exact, undo_point, undo_problem }: Restored, { prefix, into }: Wish, isOwn: boolean,
+  { cluster, time, keys, deleted, evicted, users, exact, undo_point, undo_problem }: Restored, { prefix, into }: Wish, isOwn: boolean,
 ): Child {
   const place = into + prefix;
   return [
     h('b', 'Restored '), `the data of ${isOwn ? 'this cluster' : `cluster ${cluster}`} as of ${clock(new Date(time))}`,
     users > 0 && `, with ${plural(users, 'user')}`, ': ',
     `${plural(keys, 'key')} restored, ${num(deleted)} deleted. `,
+    evicted !== undefined && `The cluster reached its memory limit and evicted ${plural(evicted, 'key')}. `,
     keys > 0 && place && ['The restored keys have the prefix ', h('code', brief(keyOf(place))), '. '],
     !exact && 'Some writes after that time are missing from the backup. ',
     undo_point && ['The previous state was saved as restore point ', h('code', undo_point), '.'],
