@@ -38,6 +38,7 @@ public static class ReleaseHistory
     {
         var start = new ProcessStartInfo("env", ["git", .. arguments])
         {
+            UseShellExecute = false,
             WorkingDirectory = AppContext.BaseDirectory,
             RedirectStandardOutput = true,
             RedirectStandardError = true,

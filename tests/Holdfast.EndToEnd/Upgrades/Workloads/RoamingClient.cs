@@ -15,7 +15,7 @@ internal enum WriteOutcome
 }
 
 /// <summary>A client that moves on to the next node after a few steps or a failure, and never retries a write.</summary>
-internal sealed class RoamingClient(Cluster cluster, string name, int node)
+internal sealed class RoamingClient(Cluster cluster, string name, int firstNode)
 {
     private const int StepsPerNode = 2;
 
@@ -23,12 +23,13 @@ internal sealed class RoamingClient(Cluster cluster, string name, int node)
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentDictionary<int, bool> _servedBy = new();
+    private int _node = firstNode;
     private RedisLink? _link;
 
     public string Name => name;
 
     /// <summary>The port of the current node.</summary>
-    public int Port => cluster.PortOf(node);
+    public int Port => cluster.PortOf(_node);
 
     /// <summary>Whether a step has made progress on each node since <see cref="ForgetProgress"/>.</summary>
     public bool IsServedByAllNodes => _servedBy.Count == cluster.Count;
@@ -38,7 +39,7 @@ internal sealed class RoamingClient(Cluster cluster, string name, int node)
     /// <summary>Sends a command that is safe to repeat until it succeeds.</summary>
     public static async Task<RedisReply> CallUntilDoneAsync(Cluster cluster, params RedisWord[] command)
     {
-        var client = new RoamingClient(cluster, "the checker", node: 0);
+        var client = new RoamingClient(cluster, "the checker", firstNode: 0);
         return await Patience.ForAsync("a command succeeds", async () =>
         {
             (_, RedisReply? reply) = await client.SendAsync([command]);
@@ -57,7 +58,7 @@ internal sealed class RoamingClient(Cluster cluster, string name, int node)
                 madeProgress = await step(this);
                 if (madeProgress)
                 {
-                    _servedBy[node] = true;
+                    _servedBy[_node] = true;
                 }
 
                 await Task.Delay(Pause, CancellationToken.None);
@@ -107,7 +108,7 @@ internal sealed class RoamingClient(Cluster cluster, string name, int node)
     {
         "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "EXECABORT" => WriteOutcome.NotApplied,
         "UNKNOWN" => WriteOutcome.Unknown,
-        _ => throw new InvalidOperationException($"node {node} replied to {name}: {reply.Text}"),
+        _ => throw new InvalidOperationException($"node {_node} replied to {name}: {reply.Text}"),
     };
 
     private async Task MoveOnAsync()
@@ -118,6 +119,6 @@ internal sealed class RoamingClient(Cluster cluster, string name, int node)
             _link = null;
         }
 
-        node = (node + 1) % cluster.Count;
+        _node = (_node + 1) % cluster.Count;
     }
 }
