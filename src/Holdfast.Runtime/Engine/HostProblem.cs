@@ -8,8 +8,5 @@ namespace Holdfast.Runtime;
 /// <param name="Remedy">What the operator should do.</param>
 public sealed record HostProblem(string Code, string What, string Remedy)
 {
-    /// <summary>The code for a rule that names no command.</summary>
-    public const string UnknownRule = "unknown-rule";
-
     internal NodeProblem About(string subject) => new() { Code = Code, What = $"{subject} {What}", Remedy = Remedy };
 }

@@ -7,8 +7,6 @@ namespace Holdfast.Server.Users;
 /// <summary>Finds the parts of a node's configured users and secrets that have no effect. For one thread, which may block.</summary>
 internal sealed class UserConfigurationCheck(IReadOnlyList<ConfiguredUser> users, FirstAdministrator? admin)
 {
-    private const string SecretIgnored = "secret-ignored";
-
     // Comparing a short password is slow, so it is repeated only when the user's secrets have changed.
     private readonly Dictionary<string, (SecretHash[] Stored, bool Differs)> _compared = [];
 
@@ -24,7 +22,7 @@ internal sealed class UserConfigurationCheck(IReadOnlyList<ConfiguredUser> users
         if (FindMistypedRules(users).ToArray() is { Length: > 0 } mistyped)
         {
             yield return new HostProblem(
-                HostProblem.UnknownRule,
+                "unknown-rule",
                 $"is configured with a rule that has no effect ({string.Join("; ", mistyped)})",
                 "correct the rule, and restart the node");
         }
@@ -32,7 +30,7 @@ internal sealed class UserConfigurationCheck(IReadOnlyList<ConfiguredUser> users
         if (users.Where(user => HasOtherPassword(user, stored)).Select(user => Deed.Quote(user.Name)).ToArray() is { Length: > 0 } names)
         {
             yield return new HostProblem(
-                SecretIgnored,
+                "secret-ignored",
                 $"ignores the configured password of user {string.Join(", ", names)}, because it differs from the stored secrets",
                 "put the current password into the configuration, or add the configured one with ACL SETUSER");
         }
@@ -40,7 +38,7 @@ internal sealed class UserConfigurationCheck(IReadOnlyList<ConfiguredUser> users
         if (admin?.IsStoredIn(stored) == false)
         {
             yield return new HostProblem(
-                SecretIgnored,
+                "secret-ignored",
                 "ignores the secret in HOLDFAST_ADMIN_SECRET, because it differs from the stored secrets",
                 "set the variable to an administrator's current secret, or add it with 'ACL SETUSER admin >SECRET'");
         }

@@ -59,6 +59,7 @@ public sealed partial class ReferencePageTests : HostedTest
     {
         IEnumerable<string> codes = ReadSources("Holdfast.Runtime").Concat(ReadSources("Holdfast.Server"))
             .Where(static text => text.Contains("NodeProblem", StringComparison.Ordinal)
+                || text.Contains("HostProblem", StringComparison.Ordinal)
                 || text.Contains("ProblemView", StringComparison.Ordinal))
             .SelectMany(static text => ProblemCode().Matches(text))
             .Select(static match => match.Groups["code"].Value);
@@ -93,7 +94,7 @@ public sealed partial class ReferencePageTests : HostedTest
     [GeneratedRegex("""(?<=[{,])\w+(?==")""", RegexOptions.ExplicitCapture, 1000)]
     private static partial Regex Label();
 
-    [GeneratedRegex("""(\bCode = |new ProblemView\(\s*|\sAdd\(\s*)"(?<code>[a-z-]+)",""", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex("""(\bCode = |new (ProblemView|HostProblem)\(\s*|\sAdd\(\s*)"(?<code>[a-z-]+)",""", RegexOptions.ExplicitCapture, 1000)]
     private static partial Regex ProblemCode();
 
     [GeneratedRegex(@"\bclass ExitStatus\b", RegexOptions.ExplicitCapture, 1000)]

@@ -19,7 +19,7 @@ internal static class UserProblems
             .Select(static found => $"{Deed.Quote(found.Rule.ToString())} of user {Deed.Quote(found.User)}");
         yield return (null, new NodeProblem
         {
-            Code = HostProblem.UnknownRule,
+            Code = "unknown-rule",
             What = $"some stored rules name no command, and so have no effect: {string.Join(", ", shown)}"
                 + (users.UnknownRules.Count > MaxShownRules ? ", and more" : ""),
             Remedy = "replace the user's rules: 'holdfast user set NAME --rule nocommands --rule ...', or correct its 'user' line",
