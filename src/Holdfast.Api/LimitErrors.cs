@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
@@ -18,7 +19,7 @@ public static class LimitErrors
     public static string ReplyTooLong { get; } = Text(
         $"the results exceed the limit of {(Limits.MaxReplyBytes / MiB) + 1} MiB for one reply");
 
-    /// <summary>A batch was applied, but its results can't be sent.</summary>
+    /// <summary>A batch was applied below <see cref="FeatureLevels.AtomicLimits"/>, but its results can't be sent.</summary>
     public static ReadOnlyMemory<byte> AppliedReplyTooLong { get; } = Encoding.UTF8.GetBytes($"the batch was applied, but {ReplyTooLong}");
 
     /// <summary>A key is too long.</summary>
@@ -45,6 +46,10 @@ public static class LimitErrors
 
     /// <summary>A request brings a string that is too long.</summary>
     public static string StringTooLong(int bytes, int maxBytes) => Text($"the value has {bytes} bytes; at most {maxBytes} are allowed");
+
+    /// <summary>Whether a fault reports a limit of Holdfast. Such a fault aborts the transaction or script in which it occurs.</summary>
+    public static bool IsLimit(FaultCode fault, ReadOnlySpan<byte> detail) =>
+        fault is FaultCode.ValueTooLarge or FaultCode.KeyTooLarge || (fault == FaultCode.InvalidArgument && StoredErrors.IsLimit(detail));
 
     /// <summary>Whether a detail is about the length of one string. Nodes of earlier versions send the last form.</summary>
     public static bool IsAboutString(ReadOnlySpan<byte> detail) =>

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Holdfast.Api;
 
 /// <summary>
@@ -39,6 +41,12 @@ public static class StoredErrors
 
     /// <summary>A <see cref="SpaceDraft"/> doesn't exist.</summary>
     public static ReadOnlySpan<byte> DraftExpired => "the restore or import was idle for 10 minutes, or has ended; start it again"u8;
+
+    /// <summary>Whether a function's error reports a limit of Holdfast, and not a mistake that Redis would report too.</summary>
+    public static bool IsLimit(ReadOnlySpan<byte> detail) =>
+        detail.SequenceEqual(ResultTooLong) || detail.SequenceEqual(ValuesTooLarge) || detail.SequenceEqual(BudgetUsed)
+        || detail.SequenceEqual(LcsTooLong) || detail.SequenceEqual(SortTooLarge) || detail.SequenceEqual(KeyTooLarge)
+        || detail.SequenceEqual(NameTooLong) || Ascii.Equals(detail, SortedElements.TooMany);
 
     /// <summary>Returns the text to show for the detail of an error: the explanation of a stored text, or else the detail itself.</summary>
     public static ReadOnlySpan<byte> Explain(ReadOnlySpan<byte> detail) =>

@@ -17,6 +17,9 @@ public sealed record KeyspaceOptions
     /// <summary>A few milliseconds of work.</summary>
     public const int DefaultSliceSteps = 250_000;
 
+    /// <summary>Keeps a short log entry from causing much work. Part of what the log means: never changes.</summary>
+    public const int DefaultMaxBatchWorkBytes = 64 << 20;
+
     /// <summary>The cluster-wide seed of key hashes, checksums and so of the order of <see cref="KeyspaceState.Scan"/>.</summary>
     public required ulong HashSeed { get; init; }
 
@@ -25,6 +28,12 @@ public sealed record KeyspaceOptions
 
     /// <summary>The longest value accepted or grown to, in bytes.</summary>
     public int MaxValueBytes { get; init; } = 16 << 20;
+
+    /// <summary>The longest result of a call or a batch, in bytes. Only tests lower it.</summary>
+    public int MaxReplyBytes { get; init; } = Api.Limits.MaxReplyBytes;
+
+    /// <summary>The bytes of values that a call or a batch may read and copy. Only tests lower it.</summary>
+    public int MaxBatchWorkBytes { get; init; } = DefaultMaxBatchWorkBytes;
 
     /// <summary>
     /// How many bytes of changes are kept for watches: the oldest go first, as commands are applied. 0 keeps none.

@@ -167,6 +167,9 @@ public sealed record PlantedBugs
     /// <summary>A script starts before the earlier commands of its connection have taken effect.</summary>
     public bool StartsScriptsEarly { get => Enabled && field; init; }
 
+    /// <summary>A sequential batch continues after one of its operations has exceeded a limit.</summary>
+    public bool ContinuesAfterLimits { get => Enabled && field; init; }
+
     /// <summary>Scripts take a leader's applied state for the newest, although it has proposed further writes.</summary>
     public bool ScriptsIgnorePendingWrites { get => Enabled && field; init; }
 

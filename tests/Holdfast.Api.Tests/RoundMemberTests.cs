@@ -26,6 +26,18 @@ public sealed class RoundMemberTests
         Assert.Equal((new PartitionId(3), 1, 3), (read.Participant(0), read.ParticipantCount, RoundMember.CountOperations(read.Members)));
     }
 
+    [Fact]
+    public void The_size_of_the_other_results_comes_right_before_the_operations()
+    {
+        var step = new ArrayBufferWriter<byte>();
+        new TransactionBody { EndMs = 1, Participants = [3, 0, 0, 0], OtherResultBytes = 0x130, Operations = "o"u8 }.Write(step);
+
+        const string End = "0140" + "03000000" + "00000000" + "30010000" + "6F";
+        Assert.EndsWith(End, Convert.ToHexString(step.WrittenSpan), StringComparison.Ordinal);
+        Assert.True(TransactionBody.TryRead(step.WrittenSpan, out TransactionBody read));
+        Assert.Equal((1, 0x130U, 1), (read.ParticipantCount, read.OtherResultBytes, read.Operations.Length));
+    }
+
     [Theory]
     [InlineData("00000100")]
     [InlineData("0000010020")]

@@ -43,6 +43,12 @@ public interface IKeyCopies
     /// <returns>False if the run is interrupted and must end.</returns>
     bool MayContinue(long cost) => true;
 
+    /// <summary>Sets the rule for the program's next writes. A program starts with <see cref="FullMemoryRule.RefusesGrowth"/>.</summary>
+    void SetFullMemoryRule(FullMemoryRule rule)
+    {
+        // Copies without a memory limit ignore the rule.
+    }
+
     /// <summary>The program ends without effect: nothing that it did counts.</summary>
     void GiveUp();
 

@@ -11,12 +11,14 @@ namespace Holdfast.Api;
 /// id u64 u64, end u64, home u32, age u64 u64, flags u8, database u8 if it has one, participants u16 and u32 for each, answer u32+bytes, operations
 /// </code>
 /// If the highest bit of the participants' count is set, the members of a merged round (u32+bytes) come before the operations.
+/// If the second highest bit is set, the size of the other partitions' results (u32) comes right before the operations.
 /// </summary>
 public ref struct TransactionBody
 {
     private const int FixedBytes = TransactionId.Size + sizeof(ulong) + sizeof(uint) + (2 * sizeof(ulong)) + 1 + sizeof(ushort) + sizeof(uint);
 
     private const ushort HasMembersBit = 0x8000;
+    private const ushort HasOtherResultsBit = 0x4000;
 
     /// <summary>The attempt.</summary>
     public TransactionId Id;
@@ -45,12 +47,16 @@ public ref struct TransactionBody
     /// <summary>Of a merged round: which transaction each operation belongs to (<see cref="RoundMember"/>). Otherwise empty.</summary>
     public ReadOnlySpan<byte> Members;
 
+    /// <summary>Of a decision: the bytes that the other partitions' results take in the reply. Zero below level 18.</summary>
+    public uint OtherResultBytes;
+
     /// <summary>What is to be done in the partition; empty for nothing.</summary>
     public ReadOnlySpan<byte> Operations;
 
     /// <summary>The bytes that <see cref="Write(IBufferWriter{byte})"/> produces.</summary>
     public readonly int EncodedBytes => FixedBytes + (Is(TransactionFlags.OfDatabase) ? 1 : 0) + Participants.Length
-        + Answer.Length + (Members.IsEmpty ? 0 : sizeof(uint) + Members.Length) + Operations.Length;
+        + Answer.Length + (Members.IsEmpty ? 0 : sizeof(uint) + Members.Length)
+        + (OtherResultBytes == 0 ? 0 : sizeof(uint)) + Operations.Length;
 
     /// <summary>Whether a flag is set.</summary>
     public readonly bool Is(TransactionFlags flag) => (Flags & flag) != TransactionFlags.None;
@@ -80,12 +86,18 @@ public ref struct TransactionBody
             writer.Byte(Database);
         }
 
-        writer.UInt16(checked((ushort)(ParticipantCount + (Members.IsEmpty ? 0 : HasMembersBit))));
+        int parts = (Members.IsEmpty ? 0 : HasMembersBit) | (OtherResultBytes == 0 ? 0 : HasOtherResultsBit);
+        writer.UInt16(checked((ushort)(ParticipantCount + parts)));
         writer.Bytes(Participants);
         writer.Bytes32(Answer);
         if (!Members.IsEmpty)
         {
             writer.Bytes32(Members);
+        }
+
+        if (OtherResultBytes > 0)
+        {
+            writer.UInt32(OtherResultBytes);
         }
 
         writer.Bytes(Operations);
@@ -106,9 +118,10 @@ public ref struct TransactionBody
         };
         body.Database = body.Is(TransactionFlags.OfDatabase) ? reader.Byte() : default;
         ushort participants = reader.UInt16();
-        body.Participants = reader.Bytes((ulong)(participants % HasMembersBit) * sizeof(uint));
+        body.Participants = reader.Bytes((ulong)(participants % HasOtherResultsBit) * sizeof(uint));
         body.Answer = reader.Bytes32();
         body.Members = participants >= HasMembersBit ? reader.Bytes32() : default;
+        body.OtherResultBytes = (participants & HasOtherResultsBit) != 0 ? reader.UInt32() : 0;
         body.Operations = reader.Bytes((uint)reader.Remaining);
         return !reader.Failed && body.Database < KeyDatabase.Count && body.EndMs != 0;
     }

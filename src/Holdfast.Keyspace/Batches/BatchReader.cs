@@ -18,7 +18,7 @@ public static class BatchReader
         keyspace.Frame.QueryMs = nowMs;
         try
         {
-            int failedAt = keyspace.Batches.Run(batch, skipsChecks: false, keepsItems: true, ref result);
+            int failedAt = keyspace.Batches.Run(batch, BatchUse.Trial, otherResultBytes: 0, keepsItems: true, ref result);
             keyspace.Batches.Complete(failedAt, ref result, output);
             Invariant.Require(keyspace.Revision == before, "a read-only batch changes nothing");
             return new ApplyResult { Status = result.Status, FailedAt = failedAt, Revision = before };

@@ -14,6 +14,8 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
     private const long MaxRoundBytes = 8 << 20;
 
     private long _budget;
+    private long _replyRoom;
+    private bool _abortsOnLimits;
 
     /// <summary>The steps that operations have taken so far, apart from those that their functions count.</summary>
     public long Steps { get; private set; }
@@ -21,11 +23,16 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
     /// <summary>The results of the last run, if it kept them.</summary>
     public BatchResultWriter Results { get; } = new();
 
+    /// <summary>Whether a limit fails the whole batch. A committed transaction was checked by its trial, and must not fail.</summary>
+    public bool AbortsOnLimits(BatchUse use) =>
+        keyspace.FeatureLevel >= FeatureLevels.AtomicLimits && use is not (BatchUse.Prepared or BatchUse.Flushed);
+
     /// <summary>Runs a batch. Returns the index of the operation that failed it, or -1.</summary>
-    public int Run(in Command batch, bool skipsChecks, bool keepsItems, ref ApplyResult result)
+    public int Run(in Command batch, BatchUse use, uint otherResultBytes, bool keepsItems, ref ApplyResult result)
     {
         var operations = new BatchOperations(batch.Value);
-        _budget = KeyspaceState.MaxBatchBytes;
+        bool skipsChecks = use == BatchUse.Flushed;
+        Begin(use, keyspace.MaxBatchWorkBytes, otherResultBytes);
         for (int i = 0; i < batch.Limit; i++)
         {
             operations.Read(out Command operation);
@@ -41,15 +48,16 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
     /// <summary>As <see cref="Run"/>, for a step of a merged round: each member has its own mode, and its own id in the history.</summary>
     public int RunMembers(in Command batch, scoped TransactionBody step, BatchUse use, bool keepsItems, ref ApplyResult result)
     {
+        Begin(use, Math.Min(MaxRoundBytes, keyspace.MaxBatchWorkBytes), step.OtherResultBytes);
+
         // A follower runs a trial only to learn whether it fails, and a commit only for its writes.
-        if (!keepsItems && use == BatchUse.Trial && CannotFail(batch))
+        if (!keepsItems && use == BatchUse.Trial && batch.Limit * BatchItem.HeaderBytes <= _replyRoom && CannotFail(batch))
         {
             return -1;
         }
 
-        bool skipsReads = !keepsItems && use == BatchUse.Plain;
+        bool skipsReads = !keepsItems && use == BatchUse.Prepared;
         var operations = new BatchOperations(batch.Value);
-        _budget = MaxRoundBytes;
         int index = 0;
         for (ReadOnlySpan<byte> rest = step.Members; RoundMember.TryRead(ref rest, out RoundMember member);)
         {
@@ -115,6 +123,12 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
         _ => true,
     };
 
+    private static bool IsLimit(in ApplyResult item) => item.Status is ApplyStatus.ValueTooLarge or ApplyStatus.BatchTooLarge
+        || (item.Status == ApplyStatus.InvalidArgument && StoredErrors.IsLimit(item.Payload));
+
+    private void Begin(BatchUse use, long budget, uint otherResultBytes) =>
+        (_abortsOnLimits, _budget, _replyRoom) = (AbortsOnLimits(use), budget, keyspace.MaxReplyBytes - otherResultBytes);
+
     // Whether all operations are unconditional writes that use none of the budget, as those of MSET are.
     private bool CannotFail(in Command batch)
     {
@@ -154,20 +168,41 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
     {
         ApplyResult item = default;
         RunOne(operation, ref item);
-        bool exceedsRound = isOfRound && (_budget == 0 || item.Status == ApplyStatus.BatchTooLarge);
-        bool fails = exceedsRound || ((isAtomic || IsCheck(operation)) && IsFailure(operation.Kind, item.Status));
-        if (fails)
+        if (isOfRound && (_budget == 0 || item.Status == ApplyStatus.BatchTooLarge))
         {
-            result.Status = exceedsRound ? ApplyStatus.BatchTooLarge : item.Status;
-            Results.Reset();
+            Fail(ApplyStatus.BatchTooLarge, ref result);
+            return false;
         }
 
-        if (keepsItems && !exceedsRound)
+        bool fails = (isAtomic || IsCheck(operation)) && IsFailure(operation.Kind, item.Status);
+        _replyRoom -= BatchItem.HeaderBytes + item.Payload.Length;
+        if (fails)
+        {
+            Fail(item.Status, ref result);
+        }
+        else if (_abortsOnLimits && IsLimit(item) && !keyspace.Bugs.ContinuesAfterLimits)
+        {
+            fails = true;
+            Fail(ApplyStatus.LimitExceeded, ref result);
+        }
+        else if (_abortsOnLimits && _replyRoom < 0)
+        {
+            Fail(ApplyStatus.LimitExceeded, ref result);
+            return false;
+        }
+
+        if (keepsItems)
         {
             Results.Add(item, operation.Kind == CommandKind.Call || (operation.ReturnsOldValue && item.Found) || !item.Payload.IsEmpty);
         }
 
         return !fails;
+    }
+
+    private void Fail(ApplyStatus status, ref ApplyResult result)
+    {
+        result.Status = status;
+        Results.Reset();
     }
 
     private void RunOne(in Command operation, ref ApplyResult item)

@@ -3,8 +3,11 @@ namespace Holdfast.Keyspace;
 /// <summary>What happens to a batch besides being executed.</summary>
 internal enum BatchUse : byte
 {
-    /// <summary>Nothing. A merged round is run this way only after its trial has succeeded.</summary>
+    /// <summary>Nothing.</summary>
     Plain,
+
+    /// <summary>Its transaction has committed after a successful trial, so it can't fail.</summary>
+    Prepared,
 
     /// <summary>Its results are kept for a retry.</summary>
     Kept,

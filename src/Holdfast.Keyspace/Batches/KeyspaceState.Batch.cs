@@ -7,12 +7,6 @@ namespace Holdfast.Keyspace;
 /// <content>Changing several keys at once.</content>
 public sealed partial class KeyspaceState
 {
-    /// <summary>
-    /// The most bytes of values that one batch may show and copy, so that few bytes of log can't ask for much work and memory. Part of
-    /// what the log means: never changes.
-    /// </summary>
-    internal const long MaxBatchBytes = 64 << 20;
-
     private readonly BatchUndo _undo = new();
 
     /// <summary>Runs the operations of batches.</summary>
@@ -21,18 +15,18 @@ public sealed partial class KeyspaceState
     private void ApplyBatch(
         in Command batch, BatchUse use, ref ApplyResult result, IBufferWriter<byte>? output, scoped TransactionBody step = default)
     {
-        // A merged round is plain only after its trial has succeeded.
+        // A merged round is applied only after its trial has succeeded.
         bool atomic = batch.Mode == BatchMode.Atomic && step.Members.IsEmpty;
 
-        // The results of one that is to be known again must fit among those kept, which shows at its end.
-        bool mayBeUndone = atomic || use != BatchUse.Plain;
+        // Even a sequential batch fails at a limit, or if its results don't fit among those that are kept for retries.
+        bool mayBeUndone = atomic || use is not (BatchUse.Plain or BatchUse.Prepared) || Batches.AbortsOnLimits(use);
         if (mayBeUndone)
         {
             _undo.Begin(Revision, _history.Mark());
         }
 
         int failedAt = step.Members.IsEmpty
-            ? Batches.Run(batch, skipsChecks: use == BatchUse.Flushed, keepsItems: output is not null, ref result)
+            ? Batches.Run(batch, use, step.OtherResultBytes, keepsItems: output is not null, ref result)
             : Batches.RunMembers(batch, step, use, keepsItems: output is not null, ref result);
         bool fits = use != BatchUse.Kept || _sessions.HasRoom(Batches.Results.Size);
         if (mayBeUndone)

@@ -56,6 +56,9 @@ internal ref struct CallContext
     /// <summary>The longest value, in bytes.</summary>
     public readonly int MaxValueBytes => _keyspace.MaxValueBytes;
 
+    /// <summary>The longest result, in bytes.</summary>
+    public readonly int MaxReplyBytes => _keyspace.MaxReplyBytes;
+
     /// <summary>What time it is for the call, in ms since the Unix epoch. A write needs <see cref="OperationRow.NeedsTime"/> for it.</summary>
     public readonly ulong NowMs => _keyspace.ReadTimeInCall();
 
@@ -204,7 +207,7 @@ internal ref struct CallContext
         {
             // Every loop that writes a result asks this for each element.
             Meter.Add(1);
-            return _result.WrittenCount > Limits.MaxReplyBytes;
+            return _result.WrittenCount > MaxReplyBytes;
         }
     }
 

@@ -27,7 +27,7 @@ internal static class CallValues
     /// <summary>Whether the values together are no more than one log entry may read.</summary>
     public static bool ValuesFit(this KeyspaceState keyspace, in CallBody body, ReadOnlySpan<byte> slots) =>
         body.KeyCount == 1 || BulkFunctions.IgnoresValues(body.Function)
-        || keyspace.ValueBytesOf(body, slots) <= KeyspaceState.MaxBatchBytes;
+        || keyspace.ValueBytesOf(body, slots) <= keyspace.MaxBatchWorkBytes;
 
     /// <summary>The bytes of the strings that the keys hold.</summary>
     public static long ValueBytesOf(this KeyspaceState keyspace, in CallBody body, ReadOnlySpan<byte> slots)

@@ -109,7 +109,7 @@ internal static class CollectionScan
                 writeValue?.Invoke(call.WithResult(found), item);
             }
 
-            if (found.WrittenCount > Limits.MaxReplyBytes)
+            if (found.WrittenCount > call.MaxReplyBytes)
             {
                 return call.RefuseLength();
             }

@@ -209,7 +209,7 @@ internal static class FieldExpiryFunctions
             bytes += MaxHeadBytes + value.Length;
         }
 
-        return bytes <= Limits.MaxReplyBytes;
+        return bytes <= fields.MaxReplyBytes;
     }
 
     private static ApplyStatus HSetEx(ref CallContext call)

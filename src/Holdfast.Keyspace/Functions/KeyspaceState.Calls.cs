@@ -40,6 +40,12 @@ public sealed partial class KeyspaceState
 
     internal int SliceSteps => _options.SliceSteps;
 
+    /// <inheritdoc cref="KeyspaceOptions.MaxReplyBytes"/>
+    internal int MaxReplyBytes => _options.MaxReplyBytes;
+
+    /// <inheritdoc cref="KeyspaceOptions.MaxBatchWorkBytes"/>
+    internal int MaxBatchWorkBytes => _options.MaxBatchWorkBytes;
+
     /// <summary>The longest value, in bytes.</summary>
     internal int MaxValueBytes => _options.MaxValueBytes;
 

@@ -78,14 +78,14 @@ internal static class SetAlgebra
         }
 
         var found = new ArrayBufferWriter<byte>();
-        int count = 0;
+        (int count, int maxBytes) = (0, call.MaxReplyBytes);
         join(call, sets, walk =>
         {
             count++;
             new ResultWriter(found).Bytes(walk.Member);
-            return found.WrittenCount <= Limits.MaxReplyBytes;
+            return found.WrittenCount <= maxBytes;
         });
-        if (found.WrittenCount > Limits.MaxReplyBytes)
+        if (found.WrittenCount > maxBytes)
         {
             return call.RefuseLength();
         }

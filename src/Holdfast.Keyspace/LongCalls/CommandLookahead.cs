@@ -87,7 +87,7 @@ public sealed class CommandLookahead
         foreach (LongCall call in _calls)
         {
             // A batch refuses its remaining calls once it has used up its budget.
-            if (!call.IsDone && work < KeyspaceState.MaxBatchBytes)
+            if (!call.IsDone && work < _keyspace.MaxBatchWorkBytes)
             {
                 call.Step();
                 return false;

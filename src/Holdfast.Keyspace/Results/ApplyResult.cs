@@ -52,6 +52,11 @@ public enum ApplyStatus : byte
 
     /// <summary>The key holds another type than the command works with.</summary>
     WrongType = 14,
+
+    /// <summary>
+    /// A limit aborted a batch. The failed operation's result names the limit. Without such a result, the reply would be too long.
+    /// </summary>
+    LimitExceeded = 15,
 }
 
 /// <summary>

@@ -195,7 +195,7 @@ public sealed partial class KeyspaceState
     private void RunPrepared(scoped TransactionNote intent, ref ApplyResult result, IBufferWriter<byte>? output)
     {
         Effects.IsPrepared = true;
-        Run(intent.Body, intent.TimeMs, BatchUse.Plain, ref result, output);
+        Run(intent.Body, intent.TimeMs, BatchUse.Prepared, ref result, output);
         Effects.IsPrepared = false;
         Invariant.Require(result.Status == ApplyStatus.Applied, "what was prepared can be done");
     }

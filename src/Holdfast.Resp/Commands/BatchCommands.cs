@@ -133,7 +133,7 @@ internal static class BatchCommands
         bool fits = PairOperations.TryAdd(command, session.Server.Routes, ifAbsent, batch);
         if (!fits)
         {
-            session.Refuse(Transaction.TooLarge);
+            session.RefuseOverLimit(Transaction.TooLarge);
         }
 
         return fits;

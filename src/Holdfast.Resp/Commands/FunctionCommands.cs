@@ -49,7 +49,8 @@ internal static class FunctionCommands
             && session.Server.Cluster.Current.FeatureLevel is { Active: < FeatureLevels.LargeRequests, HeldBackBy.Count: > 0 })
         {
             // An older leader would call the request malformed.
-            session.Refuse($"ERR too many arguments: the limit is {CallBody.MaxSmallArguments} until all nodes have been upgraded");
+            session.RefuseOverLimit(
+                $"ERR too many arguments: the limit is {CallBody.MaxSmallArguments} until all nodes have been upgraded");
             return;
         }
 
@@ -68,7 +69,7 @@ internal static class FunctionCommands
 
         if (size > Limits.MaxBatchBytes)
         {
-            session.Refuse($"ERR {LimitErrors.ArgumentsTooLong}");
+            session.RefuseOverLimit($"ERR {LimitErrors.ArgumentsTooLong}");
             return;
         }
 

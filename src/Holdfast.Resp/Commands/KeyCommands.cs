@@ -71,7 +71,9 @@ internal static class KeyCommands
     {
         List<int> partitions = session.Covered(Operation.List);
         byte[] pattern = command[1].ToArray();
-        KeyListing listing = new(pattern, session.Database, session.Options.MaxKeysReply, session.Options.MaxGatheredBytes)
+        (int maxKeys, long maxBytes) =
+            session.FollowsCommit ? (int.MaxValue, long.MaxValue) : (session.Options.MaxKeysReply, session.Options.MaxGatheredBytes);
+        KeyListing listing = new(pattern, session.Database, maxKeys, maxBytes)
         {
             Number = session.NextNumber,
             Moment = session.Moment,
@@ -85,6 +87,33 @@ internal static class KeyCommands
 
         session.Gather(listing, exclusive: true);
         listing.Start(session, partitions);
+    }
+
+    /// <summary>The <see cref="CommandTrial"/> of KEYS.</summary>
+    public static GatheredReply? TryKeys(RespSession session, in RespCommand command, ulong number)
+    {
+        RespOptions options = session.Options;
+        KeyListing trial = new(command[1].ToArray(), session.Database, options.MaxKeysReply, options.MaxGatheredBytes)
+        {
+            Number = number,
+            IsTrial = true,
+        };
+        trial.Start(session, session.Covered(Operation.List));
+        return trial.Outstanding > 0 ? trial : null;
+    }
+
+    /// <summary>The <see cref="CommandTrial"/> of SWAPDB.</summary>
+    public static GatheredReply? TrySwap(RespSession session, in RespCommand command, ulong number)
+    {
+        if (!IntegerText.TryParse(command[1], out long one) || !IntegerText.TryParse(command[2], out long other)
+            || one == other || Math.Min(one, other) < 0 || Math.Max(one, other) >= KeyDatabase.Count)
+        {
+            return null;
+        }
+
+        DatabaseSwap trial = new((int)one, (int)other, session.Server.Gate.PartitionCount) { Number = number, IsTrial = true };
+        trial.Start(session);
+        return trial;
     }
 
     /// <summary>SCAN cursor [MATCH pattern] [COUNT count] [TYPE type].</summary>

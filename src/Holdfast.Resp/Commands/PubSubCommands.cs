@@ -41,6 +41,9 @@ internal static class PubSubCommands
     /// <summary>SPUBLISH shardchannel message.</summary>
     public static void ShardPublish(RespSession session, in RespCommand command) => Say(session, command, ChannelKind.Shard);
 
+    /// <summary>In a transaction, a message is published after the commit. So its channel is checked when it is queued.</summary>
+    public static void CheckQueued(RespSession session, in RespCommand command) => _ = AreNames(session, command, from: 1, last: 1);
+
     /// <summary>PUBSUB CHANNELS [pattern].</summary>
     public static void Channels(RespSession session, in RespCommand command) => List(session, command, ChannelKind.Channel);
 
@@ -175,7 +178,7 @@ internal static class PubSubCommands
         {
             if (command[i].Length > Limits.MaxChannelBytes)
             {
-                session.Writer.Error($"ERR a channel name must have at most {Limits.MaxChannelBytes} bytes");
+                session.RefuseOverLimit($"ERR a channel name must have at most {Limits.MaxChannelBytes} bytes");
                 return false;
             }
         }

@@ -36,7 +36,7 @@ internal static class SortCommands
 
         if (options.Gets.Count(static pattern => !pattern.Contains((byte)'*')) > MaxGetsWithoutWildcard)
         {
-            session.Writer.Error($"ERR SORT takes at most {MaxGetsWithoutWildcard} GET options without a wildcard");
+            session.RefuseOverLimit($"ERR SORT takes at most {MaxGetsWithoutWildcard} GET options without a wildcard");
             return;
         }
 

@@ -58,6 +58,10 @@ internal static class StreamCommands
         {
             session.Writer.Error(error);
         }
+        else if (query.Keys.Length > MostStreams)
+        {
+            session.RefuseOverLimit("ERR one command can read at most 10,000 streams");
+        }
         else if (session.QueuingInto is not null || (milliseconds is null && !session.HasKeysOverPartitions))
         {
             session.Ask(ReplyShape.Streams, query.ReadAll().ToRequest());
@@ -84,7 +88,6 @@ internal static class StreamCommands
             query = query with { Keys = command.Copy(at + 1, at + 1 + streams), Ids = command.Copy(at + 1 + streams, command.Count) };
             (string name, string ids) = hasGroup ? ("xreadgroup", "ID or '>'") : ("xread", "ID, '+', or '$'");
             return odd != 0 ? $"ERR Unbalanced '{name}' list of streams: for each stream key an {ids} must be specified."
-                : streams > MostStreams ? "ERR one command can read at most 10,000 streams"
                 : null;
         }
 

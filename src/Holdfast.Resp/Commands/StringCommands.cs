@@ -162,7 +162,7 @@ internal static class StringCommands
             return true;
         }
 
-        session.Writer.Error(FaultText.Of(FaultCode.ValueTooLarge, Outcome.NotApplied, default, isWrite: true));
+        session.RefuseOverLimit(FaultCode.ValueTooLarge.Row().RedisText!);
         return false;
     }
 }

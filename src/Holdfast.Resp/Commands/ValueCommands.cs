@@ -41,14 +41,16 @@ internal static class ValueCommands
         // The key and the head of the request need room, too.
         int maxBytes = Limits.MaxBatchBytes - (2 * Math.Max(command[1].Length, Limits.MaxShortKeyBytes));
         RdbStatus status = DumpPayload.Read(command[3], maxBytes, out byte[] content);
+        if (status == RdbStatus.TooLarge)
+        {
+            session.RefuseOverLimit("ERR the value exceeds the limit of 24 MiB for one write");
+            return;
+        }
+
         if (status != RdbStatus.Done)
         {
-            session.Writer.Error(status switch
-            {
-                RdbStatus.Unsound => "ERR DUMP payload version or checksum are wrong"u8,
-                RdbStatus.TooLarge => "ERR the value exceeds the limit of 24 MiB for one write"u8,
-                _ => "ERR Bad data format"u8,
-            });
+            session.Writer.Error(
+                status == RdbStatus.Unsound ? "ERR DUMP payload version or checksum are wrong"u8 : "ERR Bad data format"u8);
             return;
         }
 

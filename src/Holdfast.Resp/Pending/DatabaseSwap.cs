@@ -18,6 +18,9 @@ internal sealed class DatabaseSwap(int one, int other, int partitions) : Gathere
     // The size of the renames, which name each key twice.
     private long _bytes;
 
+    /// <summary>Whether it only checks the limits, and renames no keys.</summary>
+    public bool IsTrial { get; init; }
+
     private int ChangePart => 2 * partitions;
 
     /// <summary>Asks each partition for the first keys of both.</summary>
@@ -50,7 +53,7 @@ internal sealed class DatabaseSwap(int one, int other, int partitions) : Gathere
             }
         }
 
-        if (_names[0].Count + _names[1].Count > MostKeys)
+        if (_names[0].Count + _names[1].Count > (session.FollowsCommit ? Limits.MaxBatchOperations / 3 : MostKeys))
         {
             Fail("ERR not-applied: SWAPDB supports at most 3333 keys in both databases together"u8);
         }
@@ -62,7 +65,7 @@ internal sealed class DatabaseSwap(int one, int other, int partitions) : Gathere
         {
             List(session, part, last, afterStart: true);
         }
-        else if (Outstanding == 0)
+        else if (Outstanding == 0 && !IsTrial)
         {
             Change(session);
         }

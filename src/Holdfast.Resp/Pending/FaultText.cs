@@ -19,6 +19,17 @@ internal static class FaultText
     // What a function refuses with a code of Redis' own begins with it.
     private static readonly byte[][] Codes = [.. new[] { "WRONGTYPE ", "INVALIDOBJ ", "BUSYKEY ", "BUSYGROUP ", "NOGROUP ", "UNBLOCKED " }.Select(Encoding.ASCII.GetBytes)];
 
+    /// <summary>The end of the error for a transaction that exceeds a limit.</summary>
+    public static ReadOnlySpan<byte> TransactionAborted => "; none of the transaction's commands were applied"u8;
+
+    /// <summary>The error of EXEC for a batch that failed.</summary>
+    public static byte[] OfTransaction(in Reply reply, bool isWrite)
+    {
+        byte[] error = Of(reply.Fault, reply.Outcome, reply.Payload, isWrite);
+        bool isAborted = reply.Outcome == Outcome.NotApplied && LimitErrors.IsLimit(reply.Fault, reply.Payload);
+        return isAborted ? [.. error, .. TransactionAborted] : error;
+    }
+
     /// <summary>Writes the error for a request that failed.</summary>
     public static void Write(RespWriter writer, in Reply reply, bool isWrite) =>
         writer.Error(Of(reply.Fault, reply.Outcome, reply.Payload, isWrite));

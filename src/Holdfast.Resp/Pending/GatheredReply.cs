@@ -16,6 +16,7 @@ internal abstract class GatheredReply
     private byte[]? _error;
     private Outcome _errorOutcome;
     private bool _applied;
+    private bool _exceedsLimit;
 
     /// <summary>The command's number, which its requests carry.</summary>
     public ulong Number { get; init; }
@@ -35,6 +36,9 @@ internal abstract class GatheredReply
     /// <summary>Whether the command failed, so that no more requests need to be sent.</summary>
     public bool Failed => _error is not null;
 
+    /// <summary>The error of a command that failed.</summary>
+    public ReadOnlySpan<byte> Error => _error;
+
     /// <summary>Takes the reply to one request; the requests that follow from it go to the session.</summary>
     public void OnReply(RespSession session, int part, in Reply reply)
     {
@@ -46,8 +50,10 @@ internal abstract class GatheredReply
         else if (!Failed || (reply.Outcome == Outcome.Unknown && _errorOutcome != Outcome.Unknown))
         {
             _errorOutcome = reply.Outcome;
-            _error = FaultText.Of(reply.Fault, reply.Outcome, reply.Payload, IsWrite);
+            _error = OnFault(reply);
         }
+
+        session.Context.HasExceededLimit |= _exceedsLimit;
 
         if (!Failed)
         {
@@ -87,6 +93,9 @@ internal abstract class GatheredReply
     /// <summary>Takes a reply without a fault; true when its request changed something.</summary>
     protected abstract bool Take(RespSession session, int part, in Reply reply);
 
+    /// <summary>Takes a fault that fails the command, and returns the error for the client.</summary>
+    protected virtual byte[] OnFault(in Reply reply) => FaultText.Of(reply.Fault, reply.Outcome, reply.Payload, IsWrite);
+
     /// <summary>Sends the next requests, if any.</summary>
     protected virtual void Continue(RespSession session)
     {
@@ -100,4 +109,11 @@ internal abstract class GatheredReply
 
     /// <inheritdoc cref="Fail(ReadOnlySpan{byte})"/>
     protected void Fail(string error) => Fail(Encoding.UTF8.GetBytes(error));
+
+    /// <summary>Makes the command fail because it exceeds a limit. That also fails a script that has called it.</summary>
+    protected void FailOverLimit(string error)
+    {
+        _exceedsLimit = true;
+        Fail(error);
+    }
 }

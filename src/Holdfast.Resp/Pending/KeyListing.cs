@@ -20,6 +20,10 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
     private readonly List<HeldReply> _keys = [];
     private readonly Queue<int> _partitions = new();
     private long _bytes;
+    private int _count;
+
+    /// <summary>Whether it only checks the limits, and keeps no keys.</summary>
+    public bool IsTrial { get; init; }
 
     /// <summary>Asks some of the partitions for their first pages; the others follow.</summary>
     public void Start(RespSession session, List<int> partitions)
@@ -95,13 +99,14 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
     private void Keep(RespSession session, ReadOnlySpan<byte> key)
     {
         _bytes += key.Length;
-        if (_keys.Count + Added.Count >= maxKeys || _bytes > maxBytes)
+        if (_count++ + Added.Count >= maxKeys || _bytes > maxBytes)
         {
-            Fail($"ERR too many keys match: a KEYS reply is limited to {maxKeys} keys and {maxBytes} bytes; use SCAN");
-            return;
+            FailOverLimit($"ERR too many keys match: a KEYS reply is limited to {maxKeys} keys and {maxBytes} bytes; use SCAN");
         }
-
-        _keys.Add(session.Hold(key));
+        else if (!IsTrial)
+        {
+            _keys.Add(session.Hold(key));
+        }
     }
 
     private void SendNext(RespSession session)

@@ -152,7 +152,7 @@ internal sealed class KeyValues(int count, long maxBytes) : KeyScatter
         _bytes += reply.Payload.Length;
         if (_bytes > maxBytes)
         {
-            Fail($"ERR the values are too large: a reply is limited to {maxBytes} bytes; request fewer keys");
+            FailOverLimit($"ERR the values are too large: a reply is limited to {maxBytes} bytes; request fewer keys");
         }
         else if ((reply.Flags & ReplyFlags.Found) != ReplyFlags.None)
         {

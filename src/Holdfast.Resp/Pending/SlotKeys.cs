@@ -83,7 +83,7 @@ internal sealed class SlotKeys(IRouteMap routes, int slot, long max, long maxByt
         _bytes += key.Length;
         if (_bytes > maxBytes)
         {
-            Fail($"ERR the keys are too large: a reply is limited to {maxBytes} bytes; request fewer keys");
+            FailOverLimit($"ERR the keys are too large: a reply is limited to {maxBytes} bytes; request fewer keys");
             return;
         }
 

@@ -27,6 +27,9 @@ internal sealed class SortLookup(SortOptions options, int database)
     /// <summary>Whether values have still to be asked for.</summary>
     public bool HasMore => _asked < _reads.Count;
 
+    /// <summary>Whether the key exceeds the limit of elements. They are not sorted then.</summary>
+    public bool HasTooManyElements => _elements.Count > SortedElements.MaxCount;
+
     private bool SortsByValues => options is { By: not null, KeepsOrder: false };
 
     /// <summary>Takes what the key has, as <see cref="Function.Describe"/> tells it; null, or an error.</summary>
@@ -47,9 +50,9 @@ internal sealed class SortLookup(SortOptions options, int database)
             }
         }
 
-        if (_elements.Count > SortedElements.MaxCount)
+        if (HasTooManyElements)
         {
-            return "ERR " + SortedElements.TooMany;
+            return null;
         }
 
         // Values of what is left out aren't needed, where that is known before them.

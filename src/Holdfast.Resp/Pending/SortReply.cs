@@ -99,7 +99,14 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
     {
         _revision = (reply.Flags & ReplyFlags.Found) != ReplyFlags.None ? reply.Revision : default;
         _ = new ResultReader(reply.Payload).TryRead(out ResultNode content);
-        if (_lookup.AddElements(content.Bytes) is { } error)
+        string? error = _lookup.AddElements(content.Bytes);
+        if (_lookup.HasTooManyElements)
+        {
+            FailOverLimit("ERR " + SortedElements.TooMany);
+            return;
+        }
+
+        if (error is not null)
         {
             Fail(Encoding.ASCII.GetBytes(error));
             return;
@@ -107,7 +114,7 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
 
         if (!_lookup.TryFindKeys())
         {
-            Fail("ERR SORT can look up at most 100000 values for its BY and GET patterns"u8);
+            FailOverLimit("ERR SORT can look up at most 100000 values for its BY and GET patterns");
             return;
         }
 
@@ -133,7 +140,7 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
         TryAddCheck(batch, key, _revision);
         if (!_lookup.TryAddReads(batch))
         {
-            Fail($"ERR the name of a field that SORT looks up exceeds the limit of {Limits.MaxBatchBytes >> 20} MiB");
+            FailOverLimit($"ERR the name of a field that SORT looks up exceeds the limit of {Limits.MaxBatchBytes >> 20} MiB");
             return;
         }
 
@@ -151,7 +158,7 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
         }
         else if (_lookup.IsAbove(session.Options.MaxGatheredBytes))
         {
-            Fail($"ERR the values that SORT looks up exceed the limit of {session.Options.MaxGatheredBytes} bytes");
+            FailOverLimit($"ERR the values that SORT looks up exceed the limit of {session.Options.MaxGatheredBytes} bytes");
         }
         else if (_lookup.HasMore)
         {
@@ -215,7 +222,7 @@ internal sealed class SortReply(byte[] key, SortOptions options, int database) :
         Request store = StoreIn(destination);
         if (!_lookup.Revisions.All(read => TryAddCheck(batch, read.Key, read.Value)) || batch.WouldExceed(store.EncodedBytes))
         {
-            Fail($"ERR {LimitErrors.ChangesTooLarge(Limits.MaxBatchOperations)}");
+            FailOverLimit($"ERR {LimitErrors.ChangesTooLarge(Limits.MaxBatchOperations)}");
             return;
         }
 

@@ -3,7 +3,7 @@ using Holdfast.Lua;
 
 namespace Holdfast.Resp.Scripts;
 
-/// <summary>A script went past a limit of its <see cref="ScriptBudget"/>. It can't catch that.</summary>
+/// <summary>A script or one of its commands exceeded a limit. The script can't catch that, and has no effect.</summary>
 internal sealed class ScriptLimitException(string message) : Exception(message);
 
 /// <summary>The run ends and is discarded, because it lacks a key or the engine has interrupted it. A script can't catch that.</summary>

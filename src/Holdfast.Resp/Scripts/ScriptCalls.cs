@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
@@ -51,7 +52,7 @@ internal sealed class ScriptCalls : IRespOutput
     }
 
     /// <summary>Carries out a command, an array of bulk strings; gives the reply, good until the next call.</summary>
-    /// <exception cref="ScriptLimitException">The command used up the budget.</exception>
+    /// <exception cref="ScriptLimitException">The command exceeded a limit, or used up the budget.</exception>
     public ReadOnlySpan<byte> Call(ReadOnlySpan<byte> command, bool resp3, bool isResultUsed, ScriptBudget budget)
     {
         RespSession session = _session ?? throw Invariant.Unreachable("a script's commands follow its beginning");
@@ -65,9 +66,15 @@ internal sealed class ScriptCalls : IRespOutput
         IKeyCopies copies = _gate.Copies!;
         (long cost, long memoryBytes) = (copies.Cost, copies.MemoryBytes);
         (_gate.MessageBytes, _gate.IsResultUsed) = (0, isResultUsed);
+        session.Context.HasExceededLimit = false;
         int consumed = session.Consume(command);
         Invariant.Require(consumed == command.Length, "a command is carried out whole");
         _gate.Deliver();
+        if (session.Context.HasExceededLimit && !copies.LacksKey && _output.WrittenSpan is [(byte)'-', .. var error, _, _])
+        {
+            throw new ScriptLimitException(Encoding.UTF8.GetString(error.StartsWith("ERR "u8) ? error["ERR "u8.Length..] : error));
+        }
+
         budget.ChargeCommand(command.Length + _output.WrittenCount, copies.Cost - cost, copies.MemoryBytes - memoryBytes);
         if (_gate.MessageBytes > 0)
         {

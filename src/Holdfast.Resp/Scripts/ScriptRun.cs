@@ -155,7 +155,12 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
         Misses?.Clear();
         _result.ResetWrittenCount();
         _messages.ResetWrittenCount();
+        copies.SetFullMemoryRule(script.FullMemoryRule);
         caller.Server().ScriptHost.Run(this, copies, budget, _result);
+        if (copies.IsGivenUp)
+        {
+            _messages.ResetWrittenCount();
+        }
     }
 
     private static int LengthOf(byte[][] values)

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Lua;
 
 namespace Holdfast.Resp.Scripts;
@@ -11,6 +12,12 @@ internal sealed record StoredScript(string Name, LuaScript Code, ScriptFlags Fla
 {
     /// <summary>The text of a script, for a leader that doesn't know it; empty for a function.</summary>
     public ReadOnlyMemory<byte> Source { get; init; }
+
+    /// <summary>Which of its writes are admitted while memory is full.</summary>
+    public FullMemoryRule FullMemoryRule =>
+        (Flags & ScriptFlags.AllowOom) != ScriptFlags.None ? FullMemoryRule.AllowsGrowth
+        : IsFunction || (Flags & ScriptFlags.Declared) != ScriptFlags.None ? FullMemoryRule.RefusesGrowth
+        : FullMemoryRule.JudgesFirstWrite;
 
     /// <summary>What errors call its text.</summary>
     public string ChunkName => IsFunction ? FunctionChunk : ScriptChunk;

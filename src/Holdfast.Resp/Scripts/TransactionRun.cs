@@ -74,6 +74,7 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
         _batch.ResetWrittenCount();
         _reply.ResetWrittenCount();
         new Request { Operation = Operation.Batch, Flags = RequestFlags.Sequential | RequestFlags.AnySlot, Key = key, Value = operations.AsSpan(from, to - from) }.Write(_batch);
+        copies.SetFullMemoryRule(FullMemoryRule.RefusesGrowth);
         copies.CarryOut(_batch.WrittenSpan, _reply);
         Invariant.Require(Reply.TryRead(_reply.WrittenSpan, out Reply reply, out _) == OperationStatus.Done, "copies answer at once");
         if (reply.Fault == FaultCode.None)
@@ -86,7 +87,7 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
         {
             copies.GiveUp();
             IsOvertaken = reply.Fault == FaultCode.ConditionFailed;
-            Failure = Pending.FaultText.Of(reply.Fault, Outcome.NotApplied, reply.Payload, isWrite: true);
+            Failure = Pending.FaultText.OfTransaction(reply with { Outcome = Outcome.NotApplied }, isWrite: true);
         }
 
         return false;

@@ -3,6 +3,7 @@ using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Tracking;
+using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp;
 
@@ -17,6 +18,12 @@ internal interface ICommandHost
 
     /// <summary>Calls a command's handler, with no checks.</summary>
     void InvokeHandler(CommandSpec spec, in RespCommand command);
+
+    /// <summary>Calls a command's <see cref="CommandSpec.CheckQueued"/>, if it has one.</summary>
+    void CheckQueued(CommandSpec spec, in RespCommand command);
+
+    /// <summary>Starts the trials of an EXEC. Its batch is sent after them.</summary>
+    void StartTrials(TransactionReply reply);
 
     /// <summary>Executes an authorized command as if the client had just sent it.</summary>
     void Execute(CommandSpec spec, in RespCommand command);

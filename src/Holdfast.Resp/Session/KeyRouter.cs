@@ -138,6 +138,7 @@ internal sealed class KeyRouter(SessionContext context, ReplyQueue replies)
         {
             if (command[keys[i]].Length > Limits.MaxKeyBytes)
             {
+                context.HasExceededLimit = true;
                 replies.Writer.Error($"ERR invalid-key not-applied: {LimitErrors.KeyTooLong}");
                 return false;
             }

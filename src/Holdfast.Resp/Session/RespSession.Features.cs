@@ -36,6 +36,9 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     /// <inheritdoc cref="TransactionExecutor.Snapshot"/>
     internal Moment? Moment => _transactions?.Snapshot;
 
+    /// <inheritdoc cref="TransactionExecutor.HasCommittedWrites"/>
+    internal bool FollowsCommit => _transactions is { HasCommittedWrites: true };
+
     /// <summary>Starts the connection's scripts.</summary>
     internal ScriptLauncher Scripts => _scripts ??= new(Context, Replies, _requests, Router, this);
 
@@ -60,9 +63,10 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     /// <inheritdoc/>
     ScriptLauncher ICommandHost.Scripts => Scripts;
 
-    /// <summary>Replies to the current command with an error. If the command is being queued, EXEC fails too.</summary>
-    internal void Refuse(string error)
+    /// <summary>Refuses the current command because it exceeds a limit. That also fails its transaction or script.</summary>
+    internal void RefuseOverLimit(string error)
     {
+        Context.HasExceededLimit = true;
         if (QueuingInto is { } transaction)
         {
             transaction.Refuse(error);
@@ -120,6 +124,12 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
 
     /// <inheritdoc/>
     void ICommandHost.InvokeHandler(CommandSpec spec, in RespCommand command) => spec.Handler(this, command);
+
+    /// <inheritdoc/>
+    void ICommandHost.CheckQueued(CommandSpec spec, in RespCommand command) => spec.CheckQueued?.Invoke(this, command);
+
+    /// <inheritdoc/>
+    void ICommandHost.StartTrials(TransactionReply reply) => reply.SendNext(this);
 
     /// <inheritdoc/>
     void ICommandHost.Execute(CommandSpec spec, in RespCommand command) => Execute(spec, command, command);

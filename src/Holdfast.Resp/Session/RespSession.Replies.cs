@@ -196,6 +196,11 @@ public sealed partial class RespSession
             return;
         }
 
+        if (reply.Fault != FaultCode.None && LimitErrors.IsLimit(reply.Fault, reply.Payload))
+        {
+            Context.HasExceededLimit = true;
+        }
+
         Replies.ObserveReply(reply.Payload.Length);
         if (!Login.IsUnchecked)
         {

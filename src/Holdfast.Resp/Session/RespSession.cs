@@ -240,6 +240,7 @@ public sealed partial class RespSession : IClientSink, IDisposable
                 Client.InputBytes = input.Length;
                 return TryDispatch(command);
             case ParseStatus.Refused:
+                Context.HasExceededLimit = true;
                 Transaction?.Doom();
                 WriteParseError();
                 return true;

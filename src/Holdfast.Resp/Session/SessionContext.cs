@@ -36,6 +36,9 @@ internal sealed class SessionContext(RespOptions options, RespServer server, Res
     /// <summary>Whether reads cause <c>keymiss</c> events. Like the clock, the setting is read once for a batch of commands.</summary>
     public bool ReportsMisses { get; set; }
 
+    /// <summary>Set when a command fails because of a limit of Holdfast. A script that has called the command then ends.</summary>
+    public bool HasExceededLimit { get; set; }
+
     /// <summary>Whether the connection closes after the pending replies. It accepts no more commands.</summary>
     public bool IsClosing { get; private set; }
 

@@ -22,6 +22,7 @@ internal sealed class TransactionExecutor(
     private User? _userAtMulti;
     private bool _hasSelect;
     private bool _usesAllKeys;
+    private bool _hasFlush;
 
     // A committed transaction whose reply still waits for commands that run after the batch, and the batch's results.
     private TransactionQueue? _incomplete;
@@ -36,6 +37,12 @@ internal sealed class TransactionExecutor(
     /// <summary>While EXEC runs a command that reads all keys: the keyspace at that command's position. Otherwise null.</summary>
     public Moment? Snapshot => _incomplete?.Moment;
 
+    /// <summary>
+    /// Whether the current command belongs to a transaction whose writes have committed. A limit must not fail it any more: its
+    /// <see cref="CommandSpec.Trial"/> has checked the limits before the commit.
+    /// </summary>
+    public bool HasCommittedWrites => _incomplete is { IsWrite: true };
+
     // Without a queued SELECT, later commands run before EXEC's reply arrives, and one of them may select another database.
     private int? DatabaseToRestore => _hasSelect ? context.Client.Database : null;
 
@@ -44,7 +51,7 @@ internal sealed class TransactionExecutor(
     {
         _userAtMulti = access.Login.User;
         QueuedDatabase = context.Client.Database;
-        (_hasSelect, _usesAllKeys) = (false, false);
+        (_hasSelect, _usesAllKeys, _hasFlush) = (false, false, false);
         Current.Open();
     }
 
@@ -137,6 +144,7 @@ internal sealed class TransactionExecutor(
         {
             Current.AnswerLate(host);
             host.Tracking?.OnExecute();
+            queue.IsWrite = Current.IsWrite;
             if (queue.Scripts.Count > 0)
             {
                 SendWithScripts(queue);
@@ -223,6 +231,7 @@ internal sealed class TransactionExecutor(
     private string? Add(CommandSpec spec, in RespCommand command)
     {
         Current.BeginCommand();
+        _hasFlush |= spec.InTransaction == TransactionRule.ChangesAll;
         if (spec.Handler == ScriptCommands.Load)
         {
             // A later EVALSHA looks its script up when it is queued.
@@ -232,7 +241,15 @@ internal sealed class TransactionExecutor(
         if (spec.InTransaction is TransactionRule.ReadsAll or TransactionRule.Afterwards or TransactionRule.Last
             || (spec.InTransaction == TransactionRule.ChangesAll && router.IsCluster))
         {
-            Current.TakeOfAll(new KeptCommand(spec, command));
+            var kept = new KeptCommand(spec, command);
+            host.CheckQueued(spec, command);
+            Current.TakeOfAll(kept);
+
+            // After a flush, the command sees only the keys that the transaction itself adds.
+            if (spec.Trial is not null && !_hasFlush)
+            {
+                (Current.Queue!.Trials ??= []).Enqueue(kept);
+            }
         }
         else if (spec.InTransaction == TransactionRule.Late)
         {
@@ -266,9 +283,19 @@ internal sealed class TransactionExecutor(
         }
 
         TransactionReply reply = new(this, queue, DatabaseToRestore) { Number = replies.Next, IsWrite = Current.IsWrite, Outstanding = 1 };
-        replies.Add(reply, exclusive: _hasSelect);
+        bool hasTrials = queue is { IsWrite: true, Trials: not null };
+        replies.Add(reply, exclusive: _hasSelect || hasTrials);
         batch.Id = RequestId.Of(reply.Number, 0);
-        host.SendBatch(batch, Current.IsOverPartitions);
+        if (hasTrials)
+        {
+            reply.Defer(batch);
+            host.StartTrials(reply);
+        }
+        else
+        {
+            host.SendBatch(batch, Current.IsOverPartitions);
+        }
+
         ApplyQueuedDatabase();
     }
 

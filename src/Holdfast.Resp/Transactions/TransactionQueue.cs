@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Clients;
+using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
@@ -50,6 +51,12 @@ internal sealed class TransactionQueue(int checks)
 
     /// <summary>Whether a command that runs after the batch may write or publish.</summary>
     public bool WritesAfterwards => _ofAll.Any(static command => ClientPause.MayWrite(command.Spec));
+
+    /// <summary>The commands that have a <see cref="CommandSpec.Trial"/> to run before the commit; null if there are none.</summary>
+    public Queue<KeptCommand>? Trials { get; set; }
+
+    /// <summary>Whether its batch or one of its scripts may write. Set by EXEC.</summary>
+    public bool IsWrite { get; set; }
 
     /// <summary>The commands that were queued while there was a monitor; null if there are none.</summary>
     public MonitorLines? MonitorLines { get; set; }

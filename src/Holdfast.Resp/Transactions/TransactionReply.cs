@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
@@ -10,9 +11,31 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
 {
     private HeldReply _items;
     private bool _checkFailed;
+    private GatheredReply? _trial;
+    private ArrayBufferWriter<byte>? _batch;
 
     /// <summary>Of a transaction with scripts: its run.</summary>
     public TransactionRun? Run { get; init; }
+
+    /// <summary>Keeps the batch until the trials of the transaction's commands have succeeded.</summary>
+    public void Defer(in Request batch) => batch.Write(_batch = new ArrayBufferWriter<byte>(batch.EncodedBytes));
+
+    /// <summary>Starts the next trial, or sends the deferred batch after the last one.</summary>
+    public void SendNext(RespSession session)
+    {
+        _trial = null;
+        while (_trial is null && queue.Trials!.TryDequeue(out KeptCommand? next))
+        {
+            _trial = next.Spec.Trial!(session, next.Command, Number);
+        }
+
+        Outstanding = _trial?.Outstanding ?? 1;
+        if (_trial is null)
+        {
+            _ = Request.TryRead(_batch!.WrittenSpan, out Request batch, out _);
+            session.Send(batch, mayBeStale: false);
+        }
+    }
 
     /// <inheritdoc/>
     public override void Release(HeldReplies held) => held.Release(_items);
@@ -21,8 +44,25 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     protected override bool IsResult(FaultCode fault) => fault == FaultCode.ConditionFailed;
 
     /// <inheritdoc/>
+    protected override byte[] OnFault(in Reply reply)
+    {
+        if (reply.Outcome == Outcome.NotApplied)
+        {
+            executor.OnAborted(databaseBefore);
+        }
+
+        return FaultText.OfTransaction(reply, IsWrite && _trial is null);
+    }
+
+    /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
+        if (_trial is not null)
+        {
+            ContinueTrial(_trial, session, part, reply);
+            return false;
+        }
+
         _checkFailed = reply.Fault == FaultCode.ConditionFailed || Run is { IsOvertaken: true };
         if (_checkFailed)
         {
@@ -54,6 +94,26 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
         else
         {
             queue.Write(writer, _items.Bytes);
+        }
+    }
+
+    private void ContinueTrial(GatheredReply trial, RespSession session, int part, in Reply reply)
+    {
+        if (Failed)
+        {
+            return;
+        }
+
+        trial.OnReply(session, part, reply);
+        Outstanding = trial.Outstanding;
+        if (trial.Failed)
+        {
+            executor.OnAborted(databaseBefore);
+            Fail([.. trial.Error, .. FaultText.TransactionAborted]);
+        }
+        else if (Outstanding == 0)
+        {
+            SendNext(session);
         }
     }
 }

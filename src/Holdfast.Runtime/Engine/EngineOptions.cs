@@ -51,6 +51,12 @@ public sealed record EngineOptions
     /// <summary>The longest value, in bytes.</summary>
     public int MaxValueBytes { get; init; } = Limits.DefaultMaxValueBytes;
 
+    /// <summary>The longest reply, in bytes. Only tests lower it, and then on all nodes: it decides how entries are applied.</summary>
+    public int MaxReplyBytes { get; init; } = Limits.MaxReplyBytes;
+
+    /// <summary>The bytes of values that a batch may read and copy. Equal on all nodes, like <see cref="MaxReplyBytes"/>.</summary>
+    public int MaxBatchWorkBytes { get; init; } = Keyspace.KeyspaceOptions.DefaultMaxBatchWorkBytes;
+
     /// <summary>The most memory that keyspaces may take before keys are evicted or writes are refused, in bytes; zero is no bound.</summary>
     public long MaxMemoryBytes { get; init; }
 
@@ -205,6 +211,8 @@ public sealed record EngineOptions
         HashSeed = map.HashSeed,
         SliceSteps = SliceSteps,
         MaxValueBytes = maxValueBytes,
+        MaxReplyBytes = MaxReplyBytes,
+        MaxBatchWorkBytes = MaxBatchWorkBytes,
         MaxHistoryBytes = Math.Min(MaxHistoryBytes, Math.Max(MinHistoryBytes, MaxHistoryBytesOfAll / map.Partitions.Count)),
         HistoryMs = HistoryMs,
     };

@@ -186,6 +186,22 @@ public sealed class BatchTests : IDisposable
         Assert.Equal(mode == BatchMode.Atomic ? 1UL : 5UL, _keyspace.Revision.Value);
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.AtomicLimits - 1, -1, true)]
+    [InlineData(FeatureLevels.AtomicLimits, 1, false)]
+    public void A_limit_aborts_a_sequential_batch_only_from_its_feature_level_on(uint level, int expectedFailedAt, bool isWritten)
+    {
+        ApplyResult unused = default;
+        _keyspace.Apply(Command.Level(level), ref unused);
+        _keyspace.Put(Slot, "long"u8, new byte[16 << 20]);
+        var batch = new StoredBatch(BatchMode.Sequential);
+        batch.Add(Command.Put(Slot, "mark"u8, "1"u8));
+        batch.Add(Command.Append(Slot, "long"u8, "x"u8));
+
+        Assert.Equal(ApplyStatus.ValueTooLarge, Apply(batch, out int failedAt)[^1].Status);
+        Assert.Equal((expectedFailedAt, isWritten), (failedAt, _keyspace.TryGet(Slot, "mark"u8, out _)));
+    }
+
     [Fact]
     public void The_largest_batch_is_undone_and_leaves_no_memory_behind()
     {

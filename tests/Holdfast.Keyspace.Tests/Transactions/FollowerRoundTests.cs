@@ -62,7 +62,8 @@ public sealed class FollowerRoundTests
             ApplyToBoth(Step(CommandKind.Finish, step with { Flags = TransactionFlags.Commits }));
         }
 
-        Assert.Equal(4, seen.Count);
+        Assert.Equal(5, seen.Count);
+        Assert.Contains(ApplyStatus.LimitExceeded, seen);
     }
 
     private static Command Step(CommandKind kind, scoped in TransactionBody body)

@@ -86,6 +86,9 @@ public sealed class AllKeysTests : IDisposable
         using FakeConnection other = _node.Connect();
         _client.Send("SET a 1\r\nSET b 1\r\n");
         _client.Feed("MULTI\r\nSET c 1\r\nKEYS *\r\nDBSIZE\r\nSCAN 0\r\nRANDOMKEY\r\nEXEC\r\n");
+
+        // The batch is sent after the trial of KEYS has listed both partitions.
+        _node.Gate.Deliver(2);
         other.Feed("FLUSHALL\r\nSET d 1\r\n");
         Assert.Matches(
             @"\*5\r\n\+OK\r\n\*3\r\n(\$1\r\n[abc]\r\n){3}:3\r\n\*2\r\n\$1\r\n0\r\n\*3\r\n(\$1\r\n[abc]\r\n){3}\$1\r\n[abc]\r\n$", _client.Send(""));

@@ -11,8 +11,11 @@ namespace Holdfast.Runtime.Data.Groups;
 /// <content>What batches show.</content>
 internal sealed partial class PartitionMachine
 {
-    /// <summary>Whether the values that a batch or a step shows are, as they are now, more than one reply can hold.</summary>
-    public bool ShowsTooMuch(in Request write) => write.Operation switch
+    /// <summary>
+    /// Whether the current values that a batch or a step shows exceed one reply. This estimate is needed only below
+    /// <see cref="FeatureLevels.AtomicLimits"/>, where applying the batch doesn't check the size.
+    /// </summary>
+    public bool ShowsTooMuch(in Request write) => State.FeatureLevel < FeatureLevels.AtomicLimits && write.Operation switch
     {
         Operation.Batch => ShowsTooMuch(write, PartitionBy),
         Operation.Prepare or Operation.Decide => ShowsTooMuch(StepRequest.BatchOf(write), PartitionBy),

@@ -5,6 +5,7 @@ using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Groups;
 
@@ -96,20 +97,25 @@ internal sealed partial class PartitionMachine(
         FaultCode fault = result.Status == ApplyStatus.NotFound ? FaultCode.NotFound : FaultOf(result.Status);
         _page.ResetWrittenCount();
         Revision revision = result.Revision;
-        bool isReserved = false;
+        ReadOnlySpan<byte> cause = default;
         if (BatchResults.TryOpen(_results.WrittenSpan, out BatchResults results))
         {
             while (results.TryReadNext(out StoredItem item))
             {
                 revision = fault == FaultCode.None ? revision : item.Revision;
-                isReserved = fault == FaultCode.InvalidArgument && item.Payload.SequenceEqual(StoredErrors.ReservedKey);
+                cause = fault == FaultCode.None ? default : CauseOf(item);
                 Write(item);
             }
         }
 
+        if (result.Status == ApplyStatus.LimitExceeded && cause.IsEmpty)
+        {
+            return TransactionReplies.ReplyTooLong with { ServedBy = self, Partition = partition };
+        }
+
         if (_page.WrittenCount > Limits.MaxReplyBytes)
         {
-            // Values became longer since the batch was proposed.
+            // Only below FeatureLevels.AtomicLimits: values became longer since the batch was proposed.
             return new Reply
             {
                 Fault = FaultCode.ValueTooLarge,
@@ -137,7 +143,7 @@ internal sealed partial class PartitionMachine(
                     ? "the transaction was rejected: either it has already ended, or the nodes' clocks differ by several minutes"u8
                 : result.Status == ApplyStatus.BatchTooLarge ? BatchWorkExceeded
                 : fault == FaultCode.ConditionFailed ? "the key's revision or the lock's token does not match the condition"u8
-                : isReserved ? StoredErrors.ReservedKey
+                : !cause.IsEmpty ? cause
                 : Detail(fault),
         };
     }
@@ -160,6 +166,16 @@ internal sealed partial class PartitionMachine(
         reply.Payload = payload.WrittenSpan;
         return reply;
     }
+
+    /// <summary>The detail for an operation that failed its batch at a limit or a reserved key; otherwise empty.</summary>
+    private static ReadOnlySpan<byte> CauseOf(scoped in StoredItem item) => item.Status switch
+    {
+        ApplyStatus.ValueTooLarge => LimitErrors.StringWouldGrow,
+        ApplyStatus.BatchTooLarge => BatchWorkExceeded,
+        ApplyStatus.InvalidArgument when StoredErrors.IsLimit(item.Payload) => StoredErrors.Explain(item.Payload),
+        ApplyStatus.InvalidArgument when item.Payload.SequenceEqual(StoredErrors.ReservedKey) => StoredErrors.ReservedKey,
+        _ => default,
+    };
 
     private void Write(in StoredItem item) => new BatchItem
     {
@@ -349,7 +365,7 @@ internal sealed partial class PartitionMachine(
         ApplyStatus.ConditionFailed => FaultCode.ConditionFailed,
         ApplyStatus.NotAnInteger => FaultCode.NotAnInteger,
         ApplyStatus.Overflow => FaultCode.Overflow,
-        ApplyStatus.ValueTooLarge or ApplyStatus.BatchTooLarge => FaultCode.ValueTooLarge,
+        ApplyStatus.ValueTooLarge or ApplyStatus.BatchTooLarge or ApplyStatus.LimitExceeded => FaultCode.ValueTooLarge,
         ApplyStatus.InvalidKey => FaultCode.InvalidKey,
         ApplyStatus.SessionUnknown or ApplyStatus.SequenceClosed => FaultCode.SessionExpired,
         ApplyStatus.TokenMismatch => FaultCode.IdempotencyMismatch,

@@ -72,7 +72,9 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
                 "the disk has no space for the log; add disk space, or wait until the node writes a snapshot and trims the log");
         }
 
+        var claim = MemoryClaim.Of(request);
         WriteNeed need = WriteNeeds.Of(request);
+        need = claim.Need < need ? claim.Need : need;
         if (IsDiskFull && need != WriteNeed.Nothing)
         {
             return Full(FaultCode.DiskFull, "the disk is nearly full; writes resume automatically after you delete keys or add disk space");
@@ -85,7 +87,9 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
 
         if (!evictor.MakeRoom(replica))
         {
-            return Full(FaultCode.MemoryFull, DescribeMemory(replica));
+            return claim.ReserveBytes is { } growth && memory.TryTakeReserve(replica, growth, Engines)
+                ? null
+                : Full(FaultCode.MemoryFull, DescribeMemory(replica));
         }
 
         mayWait = !memory.TryTake(replica, BytesOf(request));

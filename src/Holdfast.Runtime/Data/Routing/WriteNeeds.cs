@@ -16,6 +16,22 @@ internal static class WriteNeeds
         _ => request.Row().Needs,
     };
 
+    /// <summary>Whether a write moves data from one key to another, or is a batch with such a write.</summary>
+    public static bool MovesData(in Request request)
+    {
+        ReadOnlySpan<byte> rest = request.Operation == Operation.Batch ? request.Value : default;
+        for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
+        {
+            if (MovesData(operation))
+            {
+                return true;
+            }
+        }
+
+        return request.Operation == Operation.Rename
+            || (request.Operation == Operation.Call && CallBody.FunctionOf(request.Value) is Function.SMove or Function.LMove);
+    }
+
     private static WriteNeed OfBatch(ReadOnlySpan<byte> operations)
     {
         WriteNeed most = WriteNeed.Nothing;

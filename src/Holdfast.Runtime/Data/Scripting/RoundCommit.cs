@@ -29,6 +29,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private readonly List<Part> _used = [];
     private readonly bool _hasEvents = services.FeatureLevel() >= FeatureLevels.KeyEvents;
     private readonly bool _hasMarks = services.FeatureLevel() >= FeatureLevels.AbsenceMarks;
+    private MemoryDemand _demand;
     private long _eventBytes;
     private int _operations;
     private int _acceptedKeys;
@@ -103,6 +104,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
 
         HasEffects |= hasWritten;
+        _demand = workspace.IsGivenUp ? _demand : workspace.Demand;
         return true;
     }
 
@@ -153,6 +155,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         {
             Operation = Operation.Batch,
             Flags = RequestFlags.AnySlot | RequestFlags.WithoutRevisions,
+            Argument = _demand.ToClaim(IsSpread).Argument,
             Key = KeyOf(home ?? _used[0]),
             Value = operations.WrittenSpan,
         };

@@ -78,7 +78,7 @@ internal sealed partial class Coordinator
     private void EndRound(Transaction transaction, BatchPlan plan)
     {
         RoundOutcome outcome = plan.TakeResults(transaction.Batch.Merge(transaction.Id), _options.Bugs);
-        if (outcome == RoundOutcome.Confirmed && plan.Items.Length <= Limits.MaxReplyBytes)
+        if (outcome == RoundOutcome.Confirmed && plan.Items.Length <= _options.MaxReplyBytes)
         {
             transaction.Computed = _replies.SuccessOf(transaction, plan.Items);
             Decide(transaction);
@@ -193,7 +193,7 @@ internal sealed partial class Coordinator
         else if (reply.Fault == FaultCode.ValueTooLarge && transaction.IsPlanned)
         {
             Abort(transaction);
-            AbandonPlan(transaction, LimitErrors.ReplyTooLong);
+            AbandonPlan(transaction, Encoding.UTF8.GetString(reply.Payload));
         }
         else
         {
@@ -251,9 +251,17 @@ internal sealed partial class Coordinator
         {
             Dissolve(transaction, oversized, retryMicros: null);
         }
-        else
+        else if (transaction.OtherResultBytes <= _options.MaxReplyBytes)
         {
             Decide(transaction);
+        }
+        else if (transaction.Round is not null)
+        {
+            Dissolve(transaction, suspects: [], retryMicros: null);
+        }
+        else
+        {
+            Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], TransactionReplies.ReplyTooLong));
         }
     }
 
@@ -279,12 +287,14 @@ internal sealed partial class Coordinator
         body.Answer = answer.WrittenSpan;
         body.Members = transaction.Round is { } round ? round.Describe(transaction.Batch.Parts[0]) : default;
         body.Operations = failure.IsEmpty && !transaction.IsPlanned ? transaction.Batch.Parts[0].Operations : default;
+
+        // The home partition's results are known only when it applies the decision, so it checks the size of the whole reply.
+        bool checksReply = !body.Operations.IsEmpty && transaction.Home.Machine.State.FeatureLevel >= FeatureLevels.AtomicLimits;
+        body.OtherResultBytes = checksReply ? (uint)transaction.OtherResultBytes : 0;
         if (!StepRequest.Fits(body))
         {
             // The decision keeps the other partitions' results for a retry, and they are too large for that.
-            var tooLong = new Reply { Fault = FaultCode.ValueTooLarge, Outcome = Outcome.NotApplied, Number = -1 };
-            tooLong.Payload = Encoding.UTF8.GetBytes(LimitErrors.ReplyTooLong);
-            Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], tooLong));
+            Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], TransactionReplies.ReplyTooLong));
             return;
         }
 

@@ -328,6 +328,7 @@ internal sealed partial class Coordinator : IReplySink
         ulong number = ++_lastNumber;
         _asked.Add(number, new Asked(operation, transaction, part, body.Id) { EndMs = body.EndMs });
         Request asked = operation == Operation.Decide ? transaction!.Request.Decode() : default;
+        asked.Argument = operation is Operation.Prepare or Operation.Decide ? transaction!.Claim.Argument : 0;
         StepRequest.Write(operation, partition, number, timeoutMs, body, asked, _steps);
     }
 

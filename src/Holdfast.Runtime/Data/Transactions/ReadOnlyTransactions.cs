@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
@@ -133,16 +132,8 @@ internal sealed class ReadOnlyTransactions : IReplySink
         }
     }
 
-    private void AnswerItems(Reading reading, ReadOnlySpan<byte> items) => Answer(reading, items.Length <= Limits.MaxReplyBytes
-        ? new Reply { Number = -1, Payload = items }
-        : new Reply
-        {
-            Fault = FaultCode.ValueTooLarge,
-            Outcome = Outcome.NotApplied,
-            Flags = ReplyFlags.AsWhole,
-            Number = -1,
-            Payload = Encoding.UTF8.GetBytes(LimitErrors.ReplyTooLong),
-        });
+    private void AnswerItems(Reading reading, ReadOnlySpan<byte> items) => Answer(
+        reading, items.Length <= _options.MaxReplyBytes ? new Reply { Number = -1, Payload = items } : TransactionReplies.ReplyTooLong);
 
     private void Answer(Reading reading, Reply reply)
     {

@@ -105,6 +105,11 @@ internal sealed class ScratchRun : IDisposable
         }
 
         reply = reply.Fault == FaultCode.None ? RunNext(batch.Key) : reply;
+        if (reply is { Fault: FaultCode.ValueTooLarge, Outcome: Outcome.Done } || _items.WrittenCount > Limits.MaxReplyBytes)
+        {
+            reply = TransactionReplies.ReplyTooLong with { ServedBy = _self };
+        }
+
         _isFailed = reply.Fault != FaultCode.None;
         if (_isFailed)
         {

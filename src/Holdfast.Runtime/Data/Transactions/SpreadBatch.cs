@@ -32,6 +32,9 @@ internal sealed class SpreadBatch
     /// <summary>Whether it asks for the moment before it.</summary>
     public bool Cuts => _cuts.Count > 0;
 
+    /// <summary>The bytes of the reply without the home partition's results, once the other partitions have prepared.</summary>
+    public long OtherResultBytes => (_cuts.Count * (long)MomentBytes) + _parts.Skip(1).Sum(static part => (long)part.Items.Length);
+
     /// <summary>Whether each partition's operations are within the limits of a batch.</summary>
     public bool Fits(int maxOperations) =>
         _parts.TrueForAll(part => part.Indexes.Count <= maxOperations && part.Operations.Length <= Limits.MaxBatchBytes);

@@ -36,7 +36,7 @@ internal static class StepRequest
     /// <param name="id">The number that its reply is to carry.</param>
     /// <param name="timeoutMs">How long to wait for it.</param>
     /// <param name="body">What it carries.</param>
-    /// <param name="asked">Of a decision, the request that it is for: it counts under that one's number or token.</param>
+    /// <param name="asked">Gives a step its memory claim, and a decision the session number or token of its request.</param>
     /// <param name="output">Where it is written.</param>
     public static void Write(
         Operation operation, PartitionId partition, ulong id, uint timeoutMs, in TransactionBody body, scoped in Request asked, IBufferWriter<byte> output)
@@ -50,6 +50,7 @@ internal static class StepRequest
             Id = id,
             TimeoutMs = timeoutMs,
             Value = value.WrittenSpan,
+            Argument = asked.Argument,
             Session = asked.Session,
             Token = asked.Token,
             Fingerprint = asked.Fingerprint,

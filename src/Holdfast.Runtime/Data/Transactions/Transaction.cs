@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Transactions.Merging;
 using Holdfast.Runtime.Data.Transactions.Plans;
 
@@ -155,6 +156,12 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
 
     /// <summary>The parts of the partitions that prepare in the current attempt.</summary>
     public IEnumerable<SpreadBatch.Part> Preparing => IsPlanned ? Batch.Parts : Others;
+
+    /// <summary>See <see cref="SpreadBatch.OtherResultBytes"/>. Zero if the reply is computed and not made of these results.</summary>
+    public long OtherResultBytes => IsComputed ? 0 : Batch.OtherResultBytes;
+
+    /// <summary>What its steps need when memory is full.</summary>
+    public MemoryClaim Claim { get; } = MemoryClaim.ForSteps(request.Decode(), isComputed: batch is null);
 
     /// <summary>Whether some partitions have yet to be sent its current prepare or finish.</summary>
     public bool HasUnsentSteps => Phase is TransactionPhase.Prepares or TransactionPhase.Finishes && Pacer is { HasUnsent: true };

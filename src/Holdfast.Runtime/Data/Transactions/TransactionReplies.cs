@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
@@ -14,6 +15,16 @@ internal sealed class TransactionReplies(NodeId self)
 
     /// <summary>The first byte of a kept answer that holds the whole reply.</summary>
     private const byte ReplyMark = 1;
+
+    /// <summary>The refusal of a transaction whose results don't fit into one reply.</summary>
+    public static Reply ReplyTooLong => new()
+    {
+        Fault = FaultCode.ValueTooLarge,
+        Outcome = Outcome.NotApplied,
+        Flags = ReplyFlags.AsWhole,
+        Number = -1,
+        Payload = Encoding.UTF8.GetBytes(LimitErrors.ReplyTooLong),
+    };
 
     /// <summary>How many transactions have no reply yet.</summary>
     public int Unanswered { get; private set; }

@@ -30,6 +30,7 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
 
     // Of those that hold the same partitions: what they last told, and by how much that was more than these took here.
     private readonly Dictionary<NodeId, (long Told, long Surplus)> _twins = [];
+    private readonly MemoryReserve _reserve = new();
     private long _least = long.MaxValue;
     private Share[] _shares = [];
     private long _bytes;
@@ -105,9 +106,19 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
             return false;
         }
 
-        share.Proposed += bytes;
-        share.Counted += bytes;
-        _bytes += bytes;
+        Take(ref share, bytes);
+        return true;
+    }
+
+    /// <summary>As <see cref="TryTake"/>, for a write that may use the <see cref="MemoryReserve"/>.</summary>
+    public bool TryTakeReserve(PartitionReplica replica, long growthBytes, int engines)
+    {
+        if (FindFullest(replica) is { } node && !_reserve.Admits(node, growthBytes, engines * (_others.Count + 1)))
+        {
+            return false;
+        }
+
+        Take(ref Count(replica), growthBytes);
         return true;
     }
 
@@ -154,6 +165,11 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
         if (_least != long.MaxValue)
         {
             CountAll();
+        }
+
+        if (_bytes < _least)
+        {
+            _reserve.Reset();
         }
     }
 
@@ -231,6 +247,13 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
         _least = _others.Values.Aggregate(MaxBytes == 0 ? long.MaxValue : MaxBytes, static (least, other) => Math.Min(least, other.Room));
         LowestMaxBytes = _others.Values.Aggregate(MaxBytes, static (low, other) => low == 0 ? other.Most : Math.Min(low, other.Most));
         Tick();
+    }
+
+    private void Take(ref Share share, long bytes)
+    {
+        share.Proposed += bytes;
+        share.Counted += bytes;
+        _bytes += bytes;
     }
 
     private void CountAll()

@@ -16,6 +16,8 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
     private const long MaxReusedCost = 1_000_000;
     private const long MaxReusedBytes = 256 << 10;
 
+    private const int KeyOverheadBytes = 64;
+
     private readonly int _maxValueBytes = services.Table.MaxValueBytes;
     private readonly CommandTranslator _translator = new(PlantedBugs.None);
     private readonly ArrayBufferWriter<byte> _command = new();
@@ -41,6 +43,9 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
 
     /// <summary>The memory that it has taken since it was last empty.</summary>
     public long MemoryBytes => State.MemoryBytes - _earlierBytes;
+
+    /// <summary>About how much memory its keys would take in a partition.</summary>
+    public long StoredBytes => State.LogicalBytes + (State.Count * KeyOverheadBytes);
 
     /// <summary>Whether it behaves like a new one at this time. A keyspace's time never goes back, and its limits are fixed.</summary>
     public bool IsAsNew(ulong nowMs) =>

@@ -33,6 +33,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     private long _requestsAfterMiss;
     private long _cost;
     private long _keyBytes;
+    private MemoryDemand _demand;
 
     /// <summary>An empty workspace.</summary>
     /// <param name="services">The runner's services.</param>
@@ -76,6 +77,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Whether the run saw something that only a commit can confirm, such as a key that has expired but is still stored.</summary>
     public bool NeedsCommit { get; set; }
 
+    /// <summary>What the writes so far need when memory is full.</summary>
+    public MemoryDemand Demand => _demand;
+
     /// <summary>Pauses the run, if it is long.</summary>
     public SlicedRun? Slices { get; set; }
 
@@ -109,9 +113,13 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     {
         Pending.ForEach(static key => key.IsPending = false);
         Pending.Clear();
+        _demand.Rule = FullMemoryRule.RefusesGrowth;
         CheckedMarks.Clear();
         (IsGivenUp, IsSpanning, _firstPartition, ScriptStart) = (false, false, null, State?.Revision ?? Revision.None);
     }
+
+    /// <inheritdoc/>
+    public void SetFullMemoryRule(FullMemoryRule rule) => _demand.Rule = rule;
 
     /// <inheritdoc/>
     public void GiveUp() => IsGivenUp = true;
@@ -200,7 +208,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         }
 
         CopyNamed(request);
-        Reply reply = Scratch.Execute(WithCopyRevision(request), _nowMs);
+        Reply reply = ExecuteOnCopies(WithCopyRevision(request));
         reply.Revision = RealRevisionOf(reply.Revision);
         return reply;
     }
@@ -226,12 +234,20 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         }
 
         bool isSequential = (batch.Flags & RequestFlags.Sequential) != RequestFlags.None;
-        Reply reply = Scratch.Execute(operations.ToRequest(batch.Key, isSequential), _nowMs);
+        Reply reply = ExecuteOnCopies(operations.ToRequest(batch.Key, isSequential));
         if (reply.Fault == FaultCode.None)
         {
             reply.Payload = WithRealRevisions(reply.Payload.ToArray());
         }
 
+        return reply;
+    }
+
+    private Reply ExecuteOnCopies(scoped in Request request)
+    {
+        long before = Scratch.StoredBytes;
+        Reply reply = Scratch.Execute(request, _nowMs);
+        _demand.Add(request, Scratch.StoredBytes - before);
         return reply;
     }
 

@@ -67,6 +67,12 @@ internal sealed class CopiedOperation : SplitOperation
 
         using ScratchRun run = _newRun(reading);
         _ = Reply.TryRead(run.Run(batch, reading, default).Span, out Reply reply, out _);
+        if (reply.Fault != FaultCode.None)
+        {
+            // The operation exceeds a limit. The run on copies of the whole batch reports that.
+            return false;
+        }
+
         _item = reply.Payload.ToArray();
 
         // A key without a copy has expired by this node's clock, but not yet in its partition.

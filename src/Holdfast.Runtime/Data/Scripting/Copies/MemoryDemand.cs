@@ -1,0 +1,45 @@
+using System.Runtime.InteropServices;
+using Holdfast.Api;
+using Holdfast.Runtime.Data.Routing;
+
+namespace Holdfast.Runtime.Data.Scripting.Copies;
+
+/// <summary>Follows the writes of a run, to decide what its commit may claim when memory is full.</summary>
+[StructLayout(LayoutKind.Auto)]
+internal struct MemoryDemand
+{
+    private WriteNeed _need;
+    private long _growthBytes;
+    private bool _movesData;
+    private bool _breaksRule;
+
+    /// <summary>The rule for the running script's next write.</summary>
+    public FullMemoryRule Rule { get; set; }
+
+    /// <summary>Counts a request that was executed on the copies, and the bytes that it added. They are negative for a removal.</summary>
+    public void Add(in Request request, long addedBytes)
+    {
+        if (request.Operation == Operation.Batch ? BatchCheck.OnlyReads(request) : !request.Operation.IsWrite())
+        {
+            return;
+        }
+
+        WriteNeed need = WriteNeeds.Of(request);
+        bool movesData = WriteNeeds.MovesData(request);
+
+        // Unlike in Redis, a script may start with LMOVE: that is how job queues take a job.
+        _breaksRule |= need == WriteNeed.Value
+            && (Rule == FullMemoryRule.RefusesGrowth || (Rule == FullMemoryRule.JudgesFirstWrite && !movesData));
+        Rule = Rule == FullMemoryRule.JudgesFirstWrite ? FullMemoryRule.AllowsGrowth : Rule;
+        _need = need > _need ? need : _need;
+        _movesData |= movesData;
+        _growthBytes += addedBytes;
+    }
+
+    /// <summary>The claim for a commit of all writes so far. Across partitions, one node can grow although the total doesn't.</summary>
+    public readonly MemoryClaim ToClaim(bool isSpread) =>
+        _breaksRule ? default
+        : _need != WriteNeed.Value && !_movesData ? MemoryClaim.For(_need)
+        : _growthBytes <= 0 && !isSpread ? MemoryClaim.For(WriteNeed.NoValue)
+        : MemoryClaim.OnReserve(_growthBytes);
+}

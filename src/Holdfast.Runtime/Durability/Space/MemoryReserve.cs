@@ -1,0 +1,34 @@
+using Holdfast.Api;
+using Holdfast.Primitives;
+
+namespace Holdfast.Runtime.Durability.Space;
+
+/// <summary>
+/// Bounds the writes that are admitted although memory is full: moves, and scripts that add data after they have removed some. A node
+/// may grow by a fixed amount from its usage at the first such write. That usage may be far above a limit that was just lowered.
+/// </summary>
+internal sealed class MemoryReserve
+{
+    private const int PartsOfLimit = 4;
+    private const long MinBytes = 2 << 20;
+
+    private readonly Dictionary<NodeId, (long MaxBytes, long Ceiling)> _nodes = [];
+
+    /// <summary>Whether a full node can take a write.</summary>
+    /// <param name="node">The fullest node that holds the partition.</param>
+    /// <param name="growthBytes">The net growth that the write causes in the cluster.</param>
+    /// <param name="engines">How many engines of the cluster admit writes. Each has its own reserve, so they divide the amount.</param>
+    public bool Admits(FullestNode node, long growthBytes, int engines)
+    {
+        if (!_nodes.TryGetValue(node.Id, out (long MaxBytes, long Ceiling) known) || known.MaxBytes != node.MaxBytes)
+        {
+            _nodes[node.Id] = known = (node.MaxBytes, node.UsedBytes + Math.Max(MinBytes, node.MaxBytes / PartsOfLimit / engines));
+        }
+
+        // Data that moves between partitions is counted twice until its transaction has finished.
+        return node.UsedBytes + growthBytes <= known.Ceiling + (growthBytes == 0 ? Limits.MaxBatchBytes : 0);
+    }
+
+    /// <summary>Called when no node is full.</summary>
+    public void Reset() => _nodes.Clear();
+}
