@@ -73,6 +73,7 @@ public sealed class EngineFactory : ISimNodeFactory
             },
         };
         options = environment.HasMixedTiming ? DrawTiming(options, environment.Random) : options;
+        options = environment.Limits?.Apply(options) ?? options;
         return new EngineNode(environment, Configure(options), SegmentBytes);
     }
 
@@ -125,6 +126,7 @@ public sealed class EngineFactory : ISimNodeFactory
         LeaksFailedMembers = bug == PlantedBug.LeaksFailedMembers,
         ForgetsMergedRetries = bug == PlantedBug.ForgetsMergedRetries,
         SkipsReadValidation = bug == PlantedBug.SkipsReadValidation,
+        ContinuesAfterLimits = bug == PlantedBug.ContinuesAfterLimits,
         KeepsTurns = bug == PlantedBug.KeepsTurns,
         ReleasesLocksOfOthers = bug == PlantedBug.ReleasesLocksOfOthers,
         EvictsLocks = bug == PlantedBug.EvictsLocks,

@@ -8,7 +8,7 @@ namespace Holdfast.Simulation;
 public sealed class ProxyNode(NodeEnvironment environment) : ISimNode
 {
     private readonly ProxyEngine _engine = new(
-        new EngineOptions { Self = default, Address = environment.Address, Peers = [.. environment.Founders], Bugs = EngineFactory.BugsOf(environment.Bug) },
+        OptionsOf(environment),
         environment.Transport,
         environment.Random,
         environment.Clock.MonotonicMicros);
@@ -71,4 +71,16 @@ public sealed class ProxyNode(NodeEnvironment environment) : ISimNode
 
     /// <inheritdoc/>
     public void Dispose() => _engine.Dispose();
+
+    private static EngineOptions OptionsOf(NodeEnvironment environment)
+    {
+        var options = new EngineOptions
+        {
+            Self = default,
+            Address = environment.Address,
+            Peers = [.. environment.Founders],
+            Bugs = EngineFactory.BugsOf(environment.Bug),
+        };
+        return environment.Limits?.Apply(options) ?? options;
+    }
 }

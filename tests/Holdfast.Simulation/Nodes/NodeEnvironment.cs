@@ -63,6 +63,9 @@ public sealed record NodeEnvironment
     /// <summary>How much memory it gives its keys, and which of them make room.</summary>
     public required MemorySettings Memory { get; init; }
 
+    /// <inheritdoc cref="World.Limits"/>
+    public SmallLimits? Limits { get; init; }
+
     /// <summary>The node's clocks.</summary>
     public required SimClock Clock { get; init; }
 

@@ -168,6 +168,9 @@ public enum PlantedBug
     /// <summary>A watched key that is absent again counts as unchanged, although it was created in between.</summary>
     IgnoresAbsenceMarks,
 
+    /// <summary>A transaction continues after one of its commands has exceeded a limit, so its other writes take effect.</summary>
+    ContinuesAfterLimits,
+
     /// <summary>A leader's lease grows with its own election timeout, although its followers may have shorter ones.</summary>
     StretchesLeases,
 

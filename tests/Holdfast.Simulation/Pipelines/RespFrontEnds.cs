@@ -23,7 +23,11 @@ internal sealed class RespFrontEnds
         }
 
         var identity = new RespIdentity { RunId = $"{host.Index:x20}{host.Boot:x20}", Port = 8000 };
-        var server = new RespServer(new Gate(first, first), first.View, new Clock(host.Clock), identity) { Routes = first.Routes };
+        var server = new RespServer(new Gate(first, first), first.View, new Clock(host.Clock), identity)
+        {
+            Routes = first.Routes,
+            Libraries = () => first.Libraries,
+        };
         first.ScriptLoader = server.ScriptLoader;
         foreach (IEngine engine in node.Engines.Skip(1))
         {

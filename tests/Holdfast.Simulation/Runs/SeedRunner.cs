@@ -23,7 +23,10 @@ public sealed class SeedRunner : IDisposable
     {
         _options = options;
         _world = new World(seed, options.World, factory);
-        _plan = new FaultPlan(_world, options.Faults, _world.Random.Fork());
+
+        // Before an upgrade has finished, a limit doesn't abort a transaction.
+        IReadOnlyCollection<FaultKind> faults = _world.Limits is null ? options.Faults : [.. options.Faults.Except([FaultKind.Upgrade])];
+        _plan = new FaultPlan(_world, faults, _world.Random.Fork());
         WatchAll(_world);
         _world.Invariants.Add(_rounds);
     }
@@ -106,6 +109,11 @@ public sealed class SeedRunner : IDisposable
         if (_options.World.HasLocks)
         {
             _sides.Add(new LockFight(_world));
+        }
+
+        if (_world.Limits is { } limits)
+        {
+            _sides.Add(new LimitTraffic(_world, limits));
         }
 
         if (_options.World.HasStreams)
@@ -220,6 +228,7 @@ public sealed class SeedRunner : IDisposable
     // So has one who waits at a node that has left the cluster, when its process ends.
     private bool MayBeRefused(ClientOperation operation) =>
         operation.Fault == FaultCode.SnapshotGone
+        || (_world.Limits is not null && operation.Fault is FaultCode.ValueTooLarge or FaultCode.InvalidArgument)
         || operation is { Operation: Operation.Await, Fault: FaultCode.NoLeader }
         || _clients.Exists(client => client.WaitsAtLeftNodes.Contains(operation))
         || ((operation.Fault is FaultCode.CrossSlot or FaultCode.Unsupported || (CollectionKeys.Has(operation.Key) && operation is { Operation: Operation.Batch, Fault: FaultCode.Timeout })) && _plan.Includes(FaultKind.Upgrade));

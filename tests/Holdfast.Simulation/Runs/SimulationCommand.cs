@@ -9,7 +9,7 @@ public static class SimulationCommand
 {
     private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]"
         + " [--streams yes|no] [--pipelines yes|no] [--eviction yes|no] [--engines N] [--loading yes|no] [--bursts yes|no]"
-        + " [--timing mixed|fixed] [--etcd yes|no] [--claims yes|no]";
+        + " [--limits small|real] [--timing mixed|fixed] [--etcd yes|no] [--claims yes|no]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
@@ -32,6 +32,9 @@ public static class SimulationCommand
     // In one of so many, nodes run up to so many engines.
     private const int EnginesEach = 5;
     private const int MostEngines = 3;
+
+    // Two in so many have small limits, and no clients of pipelines, streams or etcd, which expect the real limits.
+    private const int LimitsEach = 13;
 
     // In one of so many, nodes load their partitions while they run.
     private const int LoadingEach = 3;
@@ -92,6 +95,11 @@ public static class SimulationCommand
         if (options.World.HasEviction || (IsOpen("--eviction") && IsOpen("--plant") && seed % EvictionEach == 0))
         {
             return options.Evicting();
+        }
+
+        if (options.World.HasSmallLimits || (IsOpen("--limits") && IsOpen("--plant") && seed % LimitsEach is 4 or 5))
+        {
+            return (IsOpen("--types") && seed % 2 == 0 ? OfAllTypes(options) : options).WithSmallLimits();
         }
 
         options = IsOpen("--etcd") && IsOpen("--plant") && seed % EtcdEach < 2 ? options.WithEtcd() : options;
@@ -160,6 +168,9 @@ public static class SimulationCommand
                     break;
                 case "--loading" when value is "yes" or "no":
                     options = value == "yes" ? LoadingSlowly(options) : options;
+                    break;
+                case "--limits" when value is "small" or "real":
+                    options = value == "small" ? options.WithSmallLimits() : options;
                     break;
                 case "--timing" when value is "mixed" or "fixed":
                     options = value == "mixed" ? options.MixingTiming() : options;

@@ -61,6 +61,9 @@ public sealed record SimulationOptions
     /// <summary>The same with clients that WATCH absent keys.</summary>
     public SimulationOptions Claiming() => this with { World = World with { HasClaims = true } };
 
+    /// <summary>The same with limits that ordinary requests exceed.</summary>
+    public SimulationOptions WithSmallLimits() => this with { World = World with { HasSmallLimits = true } };
+
     /// <summary>The same with more clients, which send their transactions in bursts.</summary>
     public SimulationOptions Bursting() => this with { World = World with { HasBursts = true } };
 
@@ -82,6 +85,7 @@ public sealed record SimulationOptions
         PlantedBug.LeaksFailedMembers or PlantedBug.ForgetsMergedRetries or PlantedBug.SkipsReadValidation => Bursting(),
         >= PlantedBug.RetriesOvertakenReads and <= PlantedBug.ForgetsScriptReceipts => Pipelining(),
         PlantedBug.IgnoresAbsenceMarks => Claiming(),
+        PlantedBug.ContinuesAfterLimits => WithSmallLimits(),
         PlantedBug.StretchesLeases => MixingTiming(),
         >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => WithEtcd(),
 
@@ -146,6 +150,7 @@ public sealed record SimulationOptions
             PlantedBug.SkipsLeaseGrace => [FaultKind.PowerLoss, FaultKind.LeadershipTransfer],
             >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => [],
             PlantedBug.IgnoresAbsenceMarks => [],
+            PlantedBug.ContinuesAfterLimits => [],
             PlantedBug.PreparedTooSoon => [FaultKind.Upgrade],
             PlantedBug.LosesLocksInSnapshots or PlantedBug.TakesOpenForCommitted or PlantedBug.TakesOpenForAborted => [FaultKind.CrashInTransaction, FaultKind.ForcedSnapshot],
             _ => Faults,

@@ -160,6 +160,12 @@ public enum WorkKind
 
     /// <summary>An etcd watcher was canceled by a compaction.</summary>
     EtcdWatchCompacted,
+
+    /// <summary>A transaction or script was applied under small limits.</summary>
+    WithinLimits,
+
+    /// <summary>A transaction or script was refused because it exceeded a limit.</summary>
+    OverLimit,
 }
 
 /// <summary>How often each kind of work occurred.</summary>

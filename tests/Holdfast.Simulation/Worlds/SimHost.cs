@@ -128,6 +128,7 @@ public sealed class SimHost
             Transport = new SimTransport(_world, this, _random.Fork()),
             HistoryBytes = _world.HistoryBytes,
             Memory = _world.Memory,
+            Limits = _world.Limits,
             Disk = Disk,
             HasOlderCopy = Disk.HasOlderCopy || Disk.IsDamaged,
             Lanes = lanes,

@@ -45,7 +45,11 @@ public sealed class World : IDisposable
         Memory = options.HasEviction
             ? new MemorySettings(random.Next(64, 128) * 1024, options.Policy ?? (EvictionPolicy)random.Next(1, EvictionPolicies.Names.Count), random.Next(1, 10))
             : new MemorySettings(0, EvictionPolicy.NoEviction, MemorySettings.DefaultSamples);
+        Limits = options.HasSmallLimits ? SmallLimits.Draw(random) : null;
     }
+
+    /// <summary>The limits of all processes; null for the real ones.</summary>
+    public SmallLimits? Limits { get; }
 
     /// <summary>The number that all else follows from.</summary>
     public ulong Seed { get; }

@@ -52,6 +52,9 @@ public sealed record WorldOptions
     /// <summary>Whether nodes have little memory and evict keys, and clients use them as a cache.</summary>
     public bool HasEviction { get; init; }
 
+    /// <summary>Whether the nodes have <see cref="SmallLimits"/>, and further clients send transactions that exceed them.</summary>
+    public bool HasSmallLimits { get; init; }
+
     /// <summary>Which keys they evict then; null: as the seed has it.</summary>
     public EvictionPolicy? Policy { get; init; }
 
@@ -73,6 +76,7 @@ public sealed record WorldOptions
     /// <summary>The arguments of the simulator's command that ask for such a world, each after a space.</summary>
     internal string Arguments =>
         $"{(Bug == PlantedBug.None ? "" : $" --plant {Bug}")}{(HasCollections ? " --types all" : "")}{(HasLocks ? " --locks yes" : "")}{(HasEviction ? " --eviction yes" : "")}"
+        + (HasSmallLimits ? " --limits small" : "")
         + (HasEtcd ? " --etcd yes" : "")
         + (HasClaims ? " --claims yes" : "")
         + (HasBursts ? " --bursts yes" : "")

@@ -1,0 +1,32 @@
+using Xunit.Abstractions;
+
+namespace Holdfast.Simulation.Tests;
+
+/// <summary>As <see cref="EngineSeedTests"/>, with limits so small that ordinary requests exceed them.</summary>
+[Trait("Tier", "Extended")]
+public class LimitSeedTests(ITestOutputHelper output)
+{
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    [InlineData(3, true)]
+    public void A_request_that_exceeds_a_limit_changes_nothing(ulong seed, bool hasCollections)
+    {
+        var world = new WorldOptions { SpareNodes = 2, Proxies = 1, MostEngines = 2, HasCollections = hasCollections };
+
+        SeedResult result = SeedRunner.Run(seed, new SimulationOptions { World = world }.WithSmallLimits(), new EngineFactory());
+
+        Assert.True(result.Violation is null, result.Report);
+        Assert.True(result.Work[WorkKind.OverLimit] > 10 && result.Work[WorkKind.WithinLimits] > 10, result.ToString());
+    }
+
+    [Fact]
+    public void A_transaction_that_continues_after_a_limit_error_is_found()
+    {
+        SeedResult? found = BugHunt.Find(
+            PlantedBug.ContinuesAfterLimits, new SimulationOptions(), new EngineFactory(), firstSeed: 1, seeds: 3, LimitTraffic.Rule);
+
+        Assert.NotNull(found);
+        output.WriteLine(found.Violation!.Explanation);
+    }
+}
