@@ -15,7 +15,8 @@ internal sealed class SpaceLocks(World world, SeededRandom random)
 
     private const int Ms = (int)VirtualTime.Millisecond;
 
-    private static readonly SpaceName Space = SpaceName.TryParse("locks", out SpaceName? name) ? name : throw new FormatException();
+    public static readonly SpaceName Space = SpaceName.TryParse("locks", out SpaceName? name) ? name : throw new FormatException();
+
     private static readonly SpaceKeys Line = new(Bytes("lock/"), Bytes("lock0"));
 
     private readonly SpaceHistory _history = new(world, random.Fork());

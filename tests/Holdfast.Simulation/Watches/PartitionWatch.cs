@@ -28,7 +28,8 @@ internal sealed class PartitionWatch(World world, PartitionId partition, SeededR
     /// <summary>The partition.</summary>
     public PartitionId Partition => partition;
 
-    private bool HasSpace => world.Options.HasEtcd && world.PartitionOf(SpaceHistory.Text(SpaceName.Default.Key)) == partition;
+    private bool HasSpace => world.Options.HasEtcd
+        && Array.Exists([SpaceName.Default, SpaceLocks.Space], space => world.PartitionOf(SpaceHistory.Text(space.Key)) == partition);
 
     /// <summary>Up to where everything was told.</summary>
     public ulong Position { get; private set; }
