@@ -1,5 +1,6 @@
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Rest.Calls;
 using Holdfast.Rest.Gate;
 using Holdfast.Rest.Logins;
 using Holdfast.Rest.Metrics;
@@ -46,6 +47,7 @@ public sealed class EtcdEndpoints(IReadOnlyDictionary<int, SpaceName> ports)
             return _frontEnd ??= new EtcdFrontEnd(ports, new NodeServices(
                 services.GetRequiredService<IRequestGate>(),
                 services.GetRequiredService<GateCallPool>(),
+                services.GetRequiredService<HttpBudget>(),
                 services.GetRequiredService<IRouteMap>(),
                 services.GetRequiredService<IClusterViewSource>(),
                 services.GetRequiredService<AccessControl>(),

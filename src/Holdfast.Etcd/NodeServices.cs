@@ -1,5 +1,6 @@
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Rest.Calls;
 using Holdfast.Rest.Gate;
 using Holdfast.Rest.Logins;
 
@@ -9,6 +10,7 @@ namespace Holdfast.Etcd;
 internal sealed record NodeServices(
     IRequestGate Gate,
     GateCallPool Calls,
+    HttpBudget Budget,
     IRouteMap Routes,
     IClusterViewSource Cluster,
     AccessControl Access,

@@ -24,6 +24,7 @@ public static class RestEndpoints
         services.AddSingleton(static provider => provider.GetRequiredService<RestFrontEnd>().Metrics);
         services.AddSingleton(static provider => provider.GetRequiredService<RestFrontEnd>().Calls);
         services.AddSingleton(static provider => provider.GetRequiredService<RestFrontEnd>().Logins);
+        services.AddSingleton(static provider => provider.GetRequiredService<RestFrontEnd>().Budget);
         return services;
     }
 

@@ -50,6 +50,7 @@ internal sealed class RestFrontEnd : IDisposable
         IHostApplicationLifetime lifetime)
     {
         _calls = new GateCallPool(gate, routes, access, options.Traffic);
+        Budget = new HttpBudget(options.Budget, requests.Incidents);
         var sessions = new BrowserSessions(access);
         var passwords = new PasswordWork();
         _admission = new Admission(gate, access, sessions);
@@ -104,6 +105,9 @@ internal sealed class RestFrontEnd : IDisposable
 
     /// <summary>The calls to the engine, which other front ends on the same server share.</summary>
     public GateCallPool Calls => _calls;
+
+    /// <summary>The budget of all requests on the same server.</summary>
+    public HttpBudget Budget { get; }
 
     /// <summary>The logins of those front ends.</summary>
     public TokenLogins Logins { get; }
@@ -184,6 +188,7 @@ internal sealed class RestFrontEnd : IDisposable
 
     private async ValueTask<Problem?> AnswerAsync(HttpContext http, RequestTarget target, Verb verb, ICallLoop? loop)
     {
+        using CallMemory memory = Budget.Begin(http);
         try
         {
             if (_admission.CheckPassword(http.Request) is { IsCompleted: false } check)
@@ -195,7 +200,7 @@ internal sealed class RestFrontEnd : IDisposable
 
             return _admission.Check(http, verb.Needs, out Login login)
                 ?? QueryParameters.Parse(target.Query, out QueryParameters query)
-                ?? await verb.Handler(new RestCall(http, target, query, login, loop));
+                ?? await verb.Handler(new RestCall(http, target, query, login, loop, memory));
         }
         catch (BadHttpRequestException malformed) when (!http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
         {

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Rest.Cluster;
 using Holdfast.Rest.Commands;
 using Holdfast.Rest.Metrics;
@@ -23,6 +24,9 @@ public sealed record RestOptions
 
     /// <summary>How many clients are connected to the process, by whatever protocol, and the most that may be. Any thread asks.</summary>
     public Func<(int Count, int Most)> Clients { get; init; } = static () => default;
+
+    /// <summary>The node's memory for data in flight.</summary>
+    public BufferBudget Budget { get; init; } = new(BufferBudget.AmpleBytes);
 
     /// <summary>The parts of the resident memory. Thread-safe.</summary>
     public Func<IReadOnlyList<MemoryPart>> MemoryParts { get; init; } = static () => [];

@@ -34,6 +34,9 @@ public enum DisconnectReason
 
     /// <summary>The process is stopping.</summary>
     Shutdown,
+
+    /// <summary>The client stopped in the middle of a large request, while others waited for its memory.</summary>
+    StalledRequest,
 }
 
 /// <summary>Writes incidents to the operator's log. Thread-safe; never blocks.</summary>

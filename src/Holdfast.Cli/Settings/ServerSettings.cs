@@ -226,6 +226,14 @@ internal static class ServerSettings
             "Host names to accept in HTTP requests, in addition to localhost and the advertised name: NAME[,NAME...]"),
         [], Parsers.Words, "a list of names");
 
+    private static readonly Setting<long?> MaxBufferMemory = new(
+        "max-buffer-memory",
+        new(
+            Subject.Memory, "size",
+            "Memory budget for requests, replies, replication and scripts in flight. A request can be an eighth of it.",
+            "about an eighth of the container's or machine's memory"),
+        null, Parsers.Optional(Parsers.BytesFrom(FrontOptions.MinBufferBytes)), "a size of at least 16MiB, such as 256MiB");
+
     private static readonly Setting<int> MaxKeysReply = new(
         "max-keys-reply", new(Subject.Memory, "n", "Maximum number of keys that the Redis KEYS command returns", "100000"),
         100_000, Parsers.Between(1, int.MaxValue), "a positive integer");
@@ -241,7 +249,7 @@ internal static class ServerSettings
     [
         Id, Port, Peers, Join, Zone, Weight, DeadAfter, Data, Partitions, Replicas, PartitionKey, Bind, Advertise, Insecure,
         SecretFile, SecretOptional, Backups, Engines, Reads, MaxClockDrift, Fsync,
-        DiskFaults, IdlePoll, MaxMemory, Eviction, EvictionSamples, MaxValueBytes, History, MaxFeatureLevel, HttpPort, RespPort, RespClusterPort, PeerPort, AllowedHosts, MaxKeysReply,
+        DiskFaults, IdlePoll, MaxMemory, Eviction, EvictionSamples, MaxValueBytes, History, MaxFeatureLevel, HttpPort, RespPort, RespClusterPort, PeerPort, AllowedHosts, MaxBufferMemory, MaxKeysReply,
         .. TimingSettings.All, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All, .. EtcdSettings.OfServer,
     ];
 
@@ -249,7 +257,7 @@ internal static class ServerSettings
     public static IReadOnlyList<Setting> OfProxy { get; } =
     [
         Port, Cluster, Bind, Advertise, Insecure, SecretFile, SecretOptional, Backups, IdlePoll, HttpPort, RespPort, PeerPort, AllowedHosts,
-        MaxKeysReply, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All, .. EtcdSettings.OfProxy,
+        MaxBufferMemory, MaxKeysReply, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All, .. EtcdSettings.OfProxy,
     ];
 
     /// <summary>What <c>dev</c> takes.</summary>
@@ -322,6 +330,7 @@ internal static class ServerSettings
             RespClusterPort = RespClusterPort.In(sources),
             PeerPort = PeerPort.In(sources),
             AllowedHosts = AllowedHosts.In(sources),
+            MaxBufferBytes = MaxBufferMemory.In(sources),
             MaxKeysReply = MaxKeysReply.In(sources),
         };
         options = EtcdSettings.AddTo(RedisSettings.AddTo(options, sources), sources);
@@ -358,6 +367,7 @@ internal static class ServerSettings
             RespPort = RespPort.In(sources),
             PeerPort = PeerPort.In(sources),
             AllowedHosts = AllowedHosts.In(sources),
+            MaxBufferBytes = MaxBufferMemory.In(sources),
             MaxKeysReply = MaxKeysReply.In(sources),
         };
         options = EtcdSettings.AddTo(RedisSettings.AddTo(options, sources), sources);

@@ -24,6 +24,9 @@ public sealed class EntryBlockPool(long maxIdleBytes)
     /// <summary>What waits to be used again, in bytes.</summary>
     public long IdleBytes { get; private set; }
 
+    /// <summary>The size of the blocks that hold entries now, in bytes.</summary>
+    public long RentedBytes { get; private set; }
+
     /// <summary>Leaves all idle blocks to the collector.</summary>
     public void Clear()
     {
@@ -37,6 +40,7 @@ public sealed class EntryBlockPool(long maxIdleBytes)
     {
         int step = (1 << BitOperations.Log2((uint)bytes)) / SizesADoubling;
         int size = (bytes + step - 1) / step * step;
+        RentedBytes += size;
         if (TakeIdle(size) is not { } block)
         {
             return new EntryBlocks.Block(GC.AllocateUninitializedArray<byte>(size, pinned: size == BlockBytes));
@@ -54,6 +58,7 @@ public sealed class EntryBlockPool(long maxIdleBytes)
             return;
         }
 
+        RentedBytes -= size;
         while (IdleBytes + size > maxIdleBytes && _idleLarge.Count > 0)
         {
             IdleBytes -= _idleLarge[0].Bytes.Length;

@@ -221,8 +221,11 @@ internal sealed class RaftLog
         UncommittedBytes = 0;
         Base = Last = start;
         Commit = Delivered = Applied = start.Index;
-        _blocks.Release(new LogIndex(ulong.MaxValue));
+        ReleaseMemory();
     }
+
+    /// <summary>Returns the bytes of all entries to the pool.</summary>
+    public void ReleaseMemory() => _blocks.Release(new LogIndex(ulong.MaxValue));
 
     /// <summary>
     /// The last entry at or before <paramref name="position"/> whose term is not above its term: the last place where this log

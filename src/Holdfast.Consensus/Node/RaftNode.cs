@@ -66,7 +66,10 @@ public sealed class RaftNode
     public LogIndex Durable => _replica.Writes.Durable;
 
     /// <summary>The last entry that is applied here, and that all replicas are known to have stored.</summary>
-    public LogIndex HeldByAll => LogIndex.Min(LogIndex.Min(_replica.HeldByAll, _replica.HeldByLearners ?? Applied), Applied);
+    public LogIndex HeldByAll => LogIndex.Min(_replica.HeldByAll, UnneededByLearners);
+
+    /// <summary>The last entry that is applied here, and that no learner needs to finish its copy.</summary>
+    public LogIndex UnneededByLearners => LogIndex.Min(_replica.HeldByLearners ?? Applied, Applied);
 
     /// <summary>How much the entries in memory count for, in bytes.</summary>
     public long LogBytes => _replica.Log.Bytes;
@@ -194,6 +197,9 @@ public sealed class RaftNode
     /// snapshot.
     /// </summary>
     public void Compact(LogIndex upTo) => _replica.Compact(upTo);
+
+    /// <summary>Returns the memory of all entries to the pool. The replica must not be used afterwards.</summary>
+    public void ReleaseMemory() => _replica.Log.ReleaseMemory();
 
     /// <summary>The entries from <paramref name="first"/>, which is in memory, to the last: to write them again. Valid until the next call.</summary>
     public ReadOnlyMemory<Entry> EntriesFrom(LogIndex first) => _replica.Log.Slice(first, LastIndex, int.MaxValue, out _);

@@ -1,6 +1,8 @@
 using Grpc.Core;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Buffers;
+using Holdfast.Rest.Calls;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -8,10 +10,11 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Holdfast.Etcd;
 
 /// <summary>One admitted call of a client, on either transport.</summary>
-internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, bool requiresLeader)
+internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, bool requiresLeader) : IDisposable
 {
     private const uint MaxTimeoutMs = 60_000;
 
+    private int _responseCopies;
     private uint _timeoutMs = EtcdSpace.DefaultTimeoutMs;
     private CancellationTokenSource? _ending;
     private RpcException? _endReason;
@@ -26,6 +29,9 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
 
     public SpaceRights Rights => new(Node.Access, Login, space.Name);
 
+    /// <summary>The call's part of the node's budget.</summary>
+    public CallMemory Memory { get; } = space.Node.Budget.Begin(http);
+
     /// <summary>Whether the client prefers an error to waiting while the node has no leader.</summary>
     public bool RequiresLeader => requiresLeader;
 
@@ -35,25 +41,52 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
     /// <summary>Like <see cref="Aborted"/>. For a long call it is also canceled by <see cref="End"/>, and when the node stops.</summary>
     public CancellationToken Cancellation { get; private set; }
 
-    /// <summary>The largest response that the transport can encode.</summary>
+    /// <summary>The largest response that the transport can encode, and that fits into the node's budget.</summary>
     public long MaxResponseBytes { get; private set; }
 
     /// <summary>The transport calls this before the handler.</summary>
-    public void Begin(TimeSpan? timeout, long maxResponseBytes, CancellationToken aborted)
+    /// <param name="timeout">The client's deadline.</param>
+    /// <param name="maxResponseBytes">The largest response that the transport can encode.</param>
+    /// <param name="responseCopies">How many times its size a response takes until it is sent; zero for a stream.</param>
+    /// <param name="aborted">Canceled when the client has left.</param>
+    public void Begin(TimeSpan? timeout, long maxResponseBytes, int responseCopies, CancellationToken aborted)
     {
-        (Aborted, Cancellation, MaxResponseBytes) = (aborted, aborted, maxResponseBytes);
+        (Aborted, Cancellation, _responseCopies) = (aborted, aborted, responseCopies);
+        MaxResponseBytes = Math.Min(maxResponseBytes, Memory.Budget.Replies.LimitBytes * 7 / 4 / Math.Max(responseCopies, 1));
 
         // A client's shorter deadline cancels the call anyway, and so gets the error that the client expects.
         _timeoutMs = (uint)Math.Clamp(timeout?.TotalMilliseconds ?? 0, EtcdSpace.DefaultTimeoutMs, MaxTimeoutMs);
     }
 
+    /// <summary>Waits until a request of this size fits into the node's budget.</summary>
+    /// <exception cref="RpcException">It can never fit, or too many requests wait.</exception>
+    public async ValueTask ReserveRequestAsync(long bytes, bool isText)
+    {
+        long maxBytes = Memory.Budget.MaxBodyBytes(isText);
+        if (bytes > maxBytes)
+        {
+            throw EtcdErrors.Of(StatusCode.ResourceExhausted, BufferBudget.DescribeTooLarge("the request", maxBytes));
+        }
+
+        if (!await Memory.TryReserveBodyAsync(bytes, http.RequestAborted))
+        {
+            throw EtcdErrors.TooManyRequests;
+        }
+    }
+
+    /// <summary>Counts a result that becomes part of the response.</summary>
+    public void HoldResult(int bytes) => Memory.Hold((long)bytes * _responseCopies);
+
+    /// <inheritdoc/>
+    public void Dispose() => Memory.Dispose();
+
     /// <summary>Sends a call to the space. The caller has checked the user's rights.</summary>
     public ValueTask<SpaceReply<T>> SendAsync<T>(SpaceCall<T> call, bool isStale = false) =>
-        space.SendAsync(call, isStale, _timeoutMs, Login.Meter, Cancellation);
+        space.SendAsync(call, isStale, _timeoutMs, Login.Meter, _responseCopies > 0 ? this : null, Cancellation);
 
     /// <summary>Like <see cref="SendAsync"/>, for a write whose result is needed even if the client leaves.</summary>
     public ValueTask<SpaceReply<T>> SendUncanceledAsync<T>(SpaceCall<T> call) =>
-        space.SendAsync(call, isStale: false, _timeoutMs, Login.Meter, CancellationToken.None);
+        space.SendAsync(call, isStale: false, _timeoutMs, Login.Meter, client: null, CancellationToken.None);
 
     /// <summary>Counts a request against the user's rate limits; false if it exceeds them.</summary>
     public bool TryCountRequest() => Login.IsUnchecked || Login.Meter.Refuse(0, Node.Access.Clock.MonotonicMs) is null;

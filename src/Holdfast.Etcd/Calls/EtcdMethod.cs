@@ -45,6 +45,9 @@ internal abstract class EtcdMethod(string service, string name, string[] routes)
     /// <summary>The calls that ended with an error, apart from those that their clients canceled.</summary>
     public long Failures => Interlocked.Read(ref _failures);
 
+    /// <summary>Whether a call has one request and one response.</summary>
+    public virtual bool IsUnary => false;
+
     public abstract void BindTo(IMethodBinder transport);
 
     /// <summary>Counts a call, whether or not it is admitted.</summary>
@@ -80,6 +83,8 @@ internal sealed class UnaryMethod<TRequest, TResponse>(
     where TRequest : class, IMessage<TRequest>, new()
     where TResponse : class, IMessage
 {
+    public override bool IsUnary => true;
+
     public override void BindTo(IMethodBinder transport) => transport.Bind(this);
 
     public async Task<TResponse> RunAsync(EtcdCall call, TRequest request)

@@ -23,7 +23,8 @@ internal static class KeyService
                     if (pages.Bytes > call.MaxResponseBytes)
                     {
                         throw EtcdErrors.Of(
-                            StatusCode.ResourceExhausted, $"the response would exceed {call.MaxResponseBytes >> 20} MiB; set a limit");
+                            StatusCode.ResourceExhausted,
+                            $"the response would exceed the {call.MaxResponseBytes >> 20} MiB that this node can buffer; set a limit");
                     }
                 }
 

@@ -12,7 +12,11 @@ internal sealed class RangePages(EtcdCall call, SpaceRange range, bool isStale)
 
     private const long ItemOverheadBytes = 48;
 
-    private SpaceRange? _next = range with { PageBytes = range.SortBy == SpaceSortField.Key ? PageBytes : SortedPageBytes };
+    private SpaceRange? _next = range with
+    {
+        PageBytes = (int)Math.Min(range.SortBy == SpaceSortField.Key ? PageBytes : SortedPageBytes, call.MaxResponseBytes / 4),
+    };
+
     private ResponseHeader? _header;
     private long _count;
 

@@ -46,13 +46,13 @@ internal sealed class EtcdSpace
         return _hasSeenLeader;
     }
 
-    /// <summary>Sends a call to the engine. The result owns its memory.</summary>
+    /// <summary>Sends a call to the engine. The result owns its memory, which counts in the budget of a <paramref name="client"/>.</summary>
     /// <exception cref="Grpc.Core.RpcException">The call failed.</exception>
     public async ValueTask<SpaceReply<T>> SendAsync<T>(
-        SpaceCall<T> call, bool isStale, uint timeoutMs, UserMeter meter, CancellationToken cancellation)
+        SpaceCall<T> call, bool isStale, uint timeoutMs, UserMeter meter, EtcdCall? client, CancellationToken cancellation)
     {
         RequestFlags flags = isStale ? RequestFlags.Stale : RequestFlags.None;
-        using GateCall gate = Node.Calls.RentForFrontEnd();
+        using GateCall gate = Node.Calls.RentForFrontEnd(client?.Memory);
         while (true)
         {
             await gate.SendAsync(call.ToRequest() with { TimeoutMs = timeoutMs, Flags = flags }, cancellation);
@@ -71,6 +71,7 @@ internal sealed class EtcdSpace
         }
 
         SpaceReply<T> reply = gate.Reply.Fault == FaultCode.None ? call.Read(gate.Payload.ToArray()) : throw EtcdErrors.Of(gate.Reply);
+        client?.HoldResult(gate.Payload.Length);
         Headers.Remember(reply.Header);
         return reply;
     }

@@ -36,7 +36,8 @@ internal sealed class LeaseRenewals(EtcdSpace space)
             {
                 var renew = SpaceCalls.Renew(space.Name, batch.ConvertAll(static renewal => renewal.Id));
                 (SpaceHeader header, IReadOnlyList<SpaceLease> leases) =
-                    await space.SendAsync(renew, isStale: false, EtcdSpace.DefaultTimeoutMs, UserMeter.Unlimited, CancellationToken.None);
+                    await space.SendAsync(
+                        renew, isStale: false, EtcdSpace.DefaultTimeoutMs, UserMeter.Unlimited, client: null, CancellationToken.None);
                 for (int i = 0; i < batch.Count; i++)
                 {
                     batch[i].Result.SetResult(new(header, leases[i]));

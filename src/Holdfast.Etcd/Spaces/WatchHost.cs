@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Grpc.Core;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.EtcdWatch;
 using Holdfast.Rest.Gate;
 
@@ -20,7 +21,7 @@ internal sealed class WatchHost
     public WatchHost(SpaceName space, NodeServices node)
     {
         (_space, _node) = (space, node);
-        Hub = new WatchHub(space, new WatchOptions());
+        Hub = new WatchHub(space, OptionsWithin(node.Budget.Node));
         _timer = new Timer(_ => OnTimer());
     }
 
@@ -61,6 +62,21 @@ internal sealed class WatchHost
     }
 
     private void OnTimer() => Run(() => _timerDueMs = long.MaxValue);
+
+    /// <summary>The hub bounds its own memory, so its limits are lowered to what fits into the node's budget.</summary>
+    private static WatchOptions OptionsWithin(BufferBudget budget)
+    {
+        var ample = new WatchOptions();
+        long replyBytes = budget.Replies.LimitBytes;
+        return ample with
+        {
+            MaxWatchers = (int)Math.Min(ample.MaxWatchers, budget.Bytes / 2048),
+            StreamBytes = (int)Math.Min(ample.StreamBytes, replyBytes / 8),
+            TotalBytes = Math.Min(ample.TotalBytes, replyBytes / 2),
+            RevisionBytes = Math.Min(ample.RevisionBytes, 2 * replyBytes),
+            MaxReads = (int)Math.Clamp(replyBytes / (4 << 20), 1, ample.MaxReads),
+        };
+    }
 
     private async Task SendAsync(WatchHub hub, WatchCall call)
     {
@@ -116,6 +132,6 @@ internal sealed class WatchHost
             call.End(EtcdErrors.Of(StatusCode.Unavailable, "internal error; see the node's log"));
         }
 
-        Hub = new WatchHub(_space, new WatchOptions());
+        Hub = new WatchHub(_space, OptionsWithin(_node.Budget.Node));
     }
 }

@@ -29,7 +29,8 @@ internal sealed class GatewayProbes(SpaceDirectory spaces)
                 throw space.Node.HasStarted ? EtcdErrors.Stopped : EtcdErrors.NoLeader;
             }
 
-            await space.SendAsync(SpaceCalls.Size(space.Name), isStale, HealthTimeoutMs, UserMeter.Unlimited, CancellationToken.None);
+            await space.SendAsync(
+                SpaceCalls.Size(space.Name), isStale, HealthTimeoutMs, UserMeter.Unlimited, client: null, CancellationToken.None);
         }
         catch (RpcException failure)
         {

@@ -1,6 +1,8 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.Collections.Frozen;
 using System.Globalization;
+using System.IO.Pipelines;
 using Google.Protobuf;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
@@ -25,6 +27,12 @@ internal sealed class GrpcTransport
     /// <summary>A protobuf message can't have 2 GiB.</summary>
     private const long MaxResponseBytes = 1536L * 1024 * 1024;
 
+    /// <summary>The results of the engine, and the encoded message.</summary>
+    private const int ResponseCopies = 2;
+
+    /// <summary>A flag for compression, and the message's length.</summary>
+    private const int PrefixBytes = 5;
+
     private readonly FrozenDictionary<string, (EtcdMethod Method, RequestDelegate Serve)> _byPath;
     private readonly IServiceProvider _services;
     private readonly Admission _admission;
@@ -36,7 +44,7 @@ internal sealed class GrpcTransport
         var service = new Service(methods);
         IServiceCollection services = new ServiceCollection().AddLogging().AddSingleton(service);
         services.AddSingleton<IServiceMethodProvider<Service>>(service);
-        services.AddGrpc(static grpc => grpc.MaxReceiveMessageSize = MaxMessageBytes);
+        services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = (int)Math.Min(MaxMessageBytes, node.Budget.Node.MaxRequestBytes));
         _services = services.BuildServiceProvider();
 
         var routes = new Routes(_services);
@@ -55,23 +63,47 @@ internal sealed class GrpcTransport
             http.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
         }
 
-        (EtcdMethod Method, RequestDelegate Serve) route;
         try
         {
             string path = http.Request.Path.Value ?? "";
-            route = _byPath.TryGetValue(path, out var found) ? found : throw EtcdErrors.Unimplemented(path);
-            http.Features.Set(await _admission.AdmitAsync(http, route.Method));
+            (EtcdMethod method, RequestDelegate serve) = _byPath.TryGetValue(path, out var found) ? found : throw EtcdErrors.Unimplemented(path);
+            using EtcdCall call = await _admission.AdmitAsync(http, method);
+            if (method.IsUnary && await PeekLengthAsync(http) is var length and <= MaxMessageBytes)
+            {
+                await call.ReserveRequestAsync(length, isText: false);
+            }
+
+            http.Features.Set(call);
+            http.RequestServices = _services;
+            await serve(http);
         }
         catch (RpcException refusal)
         {
             http.Response.ContentType = "application/grpc";
             http.Response.Headers.GrpcStatus = ((int)refusal.StatusCode).ToString(CultureInfo.InvariantCulture);
             http.Response.Headers.GrpcMessage = refusal.Status.Detail;
-            return;
         }
+        catch (Exception gone) when (gone is IOException or OperationCanceledException)
+        {
+            http.Abort();
+        }
+    }
 
-        http.RequestServices = _services;
-        await route.Serve(http);
+    /// <summary>The length of the request's message, which stays unread; zero if there is none. The library buffers all of it.</summary>
+    private static async ValueTask<long> PeekLengthAsync(HttpContext http)
+    {
+        PipeReader body = http.Request.BodyReader;
+        ReadResult read = await body.ReadAtLeastAsync(PrefixBytes, CancellationToken.None);
+        long length = read.Buffer.Length < PrefixBytes ? 0 : LengthOf(read.Buffer.Slice(0, PrefixBytes));
+        body.AdvanceTo(read.Buffer.Start);
+        return length;
+
+        static uint LengthOf(ReadOnlySequence<byte> bytes)
+        {
+            Span<byte> prefix = stackalloc byte[PrefixBytes];
+            bytes.CopyTo(prefix);
+            return BinaryPrimitives.ReadUInt32BigEndian(prefix[1..]);
+        }
     }
 
     private static string PathOf(EtcdMethod method) => $"/{method.Service}/{method.Name}";
@@ -92,7 +124,9 @@ internal sealed class GrpcTransport
         public void Bind<TRequest, TResponse>(UnaryMethod<TRequest, TResponse> method)
             where TRequest : class, IMessage<TRequest>, new()
             where TResponse : class, IMessage => provider.AddUnaryMethod(
-                Describe<TRequest, TResponse>(method, MethodType.Unary), [], (_, request, grpc) => method.RunAsync(Begin(grpc), request));
+                Describe<TRequest, TResponse>(method, MethodType.Unary),
+                [],
+                (_, request, grpc) => method.RunAsync(Begin(grpc, ResponseCopies), request));
 
         // On the wire, a call with one request is a stream of one.
         public void Bind<TRequest, TResponse>(StreamMethod<TRequest, TResponse> method)
@@ -100,13 +134,15 @@ internal sealed class GrpcTransport
             where TResponse : class, IMessage => provider.AddDuplexStreamingMethod(
                 Describe<TRequest, TResponse>(method, MethodType.DuplexStreaming),
                 [],
-                (_, requests, responses, grpc) => method.RunAsync(Begin(grpc), new Messages<TRequest, TResponse>(requests, responses)));
+                (_, requests, responses, grpc) =>
+                    method.RunAsync(Begin(grpc, responseCopies: 0), new Messages<TRequest, TResponse>(requests, responses)));
 
-        private static EtcdCall Begin(ServerCallContext grpc)
+        private static EtcdCall Begin(ServerCallContext grpc, int responseCopies)
         {
             EtcdCall call = grpc.GetHttpContext().Features.Get<EtcdCall>()!;
             TimeSpan? timeout = grpc.Deadline == DateTime.MaxValue ? null : grpc.Deadline - DateTime.UtcNow;
-            call.Begin(timeout, MaxResponseBytes, grpc.CancellationToken);
+            call.Memory.EndBody();
+            call.Begin(timeout, MaxResponseBytes, responseCopies, grpc.CancellationToken);
             return call;
         }
 

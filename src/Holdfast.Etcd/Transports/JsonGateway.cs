@@ -1,7 +1,7 @@
-using System.Buffers;
 using Google.Protobuf;
 using Grpc.Core;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Etcd;
@@ -14,6 +14,11 @@ internal sealed class JsonGateway : IMethodBinder
 
     /// <summary>A response is several times as large in memory while it is converted to JSON.</summary>
     private const long MaxResponseBytes = 256L * 1024 * 1024;
+
+    /// <summary>The results of the engine, the encoded message, and the JSON in a buffer that has doubled.</summary>
+    private const int ResponseCopies = 4;
+
+    private const int FirstBodyBytes = 4096;
 
     private readonly Dictionary<string, Route> _routes = new(StringComparer.Ordinal);
     private readonly Admission _admission;
@@ -57,8 +62,8 @@ internal sealed class JsonGateway : IMethodBinder
                 throw EtcdErrors.Stopped;
             }
 
-            EtcdCall call = await _admission.AdmitAsync(http, route?.Method ?? throw EtcdErrors.Unimplemented(path));
-            call.Begin(timeout: null, MaxResponseBytes, http.RequestAborted);
+            using EtcdCall call = await _admission.AdmitAsync(http, route?.Method ?? throw EtcdErrors.Unimplemented(path));
+            call.Begin(timeout: null, MaxResponseBytes, route.IsStream ? 0 : ResponseCopies, http.RequestAborted);
             await route.Serve(call);
         }
         catch (RpcException error)
@@ -83,7 +88,7 @@ internal sealed class JsonGateway : IMethodBinder
         TRequest request;
         try
         {
-            request = await ReadBodyAsync<TRequest>(call.Http.Request);
+            request = await ReadBodyAsync<TRequest>(call);
         }
         catch (RpcException)
         {
@@ -94,18 +99,20 @@ internal sealed class JsonGateway : IMethodBinder
         await ReplyAsync(call.Http, StatusCodes.Status200OK, JsonResponses.Of(await method.RunAsync(call, request)));
     }
 
-    private static async Task<T> ReadBodyAsync<T>(HttpRequest request)
+    private static async Task<T> ReadBodyAsync<T>(EtcdCall call)
         where T : class, IMessage<T>, new()
     {
-        var body = new ArrayBufferWriter<byte>();
+        HttpRequest request = call.Http.Request;
+        var body = new PooledBuffer(FirstBodyBytes, keptBytes: 0);
         try
         {
-            while (Math.Max(request.ContentLength ?? 0, body.WrittenCount) <= MaxBodyBytes)
+            for (long known; (known = Math.Max(request.ContentLength ?? 0, body.Written.Length)) <= MaxBodyBytes;)
             {
-                int read = await request.Body.ReadAsync(body.GetMemory(), request.HttpContext.RequestAborted);
+                await call.ReserveRequestAsync(known, isText: true);
+                int read = await request.Body.ReadAsync(body.GetMemory((int)known + 1 - body.Written.Length), call.Http.RequestAborted);
                 if (read == 0)
                 {
-                    return JsonRequests.Parse<T>(body.WrittenSpan);
+                    return JsonRequests.Parse<T>(body.Written);
                 }
 
                 body.Advance(read);
@@ -114,6 +121,11 @@ internal sealed class JsonGateway : IMethodBinder
         catch (Exception broken) when (broken is IOException or OperationCanceledException)
         {
             throw EtcdErrors.Invalid($"the request could not be read: {broken.Message}");
+        }
+        finally
+        {
+            call.Memory.EndBody();
+            body.Clear();
         }
 
         throw EtcdErrors.RequestTooLarge;

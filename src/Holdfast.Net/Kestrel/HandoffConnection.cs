@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Holdfast.Buffers;
 using Holdfast.Net.Tls;
 using Holdfast.Primitives;
 using Microsoft.AspNetCore.Connections;
@@ -46,6 +47,7 @@ internal sealed class HandoffConnection : ConnectionContext, IDuplexPipe, IConne
         ConnectionClosed = _socket.Closed;
         Features.Set<IConnectionItemsFeature>(this);
         Features.Set<IConnectionLifetimeFeature>(this);
+        Features.Set<ITransferCounter>(_socket);
         Features.Set<IMemoryPoolFeature>(ResponseMemory.Instance);
         if (endPoint == HandoffEndPoint.Http1)
         {

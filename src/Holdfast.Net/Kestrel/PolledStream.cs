@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Holdfast.Buffers;
 using Holdfast.Net.Linux;
 using Holdfast.Net.Loop;
 using Microsoft.AspNetCore.Connections;
@@ -13,7 +14,7 @@ namespace Holdfast.Net.Kestrel;
 /// call. One read and one write at a time; any thread may abort.
 /// </summary>
 #pragma warning disable CA2213 // token sources without timers own nothing, and the loop may still cancel them
-internal sealed class PolledStream : Stream, IPollSource, ILoopWork
+internal sealed class PolledStream : Stream, IPollSource, ILoopWork, ITransferCounter
 {
     /// <summary>The loop's thread receives no more once it has received this much for one event, so that no connection keeps it.</summary>
     private const int LoopBytes = 32 * 1024;
@@ -34,6 +35,8 @@ internal sealed class PolledStream : Stream, IPollSource, ILoopWork
     private volatile bool _wakesOnLoop;
     private int _loopBytes;
     private bool _hasTurn;
+    private long _receivedBytes;
+    private long _sentBytes;
 
     /// <summary>Takes over a connected, non-blocking descriptor, on the loop's thread.</summary>
     internal PolledStream(EventLoop loop, int fd)
@@ -44,6 +47,9 @@ internal sealed class PolledStream : Stream, IPollSource, ILoopWork
         RemoteEndPoint = TcpSocket.RemoteEndPoint(fd);
         _registration = loop.Poller.Register(fd, PollEvents.Readable | PollEvents.Writable | PollEvents.PeerClosed | PollEvents.EdgeTriggered, this);
     }
+
+    /// <inheritdoc/>
+    public long TransferredBytes => Volatile.Read(ref _receivedBytes) + Volatile.Read(ref _sentBytes);
 
     internal EventLoop Loop => _loop;
 
@@ -211,6 +217,7 @@ internal sealed class PolledStream : Stream, IPollSource, ILoopWork
             _loopBytes += received;
         }
 
+        _receivedBytes += Math.Max(received, 0);
         FailUnlessRetry(received);
 
         // No further event tells of input that didn't fit, nor of an end that came with the last bytes.
@@ -233,6 +240,7 @@ internal sealed class PolledStream : Stream, IPollSource, ILoopWork
 
         int sent = TcpSocket.Send(Fd, bytes);
         _socket.DangerousRelease();
+        _sentBytes += Math.Max(sent, 0);
         return FailUnlessRetry(sent) ? bytes.Length : Math.Max(sent, 0);
     }
 

@@ -3,6 +3,9 @@ namespace Holdfast.Net.Loop;
 /// <summary>The settings of an <see cref="EventLoop"/>.</summary>
 public sealed record EventLoopOptions
 {
+    /// <summary>The default of <see cref="IdleChunkBytes"/>.</summary>
+    public const int DefaultIdleChunkBytes = 64 * 1024 * 1024;
+
     /// <summary>Where facts go.</summary>
     public required INetworkObserver Observer { get; init; }
 
@@ -22,7 +25,7 @@ public sealed record EventLoopOptions
     public int WriteBytes { get; init; } = 1024 * 1024;
 
     /// <summary>The most memory that idle output chunks keep, in bytes.</summary>
-    public int IdleChunkBytes { get; init; } = 64 * 1024 * 1024;
+    public int IdleChunkBytes { get; init; } = DefaultIdleChunkBytes;
 
     /// <summary>How long a handshake of TLS may take, in microseconds.</summary>
     public long HandshakeMicros { get; init; } = 10_000_000;

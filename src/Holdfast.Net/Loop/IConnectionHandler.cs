@@ -68,8 +68,11 @@ public enum CloseReason
     /// <summary>More unconsumed bytes came than <see cref="IConnectionHandler.InputLimit"/> allows.</summary>
     InputLimit,
 
-    /// <summary>More output waited than <see cref="LoopConnection.OutputLimit"/> allows: the other side reads too slowly.</summary>
+    /// <summary>The other side reads too slowly, for <see cref="LoopConnection.OutputLimit"/> or for the node's budget.</summary>
     OutputLimit,
+
+    /// <summary>The other side stopped in the middle of a large request, while other clients waited for its memory.</summary>
+    StalledInput,
 
     /// <summary>The handler threw.</summary>
     HandlerFailed,

@@ -1,4 +1,4 @@
-using System.Buffers;
+using Holdfast.Buffers;
 
 namespace Holdfast.Net.Loop;
 
@@ -32,7 +32,7 @@ internal struct InputBuffer
             return;
         }
 
-        _array ??= ArrayPool<byte>.Shared.Rent(Math.Max(bytes.Length, MinBytes));
+        _array ??= BufferPool.Rent(Math.Max(bytes.Length, MinBytes));
         bytes.CopyTo(_array);
         _start = 0;
         Length = bytes.Length;
@@ -73,7 +73,7 @@ internal struct InputBuffer
     {
         if (_array is not null)
         {
-            ArrayPool<byte>.Shared.Return(_array);
+            BufferPool.Return(_array);
         }
 
         _array = null;
@@ -83,7 +83,7 @@ internal struct InputBuffer
 
     private void Grow(int size)
     {
-        byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(size, Length + MinBytes));
+        byte[] larger = BufferPool.Rent(Math.Max(size, Length + MinBytes));
         int length = Length;
         Bytes.CopyTo(larger);
         Release();

@@ -11,6 +11,8 @@ public sealed partial class LoopConnection
 {
     private InputBuffer _input;
     private int _awaited;
+    private long _receivedBytes;
+    private bool _isDelivering;
     private bool _isPaused;
     private bool _isOutputBlocking;
     private bool _isInputEnded;
@@ -27,12 +29,26 @@ public sealed partial class LoopConnection
             DeliverOwn();
         }
 
+        CountInput();
         if (_channel is { HasInput: true } && WantsInput)
         {
             Receive();
         }
 
         TellEndOfInput();
+    }
+
+    /// <summary>Updates the budget, and stops or resumes reading.</summary>
+    internal void CountInput()
+    {
+        if (_state == State.Open && _budget is { } budget && budget.CountInput(Math.Max(_input.Length, _awaited)))
+        {
+            UpdateInterest();
+            if (_channel is { HasInput: true })
+            {
+                QueueRedelivery();
+            }
+        }
     }
 
     /// <inheritdoc cref="TcpSocket.DelayAcks"/>
@@ -48,6 +64,8 @@ public sealed partial class LoopConnection
     }
 
     private bool WantsDelivery => _state == State.Open && !_isPaused && !_isOutputBlocking && _destination is null;
+
+    private int ReadBytes => Math.Min(Loop.Options.ReadBytes, _budget?.MaxReadBytes ?? int.MaxValue);
 
     private void Receive()
     {
@@ -66,6 +84,8 @@ public sealed partial class LoopConnection
         int received = WantsDelivery && _input.Length <= EventLoop.SharedInputHeadroom ? ReceiveShared() : ReceiveOwn();
         if (received > 0)
         {
+            _receivedBytes += received;
+            CountInput();
             if (_channel is { HasInput: true })
             {
                 // The socket won't tell of that.
@@ -111,7 +131,7 @@ public sealed partial class LoopConnection
     {
         int held = _input.Length;
         Memory<byte> shared = Loop.SharedInput;
-        int wanted = Math.Min(Loop.Options.ReadBytes, _handler.InputLimit - held);
+        int wanted = Math.Min(ReadBytes, _handler.InputLimit - held);
         int received = Receive(shared.Slice(held, wanted));
         if (received <= 0)
         {
@@ -136,7 +156,7 @@ public sealed partial class LoopConnection
         Memory<byte> room = _input.Room(_awaited);
 
         // The rest of one large message is only copied, so more of it at once starves nobody.
-        int most = Math.Max(Loop.Options.ReadBytes, Math.Min(_awaited - _input.Length, Loop.Options.WriteBytes));
+        int most = Math.Max(ReadBytes, Math.Min(_awaited - _input.Length, Loop.Options.WriteBytes));
         int wanted = Math.Min(Math.Min(room.Length, most), _handler.InputLimit - _input.Length);
         int received = Receive(room[..wanted]);
         if (received > 0)
@@ -184,6 +204,7 @@ public sealed partial class LoopConnection
     private int Deliver(ReadOnlySpan<byte> data)
     {
         _awaited = 0;
+        _isDelivering = true;
         try
         {
             int consumed = _handler.OnData(this, data);
@@ -195,6 +216,10 @@ public sealed partial class LoopConnection
         {
             Fail(failure);
             return data.Length;
+        }
+        finally
+        {
+            _isDelivering = false;
         }
     }
 

@@ -33,7 +33,11 @@ public sealed partial class LoopConnection
 
     internal void OnOutputWritten()
     {
-        if (!_isDirty && !_isWaitingToWrite)
+        if (_budget?.TryGrowOutput(PendingOutput) == false)
+        {
+            End(CloseReason.OutputLimit);
+        }
+        else if (!_isDirty && !_isWaitingToWrite)
         {
             MarkDirty();
         }
@@ -67,6 +71,7 @@ public sealed partial class LoopConnection
             return;
         }
 
+        _budget?.CountOutput(_output.Pending);
         if (_output.Pending > OutputLimit)
         {
             End(CloseReason.OutputLimit);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Holdfast.Buffers;
 using Holdfast.Net.Linux;
 using Holdfast.Net.Tls;
 using Holdfast.Primitives;
@@ -18,6 +19,7 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
     private State _state;
     private int _readAheadBytes;
     private CloseReason _closeReason;
+    private ConnectionBudget? _budget;
 
     internal LoopConnection(EventLoop loop, long id, int fd, IPEndPoint? remote, IConnectionHandler handler, IByteChannel? channel, Action? onGone)
     {
@@ -110,7 +112,27 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
     /// <summary>Runs when it has closed.</summary>
     internal Action? OnGone { get; set; }
 
-    private bool WantsInput => _state == State.Open && !_isInputEnded && (WantsDelivery || _input.Length < _readAheadBytes);
+    /// <summary>The bytes sent and received. Any thread may read it.</summary>
+    internal long TransferredBytes => _output.Sent + _receivedBytes;
+
+    /// <summary>Whether input is not being delivered, because of <see cref="Pause"/> or high output.</summary>
+    internal bool IsPaused => _isPaused || _isOutputBlocking;
+
+    private bool WantsInput => _state == State.Open && !_isInputEnded && (WantsDelivery || _input.Length < _readAheadBytes)
+        && _budget is not { MayRead: false };
+
+    /// <summary>Counts the connection's buffers in the node's budget from now on. Returns the reservation that holds its output.</summary>
+    public Reservation UseBudget(BufferBudget budget) => (_budget = new ConnectionBudget(this, budget)).Replies;
+
+    /// <summary>Updates the memory of the requests that the handler has consumed. The connection stops reading if it doesn't fit.</summary>
+    public void CountRequests(in RequestMemory requests)
+    {
+        _budget?.Handler = requests;
+        if (!_isDelivering)
+        {
+            CountInput();
+        }
+    }
 
     /// <summary>
     /// Tells the loop, from within <see cref="IConnectionHandler.OnData"/>, not to call again before there are this many
@@ -237,6 +259,7 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
     {
         // Not earlier: a handler that closes its connection may still be looking at the input.
         _input.Release();
+        _budget?.Dispose();
         OnGone?.Invoke();
         try
         {
@@ -281,7 +304,7 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
         End(CloseReason.Reset);
     }
 
-    private void End(CloseReason reason)
+    internal void End(CloseReason reason)
     {
         if (_state == State.Closed)
         {

@@ -17,6 +17,8 @@ internal sealed class PeerConnection(PeerDialer dialer, PeerHandle peer, PeerAdd
     // A connection that ended sooner counts as a failure: its listener may accept and drop in turns.
     private const long StableMicros = 1_000_000;
 
+    private const int LargeFrameBytes = 32 * 1024;
+
     private LoopConnection? _connection;
     private IReadOnlyList<IPEndPoint> _candidates = [];
     private int _nextCandidate;
@@ -67,7 +69,14 @@ internal sealed class PeerConnection(PeerDialer dialer, PeerHandle peer, PeerAdd
         }
 
         long pending = connection.PendingOutput;
-        if (pending > 0 && pending > dialer.Options.QueueBytes(lane) - PeerFraming.LengthBytes - frame.Length)
+        if (lane == TransportLane.Requests && frame.Length > LargeFrameBytes && pending / 6 > dialer.Options.PeerBytes)
+        {
+            // Only the results of writes can pile up like this. The peer notices the loss, and retries the writes to get them.
+            connection.Abort();
+            return false;
+        }
+
+        if (pending > 0 && pending > dialer.Options.MaxQueuedBytes(lane) - PeerFraming.LengthBytes - frame.Length)
         {
             return false;
         }

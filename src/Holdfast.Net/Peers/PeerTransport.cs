@@ -33,6 +33,9 @@ public sealed class PeerTransport : ITransport, IDisposable
     }
 
     /// <inheritdoc/>
+    public long PeerBytes => _dialer.Options.PeerBytes;
+
+    /// <inheritdoc/>
     /// <exception cref="FormatException"><paramref name="address"/> is not <c>host:port</c>.</exception>
     public PeerHandle Open(string address)
     {

@@ -33,6 +33,13 @@ public sealed record PeerTransportOptions
     /// </summary>
     public Func<TransportLane, long> QueueBytes { get; init; } = DefaultQueueBytes;
 
+    /// <summary>A peer's part of the node's budget (<see cref="ITransport.PeerBytes"/>). It also caps <see cref="QueueBytes"/>.</summary>
+    public long PeerBytes { get; init; } = long.MaxValue / 8;
+
+    /// <summary>The bytes that may wait on a connection before a frame of this lane is dropped.</summary>
+    internal long MaxQueuedBytes(TransportLane lane) =>
+        lane == TransportLane.Requests ? QueueBytes(lane) : Math.Min(QueueBytes(lane), 4 * PeerBytes);
+
     private static long DefaultQueueBytes(TransportLane lane) => lane switch
     {
         TransportLane.Liveness => 1L << 20,

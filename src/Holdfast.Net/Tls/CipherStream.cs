@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Threading.Tasks.Sources;
+using Holdfast.Buffers;
 using Holdfast.Net.Linux;
 
 namespace Holdfast.Net.Tls;
@@ -180,11 +180,11 @@ internal sealed class CipherStream : Stream, IValueTaskSource<int>
 
     private void Grow(int more)
     {
-        byte[] larger = ArrayPool<byte>.Shared.Rent(Held + more);
+        byte[] larger = BufferPool.Rent(Held + more);
         if (_held is { } old)
         {
             old.AsSpan(_sent, Held).CopyTo(larger);
-            ArrayPool<byte>.Shared.Return(old);
+            BufferPool.Return(old);
         }
 
         _held = larger;
@@ -197,7 +197,7 @@ internal sealed class CipherStream : Stream, IValueTaskSource<int>
         {
             _held = null;
             _sent = 0;
-            ArrayPool<byte>.Shared.Return(empty);
+            BufferPool.Return(empty);
         }
     }
 }

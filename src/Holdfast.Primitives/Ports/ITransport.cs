@@ -9,6 +9,9 @@ public interface ITransport
     /// <summary>The longest frame, in bytes, that any node sends or takes.</summary>
     const int MaxFrameBytes = 32 * 1024 * 1024;
 
+    /// <summary>How many bytes senders that can wait should keep queued for one peer at most.</summary>
+    long PeerBytes => long.MaxValue;
+
     /// <summary>Starts to keep connections to the node at <paramref name="address"/> (<c>host:port</c>), for ever.</summary>
     PeerHandle Open(string address);
 

@@ -2,13 +2,20 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Resp;
 
 /// <summary>The host of a session whose commands are all there, and that ends with them. Used on the sessions' thread, unless a member says otherwise.</summary>
 internal sealed class RespCall(
-    ReadOnlyMemory<byte> commands, int database, bool isTransaction, PipeWriter replies, Action<Action> post, Incidents incidents)
+    ReadOnlyMemory<byte> commands,
+    int database,
+    bool isTransaction,
+    PipeWriter replies,
+    Reservation memory,
+    Action<Action> post,
+    Incidents incidents)
     : IRespOutput
 {
     private const string Subject = "a Redis command over HTTP";
@@ -18,6 +25,7 @@ internal sealed class RespCall(
 
     private RespSession? _session;
     private ReadOnlyMemory<byte> _rest = commands;
+    private long _countedBytes;
     private bool _hasToExecute;
     private bool _isConsuming;
     private bool _hasEnded;
@@ -28,6 +36,9 @@ internal sealed class RespCall(
 
     /// <inheritdoc/>
     public long UnsentBytes => replies.UnflushedBytes;
+
+    /// <inheritdoc/>
+    public Reservation ReplyMemory => memory;
 
     private RespSession Session => _session ?? throw Invariant.Unreachable("a call begins with its session");
 
@@ -102,6 +113,12 @@ internal sealed class RespCall(
     /// <inheritdoc/>
     public void Changed()
     {
+        if (!_hasEnded && UnsentBytes > memory.Share.UncountedBytes)
+        {
+            memory.Add(UnsentBytes - _countedBytes);
+            _countedBytes = UnsentBytes;
+        }
+
         if (!_isConsuming && !_hasEnded)
         {
             GoOn();

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Buffers;
 
 namespace Holdfast.Resp;
 
@@ -33,7 +34,8 @@ public sealed class RespCalls(RespOptions options, RespServer server, string loc
         Login login, ReadOnlyMemory<byte> commands, int database, bool isTransaction, uint timeoutMs, CancellationToken cancellation)
     {
         var replies = new Pipe(new PipeOptions(pauseWriterThreshold: 0, useSynchronizationContext: false));
-        var call = new RespCall(commands, database, isTransaction, replies.Writer, post, server.Incidents);
+        using var memory = new Reservation(server.Budget.Replies);
+        var call = new RespCall(commands, database, isTransaction, replies.Writer, memory, post, server.Incidents);
         RespOptions timed = options with { RequestTimeoutMs = timeoutMs };
         post(() => call.Begin(() => new RespSession(timed, server, call, login.Caller, localAddress, login)));
         using CancellationTokenRegistration gone = cancellation.UnsafeRegister(static call => ((RespCall)call!).RequestClose(), call);
@@ -61,7 +63,7 @@ public sealed class RespCalls(RespOptions options, RespServer server, string loc
         Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> deliver,
         CancellationToken cancellation)
     {
-        var stream = new RespStream(post, server.Incidents);
+        var stream = new RespStream(post, server.Incidents, server.Budget.Replies);
         stream.Post(() => stream.Begin(new RespSession(options, server, stream, login.Caller, localAddress, login), commands.Span));
         using var delivery = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         Task ticking = TickAsync(stream, delivery);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Threading.Channels;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Clients;
 
@@ -11,7 +12,7 @@ namespace Holdfast.Resp;
 /// counts as unsent until the caller has delivered it, so the limits for slow subscribers apply. Used on the sessions' thread, unless a
 /// member says otherwise.
 /// </summary>
-internal sealed class RespStream(Action<Action> post, Incidents incidents) : IRespOutput
+internal sealed class RespStream(Action<Action> post, Incidents incidents, BudgetShare budget) : IRespOutput, IBudgetClient
 {
     private const string Subject = "a stream of Redis messages over HTTP";
     private const int KeptBytes = 16 * 1024;
@@ -38,6 +39,15 @@ internal sealed class RespStream(Action<Action> post, Incidents incidents) : IRe
     /// <inheritdoc/>
     public long WrittenBytes => _totalBytes + _written.WrittenCount;
 
+    /// <inheritdoc/>
+    public long TransferredBytes => Volatile.Read(ref _totalBytes) - Interlocked.Read(ref _queuedBytes);
+
+    /// <inheritdoc/>
+    public bool HoldsUpMemory => true;
+
+    /// <summary>Counts the queued chunks. The sessions' thread creates it, before the first chunk.</summary>
+    private Reservation Memory => field ??= new Reservation(budget, this);
+
     /// <summary>Runs the commands that start the stream.</summary>
     public void Begin(RespSession session, ReadOnlySpan<byte> commands)
     {
@@ -48,7 +58,17 @@ internal sealed class RespStream(Action<Action> post, Incidents incidents) : IRe
     }
 
     /// <summary>Records that a chunk was delivered. Thread-safe.</summary>
-    public void Release(byte[] chunk) => Interlocked.Add(ref _queuedBytes, -chunk.Length);
+    public void Release(byte[] chunk)
+    {
+        if (chunk.Length > 0)
+        {
+            Interlocked.Add(ref _queuedBytes, -chunk.Length);
+            Memory.Add(-chunk.Length);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Evict(BudgetShare share) => Close(DisconnectReason.SlowSubscriber);
 
     /// <summary>Ends the stream if its login has ended, which a quiet session would not notice. Otherwise sends a heartbeat.</summary>
     public void Tick()
@@ -76,9 +96,14 @@ internal sealed class RespStream(Action<Action> post, Incidents incidents) : IRe
         {
             _totalBytes += _written.WrittenCount;
             Interlocked.Add(ref _queuedBytes, _written.WrittenCount);
+            Memory.Add(_written.WrittenCount);
             _chunks.Writer.TryWrite(_written.WrittenSpan.ToArray());
             _written = _written.Capacity > KeptBytes ? new() : _written;
             _written.ResetWrittenCount();
+            if (Memory.IsExcessive)
+            {
+                Evict(budget);
+            }
         }
     }
 
@@ -128,6 +153,10 @@ internal sealed class RespStream(Action<Action> post, Incidents incidents) : IRe
             incidents.Disconnect(reason, _session?.Client.RemoteAddress);
         }
 
-        Post(() => _session?.Dispose());
+        Post(() =>
+        {
+            Memory.Dispose();
+            _session?.Dispose();
+        });
     }
 }

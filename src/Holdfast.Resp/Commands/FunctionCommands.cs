@@ -1,7 +1,7 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
@@ -73,13 +73,13 @@ internal static class FunctionCommands
             return;
         }
 
-        byte[] rented = ArrayPool<byte>.Shared.Rent(size);
+        byte[] rented = BufferPool.Rent(size);
         KeyArguments keys = spec.Keys.In(command);
         int written = Write(rented.AsSpan(0, size), function, spec, keys, command, extra);
         session.AskTogether(
             shape,
             new Request { Operation = function.Operation(), Key = command[keys.First], Value = rented.AsSpan(0, written) });
-        ArrayPool<byte>.Shared.Return(rented);
+        BufferPool.Return(rented);
     }
 
     private static int Write(

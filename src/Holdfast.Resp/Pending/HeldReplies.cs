@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Resp.Pending;
@@ -144,7 +145,7 @@ internal sealed class HeldReplies : IBufferWriter<byte>
         HeldChunk chunk = _free ?? new HeldChunk();
         _free = chunk.NextFree;
         chunk.NextFree = null;
-        chunk.Bytes = ArrayPool<byte>.Shared.Rent(size);
+        chunk.Bytes = BufferPool.Rent(size);
         RentedBytes += chunk.Bytes.Length;
         return chunk;
     }
@@ -152,7 +153,7 @@ internal sealed class HeldReplies : IBufferWriter<byte>
     private void GiveBack(HeldChunk chunk)
     {
         RentedBytes -= chunk.Bytes.Length;
-        ArrayPool<byte>.Shared.Return(chunk.Bytes);
+        BufferPool.Return(chunk.Bytes);
         chunk.Bytes = [];
         chunk.Used = 0;
         chunk.NextFree = _free;

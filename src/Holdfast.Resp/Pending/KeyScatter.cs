@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Transactions;
@@ -55,7 +55,7 @@ internal abstract class KeyScatter : GatheredReply
     {
         if (_rest.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_rest);
+            BufferPool.Return(_rest);
             _rest = [];
         }
     }
@@ -85,7 +85,7 @@ internal abstract class KeyScatter : GatheredReply
             length += LengthBytes + command[i].Length;
         }
 
-        _rest = ArrayPool<byte>.Shared.Rent(length);
+        _rest = BufferPool.Rent(length);
         for (int i = first; i < command.Count; i++)
         {
             ReadOnlySpan<byte> key = command[i];

@@ -1,3 +1,4 @@
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 
@@ -46,6 +47,9 @@ internal sealed class RespParser
 
     /// <summary>The longest command that is taken, in bytes.</summary>
     public required long MaxCommandBytes { get; set; }
+
+    /// <summary>The longest command that fits into the node's budget, in bytes.</summary>
+    public long MaxBufferedBytes { get; set; } = long.MaxValue;
 
     /// <summary>The error after <see cref="ParseStatus.Refused"/> and <see cref="ParseStatus.ProtocolError"/>, without its code and line end.</summary>
     public string? Error { get; private set; }
@@ -217,7 +221,9 @@ internal sealed class RespParser
 
     private string? Refusal(long length) => length > MaxBulkBytes
         ? "string exceeds maximum allowed size (proto-max-bulk-len)"
-        : _commandBytes > MaxCommandBytes ? $"command exceeds maximum allowed size of {MaxCommandBytes} bytes" : null;
+        : _commandBytes > MaxCommandBytes ? $"command exceeds maximum allowed size of {MaxCommandBytes} bytes"
+        : _commandBytes > MaxBufferedBytes ? BufferBudget.DescribeTooLarge("the command", MaxBufferedBytes)
+        : null;
 
     /// <summary>Takes the argument that a header announced; of a command that is refused, skips as much of it as there is.</summary>
     private bool ReadBody(ReadOnlySpan<byte> input)

@@ -1,18 +1,16 @@
 using System.Collections.Concurrent;
-using Holdfast.Resp.PubSub;
 
 namespace Holdfast.Resp.Server;
 
 /// <summary>The open sessions of a node, on all its engines. Thread-safe.</summary>
 internal sealed class ClientList(long idBase)
 {
-    private const long RelieveMs = 1_000;
     private const long IdleCheckMs = 1_000;
 
     private readonly ConcurrentDictionary<long, RespClient> _clients = new();
     private long _lastId = idBase;
     private long _uncounted = idBase;
-    private long _relievedMs;
+    private long _expectedReplyBytes;
     private long _nextIdleCheckMs;
 
     /// <summary>Redis's <c>timeout</c>: the seconds after which an idle client is disconnected. Zero means never.</summary>
@@ -24,11 +22,8 @@ internal sealed class ClientList(long idBase)
     /// <summary>How many connections were opened since the start, or since <see cref="ResetReceived"/>.</summary>
     public long Received => Interlocked.Read(ref _lastId) - Interlocked.Read(ref _uncounted);
 
-    /// <summary>What they have left unread of their replies.</summary>
-    public BacklogSum Unsent { get; } = new();
-
-    /// <summary>The same, with the replies that are expected for their pending commands.</summary>
-    public BacklogSum Reserved { get; } = new();
+    /// <summary>Their unread replies, and those that are expected for their pending commands.</summary>
+    public long ExpectedReplyBytes => Volatile.Read(ref _expectedReplyBytes);
 
     /// <summary>All of them, by number.</summary>
     public IEnumerable<RespClient> All => _clients.Values.OrderBy(client => client.Id);
@@ -55,15 +50,8 @@ internal sealed class ClientList(long idBase)
     /// <summary>Counts connections anew.</summary>
     public void ResetReceived() => Interlocked.Exchange(ref _uncounted, Interlocked.Read(ref _lastId));
 
-    /// <summary>Where far more is unread than clients are to leave, cuts off those that have stopped reading, those with most first.</summary>
-    public void Relieve(RespOptions options, long nowMs)
-    {
-        if (Unsent.Bytes > 2 * options.MaxUnsentBytesOfAll && nowMs - Volatile.Read(ref _relievedMs) >= RelieveMs)
-        {
-            Volatile.Write(ref _relievedMs, nowMs);
-            CutOffStuck(2 * options.MaxUnsentBytesOfAll, nowMs);
-        }
-    }
+    /// <summary>Changes <see cref="ExpectedReplyBytes"/>.</summary>
+    public void AddExpectedReplyBytes(long bytes) => Interlocked.Add(ref _expectedReplyBytes, bytes);
 
     /// <summary>Disconnects the clients that have been idle for too long. Only one thread may call this.</summary>
     public void CloseIdle(IRespClock clock)
@@ -79,22 +67,6 @@ internal sealed class ClientList(long idBase)
         foreach ((_, RespClient client) in _clients)
         {
             client.CloseIfIdleSince(nowMs - (seconds * 1000));
-        }
-    }
-
-    private void CutOffStuck(long most, long nowMs)
-    {
-        long left = Unsent.Bytes;
-        IEnumerable<RespClient> candidates = _clients.Values.Where(client => client.Unread.IsStuck(nowMs));
-        foreach (RespClient stuck in candidates.OrderByDescending(client => client.Unread.UnsentBytes))
-        {
-            if (left <= most)
-            {
-                return;
-            }
-
-            left -= stuck.Unread.UnsentBytes;
-            stuck.DisconnectIfStuck();
         }
     }
 }

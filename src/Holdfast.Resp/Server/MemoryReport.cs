@@ -44,7 +44,7 @@ internal sealed class MemoryReport
         (_server, _settings) = (server, server.Identity.MemorySettings);
         _used = server.Identity.Memory?.UsedMemoryBytes ?? 0;
         _peak = server.MemoryPeak.Observe(_used);
-        _clients = server.Clients.Unsent.Bytes + server.Backlogs.Bytes;
+        _clients = server.Budget.Requests.UsedBytes + server.Budget.Replies.UsedBytes;
     }
 
     /// <summary>The fields of INFO memory.</summary>
@@ -108,7 +108,7 @@ internal sealed class MemoryReport
             (_peak > SmallBytes && _peak > 1.5 * _used,
                 $"Memory used by keys peaked at {Human(_peak)}. The process may keep that memory for reuse."),
             (_used > SmallBytes && _resident > 2 * _peak, "The process uses over twice as much memory as the keys did at their peak."),
-            (_clients > SmallBytes / 4, $"Client output buffers hold {Human(_clients)} of unread data. See omem in CLIENT LIST."),
+            (_clients > SmallBytes / 4, $"Client buffers hold {Human(_clients)} of requests and unread replies. See omem in CLIENT LIST."),
         ];
         string findings = string.Concat(checks.Where(static check => check.Applies).Select(static check => $" * {check.Text}\n"));
         return $"This node's keys use {Human(_used)} of memory, and the whole process uses {Human(_resident)}.\n"

@@ -115,9 +115,6 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
         }
     }
 
-    /// <summary>Has its own thread check whether it still reads nothing, and disconnect it if so. Thread-safe.</summary>
-    public void DisconnectIfStuck() => output.Post(() => Session!.DisconnectIfStuck());
-
     /// <summary>Runs something on the client's thread, even if the connection closes first. Thread-safe.</summary>
     public void Post(Action work) => output.Post(work);
 

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Resp;
@@ -19,19 +20,10 @@ public sealed record RespOptions
     public long MaxUnsentBytes { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>
-    /// The most unsent bytes of all connections of the node together before less is left to each. With twice as much, clients are cut off that have read nothing for
-    /// seconds.
-    /// </summary>
-    public long MaxUnsentBytesOfAll { get; init; } = 256 * 1024 * 1024;
-
-    /// <summary>
     /// The most bytes of output that may wait for a client that listens to channels, and is cut off with more; also with a quarter of it for a minute.
     /// The defaults of Redis.
     /// </summary>
     public long MaxWaitingMessageBytes { get; init; } = 32 * 1024 * 1024;
-
-    /// <summary>The most bytes that may wait for all such clients of the node together, as far as they have been behind for a second: with more, they are cut off.</summary>
-    public long MaxWaitingMessageBytesOfAll { get; init; } = 512 * 1024 * 1024;
 
     /// <summary>Whether the client can be told what it did not ask for. Else it can't listen to channels.</summary>
     public bool TakesMessages { get; init; } = true;
@@ -61,7 +53,14 @@ public sealed record RespOptions
     public uint RequestTimeoutMs { get; init; }
 
     /// <summary>The bounds of <see cref="RespCalls"/>, whose replies are in memory until the last one is there.</summary>
-    public RespOptions ForCalls() => this with { MaxUnsentBytes = Limits.MaxReplyBytes, MaxGatheredBytes = 2L * Limits.MaxReplyBytes };
+    public RespOptions ForCalls() => this with
+    {
+        MaxUnsentBytes = Math.Min(MaxGatheredBytes, Limits.MaxReplyBytes),
+        MaxGatheredBytes = Math.Min(MaxGatheredBytes, 2L * Limits.MaxReplyBytes),
+    };
+
+    /// <summary>These limits, lowered to what fits into a node's budget.</summary>
+    public RespOptions Within(BufferBudget budget) => this with { MaxGatheredBytes = Math.Min(MaxGatheredBytes, budget.MaxReplyBytes) };
 
 #if SHIPPING
     internal PlantedBugs Bugs { get; } = PlantedBugs.None;

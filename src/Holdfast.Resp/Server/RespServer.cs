@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Changes;
 using Holdfast.Resp.Clients;
@@ -39,6 +40,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
 
     /// <summary>Receives the completed commands while hot keys are measured over HTTP.</summary>
     public TrafficTap Traffic { get; private init; } = new();
+
+    /// <summary>The node's memory for data in flight.</summary>
+    public BufferBudget Budget { get; init; } = new(BufferBudget.AmpleBytes);
 
     /// <summary>Who may do what.</summary>
     public AccessControl Access { get; init; } = AccessControl.Open;
@@ -155,9 +159,6 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>The settings for trimming and for new streams.</summary>
     internal StreamConfig Streams { get; init; } = new();
 
-    /// <summary>What waits for clients that listen to channels and are behind.</summary>
-    internal BacklogSum Backlogs { get; private init; } = new();
-
     /// <summary>The memory that the node's subscriptions use.</summary>
     internal SubscriptionMemory SubscriptionMemory { get; private init; } = new();
 
@@ -225,7 +226,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Latency = Latency,
             FormLimits = FormLimits,
             Streams = Streams,
-            Backlogs = Backlogs,
+            Budget = Budget,
             SubscriptionMemory = SubscriptionMemory,
             Errors = Errors,
         };

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.ExceptionServices;
+using Holdfast.Buffers;
 
 namespace Holdfast.Resp;
 
@@ -17,6 +18,9 @@ public interface IRespOutput
 
     /// <summary>Grows by each byte that is written during a call of the session, also if it is sent at once.</summary>
     long WrittenBytes => UnsentBytes;
+
+    /// <summary>Counts <see cref="UnsentBytes"/> in the node's budget; null if nothing does. The session adds the replies that it holds.</summary>
+    Reservation? ReplyMemory => null;
 
     /// <summary>
     /// Something was written, or <see cref="RespSession.WantsInput"/> or <see cref="RespSession.CloseAfterFlush"/> may have

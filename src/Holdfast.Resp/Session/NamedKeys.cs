@@ -1,5 +1,5 @@
-using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
@@ -82,7 +82,7 @@ internal sealed class NamedKeys(SessionContext context)
     {
         if (_bytes.Length > KeptBytes)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            BufferPool.Return(_bytes);
             _bytes = [];
         }
     }
@@ -105,10 +105,10 @@ internal sealed class NamedKeys(SessionContext context)
         {
             if (_bytes.Length > 0)
             {
-                ArrayPool<byte>.Shared.Return(_bytes);
+                BufferPool.Return(_bytes);
             }
 
-            _bytes = ArrayPool<byte>.Shared.Rent(checked((int)more));
+            _bytes = BufferPool.Rent(checked((int)more));
         }
 
         if (_arguments.Length < given.Count)

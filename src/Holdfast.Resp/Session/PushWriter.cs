@@ -14,7 +14,7 @@ namespace Holdfast.Resp;
 internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPushHost host)
 {
     private readonly IRespOutput _output = context.Output;
-    private readonly Backlog _backlog = new(context.Options, context.Server.Backlogs);
+    private readonly Backlog _backlog = new(context.Options);
 
     // Pushes that arrived while a reply was incomplete or, in RESP2, pending.
     private ArrayBufferWriter<byte>? _delayed;

@@ -56,6 +56,12 @@ internal sealed class ReplyQueue(SessionContext context)
     /// <summary>How many error replies the connection has had.</summary>
     public int Errors => _errors.Value;
 
+    /// <summary>The size of the requests that have no reply yet.</summary>
+    public long PendingRequestBytes => _pendingRequestBytes;
+
+    /// <summary>The memory of the replies that wait for earlier ones.</summary>
+    public long HeldBytes => _held.RentedBytes;
+
     /// <summary>The definition of the current command.</summary>
     public CommandSpec? Spec { get; set; }
 

@@ -34,6 +34,7 @@ public sealed partial class RespSession
         }
 
         Replies.Clear();
+        _unread.TryHold(0);
         _requests.Clear();
     }
 
@@ -42,22 +43,6 @@ public sealed partial class RespSession
     {
         Context.CloseAfterReplies();
         _output.Fail(failure);
-    }
-
-    /// <summary>Disconnects the client, unless it has read something since its unread replies were last counted.</summary>
-    internal void DisconnectIfStuck()
-    {
-        if (Context.IsDisposed)
-        {
-            return;
-        }
-
-        Context.ReadClock();
-        _unread.Count(Replies.ExpectedBytes, Context.NowMs);
-        if (_unread.IsStuck(Context.NowMs))
-        {
-            Abort(DisconnectReason.UnreadReplies);
-        }
     }
 
     private void Abort(DisconnectReason reason)

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
@@ -15,7 +16,7 @@ namespace Holdfast.Resp;
 /// requests to the engine. The engine replies in any order, and <see cref="ReplyQueue"/> restores the order of the commands. One thread
 /// at a time uses a session, and that thread also calls <see cref="OnReplies"/>.
 /// </summary>
-public sealed partial class RespSession : IClientSink, IDisposable
+public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposable
 {
     private readonly IRespOutput _output;
     private readonly RespParser _parser;
@@ -31,8 +32,9 @@ public sealed partial class RespSession : IClientSink, IDisposable
         bool isCall = login is not null;
         _output = output;
         _parser = new RespParser { MaxBulkBytes = RespParser.MaxLineBytes, MaxCommandBytes = options.MaxCommandBytes };
+        _parser.MaxBufferedBytes = server.Budget.MaxRequestBytes;
         _requests = new RequestSender(server.Gate.Open(this));
-        _unread = new UnreadReplies(options, server.Clients, output);
+        _unread = new UnreadReplies(options, server, output);
         Client = server.Clients.Add(caller.Address, localAddress, output, _unread, isCall, server.Clock.MonotonicMs);
         Context = new SessionContext(options, server, Client, output, isCall);
         Replies = new ReplyQueue(Context);
@@ -67,7 +69,20 @@ public sealed partial class RespSession : IClientSink, IDisposable
     public int ReadAheadBytes => HasRoom ? 0 : (int)Math.Min(Options.MaxReadAheadBytes, 2 * MaxUnsentBytes);
 
     /// <inheritdoc/>
-    public bool HasRoom => _output.UnsentBytes < MaxUnsentBytes;
+    /// <remarks>A call reads nothing before it has all its replies, so its reads must not wait for that.</remarks>
+    public bool HasRoom => Context.IsCall || _output.UnsentBytes < MaxUnsentBytes;
+
+    /// <inheritdoc/>
+    public Reservation? ReplyMemory => _output.ReplyMemory;
+
+    /// <summary>The size of the requests that wait for their replies.</summary>
+    public long PendingRequestBytes => Replies.PendingRequestBytes;
+
+    /// <summary>The size of the watched keys and the commands of an open transaction.</summary>
+    public long QueuedRequestBytes => Transaction?.Bytes ?? 0;
+
+    /// <summary>Whether a command waits for the node, so that the session continues without further input.</summary>
+    public bool AwaitsServer => Replies.Count > 0 || Client.IsPaused || Access.IsCheckingPassword;
 
     /// <summary>The state that all parts of the session share.</summary>
     internal SessionContext Context { get; }
@@ -218,8 +233,12 @@ public sealed partial class RespSession : IClientSink, IDisposable
 
         if (!Context.IsCall)
         {
-            _unread.Count(Replies.ExpectedBytes, Context.NowMs);
-            Server.Clients.Relieve(Options, Context.NowMs);
+            _unread.Count(Replies.ExpectedBytes);
+        }
+
+        if (!_unread.TryHold(Replies.HeldBytes) && Context.IsOpen)
+        {
+            Abort(DisconnectReason.UnreadReplies);
         }
 
         Server.Statistics.Give(_output.WrittenBytes - writtenBefore);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
@@ -13,7 +14,7 @@ namespace Holdfast.Resp.Transactions;
 /// one batch that EXEC sends. While a command is queued its handler runs as it always does, but what it asks for and answers with
 /// is taken here.
 /// </summary>
-internal sealed class Transaction
+internal sealed class Transaction(BufferBudget budget)
 {
     /// <summary>What is said of more than one change takes.</summary>
     public static readonly string TooLarge = string.Create(
@@ -31,6 +32,9 @@ internal sealed class Transaction
 
     /// <summary>What is queued, between MULTI and EXEC or DISCARD; else null.</summary>
     public TransactionQueue? Queue { get; private set; }
+
+    /// <summary>The memory of its watched keys and queued commands.</summary>
+    public long Bytes => (_batch?.Bytes ?? 0) + (Queue?.Bytes ?? 0);
 
     /// <summary>Whether commands are being queued.</summary>
     public bool IsOpen => Queue is not null;
@@ -77,7 +81,7 @@ internal sealed class Transaction
     private BatchBuilder Batch => _batch ??= new BatchBuilder();
 
     /// <summary>Whether so many more keys, of so many bytes in all, can be watched.</summary>
-    public bool CanWatch(int keys, long keyBytes) => Fits(keys, (keys * (long)Request.HeaderBytes) + keyBytes);
+    public bool CanWatch(int keys, long keyBytes) => SizeRefusal(keys, (keys * (long)Request.HeaderBytes) + keyBytes) is null;
 
     /// <summary>A WATCH came: until <see cref="EndWatch"/> it counts as failed, for whatever reason.</summary>
     public void BeginWatch()
@@ -305,7 +309,7 @@ internal sealed class Transaction
         if (Queue!.KnownBytes > _knownBefore)
         {
             Queue.Add(new QueuedCommand(ReplyForm.Known, default, default, Queue.KnownBytes - _knownBefore));
-            _refusal = Fits(0, 0) ? _refusal : TooLarge;
+            _refusal = SizeRefusal(0, 0) ?? _refusal;
         }
 
         return _refusal;
@@ -328,16 +332,13 @@ internal sealed class Transaction
 
     private bool TryReserve(int operations, long bytes)
     {
-        if (!Fits(operations, bytes))
-        {
-            _refusal = TooLarge;
-        }
-
+        _refusal = SizeRefusal(operations, bytes) ?? _refusal;
         return _refusal is null;
     }
 
     /// <summary>Commands without operations count too: a transaction is as large as what is kept of it.</summary>
-    private bool Fits(int operations, long bytes) =>
-        Math.Max(Batch.Count, Queue?.Count ?? 0) + operations <= Limits.MaxBatchOperations
-        && Batch.Bytes + (Queue?.Bytes ?? 0) + bytes <= Limits.MaxBatchBytes;
+    private string? SizeRefusal(int operations, long bytes) =>
+        Math.Max(Batch.Count, Queue?.Count ?? 0) + operations > Limits.MaxBatchOperations || Bytes + bytes > Limits.MaxBatchBytes ? TooLarge
+        : Bytes + bytes > budget.MaxRequestBytes ? "ERR " + BufferBudget.DescribeTooLarge("the transaction", budget.MaxRequestBytes)
+        : null;
 }

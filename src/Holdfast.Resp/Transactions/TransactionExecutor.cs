@@ -29,7 +29,7 @@ internal sealed class TransactionExecutor(
     private byte[] _incompleteResults = [];
 
     /// <summary>The watched keys and queued commands.</summary>
-    public Transaction Current { get; } = new();
+    public Transaction Current { get; } = new(context.Server.Budget);
 
     /// <summary>The database of the next queued command. A queued SELECT changes the connection's own only at EXEC.</summary>
     public int QueuedDatabase { get; private set; }

@@ -31,7 +31,7 @@ internal sealed class BatchCalls(IRequestGate gate, GateCallPool calls)
             return invalid;
         }
 
-        using GateCall gateCall = calls.Rent(call.Login);
+        using GateCall gateCall = calls.Rent(call);
         await AskAsync(gateCall, batch, operations[0].Key, options, call.Aborted);
         call.NameServer(gateCall);
         if (gateCall.Reply.Fault != FaultCode.None)

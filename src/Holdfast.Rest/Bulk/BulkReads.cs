@@ -55,7 +55,7 @@ internal sealed class BulkReads(GateCallPool calls)
             return await ReadAsOneAsync(call, operation, options, bodies, keys);
         }
 
-        using var reads = new PipelinedReads(calls, call.Login, operation, options, keys, call.Aborted);
+        using var reads = new PipelinedReads(calls, call, operation, options, keys);
         return await AnswerAsync(call, operation, bodies, reads);
     }
 
@@ -69,7 +69,7 @@ internal sealed class BulkReads(GateCallPool calls)
                 "'atomic=true' always reads from the leaders and can't be combined with other parameters.");
         }
 
-        using GateCall gateCall = calls.Rent(call.Login);
+        using GateCall gateCall = calls.Rent(call);
         await AskAsync(gateCall, operation, options, keys, call.Aborted);
         if (gateCall.Reply.Fault != FaultCode.None)
         {

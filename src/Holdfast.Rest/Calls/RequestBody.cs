@@ -1,5 +1,5 @@
-using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Rest.Problems;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -39,23 +39,20 @@ internal sealed class RequestBody : IDisposable
             limit.MaxRequestBodySize = decoded is null ? null : 2L * maxBytes;
         }
 
-        // One byte more than is allowed tells a longer body from one that just fits, and an end from a full buffer.
-        Grow((int)Math.Min(announced ?? FirstBytes, maxBytes) + 1);
-        if (decoded is null)
-        {
-            return await FillAsync(call.Http.Request.Body, maxBytes, name, call.Aborted);
-        }
-
         try
         {
             await using (decoded)
             {
-                return await FillAsync(decoded, maxBytes, name, call.Aborted);
+                return await FillAsync(call, decoded ?? call.Http.Request.Body, announced ?? 0, maxBytes, name);
             }
         }
-        catch (Exception malformed) when (malformed is InvalidDataException or InvalidOperationException)
+        catch (Exception malformed) when (decoded is not null && malformed is InvalidDataException or InvalidOperationException)
         {
             return Problem.Of(FaultCode.BadRequest, "The body can't be decoded with the specified Content-Encoding.");
+        }
+        finally
+        {
+            call.Memory.EndBody();
         }
     }
 
@@ -71,39 +68,51 @@ internal sealed class RequestBody : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        ArrayPool<byte>.Shared.Return(_buffer);
+        BufferPool.Return(_buffer);
         _buffer = [];
         _length = 0;
     }
 
-    private async ValueTask<Problem?> FillAsync(Stream body, int maxBytes, string name, CancellationToken aborted)
+    private async ValueTask<Problem?> FillAsync(RestCall call, Stream body, long announced, int maxBytes, string name)
     {
-        while (true)
+        long maxBuffered = call.Memory.Budget.MaxBodyBytes(isText: maxBytes > Limits.MaxBatchBytes);
+        while (_length <= maxBytes)
         {
-            int count = await body.ReadAsync(_buffer.AsMemory(_length), aborted);
-            _length += count;
+            if (Math.Max(announced, _length) > maxBuffered)
+            {
+                return Problem.Of(FaultCode.ValueTooLarge, BufferBudget.DescribeTooLarge(name, maxBuffered) + ".");
+            }
+
+            if (_length == _buffer.Length)
+            {
+                // One byte more than is allowed tells a longer body from one that just fits, and an end from a full buffer.
+                long size = _length > 0 ? 2L * _length : announced > 0 ? announced : FirstBytes;
+                size = Math.Min(size, Math.Min(maxBytes, maxBuffered));
+                if (!await call.Memory.TryReserveBodyAsync(size, call.Aborted))
+                {
+                    return Problem.Of(new Fault(FaultCode.Overloaded, Outcome.NotApplied, "too many requests wait for memory", default, 100));
+                }
+
+                Grow((int)size + 1);
+            }
+
+            int count = await body.ReadAsync(_buffer.AsMemory(_length), call.Aborted);
             if (count == 0)
             {
                 return null;
             }
 
-            if (_length > maxBytes)
-            {
-                return TooLarge(maxBytes, name);
-            }
-
-            if (_length == _buffer.Length)
-            {
-                Grow((int)Math.Min(2L * _length, maxBytes + 1L));
-            }
+            _length += count;
         }
+
+        return TooLarge(maxBytes, name);
     }
 
     private void Grow(int bytes)
     {
-        byte[] larger = ArrayPool<byte>.Shared.Rent(bytes);
+        byte[] larger = BufferPool.Rent(bytes);
         Bytes.Span.CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_buffer);
+        BufferPool.Return(_buffer);
         _buffer = larger;
     }
 

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Rest.Calls;
 
 /// <summary>One HTTP call on its way through a handler.</summary>
-internal sealed class RestCall(HttpContext http, RequestTarget target, QueryParameters query, Login login, ICallLoop? loop)
+internal sealed class RestCall(HttpContext http, RequestTarget target, QueryParameters query, Login login, ICallLoop? loop, CallMemory memory)
 {
     /// <summary>The call as the server sees it.</summary>
     public HttpContext Http { get; } = http;
@@ -23,6 +23,9 @@ internal sealed class RestCall(HttpContext http, RequestTarget target, QueryPara
 
     /// <summary>The loop whose thread it runs on; null on the thread pool.</summary>
     public ICallLoop? Loop { get; } = loop;
+
+    /// <summary>Its part of the node's budget.</summary>
+    public CallMemory Memory { get; } = memory;
 
     /// <summary>Cancelled when the client goes away.</summary>
     public CancellationToken Aborted => Http.RequestAborted;

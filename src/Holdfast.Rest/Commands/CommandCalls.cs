@@ -120,13 +120,14 @@ internal sealed class CommandCalls(CommandPort? port)
     {
         using var output = new BulkOutput(call);
         bool inBase64 = IsForBase64(call);
+        long maxBytes = Math.Min(Limits.MaxReplyBytes, call.Memory.Budget.MaxReplyBytes);
         for (int i = 0; i < count; i++)
         {
             if (reader.IsAtEnd)
             {
-                ReplyJson.WriteFailed(output.Json, bytes < Limits.MaxReplyBytes
+                ReplyJson.WriteFailed(output.Json, bytes < maxBytes
                     ? "ERR not-applied: the request ended before this command was executed"
-                    : $"ERR not-applied: the replies to the earlier commands exceed the limit of {Limits.MaxReplyBytes} bytes");
+                    : $"ERR not-applied: the replies to the earlier commands exceed the limit of {maxBytes} bytes");
             }
             else
             {
@@ -163,6 +164,7 @@ internal sealed class CommandCalls(CommandPort? port)
         try
         {
             ReadOnlyMemory<byte> replies = await port(call.Login, body.Bytes, database, isTransaction, timeoutMs, call.Aborted);
+            call.Memory.Hold(replies.Length);
             Problem? refusal = database == 0 ? null : TakeSelectReply(ref replies);
             return (refusal, body.Count, replies);
         }

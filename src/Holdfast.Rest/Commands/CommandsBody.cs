@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Redis;
 using Holdfast.Rest.Json;
 
@@ -103,7 +104,7 @@ internal sealed class CommandsConverter : JsonConverter<CommandsBody>
             throw new BodyException("An argument must be a string, a number, true, false or {\"base64\":\"…\"}.");
         }
 
-        byte[] text = ArrayPool<byte>.Shared.Rent(reader.ValueSpan.Length);
+        byte[] text = BufferPool.Rent(reader.ValueSpan.Length);
         try
         {
             arguments.WriteBulk(text.AsSpan(0, reader.CopyString(text)));
@@ -114,7 +115,7 @@ internal sealed class CommandsConverter : JsonConverter<CommandsBody>
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(text);
+            BufferPool.Return(text);
         }
     }
 }

@@ -4,6 +4,7 @@ using System.Text;
 using System.Threading.Tasks.Sources;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Rest.Calls;
 
@@ -13,7 +14,7 @@ namespace Holdfast.Rest.Gate;
 /// One request at a time through the gate, awaited. The reply comes on the engine's thread, which copies it here. What awaits it goes on on the thread pool, or
 /// after a short reply on its <see cref="Loop"/>. Used by one caller at a time; disposing it gives it back to its pool, and with it the reply.
 /// </summary>
-public sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
+public sealed class GateCall : IClientSink, IBudgetedSink, IValueTaskSource, IDisposable
 {
     private const int KeptBytes = 16 * 1024;
 
@@ -25,6 +26,7 @@ public sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
     private readonly PooledBuffer _request = new(leastBytes: 256, KeptBytes);
     private byte[] _reply = [];
     private int _replyLength;
+    private long _countedBytes;
     private ulong _id;
     private int _state = State.Idle;
     private Deed? _audited;
@@ -53,6 +55,12 @@ public sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
 
     /// <summary>The loop whose thread its caller runs on; null on the thread pool.</summary>
     public ICallLoop? Loop { get; set; }
+
+    /// <summary>Counts its reply in the budget of an HTTP request; null where the caller limits the replies that it holds by itself.</summary>
+    public CallMemory? Memory { get; set; }
+
+    /// <inheritdoc/>
+    public Reservation? ReplyMemory => Memory?.Replies;
 
     /// <summary>The reply to the last request. Its payload is gone once the call is disposed or sends again.</summary>
     public Reply Reply
@@ -110,6 +118,7 @@ public sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
 
         request.Write(_request);
         Count(_request.Written.Length);
+        DropLargeReply();
         if (Loop is { } loop)
         {
             // Not from here: the server would make a 500 of an exception that must stop the engine.
@@ -130,12 +139,13 @@ public sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
         // A call that was abandoned never goes back to its pool, so its buffer can be written whatever the state is.
         if (_reply.Length < replies.Length)
         {
-            ArrayPool<byte>.Shared.Return(_reply);
-            _reply = ArrayPool<byte>.Shared.Rent(replies.Length);
+            BufferPool.Return(_reply);
+            _reply = BufferPool.Rent(replies.Length);
         }
 
         replies.CopyTo(_reply);
         _replyLength = replies.Length;
+        CountReply(replies.Length);
         Count(replies.Length);
         if (_observed is { } observed)
         {
@@ -180,8 +190,9 @@ public sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
             return;
         }
 
-        Loop = null;
-        DropLargeBuffers();
+        DropLargeReply();
+        _request.Clear();
+        (Loop, Memory) = (null, null);
         _pool.Return(this);
     }
 
@@ -189,7 +200,7 @@ public sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
     public void Close()
     {
         _session.Dispose();
-        ArrayPool<byte>.Shared.Return(_reply);
+        BufferPool.Return(_reply);
         _reply = [];
     }
 
@@ -203,7 +214,25 @@ public sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
     void IValueTaskSource.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _completion.OnCompleted(continuation, state, token, flags);
 
-    private void Submit() => _session.Submit(_request.Written);
+    private void Submit()
+    {
+        _session.Submit(_request.Written);
+        _request.Clear();
+    }
+
+    /// <summary>Replaces the size of the last reply in the budget.</summary>
+    private void CountReply(int bytes)
+    {
+        if (Memory is { } memory && (_countedBytes > 0 || bytes > memory.Budget.Replies.UncountedBytes))
+        {
+            memory.Replies.Add(bytes - _countedBytes);
+            _countedBytes = bytes;
+            if (bytes > 0)
+            {
+                memory.AbortIfExcessive();
+            }
+        }
+    }
 
     private void GoOnInline()
     {
@@ -273,15 +302,14 @@ public sealed class GateCall : IClientSink, IValueTaskSource, IDisposable
         }
     }
 
-    private void DropLargeBuffers()
+    private void DropLargeReply()
     {
+        CountReply(0);
         if (_reply.Length > KeptBytes)
         {
-            ArrayPool<byte>.Shared.Return(_reply);
+            BufferPool.Return(_reply);
             _reply = [];
         }
-
-        _request.Clear();
     }
 
     private static class State

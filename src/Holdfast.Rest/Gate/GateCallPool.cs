@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Rest.Calls;
 
 namespace Holdfast.Rest.Gate;
 
@@ -26,13 +27,13 @@ public sealed class GateCallPool(IRequestGate gate, IRouteMap routes, AccessCont
     /// <summary>A call for one caller, which disposes it. What it asks is judged by the rights of the login's user.</summary>
     /// <param name="login">For whom it asks.</param>
     /// <param name="isPart">Whether the caller tells operators of the whole.</param>
-    public GateCall Rent(Login login, bool isPart = false) => Take(login, isPart, loop: null);
+    public GateCall Rent(Login login, bool isPart = false) => Take(login, isPart, loop: null, memory: null);
 
-    /// <summary>The same for a caller on a loop's thread, which asks that loop's engine; null is the thread pool.</summary>
-    public GateCall RentOn(ICallLoop? loop, Login login) => Take(login, isPart: false, loop);
+    /// <summary>A call whose reply can be large, and counts in the budget of an HTTP request. It stays on that request's loop.</summary>
+    internal GateCall Rent(RestCall call) => Take(call.Login, isPart: false, call.Loop, call.Memory);
 
     /// <summary>A call for what the front end itself needs to know.</summary>
-    public GateCall RentForFrontEnd() => Take(null, isPart: false, loop: null);
+    public GateCall RentForFrontEnd(CallMemory? memory = null) => Take(null, isPart: false, loop: null, memory);
 
     /// <summary>Why a login may not ask something of the store; null when it may.</summary>
     public Fault? Refuse(Login login, in Request request)
@@ -73,7 +74,7 @@ public sealed class GateCallPool(IRequestGate gate, IRouteMap routes, AccessCont
         }
     }
 
-    private GateCall Take(Login? login, bool isPart, ICallLoop? loop)
+    private GateCall Take(Login? login, bool isPart, ICallLoop? loop, CallMemory? memory)
     {
         int engine = loop?.Engine ?? 0;
         if (_idle[engine].Calls.TryDequeue(out GateCall? call))
@@ -85,6 +86,7 @@ public sealed class GateCallPool(IRequestGate gate, IRouteMap routes, AccessCont
         call.Login = login;
         call.IsPart = isPart;
         call.Loop = loop;
+        call.Memory = memory;
         return call;
     }
 

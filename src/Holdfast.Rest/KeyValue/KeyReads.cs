@@ -32,7 +32,7 @@ internal sealed class KeyReads(GateCallPool calls)
         // The length of the JSON depends on the value, that of the raw value does not.
         bool asJson = Accepted.Prefers(call.Http.Request.Headers.Accept, Answers.Json, over: ValueType);
         ValueRange? range = asJson || call.IsHead ? null : ValueRange.Read(call);
-        using GateCall gateCall = calls.RentOn(call.Loop, call.Login);
+        using GateCall gateCall = calls.Rent(call);
         if (range is not null)
         {
             if (await question.AskAsync(call, gateCall, Operation.Query, range.ToCall(question.Key)) is { } partProblem)
@@ -151,6 +151,7 @@ internal sealed class KeyReads(GateCallPool calls)
             PairJson.Write(json, item, ShownValue.Whole);
         }
 
+        call.Memory.Hold(buffer.WrittenCount);
         call.Response.ContentType = Answers.Json;
         return call.Response.WriteBytesAsync(buffer.WrittenMemory);
     }

@@ -44,7 +44,7 @@ internal sealed class KeyWrites(IRequestGate gate, GateCallPool calls)
             return Problem.Of(FaultCode.BadRequest, "The only condition that a delete accepts is If-Match.");
         }
 
-        using GateCall gateCall = calls.RentOn(call.Loop, call.Login);
+        using GateCall gateCall = calls.Rent(call);
         if (await question.AskAsync(call, gateCall, Operation.Delete) is { } problem)
         {
             return problem;
@@ -73,7 +73,7 @@ internal sealed class KeyWrites(IRequestGate gate, GateCallPool calls)
             return invalid;
         }
 
-        using GateCall gateCall = calls.RentOn(call.Loop, call.Login);
+        using GateCall gateCall = calls.Rent(call);
         if (await question.AskAsync(call, gateCall, operation, body.Bytes) is { } problem)
         {
             return problem;
@@ -102,7 +102,7 @@ internal sealed class KeyWrites(IRequestGate gate, GateCallPool calls)
             return misplaced;
         }
 
-        using GateCall gateCall = calls.RentOn(call.Loop, call.Login);
+        using GateCall gateCall = calls.Rent(call);
         if (await question.AskAsync(call, gateCall, Operation.Increment, argument: by) is { } problem)
         {
             return problem;

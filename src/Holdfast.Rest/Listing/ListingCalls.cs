@@ -31,7 +31,7 @@ internal sealed class ListingCalls(IRequestGate gate, GateCallPool calls)
             query = query with { Moment = moment.Id };
         }
 
-        using var cursors = new MergedCursors(gate.PartitionCount, query, call.Login, calls);
+        using var cursors = new MergedCursors(gate.PartitionCount, query, call, calls);
         if (await cursors.OpenAsync(call.Aborted) is { } problem)
         {
             return problem;

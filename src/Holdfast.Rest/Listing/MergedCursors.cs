@@ -1,6 +1,6 @@
-using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Rest.Calls;
 using Holdfast.Rest.Gate;
 using Holdfast.Rest.Problems;
 
@@ -25,18 +25,18 @@ internal sealed class MergedCursors : IDisposable
         Comparer<ListingCursor>.Create(static (left, right) => left.Key.SequenceCompareTo(right.Key)));
 
     /// <summary>Cursors over so many partitions. Nothing is asked yet.</summary>
-    public MergedCursors(int partitions, in ListingQuery query, Login login, GateCallPool calls)
+    public MergedCursors(int partitions, in ListingQuery query, RestCall call, GateCallPool calls)
     {
         // Of a page of which only some are shown there can be too few.
         bool isWhole = query.Type is null
-            && login.User.KeysAt(query.Range.Start).AllowsRange(query.Range.Start, query.Range.End, KeyAccess.Read);
+            && call.Login.User.KeysAt(query.Range.Start).AllowsRange(query.Range.Start, query.Range.End, KeyAccess.Read);
         int mostItems = query.Folders.Delimiters.Count > 0 ? FolderPageItems : MaxPageItems;
         int pageItems = (int)Math.Min(isWhole ? query.Limit : mostItems, Math.Clamp(ItemsHeld / partitions, MinPageItems, mostItems));
         _range = query.Range;
         _cursors = query.Range.IsEmpty ? [] : new ListingCursor[partitions];
         for (int i = 0; i < _cursors.Length; i++)
         {
-            _cursors[i] = new ListingCursor(new PartitionId((uint)i), query, pageItems, calls.Rent(login));
+            _cursors[i] = new ListingCursor(new PartitionId((uint)i), query, pageItems, calls.Rent(call));
         }
     }
 

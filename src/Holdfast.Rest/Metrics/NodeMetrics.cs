@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Rest.Watching;
 
 namespace Holdfast.Rest.Metrics;
@@ -28,6 +29,7 @@ public sealed class NodeMetrics
             "holdfast_log_lines_dropped_total",
             "Number of log lines dropped because standard error was not read fast enough or could not be written.",
             _options.DroppedLogLines());
+        WriteBudget(text);
         WriteRequests(text);
         WriteClients(text);
         _options.Etcd()?.WriteTo(text);
@@ -88,6 +90,24 @@ public sealed class NodeMetrics
         {
             text.Add(part.Bytes, ("part", part.Name));
         }
+    }
+
+    private void WriteBudget(MetricsList text)
+    {
+        void Write(string name, string type, string help, Func<BudgetShare, long> value)
+        {
+            text.Begin(name, type, help);
+            foreach (BudgetShare share in _options.Budget.Shares)
+            {
+                text.Add(value(share), ("share", share.Name));
+            }
+        }
+
+        Write("holdfast_buffer_limit_bytes", "gauge", "The shares of the memory budget for data in flight (--max-buffer-memory).",
+            static share => share.LimitBytes);
+        Write("holdfast_buffer_used_bytes", "gauge", "Memory that is reserved in a share of the budget.", static share => share.UsedBytes);
+        Write("holdfast_buffer_waits_total", "counter", "Number of times that a request was delayed because a share was used up.",
+            static share => share.Waits);
     }
 
     private static void WriteNode(MetricsList text, ClusterView view, NodeView self)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Rest.Watching;
@@ -50,7 +51,7 @@ internal sealed class ChangeTail : IReplySink, IDisposable
     /// <inheritdoc/>
     public void OnReplies(ReadOnlySpan<byte> replies)
     {
-        byte[] copy = ArrayPool<byte>.Shared.Rent(replies.Length);
+        byte[] copy = BufferPool.Rent(replies.Length);
         replies.CopyTo(copy);
         _receive(this, copy, replies.Length);
     }

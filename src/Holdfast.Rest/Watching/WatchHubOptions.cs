@@ -1,3 +1,5 @@
+using Holdfast.Buffers;
+
 namespace Holdfast.Rest;
 
 /// <summary>The bounds of what watchers cost a node, their clock, and who is told what they can't survive. Immutable.</summary>
@@ -20,4 +22,12 @@ public sealed record WatchHubOptions
 
     /// <summary>The clock.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>These limits, lowered to what fits into a node's budget. A watcher takes about 30 KB, and a page can hold a whole value.</summary>
+    public WatchHubOptions Within(BufferBudget budget) => this with
+    {
+        MaxWatchers = (int)Math.Min(MaxWatchers, budget.Bytes / (32 << 10)),
+        NodeQueueBytes = Math.Min(NodeQueueBytes, budget.Replies.LimitBytes / 2),
+        MaxReaders = (int)Math.Clamp(budget.Replies.LimitBytes / (4 << 20), 1, MaxReaders),
+    };
 }

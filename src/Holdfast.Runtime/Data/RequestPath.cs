@@ -11,6 +11,7 @@ using Holdfast.Runtime.Control.Users;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
+using Holdfast.Runtime.Durability.Space;
 using Holdfast.Runtime.Durability.Wal;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.InterEngine;
@@ -53,6 +54,9 @@ internal sealed class RequestPathSetup
 
     /// <summary>If null, placement requests are forwarded to a node like requests for a partition.</summary>
     public PlacementRequests? Placement { get; init; }
+
+    /// <summary>Delays writes while the log uses its share of the node's budget.</summary>
+    public LogMemory? LogMemory { get; init; }
 
     /// <summary>When recent log batches were written, to explain slow requests.</summary>
     public BatchTimes? LogTimes { get; init; }

@@ -10,6 +10,9 @@ namespace Holdfast.Runtime;
 /// <content>What tests and the simulator inspect, and make an engine do. The server uses none of it.</content>
 public sealed partial class Engine
 {
+    /// <summary>The memory of the log entries of all groups.</summary>
+    internal long LogBytesInMemory => _parts.Memory.EntryBlocks.RentedBytes;
+
     /// <summary>The engine's replicas, in the order in which they started.</summary>
     internal IReadOnlyList<Replica> Replicas => _groups.All;
 

@@ -45,6 +45,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
 
     // Null if the node has no other engines.
     private readonly EngineOutbox? _outbox;
+    private Action<PartitionId>? _release;
 
     /// <summary>Creates an engine that resumes from what the data directory held.</summary>
     /// <param name="options">The node's configuration.</param>
@@ -75,7 +76,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
         _driver = new ReplicaDriver(
             _parts.Node, _groups, _parts.Peers, _parts.Storage, _requests, _parts.Guard, _parts.Totals, _parts.Timing, _clock.Raft,
             _controller);
-        var consensus = new ConsensusReceiver(_parts.Node, _groups, _parts.Replicas, _driver, _parts.Relay, _clock.Raft);
+        var consensus = new ConsensusReceiver(_parts.Node, _groups, _parts.Replicas, _driver, _parts.LogMemory, _parts.Relay, _clock.Raft);
         _frames = new FrameDispatcher(_parts.Node, _parts.Peers, _clock, consensus, _parts.PeerSessions, _requests.Router, _role);
         _status = new EngineStatusExchange(
             _parts.Node, _parts.OtherEngines, _parts.Totals, _parts.Storage, _parts.Memory, _requests, _clock.Raft, _role);
@@ -358,6 +359,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
             }
         }
 
+        _parts.LogMemory.Trim(_release ??= router.Release);
         _requests.Load.EndTurn();
         if (!IsLightlyLoaded)
         {

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
@@ -11,6 +12,14 @@ public sealed record EngineOptions
 {
     /// <summary>The length of a tick in µs: what <see cref="RaftOptions"/> counts in.</summary>
     public const long TickMicros = RaftOptions.TickMicros;
+
+    /// <summary>The default of <see cref="MaxPendingRequests"/>.</summary>
+    public const int DefaultMaxPendingRequests = 200_000;
+
+    /// <summary>The default of <see cref="MaxHeldBytes"/>.</summary>
+    public const long DefaultMaxHeldBytes = 128L * 1024 * 1024;
+
+    private const long MinLogBytesOfGroup = 128 << 10;
 
     /// <summary>This node.</summary>
     public required NodeId Self { get; init; }
@@ -105,6 +114,9 @@ public sealed record EngineOptions
     /// <summary>How consensus behaves. Each group's log in memory is also bounded by its share of <see cref="MaxLogBytes"/>.</summary>
     public RaftOptions Raft { get; init; } = new();
 
+    /// <summary>The node's memory for data in flight. All its engines and front ends share it.</summary>
+    public BufferBudget Budget { get; init; } = new(BufferBudget.AmpleBytes);
+
     /// <summary>How much memory the logs of all groups may keep for followers that are behind, in bytes.</summary>
     public long MaxLogBytes { get; init; } = 256L * 1024 * 1024;
 
@@ -130,13 +142,13 @@ public sealed record EngineOptions
     public int WaveKeys { get; init; } = 16_384;
 
     /// <summary>The most requests that may wait for an answer at once.</summary>
-    public int MaxPendingRequests { get; init; } = 200_000;
+    public int MaxPendingRequests { get; init; } = DefaultMaxPendingRequests;
 
     /// <summary>
     /// How many bytes of requests may wait until a leader is known or has room; what would have to wait beyond is refused. It is exceeded by one
     /// request a partition at most (docs/adr/0016).
     /// </summary>
-    public long MaxHeldBytes { get; init; } = 128L * 1024 * 1024;
+    public long MaxHeldBytes { get; init; } = DefaultMaxHeldBytes;
 
     /// <summary>
     /// Whether this node forwards writes in sessions of its own, so that it can send them again: without, the outcome of those in flight is
@@ -178,6 +190,12 @@ public sealed record EngineOptions
     /// </summary>
     internal const int MaxTicksWithinInputs = 2;
 
+    /// <summary>How much log a partition may keep for a new replica that is copying it.</summary>
+    internal long MaxLogBytesForLearners => Math.Min(MaxLogBytes, LogBudgetOf(groups: 4) / 2);
+
+    /// <summary>One engine's share of the budget for log entries. Each of its groups needs at least two blocks.</summary>
+    internal long LogBudgetOf(int groups) => Math.Max(Budget.Replication.LimitBytes / Engines, groups * MinLogBytesOfGroup);
+
     /// <summary>How consensus behaves in one of so many groups.</summary>
     internal RaftOptions RaftOptionsOfOne(uint groups)
     {
@@ -189,7 +207,8 @@ public sealed record EngineOptions
             Bugs = Bugs,
 #endif
             MaxLogBytes = Math.Min(Raft.MaxLogBytes, MaxLogBytes / groups),
-            MaxLogBytesForLearners = MaxLogBytes,
+            MinLogBytes = Math.Min(Raft.MinLogBytes, LogBudgetOf((int)groups) / 4 / groups),
+            MaxLogBytesForLearners = MaxLogBytesForLearners,
             LeaseReads = ReadsByLease,
             LeaseMarginTicks = Raft.ElectionTicksMin - lease,
         };

@@ -50,6 +50,7 @@ internal sealed class EngineParts : IDisposable
         Node = new LocalNode(options, recovered, Manifest, Groups, clock.Micros);
         Relay = outbox is null ? null : new FrameRelay(Node, outbox);
         Memory = new MemoryManager(options, Groups, recovered.Arena, clock);
+        LogMemory = new LogMemory(options, Groups, Memory.EntryBlocks, Storage.Log, clock);
         Totals = new NodeTotals(Node, Groups, OtherEngines, Storage, Memory.Evictor, Timing, loadsAtStart: recovered.Loads.Count > 0);
         Leadership = new Leadership(Groups, Peers, clock, maxLagBytes: 2 * options.Raft.MaxInflightBytes);
         Proposer = new SystemProposer(Node, Groups, Peers);
@@ -72,10 +73,12 @@ internal sealed class EngineParts : IDisposable
             MessageTimeoutMicros = MessageHub.NodePatienceMicros,
             Counts = ports?.Counts ?? new RequestCounts(),
             Placement = new PlacementRequests(Node, Proposer, clock, WallClock),
+            LogMemory = LogMemory,
             LogTimes = Storage.Log.Times,
             Outbox = outbox,
         });
 
+        Groups.LongWork.HasReplyBacklog = () => Requests.Router.Postponed.HasBacklog;
         RoutingTable table = Requests.Table;
         var quarantined = new QuarantineMarks([.. recovered.Manifest.SpoiledStates], Manifest.TrySave);
         Guard = new StateGuard(table, Requests.Router, Storage.Snapshots, Storage.Sender, quarantined, options.CompareMicros);
@@ -121,6 +124,8 @@ internal sealed class EngineParts : IDisposable
     public FrameRelay? Relay { get; }
 
     public MemoryManager Memory { get; }
+
+    public LogMemory LogMemory { get; }
 
     public NodeTotals Totals { get; }
 

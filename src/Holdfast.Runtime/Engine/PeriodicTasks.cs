@@ -222,6 +222,7 @@ internal sealed class PeriodicTasks(
         parts.PeerTracker.ForgetMemoryOfDownPeers();
         parts.Memory.TrimIdle();
         parts.Memory.Measure();
+        parts.LogMemory.Report();
         role.EverySecond();
         parts.Storage.Space.LetLogGo();
         _router.Transactions.Recovery.FinishLeftBehind();

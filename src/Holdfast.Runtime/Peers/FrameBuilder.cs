@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Wire.Frames;
 
@@ -12,7 +13,7 @@ internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, Transp
 {
     private const int FrameBytes = 64 * 1024;
 
-    private readonly ArrayBufferWriter<byte> _frame = new(1024);
+    private readonly PooledBuffer _frame = new(leastBytes: 1024, keptBytes: 2 * FrameBytes);
     private readonly Queue<byte[]> _waiting = new();
     private long _waitingBytes;
 
@@ -23,14 +24,14 @@ internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, Transp
     public Action<ulong>? Dropped { get; set; }
 
     /// <summary>Where the next item of a frame, of about so many bytes, is written; <see cref="EndItem"/> follows.</summary>
-    public ArrayBufferWriter<byte> BeginItem(int size = 0)
+    public IBufferWriter<byte> BeginItem(int size = 0)
     {
         if (size >= FrameBytes)
         {
             Flush();
         }
 
-        if (_frame.WrittenCount == 0)
+        if (_frame.Written.Length == 0)
         {
             header.Write(_frame);
         }
@@ -41,7 +42,7 @@ internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, Transp
     /// <summary>Ends an item. A full frame leaves at once.</summary>
     public void EndItem()
     {
-        if (_frame.WrittenCount >= FrameBytes)
+        if (_frame.Written.Length >= FrameBytes)
         {
             Flush();
         }
@@ -55,13 +56,13 @@ internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, Transp
             _waitingBytes -= _waiting.Dequeue().Length;
         }
 
-        if (_frame.WrittenCount == 0)
+        if (_frame.Written.Length == 0)
         {
             return;
         }
 
-        bool isTaken = (_waitingBytes == 0 && transport.Send(peer, lane, _frame.WrittenSpan)) || TryKeep(_frame.WrittenSpan);
-        _frame.ResetWrittenCount();
+        bool isTaken = (_waitingBytes == 0 && transport.Send(peer, lane, _frame.Written)) || TryKeep(_frame.Written);
+        _frame.Clear();
         ulong frame = Frame++;
         if (!isTaken)
         {

@@ -110,17 +110,20 @@ internal sealed class Peer
     /// Whether little waits to be sent on the connection of requests and replies. More is not read from the state while there is much: so a node
     /// that reads slowly, or not at all, costs the memory of that and one reply, and its requests wait for their turn.
     /// </summary>
-    public bool HasRoomForReplies => _transport.Unsent(Handle, TransportLane.Requests) < RepliesBytes;
+    public bool HasRoomForReplies => _transport.Unsent(Handle, TransportLane.Requests) < Math.Min(RepliesBytes, _transport.PeerBytes / 2);
+
+    /// <summary>The bytes that wait on the connection of requests and replies; zero if there is none.</summary>
+    public long QueuedBytes => _transport.Unsent(Handle, TransportLane.Requests) is not long.MaxValue and var unsent ? unsent : 0;
 
     /// <summary>Whether a large request may be added to what waits to be sent. Where there is no connection, it is known at once that it wasn't.</summary>
-    public bool HasRoomForRequests => _transport.Unsent(Handle, TransportLane.Requests) is < RequestsBytes or long.MaxValue;
+    public bool HasRoomForRequests => QueuedBytes < Math.Min(RequestsBytes, _transport.PeerBytes);
 
     /// <summary>Whether a message of so many bytes may be added to what waits to be sent, or else is lost; null where there is no connection.</summary>
     public bool? HasRoomForMessage(int bytes) => _transport.Unsent(Handle, TransportLane.Bulk) switch
     {
         long.MaxValue => null,
         0 => true,
-        long unsent => unsent + bytes <= MessagesBytes,
+        long unsent => unsent + bytes <= Math.Min(MessagesBytes, _transport.PeerBytes),
     };
 
     /// <summary>Queues a consensus message on the lane that its kind belongs to.</summary>

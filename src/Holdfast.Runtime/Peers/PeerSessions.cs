@@ -15,7 +15,11 @@ internal sealed class PeerSessions(IRequestRouter router)
     {
         if (!_sessions.TryGetValue(peer.Id, out (Peer Sender, EngineSession Session) known))
         {
-            known = (peer, new EngineSession(router, new ReplySink(peer), isForwarder: true) { IsCounted = isProxy });
+            known = (peer, new EngineSession(router, new ReplySink(peer), isForwarder: true)
+            {
+                IsCounted = isProxy,
+                QueuedBytes = () => peer.QueuedBytes,
+            });
             _sessions.Add(peer.Id, known);
         }
 

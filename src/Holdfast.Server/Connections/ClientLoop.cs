@@ -19,6 +19,7 @@ internal sealed record ClientLoop(EventLoop Loop, RespServer Resp)
         DisconnectReason? forced = reason switch
         {
             CloseReason.InputLimit => DisconnectReason.InputLimit,
+            CloseReason.StalledInput => DisconnectReason.StalledRequest,
             CloseReason.OutputLimit => DisconnectReason.UnreadReplies,
             CloseReason.HandlerFailed => DisconnectReason.InternalError,
             _ => null,

@@ -1,15 +1,25 @@
 using System.Buffers;
+using System.Buffers.Binary;
+using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Net.Loop;
 
 namespace Holdfast.Server.Connections;
 
 /// <summary>A client of the native protocol: hands whole requests on as they are, and replies back as they come.</summary>
-internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : IConnectionHandler, IClientSink, IClientConnection
+internal sealed class NativeConnection(ClientLoop loop, AccessControl access)
+    : IConnectionHandler, IClientSink, IBudgetedSink, IClientConnection
 {
+    /// <summary>Shorter requests are limited only by their number, at the engine.</summary>
+    private const int CountedRequestBytes = 256;
+
+    private const int IdOffset = 8;
+
     private static readonly int PreambleBytes = NativeProtocol.Magic.Length + 1;
 
+    private readonly Dictionary<ulong, int> _writeBytes = [];
     private LoopConnection? _connection;
     private IRequestSession? _session;
     private NativeUser? _user;
@@ -17,6 +27,8 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
     private bool _hasPreamble;
     private bool _inputEnded;
     private long _unanswered;
+    private long _pendingBytes;
+    private int _skippedBytes;
 
     /// <inheritdoc/>
     public int InputLimit => NativeProtocol.MaxMessageBytes + sizeof(uint) + PreambleBytes;
@@ -29,6 +41,12 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
 
     /// <inheritdoc/>
     public bool IsPipelined => true;
+
+    /// <inheritdoc/>
+    public bool HasRoom => !Connection.IsOutputHigh;
+
+    /// <inheritdoc/>
+    public Reservation? ReplyMemory { get; private set; }
 
     /// <inheritdoc/>
     public bool IsAsking { get; private set; }
@@ -46,6 +64,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
     public void OnOpen(LoopConnection connection)
     {
         _connection = connection;
+        ReplyMemory = connection.UseBudget(loop.Resp.Budget);
         if (connection.Loop == loop.Loop)
         {
             OnArrived(connection);
@@ -80,6 +99,8 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
             start = PreambleBytes;
         }
 
+        int skipped = Math.Min(_skippedBytes, data.Length - start);
+        (_skippedBytes, start) = (_skippedBytes - skipped, start + skipped);
         int end = start;
         int passed = start;
         OperationStatus status;
@@ -87,7 +108,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
         {
             if (loop.Clients.IsStopping)
             {
-                Refuse(request.Id);
+                Refuse(request.Id, FaultCode.Stopping, "the node is stopping"u8);
                 passed = end + consumed;
             }
             else if (request.Operation == Operation.LogIn && _user!.BeginsPasswordCheck(request))
@@ -101,14 +122,14 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
                 Submit(data[passed..end]);
                 if (_user.TrySubmit(request, data.Slice(end, consumed), connection.Output))
                 {
-                    ExpectReply(request);
+                    ExpectReply(request, consumed);
                 }
 
                 passed = end + consumed;
             }
             else
             {
-                ExpectReply(request);
+                ExpectReply(request, consumed);
             }
 
             end += consumed;
@@ -116,7 +137,13 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
 
         Submit(data[passed..end]);
 
-        IsAsking = end < data.Length;
+        if (status == OperationStatus.NeedMoreData)
+        {
+            end += AwaitOrSkip(data[end..]);
+        }
+
+        CountRequests();
+        IsAsking = end < data.Length || _skippedBytes > 0;
         if (status == OperationStatus.InvalidData)
         {
             // The stream has lost its frame: nothing after this can be understood.
@@ -160,6 +187,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
         {
             end += consumed;
             _samples?.Complete(reply, AnsweredMicros);
+            _pendingBytes -= _pendingBytes > 0 && _writeBytes.Remove(reply.Id, out int bytes) ? bytes : 0;
             if (letsAll && reply.Fault != FaultCode.WrongType)
             {
                 _unanswered--;
@@ -173,14 +201,41 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
 
         Connection.Output.Write(replies[passed..]);
         _samples = _samples is { IsDone: false } ? _samples : null;
+        CountRequests();
         CloseWhenAnswered();
     }
 
     /// <inheritdoc/>
     public void OnFailed(Exception failure) => Connection.Fail(failure);
 
-    private void ExpectReply(in Request request)
+    /// <summary>Reserves memory for an incomplete request, or refuses one that can never fit. Returns the bytes that it consumed.</summary>
+    private int AwaitOrSkip(ReadOnlySpan<byte> head)
     {
+        if (head.Length < IdOffset + sizeof(ulong))
+        {
+            return 0;
+        }
+
+        int length = sizeof(uint) + BinaryPrimitives.ReadInt32LittleEndian(head);
+        long maxBytes = loop.Resp.Budget.MaxRequestBytes;
+        if (length <= maxBytes)
+        {
+            Connection.Await(length);
+            return 0;
+        }
+
+        byte[] detail = Encoding.UTF8.GetBytes(BufferBudget.DescribeTooLarge("the request", maxBytes));
+        Refuse(BinaryPrimitives.ReadUInt64LittleEndian(head[IdOffset..]), FaultCode.ValueTooLarge, detail);
+        _skippedBytes = length - head.Length;
+        return head.Length;
+    }
+
+    private void CountRequests() => Connection.CountRequests(new RequestMemory(_pendingBytes, QueuedBytes: 0, _pendingBytes > 0));
+
+    private void ExpectReply(in Request request, int bytes)
+    {
+        // Other requests may wait on purpose, and must not keep the connection from reading.
+        _pendingBytes += bytes > CountedRequestBytes && request.Operation.IsWrite() && _writeBytes.TryAdd(request.Id, bytes) ? bytes : 0;
         _unanswered++;
         if (loop.Resp.Traffic.IsOn)
         {
@@ -204,11 +259,12 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access) : 
         }
     }
 
-    private void Refuse(ulong id) => new Reply
+    private void Refuse(ulong id, FaultCode fault, ReadOnlySpan<byte> detail) => new Reply
     {
         Id = id,
-        Fault = FaultCode.Stopping,
+        Fault = fault,
         Outcome = Outcome.NotApplied,
-        Payload = "the node is stopping"u8,
+        Flags = ReplyFlags.AsWhole,
+        Payload = detail,
     }.Write(Connection.Output);
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Access;
+using Holdfast.Buffers;
 using Holdfast.Net.Loop;
 using Holdfast.Resp;
 
@@ -35,6 +36,9 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     public long WrittenBytes => Connection.WrittenOutput;
 
     /// <inheritdoc/>
+    public Reservation? ReplyMemory { get; private set; }
+
+    /// <inheritdoc/>
     public bool InvariantsAreFatal => false;
 
     /// <inheritdoc/>
@@ -59,6 +63,7 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     {
         _connection = connection;
         connection.OutputHighWater = long.MaxValue;
+        ReplyMemory = connection.UseBudget(_here.Resp.Budget);
         _session = new RespSession(options, _here.Resp, this, Caller.Of(connection.RemoteEndPoint, "resp", connection.ClientCertificate), localAddress);
         _here.Clients.Add(this);
         if (engine != 0)
@@ -156,6 +161,7 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     private void Settle()
     {
         Connection.ExpectsMoreOutput = Session.ExpectsMoreReplies;
+        Connection.CountRequests(new RequestMemory(Session.PendingRequestBytes, Session.QueuedRequestBytes, Session.AwaitsServer));
         if (Session.CloseAfterFlush || (_inputEnded && Session.IsIdle))
         {
             Connection.Close();

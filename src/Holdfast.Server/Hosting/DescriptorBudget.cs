@@ -13,6 +13,9 @@ internal static class DescriptorBudget
     /// <summary>More clients than that would rather run out of memory.</summary>
     private const int MostClients = 30_000;
 
+    /// <summary>About what a connection uses without a reservation in the budget.</summary>
+    private const int ClientBytes = 8 << 10;
+
     /// <summary>What .NET has open, two for each of its libraries that were needed, and the program itself.</summary>
     private const int Runtime = 256;
 
@@ -36,8 +39,9 @@ internal static class DescriptorBudget
         int least = Runtime + (Files * nodes.Sum(EnginesOf));
         int others = nodes.Sum(node => (ConnectionsOfPeer * node.Peers.Count * EnginesOf(node)) + (PortsOf(node) * PortListener.MaxSurplus));
         int clients = Math.Max(limit - least - others, (limit - least) / LeastShare);
+        int byMemory = (int)Math.Min(MostClients, nodes.Sum(NodeBudget.BytesOf) / ClientBytes);
         return clients > 0
-            ? new ClientLimit(Math.Min(clients, nodes.Min(node => node.MaxClients) ?? MostClients))
+            ? new ClientLimit(Math.Min(clients, nodes.Min(node => node.MaxClients) ?? byMemory))
             : throw new NodeStoppedException(string.Create(
                 CultureInfo.InvariantCulture,
                 $"the open file limit is {limit}, but this process needs more than {least}: raise the limit (ulimit -n {Usual})"));

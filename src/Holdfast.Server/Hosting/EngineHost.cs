@@ -35,7 +35,7 @@ internal sealed class EngineHost : IDisposable
     {
         string name = recovered.EngineIndex.IsFirst ? $"holdfast {node.Engine.Self}" : $"holdfast {node.Engine.Self}.{recovered.EngineIndex.Number}";
         var reporter = new NodeReporter(node.Log, node.Fail);
-        _loop = new EventLoop(NodeSettings.LoopOptionsOf(node.Options, name, reporter));
+        _loop = new EventLoop(NodeSettings.LoopOptionsOf(node.Options, node.Engine, name, reporter));
         ShortSlices? slices = NodeSettings.SlicesOf(node.Options);
         var task = new EngineTask(new Strangers(hasSecret: node.Transport.Secret is not null), slices);
         _transport = new PeerTransport(_loop, node.Transport, task);

@@ -3,6 +3,7 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Backup;
 using Holdfast.Backup.Stores;
+using Holdfast.Buffers;
 using Holdfast.Etcd;
 using Holdfast.Net.Kestrel;
 using Holdfast.Net.Listening;
@@ -62,6 +63,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     /// <param name="secret">What nodes prove first; null where the cluster has no secret.</param>
     /// <param name="tls">How TLS is spoken; null where it isn't.</param>
     /// <param name="clients">How many clients there may be.</param>
+    /// <param name="budget">The memory for data in flight.</param>
     /// <param name="audit">Takes what operators may have to account for; null where nobody asked for it.</param>
     /// <param name="files">The node's data directory; null where it has none.</param>
     /// <param name="log">Is told what an operator should know.</param>
@@ -72,6 +74,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         ClusterSecret? secret,
         TlsSettings? tls,
         ClientLimit clients,
+        BufferBudget budget,
         IAccessLog? audit,
         DataFiles? files,
         NodeLog log)
@@ -83,7 +86,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         (EventLoop loop, IEngine engine, IFrameReceiver frames, IMemoryControl? memory) = engines[0];
         _clientLimit = clients;
         _tls = tls;
-        _respOptions = new RespOptions { MaxKeysReply = options.MaxKeysReply };
+        _respOptions = new RespOptions { MaxKeysReply = options.MaxKeysReply }.Within(budget);
         ConfiguredUsers configured = _configuredUsers = new(options, files, engine, log);
         engine.View.FindOtherWait = () => configured.IsPending ? "the configured users to be stored" : null;
         var gate = new LoopGate(engines, heldBy: configured);
@@ -108,6 +111,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         var resp = new RespServer(gate, engine.View, clock, identity)
         {
             Access = _access,
+            Budget = budget,
             Routes = engine.Routes,
             Slow = engine.Requests.Slow,
             Messages = engine.Requests.Messages,
@@ -117,6 +121,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             Incidents = engine.Requests.Incidents,
             RefusedConnections = () => clients.Refused,
         };
+        BudgetUpkeep.Start(budget, options.NodesInProcess, [.. engines.Select(static running => running.Loop)]);
         RespUpkeep.Start(options, files, loop, resp, log);
         _loops =
         [
@@ -135,6 +140,8 @@ internal sealed class FrontEnds : IAsyncDisposable
         {
             AllowedHosts = [.. options.AllowedHosts, address.Host],
             Joining = () => new JoiningNeeds(options.Tls.Mode, options.Tls.AuthorityFile is not null, options.Tls.PeerCertificate, secret is { IsOptional: false }),
+            Budget = budget,
+            Watch = new WatchHubOptions().Within(budget),
             Traffic = resp.Traffic,
             CommandTotals = resp.ReadCommandTotals,
             Clients = () => (clients.Count, clients.Most),
@@ -208,6 +215,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     /// <inheritdoc cref="IHost.ReleaseBuffers"/>
     public void ReleaseBuffers()
     {
+        BufferPool.Clear();
         foreach (RunningEngine running in _engines)
         {
             running.Loop.Post(new LoopWork(running.Loop.ReleaseBuffers));

@@ -1,5 +1,5 @@
-using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Net.Loop;
 using Holdfast.Runtime;
 using Holdfast.Server.Users;
@@ -70,14 +70,14 @@ internal sealed class LoopGate(IReadOnlyList<RunningEngine> engines, int own = 0
         {
             _session = session;
             _length = requests.Length;
-            _bytes = ArrayPool<byte>.Shared.Rent(requests.Length);
+            _bytes = BufferPool.Rent(requests.Length);
             requests.CopyTo(_bytes);
         }
 
         public void Execute()
         {
             _session.Submit(_bytes.AsSpan(0, _length));
-            ArrayPool<byte>.Shared.Return(_bytes);
+            BufferPool.Return(_bytes);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Disk;
 using Holdfast.Disk.Faults;
 using Holdfast.Keyspace;
@@ -45,11 +46,12 @@ internal sealed class NodeHost : IHost, IEngineChannel
         IDisk disk = _faulty ?? (IDisk)_disk;
         var random = new SeededRandom(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
         var arena = new KeyspaceArena();
-        EngineOptions engineOptions = NodeSettings.EngineOptionsOf(self, options, address, _disk.TotalBytes);
+        BufferBudget budget = NodeBudget.Of(options);
+        EngineOptions engineOptions = NodeSettings.EngineOptionsOf(self, options, address, _disk.TotalBytes, budget);
         RecoveredNode recovered = NodeRecovery.Open(
             disk, engineOptions, arena, NodeSettings.SegmentBytesFor(_disk.FreeBytes / engineOptions.Engines), options.Fsync, random, new PoolWorkers(Environment.ProcessorCount));
         RecoveryReport = recovered.Report;
-        PeerTransportOptions transport = NodeSettings.TransportOptionsOf(options.Timing) with { Secret = secret, Tls = tls?.Settings };
+        PeerTransportOptions transport = NodeSettings.TransportOptionsOf(options.Timing, budget) with { Secret = secret, Tls = tls?.Settings };
         var parts = new NodeParts(options, engineOptions, disk, () => _disk.TotalBytes, transport, log, Fail);
         var counts = new RequestCounts();
         InterEnginePorts? PortsOf(EngineIndex seat) => seat.Count == 1 ? null : new InterEnginePorts(this, seat.IsFirst ? counts : counts.AddPart());
@@ -61,7 +63,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
         _audit = AuditLog.Open(options.AuditLog, log);
         RunningEngine[] running = [.. _engines.Select(static engine => engine.Running)];
         var files = new DataFiles(options.Data, _disk);
-        _front = new FrontEnds(options, address, running, secret, tls?.Settings, clients, _audit, files, log);
+        _front = new FrontEnds(options, address, running, secret, tls?.Settings, clients, budget, _audit, files, log);
         ListenToClusterClients();
     }
 

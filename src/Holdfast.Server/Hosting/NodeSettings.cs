@@ -1,4 +1,5 @@
 using System.Reflection;
+using Holdfast.Buffers;
 using Holdfast.Client;
 using Holdfast.Consensus;
 using Holdfast.Net.Linux;
@@ -33,20 +34,21 @@ internal static class NodeSettings
     /// <summary>With more, each would have a single one of the usual 16 partitions.</summary>
     private const int MostEnginesByCores = 8;
 
+    /// <summary>About what the engine keeps for a small request until its reply.</summary>
+    private const int PendingRequestBytes = 512;
+
     /// <summary>The program's version.</summary>
     public static string Version { get; } =
         typeof(NodeSettings).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0.0.0";
 
     /// <summary>The engine's options for a node that others reach at an address, on a disk of so many bytes.</summary>
-    public static EngineOptions EngineOptionsOf(NodeId self, ServerOptions options, Endpoint address, long diskBytes)
+    public static EngineOptions EngineOptionsOf(NodeId self, ServerOptions options, Endpoint address, long diskBytes, BufferBudget budget)
     {
         WatchHistory history = options.WatchHistory ?? new WatchHistory(WatchHistory.DefaultBytes, WatchHistory.DefaultTime);
         long memoryBytes = options.MaxMemoryBytes ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-        return new EngineOptions
+        return EngineOptionsOf(options, address, budget) with
         {
             Self = self,
-            Address = address.ToString(),
-            Peers = [.. options.Peers.Select(peer => peer.ToString())],
             Joins = options.Joins,
             Zone = options.Zone,
             Weight = options.Weight,
@@ -76,37 +78,41 @@ internal static class NodeSettings
                 HeartbeatTicks = (int)(options.Timing.HeartbeatInterval.TotalMicroseconds / RaftOptions.TickMicros),
             },
             MaxFeatureLevel = Math.Min((uint?)options.MaxFeatureLevel ?? uint.MaxValue, FeatureLevels.Newest),
-            ProvesPeers = options.ProvesPeers,
             SentinelPort = options.SentinelPort ?? 0,
             EtcdPorts = [.. options.EtcdPorts.Select(static port => (port.Value.ToString(), port.Key))],
             SpaceHistoryMs = (long)(options.EtcdHistory?.TotalMilliseconds ?? 0),
             SpaceQuotas = options.EtcdQuotas,
-            AlignsIdleTicks = options.SharesProcess,
+            AlignsIdleTicks = options.NodesInProcess > 1,
             ClientPort = options.PeerPort is null ? 0 : options.Port,
             FailsOnPurpose = options.DiskFaults is null ? null : "--disk-faults",
-            Version = Version,
-            UnixOffsetMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - Environment.TickCount64,
         };
     }
 
     /// <summary>The options for connections to other nodes, without the secret and TLS.</summary>
-    public static PeerTransportOptions TransportOptionsOf(TimingOptions timing)
+    public static PeerTransportOptions TransportOptionsOf(TimingOptions timing, BufferBudget budget)
     {
         var defaults = new PeerTransportOptions();
         return defaults with
         {
+            PeerBytes = PeerBytesOf(budget),
             HeartbeatMicros = Math.Max(defaults.HeartbeatMicros, (long)timing.HeartbeatInterval.TotalMicroseconds),
             ConnectTimeoutMicros = Math.Max(defaults.ConnectTimeoutMicros, (long)timing.ElectionTimeout.TotalMicroseconds),
         };
     }
 
+    /// <summary>How much may be queued for one peer by senders that can wait: about the largest request.</summary>
+    public static long PeerBytesOf(BufferBudget budget) => budget.Replication.LimitBytes / 3;
+
     /// <summary>How many engines a node is to run.</summary>
     public static int EnginesOf(ServerOptions options) => options.Engines ?? Math.Clamp(Environment.ProcessorCount / CoresAnEngine, 1, MostEnginesByCores);
 
-    /// <summary>The options for a proxy that nodes reach at an address.</summary>
-    public static EngineOptions EngineOptionsOf(FrontOptions options, Endpoint address) => new()
+    /// <summary>The options of a proxy's engine, which a node's engine has too.</summary>
+    public static EngineOptions EngineOptionsOf(FrontOptions options, Endpoint address, BufferBudget budget) => new()
     {
         Self = default,
+        Budget = budget,
+        MaxHeldBytes = Math.Min(EngineOptions.DefaultMaxHeldBytes, budget.Bytes / 2),
+        MaxPendingRequests = (int)Math.Min(EngineOptions.DefaultMaxPendingRequests, budget.Bytes / PendingRequestBytes),
         Address = address.ToString(),
         Peers = [.. options.Peers.Select(peer => peer.ToString())],
         ProvesPeers = options.ProvesPeers,
@@ -122,8 +128,9 @@ internal static class NodeSettings
     public static ShortSlices? SlicesOf(FrontOptions options) => options.IdlePoll ? new ShortSlices() : null;
 
     /// <summary>The event loop's options.</summary>
-    public static EventLoopOptions LoopOptionsOf(FrontOptions options, string threadName, INetworkObserver observer) => new()
+    public static EventLoopOptions LoopOptionsOf(FrontOptions options, EngineOptions engine, string threadName, INetworkObserver observer) => new()
     {
+        IdleChunkBytes = (int)Math.Min(EventLoopOptions.DefaultIdleChunkBytes, engine.Budget.Bytes / 4 / engine.Engines),
         Observer = observer,
         ThreadName = threadName,
         MaxPollMicros = MaxPollMicrosOf(options),

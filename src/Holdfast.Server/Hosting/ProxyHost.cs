@@ -24,7 +24,7 @@ internal sealed class ProxyHost : IHost
         _link = new ProxyLink(options, address, secret, tls?.Settings, log);
         _audit = AuditLog.Open(options.AuditLog, log);
         _front = new FrontEnds(
-            options, address, [_link.Running], secret, tls?.Settings, clients, _audit, files: null, log);
+            options, address, [_link.Running], secret, tls?.Settings, clients, _link.Budget, _audit, files: null, log);
     }
 
     /// <inheritdoc/>

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Holdfast.Buffers;
 using Holdfast.Net.Loop;
 using Holdfast.Net.Peers;
 using Holdfast.Net.Tls;
@@ -26,14 +27,20 @@ internal sealed class ProxyLink : IDisposable
     {
         _task = new EngineTask(new Strangers(hasSecret: secret is not null), NodeSettings.SlicesOf(options));
         var reporter = new NodeReporter(log, failure => _failed.TrySetResult(failure));
-        Loop = new EventLoop(NodeSettings.LoopOptionsOf(options, "holdfast proxy", reporter));
-        _transport = new PeerTransport(Loop, new PeerTransportOptions { Secret = secret, Tls = tls }, _task);
+        Budget = NodeBudget.Of(options);
+        EngineOptions engine = NodeSettings.EngineOptionsOf(options, address, Budget);
+        Loop = new EventLoop(NodeSettings.LoopOptionsOf(options, engine, "holdfast proxy", reporter));
+        var transport = new PeerTransportOptions { Secret = secret, Tls = tls, PeerBytes = NodeSettings.PeerBytesOf(Budget) };
+        _transport = new PeerTransport(Loop, transport, _task);
         var random = new SeededRandom(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
-        Engine = new ProxyEngine(NodeSettings.EngineOptionsOf(options, address), _transport, random, Loop.NowMicros);
+        Engine = new ProxyEngine(engine, _transport, random, Loop.NowMicros);
         reporter.Attach(Engine.Requests.Incidents);
         _task.Attach(Engine, lanes: null);
         Loop.SetTask(_task);
     }
+
+    /// <summary>The memory for data in flight.</summary>
+    public BufferBudget Budget { get; }
 
     /// <summary>What the engine runs on.</summary>
     public EventLoop Loop { get; }

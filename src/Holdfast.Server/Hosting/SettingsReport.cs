@@ -44,7 +44,8 @@ internal static class SettingsReport
         ("log-format", options.Log.Format.ToString().ToLowerInvariant()),
         ("idle-poll", options.IdlePoll),
         ("maxclients", options.MaxClients),
-        ("max-keys-reply", options.MaxKeysReply),
+        ("max-buffer-memory", NodeBudget.BytesOf(options)),
+            ("max-keys-reply", options.MaxKeysReply),
     ];
 
     private static (string, object?)[] OfNode(ServerOptions options) =>

@@ -5,6 +5,7 @@ using Holdfast.ConsoleSite;
 using Holdfast.Etcd;
 using Holdfast.Net.Kestrel;
 using Holdfast.Rest;
+using Holdfast.Rest.Calls;
 using Holdfast.Server.Logging;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -46,6 +47,8 @@ internal static class HttpHost
 
             // A gRPC client silently queues the calls beyond this limit, and each of its watches and waiting locks is a stream.
             kestrel.Limits.Http2.MaxStreamsPerConnection = 10_000;
+            kestrel.Limits.Http2.InitialStreamWindowSize = HttpBudget.StreamWindowOf(options.Budget);
+            kestrel.Limits.Http2.InitialConnectionWindowSize = HttpBudget.ConnectionWindowOf(options.Budget);
         });
         connections.Configure(builder.WebHost);
         builder.Services.Configure<Microsoft.Extensions.Hosting.HostOptions>(host => host.ShutdownTimeout = StopPatience);

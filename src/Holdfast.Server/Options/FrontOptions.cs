@@ -78,6 +78,15 @@ public record FrontOptions
     /// <summary>The most keys that the Redis command KEYS answers with.</summary>
     public int MaxKeysReply { get; init; } = 100_000;
 
+    /// <summary>The smallest <see cref="MaxBufferBytes"/>. It admits requests of 2 MiB.</summary>
+    public const long MinBufferBytes = 16 << 20;
+
+    /// <summary>The memory for data in flight, in bytes; null derives it from the memory that the process may use.</summary>
+    public long? MaxBufferBytes { get; init; }
+
+    /// <summary>How many nodes share the process, and so its memory.</summary>
+    internal int NodesInProcess { get; init; } = 1;
+
     /// <summary>Whether keyspace notifications use the event names of earlier versions.</summary>
     public bool LegacyEventNames { get; init; }
 

@@ -92,9 +92,6 @@ public sealed record ServerOptions : FrontOptions
 
     /// <summary>The default of <see cref="EtcdHistory"/>.</summary>
     public static TimeSpan DefaultEtcdHistory => TimeSpan.FromHours(1);
-
-    /// <summary>Whether the other nodes run in this process too.</summary>
-    internal bool SharesProcess { get; init; }
 }
 
 /// <summary>How a leader makes sure that it still leads before it answers a read (Ongaro §6.4).</summary>

@@ -131,7 +131,7 @@ public static class DevProgram
         Data = Path.Combine(options.Data, string.Create(CultureInfo.InvariantCulture, $"node-{id}")),
         Backups = options.Backups,
         Engines = 1,
-        SharesProcess = true,
+        NodesInProcess = options.Nodes,
         ClusterSecretFile = options.ClusterSecretFile ?? Path.Combine(options.Data, "cluster-secret"),
         SecretWaitsForUsers = options is { ClusterSecretFile: null, AdminSecret: null },
         AdminSecret = options.AdminSecret,

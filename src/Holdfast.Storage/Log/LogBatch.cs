@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Storage;
@@ -12,10 +13,10 @@ public sealed class LogBatch : DiskWork
     private const int InitialBytes = 64 << 10;
 
     /// <summary>A buffer that an unusually large batch needed goes back to the pool.</summary>
-    private const int KeptBytes = 8 << 20;
+    private const int KeptBytes = 1 << 20;
 
     private readonly List<RecordNote> _notes = [];
-    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(InitialBytes);
+    private byte[] _buffer = BufferPool.Rent(InitialBytes);
     private int _length = BatchHeader.Size;
     private Segment? _closing;
     private bool _creates;
@@ -147,9 +148,9 @@ public sealed class LogBatch : DiskWork
 
     private void Exchange(int bytes)
     {
-        byte[] other = ArrayPool<byte>.Shared.Rent(bytes);
+        byte[] other = BufferPool.Rent(bytes);
         _buffer.AsSpan(0, _length).CopyTo(other);
-        ArrayPool<byte>.Shared.Return(_buffer);
+        BufferPool.Return(_buffer);
         _buffer = other;
     }
 

@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Buffers.Binary;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Storage;
@@ -127,7 +127,7 @@ internal sealed class SnapshotOutput(string name, byte[] header)
         if (_file is null)
         {
             _file = disk.Create(TemporaryName);
-            _pending = ArrayPool<byte>.Shared.Rent(header.Length + WriteBytes + (2 * SnapshotFileFormat.BlockBytes));
+            _pending = BufferPool.Rent(header.Length + WriteBytes + (2 * SnapshotFileFormat.BlockBytes));
             header.CopyTo(_pending, 0);
             _block = header.Length;
         }
@@ -141,7 +141,7 @@ internal sealed class SnapshotOutput(string name, byte[] header)
         {
             _file.Dispose();
             _file = null;
-            ArrayPool<byte>.Shared.Return(_pending);
+            BufferPool.Return(_pending);
             _pending = [];
         }
     }

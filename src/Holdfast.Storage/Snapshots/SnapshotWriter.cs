@@ -1,4 +1,4 @@
-using System.Buffers;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Storage;
@@ -68,7 +68,7 @@ public sealed class SnapshotWriter
         public AppendWork(SnapshotOutput output, ReadOnlySpan<byte> chunk)
         {
             _output = output;
-            _chunk = ArrayPool<byte>.Shared.Rent(chunk.Length);
+            _chunk = BufferPool.Rent(chunk.Length);
             _length = chunk.Length;
             chunk.CopyTo(_chunk);
         }
@@ -81,7 +81,7 @@ public sealed class SnapshotWriter
             }
             finally
             {
-                ArrayPool<byte>.Shared.Return(_chunk);
+                BufferPool.Return(_chunk);
             }
         }
     }

@@ -1,5 +1,6 @@
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Buffers;
 
 namespace Holdfast.Resp.Tests.Fakes;
 
@@ -53,7 +54,7 @@ public sealed class FakeNode
 {
     public FakeNode(
         int partitions = 4, IClusterViewSource? cluster = null, IRouteMap? routes = null, AccessControl? access = null,
-        IMemoryControl? memory = null, long clientIdBase = 0, bool syncsWrites = true)
+        IMemoryControl? memory = null, long clientIdBase = 0, bool syncsWrites = true, long budgetBytes = BufferBudget.AmpleBytes)
     {
         Gate = new FakeGate(partitions) { NowMs = () => Clock.UnixTimeMicroseconds / 1_000 };
         var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000, Memory = memory, ClientIdBase = clientIdBase };
@@ -61,6 +62,7 @@ public sealed class FakeNode
         Server = new RespServer(Gate, cluster ?? new FakeCluster(), Clock, identity with { SyncsWrites = syncsWrites })
         {
             Access = access ?? AccessControl.Open,
+            Budget = new BufferBudget(budgetBytes),
             Routes = routes,
             Libraries = () => Gate.Libraries,
             SharedSettings = () => Gate.Settings,

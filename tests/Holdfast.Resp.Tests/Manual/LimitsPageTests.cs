@@ -33,7 +33,6 @@ public sealed class LimitsPageTests
         { "All function libraries", Mebibytes(FunctionLibraries.MaxBytes) },
         { "Name of a group or consumer", Bytes(StreamItem.MaxNameBytes) },
         { "Backlog of one subscriber", Mebibytes(Defaults.MaxWaitingMessageBytes) },
-        { "Backlog of all subscribers on a node", Mebibytes(Defaults.MaxWaitingMessageBytesOfAll) },
         { "Unread replies per Redis connection", Mebibytes(Defaults.MaxUnsentBytes) },
         { "Buffered commands per Redis connection", Mebibytes(Defaults.MaxReadAheadBytes) },
         { "Preview in a listing", Bytes(Limits.MaxPreviewBytes) },

@@ -104,8 +104,8 @@ public sealed class BackPressureTests
     [Fact]
     public void Who_reads_nothing_leaves_less_to_others_who_do_the_same_and_nothing_less_to_those_who_read()
     {
-        var options = new RespOptions { MaxUnsentBytes = 1_000_000, MaxUnsentBytesOfAll = 2_000_000 };
-        FakeNode node = new();
+        var options = new RespOptions { MaxUnsentBytes = 1_000_000 };
+        FakeNode node = new(budgetBytes: 8_000_000);
         using FakeConnection first = node.Connect(options);
         using FakeConnection second = node.Connect(options);
         using FakeConnection third = node.Connect(options);
@@ -126,20 +126,19 @@ public sealed class BackPressureTests
     }
 
     [Fact]
-    public void Who_has_stopped_reading_is_cut_off_once_far_too_much_is_unread()
+    public void A_command_or_transaction_that_can_never_fit_into_the_budget_is_refused_and_changes_nothing()
     {
-        var options = new RespOptions { MaxUnsentBytes = 1_000_000, MaxUnsentBytesOfAll = 1_000_000 };
-        FakeNode node = new();
-        using FakeConnection stuck = node.Connect(options);
-        using FakeConnection slow = node.Connect(options);
-        using FakeConnection other = node.Connect(options);
-        Leave(stuck, 2_500_000);
-        Leave(slow, 800_000);
-        node.Clock.MonotonicMs += 6_000;
-        Leave(slow, 700_000);
-        other.Send("PING\r\n");
-        Assert.True(stuck.IsCutOff);
-        Assert.False(slow.IsCutOff || other.IsCutOff);
+        FakeNode node = new(budgetBytes: 1 << 20);
+        using FakeConnection client = node.Connect();
+        string half = new('v', (int)node.Server.Budget.MaxRequestBytes / 2);
+        Assert.StartsWith("-ERR the command exceeds the 196608 bytes that this node can buffer", client.Call("SET", "a", half + half));
+
+        client.Call("MULTI");
+        Assert.Equal("+QUEUED\r\n", client.Call("SET", "a", half));
+        Assert.InRange(client.Session.QueuedRequestBytes, half.Length, half.Length + 1_000);
+        Assert.StartsWith("-ERR the transaction exceeds the 196608 bytes", client.Call("SET", "b", half));
+        Assert.StartsWith("-EXECABORT", client.Call("EXEC"));
+        Assert.Equal((":0\r\n", 0), (client.Call("EXISTS", "a", "b"), client.Session.QueuedRequestBytes));
     }
 
     private static void Leave(FakeConnection client, long bytes)

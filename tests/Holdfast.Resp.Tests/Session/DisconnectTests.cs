@@ -5,8 +5,6 @@ namespace Holdfast.Resp.Tests.Session;
 
 public sealed class DisconnectTests
 {
-    private static readonly RespOptions Small = new() { MaxUnsentBytes = 1_000_000, MaxUnsentBytesOfAll = 1_000_000 };
-
     private readonly FakeNode _node = new();
 
     [Theory]
@@ -18,38 +16,11 @@ public sealed class DisconnectTests
     [InlineData("SUBSCRIBE jobs")]
     public void Blocked_clients_stay_connected_and_reserve_no_memory(string command)
     {
-        FakeConnection[] clients = [.. Enumerable.Range(0, 50).Select(_ => _node.Connect(Small))];
+        FakeConnection[] clients = [.. Enumerable.Range(0, 50).Select(_ => _node.Connect())];
         Array.ForEach(clients, client => client.Send(command + "\r\n"));
-        PassTime();
 
         Assert.DoesNotContain(clients, client => client.IsCutOff || client.CloseRequested);
-        Assert.Equal(0, _node.Server.Clients.Reserved.Bytes);
-    }
-
-    [Fact]
-    public void Clients_whose_replies_are_late_stay_connected()
-    {
-        FakeConnection[] clients = [.. Enumerable.Range(0, 50).Select(_ => _node.Connect(Small))];
-        _node.Gate.HoldsReplies = true;
-        Array.ForEach(clients, client => client.Feed("GET a\r\n"));
-        PassTime();
-
-        Assert.DoesNotContain(clients, client => client.IsCutOff || client.CloseRequested);
-    }
-
-    [Fact]
-    public void A_client_that_reads_a_long_reply_slowly_stays_connected_until_it_stops_reading()
-    {
-        using FakeConnection client = _node.Connect(Small);
-        client.UnsentBytes = 3_000_000;
-        client.Session.OnReplies([]);
-        client.SentBytes += 1_000;
-        PassTime();
-        Assert.False(client.IsCutOff);
-
-        PassTime();
-        Assert.True(client.IsCutOff);
-        AssertCounted(DisconnectReason.UnreadReplies, "unread_replies");
+        Assert.Equal(0, _node.Server.Clients.ExpectedReplyBytes);
     }
 
     [Theory]
@@ -69,13 +40,6 @@ public sealed class DisconnectTests
         using FakeConnection client = _node.Connect();
         client.Send("CLIENT KILL 127.0.0.1:6000\r\nQUIT\r\n");
         AssertCounted(DisconnectReason.Killed, "killed");
-    }
-
-    private void PassTime()
-    {
-        _node.Clock.MonotonicMs += 6_000;
-        using FakeConnection other = _node.Connect(Small);
-        other.Feed("PING\r\n");
     }
 
     private void AssertCounted(DisconnectReason reason, string name)

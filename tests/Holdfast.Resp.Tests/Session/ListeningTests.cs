@@ -97,32 +97,6 @@ public sealed class ListeningTests
     }
 
     [Fact]
-    public void Many_who_are_behind_together_are_cut_off_and_those_who_keep_up_are_not()
-    {
-        RespOptions options = new() { MaxWaitingMessageBytes = 1_000, MaxWaitingMessageBytesOfAll = 250 };
-        using FakeConnection quick = _node.Connect(options);
-        using FakeConnection other = _node.Connect();
-        FakeConnection[] slow = [.. Enumerable.Range(0, 3).Select(_ => _node.Connect(options))];
-        foreach (FakeConnection client in (FakeConnection[])[quick, .. slow])
-        {
-            client.Call("SUBSCRIBE", "x");
-            client.UnsentBytes = 100;
-        }
-
-        other.Call("PUBLISH", "x", "1");
-        quick.Session.OnDrained();
-        _node.Clock.MonotonicMs += 1_000;
-        other.Call("PUBLISH", "x", "2");
-        Assert.Equal([false, false, true], slow.Select(client => client.IsCutOff));
-        other.Call("PUBLISH", "x", "3");
-        Assert.False(quick.IsCutOff);
-        Assert.Equal([false, false, true], slow.Select(client => client.IsCutOff));
-        Array.ForEach(slow, client => client.Dispose());
-        quick.Dispose();
-        Assert.Equal(0, _node.Server.Backlogs.Bytes);
-    }
-
-    [Fact]
     public void Who_can_not_be_told_messages_can_not_subscribe()
     {
         using FakeConnection client = _node.Connect(new RespOptions { TakesMessages = false });

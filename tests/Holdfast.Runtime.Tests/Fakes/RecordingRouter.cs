@@ -10,7 +10,9 @@ internal sealed class RecordingRouter : IRequestRouter
 {
     public Queue<EngineSession> WithReplies { get; } = new();
 
-    public PostponedReads Postponed { get; } = new();
+    public PostponedReads Postponed { get; } = new(long.MaxValue);
+
+    public ReplyPacers Pacers => throw new NotSupportedException("no sink here has a budget");
 
     public RequestBuffers Buffers { get; } = new();
 

@@ -50,6 +50,7 @@ internal sealed class GroupSet
     public void Remove(PartitionReplica replica)
     {
         replica.IsGone = true;
+        replica.Raft.ReleaseMemory();
         replica.ScheduledTick = long.MaxValue;
         _all.Remove(replica);
         _partitions.Remove(replica);

@@ -30,7 +30,10 @@ internal sealed class LongWorkScheduler : IDisposable
     public bool HasWork => _busy.Count + _jobs.Count + _deferred.Count > 0;
 
     /// <summary>Whether further entries have to wait for the next turn.</summary>
-    public bool IsTurnUsedUp => _steps >= (long)AppliedSlices * SliceSteps;
+    public bool IsTurnUsedUp => _steps >= (long)AppliedSlices * SliceSteps || HasReplyBacklog();
+
+    /// <summary>Whether so many replies wait for delivery that no further write may add its own.</summary>
+    public Func<bool> HasReplyBacklog { get; set; } = static () => false;
 
     private bool HasOverrun => _steps >= (long)OverrunSlices * SliceSteps;
 

@@ -14,6 +14,8 @@ namespace Holdfast.Runtime.Data.Groups;
 /// <summary>This node's replica of a partition.</summary>
 internal sealed partial class PartitionReplica : Replica, IReadSource
 {
+    private const int LargeReplyBytes = 16 * 1024;
+
     private readonly Func<KeyspaceLoader> _newLoader;
     private readonly List<PendingWrite> _taken = [];
     private readonly List<PendingRequest> _ready = new(KeyPrefetch.Capacity);
@@ -308,6 +310,12 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         {
             session.ReplyWillBeLate(request);
             LongWork.Add(new LongRead(session, query, reply));
+            return;
+        }
+
+        if (reply.Payload.Length > LargeReplyBytes && request.Cut.IsNone && session.IsSaturated)
+        {
+            session.RefuseLargeRead(_self, request.Id);
             return;
         }
 

@@ -1,6 +1,7 @@
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Durability.Space;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.InterEngine;
 using Holdfast.Runtime.Peers.Liveness;
@@ -11,7 +12,7 @@ namespace Holdfast.Runtime.Data.Replication;
 
 /// <summary>Decodes the Raft messages and heartbeats of other nodes, and steps the replicas that they are for.</summary>
 internal sealed class ConsensusReceiver(
-    LocalNode node, GroupSet groups, ReplicaHost host, ReplicaDriver driver, FrameRelay? relay, RaftClock clock)
+    LocalNode node, GroupSet groups, ReplicaHost host, ReplicaDriver driver, LogMemory memory, FrameRelay? relay, RaftClock clock)
 {
     private readonly MessageReader _reader = new();
 
@@ -38,6 +39,11 @@ internal sealed class ConsensusReceiver(
                 {
                     // Even if the append is rejected: the replica is not up to date until it has what is committed.
                     replica.HearCommit(message.Commit);
+                }
+
+                if (message.Kind == MessageKind.Append && !message.Entries.IsEmpty && !group.IsSystem && !memory.AcceptsEntries())
+                {
+                    continue;
                 }
 
                 replica.Raft.Step(message);

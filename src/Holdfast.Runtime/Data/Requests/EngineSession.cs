@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Routing;
@@ -22,6 +23,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     private PooledBuffer _replies = NewPiece();
     private PooledBuffer? _spare;
     private bool _hasReplies;
+    private ReplyPacer? _pacer;
     private EntryId[] _lastProposed = [];
     private ForwarderOrder[] _orders = [];
     private ClientLine?[] _lines = [];
@@ -91,8 +93,16 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>Whether the caller is gone: its replies are dropped.</summary>
     public bool IsClosed { get; private set; }
 
+    /// <summary>Returns the bytes that wait in the sink, if the sink counts them nowhere else.</summary>
+    public Func<long>? QueuedBytes { get; init; }
+
+    /// <summary>Whether a large read must fail if it can't wait, because a later write forces it to run now.</summary>
+    public bool IsSaturated => !IsClosed && router.Postponed.IsSaturated(QueuedBytes?.Invoke() ?? 0);
+
     /// <summary>When the forwarding node or proxy was last found to be silent; negative if never. Its earlier waits are dropped.</summary>
     public long SilentAtMicros { get; private set; } = -1;
+
+    private ReplyPacer? Pacer => _pacer ??= sink is IBudgetedSink budgeted ? new ReplyPacer(this, sink, budgeted, router.Pacers) : null;
 
     /// <summary>Records that the forwarding node or proxy is silent, here and at the other engines that have its requests.</summary>
     public void NoteSilent(long nowMicros)
@@ -102,11 +112,18 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     }
 
     /// <inheritdoc/>
-    public void Submit(ReadOnlySpan<byte> requests) => router.Route(this, requests);
+    public void Submit(ReadOnlySpan<byte> requests)
+    {
+        if (Pacer?.Admit(requests) != false)
+        {
+            router.Route(this, requests);
+        }
+    }
 
     /// <inheritdoc/>
     public bool TryRun(ulong id, IKeyProgram program, IReadOnlyList<byte[]> keys, uint timeoutMs)
     {
+        Pacer?.ScriptStarted();
         router.Run(this, id, program, keys, timeoutMs);
         return true;
     }
@@ -121,6 +138,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <inheritdoc/>
     public void Dispose()
     {
+        _pacer?.Dispose();
         IsClosed = true;
         Origin?.Close();
         Origin = null;
@@ -335,14 +353,23 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         }
 
         router.Postponed.CountWork(size);
+        router.Postponed.UndeliveredBytes += size;
         return _replies;
     }
 
     private void Deliver(PooledBuffer replies)
     {
+        router.Postponed.UndeliveredBytes -= replies.Written.Length;
         if (replies.Written.Length > 0 && !IsClosed)
         {
-            sink.OnReplies(replies.Written);
+            if (_pacer is { } pacer)
+            {
+                pacer.Deliver(replies.Written);
+            }
+            else
+            {
+                sink.OnReplies(replies.Written);
+            }
         }
 
         replies.Clear();
@@ -354,6 +381,9 @@ internal interface IRequestRouter
 {
     /// <summary>The reads of all sessions that wait for room.</summary>
     PostponedReads Postponed { get; }
+
+    /// <summary>The sessions whose reads wait for the node's budget.</summary>
+    ReplyPacers Pacers { get; }
 
     /// <summary>The arrays that hold waiting requests.</summary>
     RequestBuffers Buffers { get; }

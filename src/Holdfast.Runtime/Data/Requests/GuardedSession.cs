@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Runtime;
@@ -7,7 +8,7 @@ namespace Holdfast.Runtime;
 /// The exception boundary between the engine and a front end, which call each other on one thread (docs/adr/0050). An invariant that
 /// breaks in the engine passes through the front end and stops the node. Any other exception fails only the client concerned.
 /// </summary>
-public class GuardedSession : IRequestSession, IReplySink
+public class GuardedSession : IRequestSession, IReplySink, IBudgetedSink
 {
     private readonly IReplySink _sink;
     private readonly IRequestSession _session;
@@ -24,6 +25,9 @@ public class GuardedSession : IRequestSession, IReplySink
 
     /// <inheritdoc/>
     public bool IsPipelined => _sink.IsPipelined;
+
+    /// <inheritdoc/>
+    public Reservation? ReplyMemory => _hasFailed ? null : (_sink as IBudgetedSink)?.ReplyMemory;
 
     /// <summary>Opens a guarded session. A sink that is no <see cref="IClientSink"/> has to handle its own exceptions.</summary>
     /// <param name="open">Opens a session of the engine.</param>

@@ -7,7 +7,8 @@ namespace Holdfast.Runtime.Data.Requests;
 /// turn of the engine, which copies so much at most, so that no heartbeat waits behind large values. They are answered from the state as it is
 /// when there is room, those of a session in order, and of several sessions in turns.
 /// </summary>
-internal sealed class PostponedReads
+/// <param name="budgetBytes">The engine's share of the budget for replies.</param>
+internal sealed class PostponedReads(long budgetBytes)
 {
     /// <summary>How many bytes one turn copies to replies, or goes through for them, before reads wait for the next; one read may exceed it.</summary>
     private const long TurnBytes = 8L << 20;
@@ -21,13 +22,25 @@ internal sealed class PostponedReads
     /// <summary>Whether some wait for no more than the next turn.</summary>
     public bool WaitForTurn { get; private set; }
 
+    /// <summary>Reads also wait while this many bytes of replies are undelivered.</summary>
+    public long MaxUndeliveredBytes { get; } = Math.Clamp(budgetBytes / 4, 1, TurnBytes);
+
+    /// <summary>The bytes of the replies that the engine's sessions have not passed to their sinks yet.</summary>
+    public long UndeliveredBytes { get; set; }
+
+    /// <summary>Whether writes should wait too, since they can have large results.</summary>
+    public bool HasBacklog => UndeliveredBytes >= 2 * MaxUndeliveredBytes;
+
+    /// <summary>Whether the undelivered replies use up the budget, together with this many in a sink's own queue.</summary>
+    public bool IsSaturated(long queuedBytes) => UndeliveredBytes + queuedBytes >= Math.Max(budgetBytes, 1 << 20);
+
     /// <summary>Adds to the bytes that this turn has copied or gone through.</summary>
     public void CountWork(long bytes) => _work += bytes;
 
     /// <summary>Whether a session's next read has room.</summary>
     public bool HasRoom(IReplySink sink)
     {
-        if (_work < TurnBytes)
+        if (_work < TurnBytes && UndeliveredBytes < MaxUndeliveredBytes)
         {
             return sink.HasRoom;
         }

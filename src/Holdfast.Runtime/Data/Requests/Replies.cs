@@ -71,4 +71,18 @@ internal static class Replies
                 ? "the request timed out after the write was proposed; the write may have been applied, or may still be applied later"
                 : "the request timed out before it was executed");
     }
+
+    /// <summary>Refuses a read that can neither wait nor get memory for its reply. A node that forwarded it retries it.</summary>
+    public static void RefuseLargeRead(this EngineSession session, NodeId self, ulong id)
+    {
+        const string Detail = "the node's memory for replies is used up; retry later";
+        if (session.IsForwarder)
+        {
+            session.RefuseNotLeader(self, id, self, Detail);
+        }
+        else
+        {
+            session.Refuse(self, id, FaultCode.Overloaded, Outcome.NotApplied, Detail, retryAfterMs: 100);
+        }
+    }
 }

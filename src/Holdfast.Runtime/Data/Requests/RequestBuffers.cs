@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Numerics;
+using Holdfast.Buffers;
 
 namespace Holdfast.Runtime.Data.Requests;
 
@@ -22,7 +23,7 @@ internal sealed class RequestBuffers
     {
         if (length > MaxBytes)
         {
-            return ArrayPool<byte>.Shared.Rent(length);
+            return BufferPool.Rent(length);
         }
 
         int log2 = Math.Max(MinBytesLog2, BitOperations.Log2(BitOperations.RoundUpToPowerOf2((uint)length)));
@@ -34,7 +35,7 @@ internal sealed class RequestBuffers
     {
         if (bytes.Length > MaxBytes)
         {
-            ArrayPool<byte>.Shared.Return(bytes);
+            BufferPool.Return(bytes);
         }
         else if (_free[BitOperations.Log2((uint)bytes.Length) - MinBytesLog2] is { Count: < MaxFreePerSize } free)
         {

@@ -317,7 +317,7 @@ internal sealed partial class Forwarder(
     }
 
     // The lowest open number is that of this moment: what the answers that came meanwhile closed can be forgotten.
-    private void Encode(Forwarded forwarded, ulong number, ArrayBufferWriter<byte> output)
+    private void Encode(Forwarded forwarded, ulong number, IBufferWriter<byte> output)
     {
         PendingRequest request = forwarded.Request;
         uint timeoutMs = (uint)Math.Max(1, (request.DeadlineMicros - _nowMicros) / 1000);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Transactions;
@@ -11,7 +12,7 @@ namespace Holdfast.Runtime.Data.Routing;
 /// order of batches that span partitions, relative to requests that share a key with them, and of messages after earlier writes.
 /// Requests without a common key still run concurrently, because clients multiplex unrelated calls over one connection.
 /// </summary>
-internal sealed class PipelinedSession : IRequestSession, IReplySink
+internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedSink
 {
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
@@ -31,6 +32,9 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink
 
     /// <inheritdoc/>
     public bool HasRoom => _sink.HasRoom;
+
+    /// <inheritdoc/>
+    public Reservation? ReplyMemory => (_sink as IBudgetedSink)?.ReplyMemory;
 
     /// <inheritdoc/>
     public void Submit(ReadOnlySpan<byte> requests)

@@ -190,7 +190,7 @@ internal sealed partial class Router
             return true;
         }
 
-        switch (ProposeIfRoom(replica, request, slot, out EntryId id))
+        switch (ProposeIfRoom(session, replica, request, slot, out EntryId id))
         {
             case ProposeResult.Accepted:
                 session.Proposed(replica.Group.Partition, id, _table.Ranges!.Partitions);
@@ -217,9 +217,10 @@ internal sealed partial class Router
             return false;
         }
 
-        _command.ResetWrittenCount();
+        _command.Clear();
         _translator.Translate(request, slot, _table.PartitionBy, CommandTranslator.SpeaksOfTime(request) ? _clock.UnixMs : 0, _command);
-        bool waits = replica.LongWork.Early.MustWait(session, request.Id, _command.WrittenSpan);
+        bool waits = replica.LongWork.Early.MustWait(session, request.Id, _command.Written);
+        _command.Clear();
         if (waits)
         {
             replica.Locks.Wait(PendingRequest.Keep(session, encoded, request, deadlineMicros), _clock.UnixMs, letsReadsPass: true);
@@ -230,18 +231,19 @@ internal sealed partial class Router
 
     private ProposeResult Propose(PartitionReplica replica, in Request request, Slot slot, out EntryId id)
     {
-        _command.ResetWrittenCount();
+        _command.Clear();
         bool isStamped = CommandTranslator.SpeaksOfTime(request) || _clock.IsStampDue(replica.Machine.State.TimeMs)
             || replica.Expiry.MayBeOverdue;
         ulong stampMs = isStamped ? _clock.UnixMs : 0;
         _translator.AheadMs = replica.AheadMs;
         _translator.Translate(request, slot, _table.PartitionBy, stampMs, _command);
-        ProposeResult result = replica.Raft.Propose(_command.WrittenSpan, out id);
+        ProposeResult result = replica.Raft.Propose(_command.Written, out id);
         if (request.Operation is Operation.Prepare or Operation.Finish && result == ProposeResult.Accepted)
         {
-            replica.Locks.Proposed(_command.WrittenSpan);
+            replica.Locks.Proposed(_command.Written);
         }
 
+        _command.Clear();
         return result;
     }
 }

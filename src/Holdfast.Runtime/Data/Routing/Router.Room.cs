@@ -39,10 +39,11 @@ internal sealed partial class Router
     /// <summary>Whether a write of another node's clients has to wait there. One that can't be brought again in its old order is taken.</summary>
     private static bool IsTooSoon(PartitionReplica replica, in Request request) => request.IsInOrder && replica.Pace.IsFull;
 
-    private ProposeResult ProposeIfRoom(PartitionReplica replica, in Request request, Slot slot, out EntryId id)
+    private ProposeResult ProposeIfRoom(EngineSession session, PartitionReplica replica, in Request request, Slot slot, out EntryId id)
     {
         id = default;
-        if (replica.Copying.BytesAfter(replica.Raft.Applied) >= MaxCopiedBytes)
+        if (replica.Copying.BytesAfter(replica.Raft.Applied) >= MaxCopiedBytes
+            || !_logMemory!.Admits(replica, request.Value.Length, session.IsForwarder))
         {
             return ProposeResult.TooMuchUncommitted;
         }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.SystemGroup;
@@ -9,6 +10,7 @@ using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions;
+using Holdfast.Runtime.Durability.Space;
 using Holdfast.Runtime.Peers.InterEngine;
 
 namespace Holdfast.Runtime.Data.Routing;
@@ -27,6 +29,7 @@ internal sealed partial class Router : IRequestRouter
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
     private readonly Admission _admission;
+    private readonly LogMemory? _logMemory;
     private readonly ClusterClock _clock;
     private readonly ISystemGroup _systemGroup;
     private readonly SystemRequests _systemRequests;
@@ -39,7 +42,7 @@ internal sealed partial class Router : IRequestRouter
     private readonly HeldRequests _held = new();
     private readonly List<EngineSession> _withReplies = [];
     private readonly List<EngineSession> _delivering = [];
-    private readonly ArrayBufferWriter<byte> _command = new(1024);
+    private readonly PooledBuffer _command = new(leastBytes: 1024, keptBytes: 64 * 1024);
     private readonly CommandTranslator _translator;
     private Action<PendingRequest>? _routeAgain;
     private long _nowMicros;
@@ -51,7 +54,9 @@ internal sealed partial class Router : IRequestRouter
     {
         (_options, _table, _admission, _clock) = (setup.Options, setup.Table, setup.Admission, setup.WallClock);
         (_systemGroup, _systemRequests, _messages) = (setup.SystemGroup, systemRequests, messages);
-        Counts = setup.Counts;
+        (Counts, _logMemory) = (setup.Counts, setup.LogMemory);
+        Postponed = new PostponedReads(_options.Budget.Replies.LimitBytes / _options.Engines);
+        Pacers = new ReplyPacers(_options.Budget.Replies, _table, this);
         _translator = new CommandTranslator(_options.Bugs);
         _metrics = new RequestMetrics(_options, Counts, setup.LogTimes, setup.Clock);
         _timeouts = new RequestTimeouts(_options.Self, _table, _held, Postponed, ServerOf);
@@ -83,14 +88,17 @@ internal sealed partial class Router : IRequestRouter
 
     /// <summary>How many requests are under way: here as of the last count, and to other nodes.</summary>
     public int RequestCount => _table.PendingCount + _held.Count + Forwarder.Count + Postponed.Count + Slowed.Count + Transactions.Count
-        + Scripts.Count + _batches.Count;
+        + Scripts.Count + _batches.Count + Pacers.Count;
 
     /// <summary>Whether sessions have replies that <see cref="Deliver"/> has not given out, or reads that wait for the next turn alone.</summary>
     public bool HasUndelivered => _withReplies.Count > 0 || Postponed.WaitForTurn || _replicaReads.HasReplies || Scripts.HasWork
-        || Scripts.Lane.HasWork;
+        || Scripts.Lane.HasWork || Pacers.HasWork;
 
     /// <inheritdoc/>
-    public PostponedReads Postponed { get; } = new();
+    public PostponedReads Postponed { get; }
+
+    /// <inheritdoc/>
+    public ReplyPacers Pacers { get; }
 
     /// <inheritdoc/>
     public RequestBuffers Buffers { get; } = new();
@@ -136,6 +144,7 @@ internal sealed partial class Router : IRequestRouter
     public void SetTime(long nowMicros)
     {
         _nowMicros = nowMicros;
+        Pacers.NowMicros = nowMicros;
         Forwarder.SetTime(nowMicros);
         Transactions.SetTime(nowMicros);
         Scripts.SetTime(nowMicros);
@@ -146,6 +155,7 @@ internal sealed partial class Router : IRequestRouter
     {
         _toDeliver = TurnBytes;
         Postponed.BeginTurn();
+        Pacers.Resume();
         Scripts.Lane.BeginTurn();
         if (_hasWritesBehindReads)
         {

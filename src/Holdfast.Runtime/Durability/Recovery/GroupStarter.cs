@@ -52,7 +52,7 @@ internal sealed class GroupStarter(
         {
             PartitionBy = table.PartitionBy,
             SpaceMemory = { IsCompactionOff = options.SpaceHistoryMs == 0, Quotas = options.SpaceQuotas },
-            Pace = new CopyPace(clock, options.MaxLogBytes),
+            Pace = new CopyPace(clock, options.MaxLogBytesForLearners),
             Machine = { Bugs = options.Bugs },
             Cuts = { MaxBytes = options.MaxCutBytesOf(table.Ranges!.Partitions) },
         };

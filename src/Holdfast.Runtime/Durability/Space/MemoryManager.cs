@@ -27,7 +27,7 @@ internal sealed class MemoryManager
         Budget = new MemoryBudget(options.Self, groups.Partitions);
         Evictor = new Evictor(options.Self, groups, Budget);
         Watches = new WatchInterest((long)options.HistoryMs);
-        EntryBlocks = new EntryBlockPool(options.MaxLogBytes / 4);
+        EntryBlocks = new EntryBlockPool(Math.Min(options.MaxLogBytes, options.LogBudgetOf(groups: 1)) / 4);
         Settings = new MemorySettings(options.MaxMemoryBytes, options.EvictionPolicy, options.EvictionSamples);
     }
 

@@ -28,6 +28,9 @@ internal sealed class LogPipeline(WriteAheadLog log, IDiskLanes lanes, RaftClock
     /// <summary>The bytes that wait in memory for room; zero when there was room.</summary>
     public int HeldBytes => log.IsHeld ? log.PendingBytes : 0;
 
+    /// <summary>The bytes that wait for the next disk write.</summary>
+    public int PendingBytes => log.PendingBytes;
+
     /// <summary>Whether the disk holds a log: some batch of it is durable.</summary>
     public bool IsOnDisk => log.CompletedThrough > 0;
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Holdfast.Buffers;
 
 namespace Holdfast.Runtime.Peers.InterEngine;
 
@@ -71,7 +72,7 @@ internal sealed class MessageBatch : EngineMessage
     {
         if (HeadBytes + bytes.Length > CapacityBytes)
         {
-            _rented = ArrayPool<byte>.Shared.Rent(HeadBytes + bytes.Length);
+            _rented = BufferPool.Rent(HeadBytes + bytes.Length);
         }
 
         Span<byte> free = (_rented ?? _buffer).AsSpan(Length);
@@ -94,7 +95,7 @@ internal sealed class MessageBatch : EngineMessage
     {
         if (_rented is not null)
         {
-            ArrayPool<byte>.Shared.Return(_rented);
+            BufferPool.Return(_rented);
         }
 
         (_rented, Length, IsRead) = (null, 0, false);

@@ -161,15 +161,18 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
         private readonly EngineOutbox _outbox;
         private readonly int _engine;
         private readonly ItemHead _replies;
+        private readonly long _maxUnreadBytes;
 
         public Proxy(EngineOutbox outbox, IRequestRouter router, int engine, in ItemHead first)
         {
             (_outbox, _engine, _replies) = (outbox, engine, new ItemHead(ItemKind.Replies, first.Session));
+            _maxUnreadBytes = Math.Min(MaxUnreadBytes, router.Postponed.MaxUndeliveredBytes * 2);
             Session = new EngineSession(router, this, first.Traits.HasFlag(SessionTraits.IsForwarder))
             {
                 IsCounted = first.Traits.HasFlag(SessionTraits.IsCounted),
                 IsOfTransactions = first.Traits.HasFlag(SessionTraits.IsOfTransactions),
                 IsOrdered = first.Traits.HasFlag(SessionTraits.IsOrdered),
+                QueuedBytes = () => outbox.UnreadBy(engine),
             };
         }
 
@@ -177,7 +180,7 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
 
         public long UncreditedBytes { get; set; }
 
-        public bool HasRoom => UncreditedBytes < WindowBytes && _outbox.UnreadBy(_engine) < MaxUnreadBytes;
+        public bool HasRoom => UncreditedBytes < WindowBytes && _outbox.UnreadBy(_engine) < _maxUnreadBytes;
 
         public void OnReplies(ReadOnlySpan<byte> replies)
         {

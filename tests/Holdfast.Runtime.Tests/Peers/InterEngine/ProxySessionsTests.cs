@@ -148,7 +148,9 @@ public sealed class ProxySessionsTests : IEngineChannel, IReplySink, IDisposable
 
         public List<(EngineSession Session, ulong Id)> Asked { get; } = [];
 
-        public PostponedReads Postponed { get; } = new();
+        public PostponedReads Postponed { get; } = new(long.MaxValue);
+
+        public ReplyPacers Pacers => throw new NotSupportedException("no sink here has a budget");
 
         public RequestBuffers Buffers { get; } = new();
 

@@ -1,8 +1,9 @@
 using System.Buffers;
+using Holdfast.Primitives;
 
-namespace Holdfast.Primitives;
+namespace Holdfast.Buffers;
 
-/// <summary>Gathers bytes in an array of the shared pool: a new array for each large value would cost more in page faults than the copy itself.</summary>
+/// <summary>Collects bytes in a pooled array: a new array for each large value would cost more in page faults than the copy.</summary>
 /// <param name="leastBytes">The size of its first array.</param>
 /// <param name="keptBytes">The size of the largest array that <see cref="Clear"/> keeps.</param>
 public sealed class PooledBuffer(int leastBytes, int keptBytes) : IBufferWriter<byte>
@@ -40,7 +41,7 @@ public sealed class PooledBuffer(int leastBytes, int keptBytes) : IBufferWriter<
         _count = 0;
         if (_bytes.Length > keptBytes)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            BufferPool.Return(_bytes);
             _bytes = [];
         }
     }
@@ -55,11 +56,11 @@ public sealed class PooledBuffer(int leastBytes, int keptBytes) : IBufferWriter<
 
     private void Grow(int size)
     {
-        byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(leastBytes, Math.Max(_bytes.Length * 2, _count + size)));
+        byte[] larger = BufferPool.Rent(Math.Max(leastBytes, Math.Max(_bytes.Length * 2, _count + size)));
         Written.CopyTo(larger);
         if (_bytes.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            BufferPool.Return(_bytes);
         }
 
         _bytes = larger;

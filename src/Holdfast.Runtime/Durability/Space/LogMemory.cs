@@ -1,0 +1,154 @@
+using Holdfast.Buffers;
+using Holdfast.Consensus;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Durability.Wal;
+
+namespace Holdfast.Runtime.Durability.Space;
+
+/// <summary>
+/// Keeps the log entries of an engine's partitions within the node's budget (docs/adr/0072). It first drops entries that no replica needs
+/// soon, and then delays new writes. It never affects an entry that is committed.
+/// </summary>
+internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlockPool blocks, LogPipeline log, RaftClock clock)
+{
+    /// <summary>How long writes wait for a follower that frees no memory, before that follower has to take a snapshot instead.</summary>
+    private const long FollowerTimeoutMicros = 500_000;
+
+    /// <summary>Forwarded writes may use more memory than local ones. Once a local write has waited this long, they yield.</summary>
+    private const long YieldMicros = 50_000;
+
+    private readonly Reservation _reported = new(options.Budget.Replication);
+    private readonly Queue<(PartitionId Partition, long SinceMicros)> _waiting = new();
+    private readonly HashSet<PartitionId> _isWaiting = [];
+    private PartitionId? _released;
+    private long _leaderlessBytes;
+    private long? _fullSinceMicros;
+
+    private long LimitBytes => options.LogBudgetOf(groups.All.Count);
+
+    /// <summary>The entries of a partition without a quorum stay, so they must not stop the writes to other partitions.</summary>
+    private long UsedBytes => Math.Max(blocks.RentedBytes - _leaderlessBytes, log.PendingBytes);
+
+    /// <summary>Whether a write may be proposed now. A local one that may not gets its turn in <see cref="Trim"/>.</summary>
+    public bool Admits(PartitionReplica replica, int bytes, bool isForwarded)
+    {
+        (long used, long limit) = (UsedBytes, LimitBytes);
+        if ((used < limit && _waiting.Count == 0) || replica.Raft.LogBytes + bytes <= limit / groups.All.Count)
+        {
+            return true;
+        }
+
+        PartitionId partition = replica.Group.Partition;
+        bool admits = isForwarded
+            ? used < limit + (limit / 2) && !(_waiting.TryPeek(out var first) && clock.Micros - first.SinceMicros >= YieldMicros)
+            : used < limit && _released == partition;
+        if (!admits && (isForwarded || _isWaiting.Add(partition)))
+        {
+            options.Budget.Replication.CountWait();
+            if (!isForwarded)
+            {
+                _waiting.Enqueue((partition, clock.Micros));
+            }
+        }
+
+        return admits;
+    }
+
+    /// <summary>
+    /// Whether a follower takes more entries now. If not, they count as lost, and the leader sends them again. Only entries that this
+    /// node can free by itself count, by writing or applying them, so nodes never wait for each other in a circle.
+    /// </summary>
+    public bool AcceptsEntries()
+    {
+        long limit = 2 * LimitBytes;
+        if (blocks.RentedBytes + log.PendingBytes < limit)
+        {
+            return true;
+        }
+
+        long backlog = log.PendingBytes;
+        foreach (PartitionReplica replica in groups.Partitions.Where(static replica => !replica.IsLeader))
+        {
+            replica.Raft.Compact(replica.Raft.Applied);
+
+            // A replica that awaits a snapshot has a limit of its own, and may need entries to get one.
+            backlog += replica.Raft.AwaitsState && !replica.IsLoading ? 0 : replica.Raft.LogBytes - replica.Raft.UncommittedBytes;
+        }
+
+        return backlog < limit;
+    }
+
+    /// <summary>Frees memory if it is short, and calls <paramref name="release"/> for the partitions whose writes have waited longest.</summary>
+    public void Trim(Action<PartitionId> release)
+    {
+        long limit = LimitBytes;
+        _leaderlessBytes = 0;
+        if (blocks.RentedBytes >= limit - (limit / 4))
+        {
+            DropEntries(limit);
+        }
+        else
+        {
+            _fullSinceMicros = null;
+        }
+
+        for (int left = _waiting.Count; left > 0 && UsedBytes < limit; left--)
+        {
+            PartitionId partition = _waiting.Dequeue().Partition;
+            _isWaiting.Remove(partition);
+            _released = partition;
+            release(partition);
+            _released = null;
+        }
+    }
+
+    /// <summary>Updates the metrics.</summary>
+    public void Report() => _reported.Add(blocks.RentedBytes - _reported.Bytes);
+
+    /// <summary>The last entry that none of the leader's followers needs, of those that <paramref name="counts"/> selects.</summary>
+    private static LogIndex UnneededBy(PartitionReplica replica, Func<ReplicaProgress, bool> counts) => replica.Raft.Progress
+        .Where(follower => follower.Replica != replica.Raft.Id && counts(follower))
+        .Aggregate(replica.Raft.UnneededByLearners, static (index, follower) => LogIndex.Min(index, follower.Match));
+
+    private static bool IsCatchingUp(ReplicaProgress follower) =>
+        follower is { IsVoter: true, RecentlyActive: true } and ({ State: not ProgressState.Snapshot } or { SnapshotOffset: > 0 });
+
+    private void DropEntries(long limit)
+    {
+        foreach (PartitionReplica replica in groups.Partitions)
+        {
+            replica.Raft.Compact(replica.Raft.HeldByAll);
+            _leaderlessBytes += replica.Raft.Leader is null ? replica.Raft.UncommittedBytes : 0;
+        }
+
+        _leaderlessBytes = Math.Min(_leaderlessBytes, limit);
+
+        // A follower keeps applied entries only in case it is elected.
+        DropLargest(limit / 2, static replica => replica.IsLeader ? UnneededBy(replica, IsCatchingUp) : replica.Raft.Applied);
+        _fullSinceMicros = UsedBytes >= limit ? _fullSinceMicros ?? clock.Micros : null;
+        if (clock.Micros - _fullSinceMicros >= FollowerTimeoutMicros)
+        {
+            DropLargest(limit / 2, static replica => replica.Raft.UnneededByLearners);
+            _fullSinceMicros = null;
+        }
+    }
+
+    private void DropLargest(long targetBytes, Func<PartitionReplica, LogIndex> upTo)
+    {
+        if (UsedBytes <= targetBytes)
+        {
+            return;
+        }
+
+        IEnumerable<PartitionReplica> retaining = groups.Partitions.Where(static replica => replica.Raft.FirstIndex <= replica.Raft.Applied);
+        foreach (PartitionReplica replica in retaining.OrderBy(static replica => (replica.IsLeader, -replica.Raft.LogBytes)))
+        {
+            replica.Raft.Compact(upTo(replica));
+            if (UsedBytes <= targetBytes)
+            {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using System.Globalization;
+using Holdfast.Buffers;
+
+namespace Holdfast.Server.Hosting;
+
+/// <summary>Derives a node's budget for data in flight from the memory that its process may use (docs/operations/memory.md).</summary>
+internal static class NodeBudget
+{
+    /// <summary>The program, its threads and the heap of an idle node.</summary>
+    private const long ProcessBytes = 64 << 20;
+
+    /// <summary>The budget of a node or proxy.</summary>
+    public static BufferBudget Of(FrontOptions options) => new(BytesOf(options));
+
+    /// <summary>The size of that budget.</summary>
+    public static long BytesOf(FrontOptions options)
+    {
+        if (options.MaxBufferBytes is { } given)
+        {
+            return given;
+        }
+
+        long heapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        long keyBytes = options is ServerOptions server ? server.MaxMemoryBytes ?? 0 : 0;
+        return Derive(FindProcessLimit(), heapBytes, keyBytes, options.NodesInProcess);
+    }
+
+    /// <summary>Data in flight is copied, and the copies leave garbage. So the budget is half of the free memory, and a third of the heap.</summary>
+    /// <param name="processBytes">The memory that the process may use.</param>
+    /// <param name="heapBytes">The limit of the .NET heap.</param>
+    /// <param name="keyBytes">The node's limit for keys. Half of the memory is assumed for them, unless this is more.</param>
+    /// <param name="nodes">How many nodes share the process.</param>
+    internal static long Derive(long processBytes, long heapBytes, long keyBytes, int nodes)
+    {
+        long ofKeys = Math.Clamp(keyBytes * nodes, processBytes / 2, processBytes - (processBytes / 8));
+        long bytes = Math.Min((processBytes - ofKeys - ProcessBytes) / 2, heapBytes / 3) / nodes;
+        return Math.Max(FrontOptions.MinBufferBytes, bytes >> 20 << 20);
+    }
+
+    /// <summary>The container's limit, the one that .NET was given instead, or the machine's memory.</summary>
+    private static long FindProcessLimit()
+    {
+        string? text = Environment.GetEnvironmentVariable("DOTNET_GCTotalPhysicalMemory");
+        text = text is ['0', 'x' or 'X', .. string digits] ? digits : text;
+        if (long.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out long given) && given > 0)
+        {
+            return given;
+        }
+
+        // The collector's threshold is 90% of the memory, or a little more on a very large machine.
+        long machineBytes = GC.GetGCMemoryInfo().HighMemoryLoadThresholdBytes / 9 * 10;
+        return Math.Min(ContainerMemory.FindLimit() ?? machineBytes, machineBytes + (machineBytes / 64));
+    }
+}
