@@ -4,8 +4,8 @@ using Holdfast.Bench.Micro.Fakes;
 namespace Holdfast.Bench.Micro;
 
 /// <summary>
-/// The process that bench/instructions.py observes. It sends SET and GET to one of three in-memory nodes. In each round, all clients send
-/// their commands and wait for the replies. The clock is simulated, so every run does the same work.
+/// The process that <c>bench/run instructions</c> observes. It sends SET and GET to one of three in-memory nodes. In each round, all
+/// clients send their commands and wait for the replies. The clock is simulated, so every run does the same work.
 /// </summary>
 internal static partial class CountedRounds
 {

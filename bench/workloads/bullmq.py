@@ -8,10 +8,11 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from load import DRAIN_SECONDS, Request
-from protocol import WorkloadError
-from servers import ROOT
-from workload import Workload, expect
+from harness.load import DRAIN_SECONDS, Request
+from harness.options import ROOT
+from harness.protocol import BenchmarkError, expect
+
+from workloads.workload import Workload
 
 VERSION = "5.81.6"
 
@@ -31,7 +32,7 @@ class Driver:
         reply: dict[str, Any] = json.loads(line) if line else {"error": "the BullMQ driver does not reply"}
         if "error" in reply:
             self.stop()
-            raise WorkloadError(reply["error"])
+            raise BenchmarkError(reply["error"])
         return reply
 
     def stop(self) -> None:
@@ -47,7 +48,7 @@ class Driver:
             folder.mkdir(parents=True, exist_ok=True)
             install = ["npm", "install", "--prefix", str(folder), "--no-audit", "--no-fund", "--omit=optional", f"bullmq@{VERSION}"]
             if subprocess.run(install, stdout=subprocess.DEVNULL).returncode != 0:
-                raise WorkloadError("npm could not install BullMQ")
+                raise BenchmarkError("npm could not install BullMQ")
         return subprocess.Popen(
             ["node", Path(__file__).with_name("bullmq-driver.js")],
             env={**os.environ, "NODE_PATH": str(folder / "node_modules")},

@@ -5,9 +5,10 @@ import json
 import random
 from collections.abc import Iterator
 
-from load import Request
-from protocol import encode, multi
-from workload import KEYS, VALUE, Workload, expect, pool, random_key
+from harness.load import Request
+from harness.protocol import encode, expect, multi
+
+from workloads.workload import KEYS, VALUE, Workload, pool, random_key
 
 
 class Set(Workload):

@@ -4,9 +4,10 @@ import itertools
 import re
 from collections.abc import Iterator
 
-from load import ANY_DATA, ONE_REPLY, Client, Request, Run
-from protocol import encode, multi
-from workload import VALUE, Workload, expect
+from harness.load import ANY_DATA, ONE_REPLY, Client, Request, Run
+from harness.protocol import encode, expect, multi
+
+from workloads.workload import VALUE, Workload
 
 JOB = b"j" * 200
 

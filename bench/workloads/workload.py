@@ -5,9 +5,9 @@ import random
 from collections.abc import Callable, Iterator
 from typing import TypeVar
 
-from load import Request, Run
-from protocol import WorkloadError, encode
-from servers import Server
+from harness.load import Request, Run
+from harness.protocol import encode
+from harness.servers import Server
 
 KEYS = 100_000
 VALUE = b"v" * 100
@@ -24,11 +24,6 @@ def random_key(prefix: bytes = b"key", count: int = KEYS) -> bytes:
     return b"%s:%d" % (prefix, random.randrange(count))
 
 
-def expect(what: str, actual: object, expected: object) -> None:
-    if actual != expected:
-        raise WorkloadError(f"{what} is {actual!r} instead of {expected!r}")
-
-
 class Workload:
     """Clients that repeat one kind of request. Each server gets its own instance, and a subclass's docstring describes its row."""
 
@@ -40,9 +35,8 @@ class Workload:
         self.server = server
         self.call = server.connection.call
         self.total = 0
-        if self.needs_keys and not server.has_keys:
+        if self.needs_keys and not self.call("EXISTS", f"key:{KEYS - 1}"):
             server.connection.pipeline(encode("SET", b"key:%d" % i, VALUE) for i in range(KEYS))
-            server.has_keys = True
         random.seed(1)
         self.requests = self.prepare()
 

@@ -4,7 +4,7 @@ namespace Holdfast.Workbench.Processes;
 
 /// <summary>
 /// Server processes on this machine, numbered from zero, each with its own port and data directory. It is the harness of
-/// <c>holdfast verify</c>, the benchmarks and the end-to-end tests. Disposing kills the processes and leaves their files.
+/// <c>holdfast verify</c> and the end-to-end tests. Disposing kills the processes and leaves their files.
 /// </summary>
 /// <param name="size">The number of members, whether they run or not.</param>
 /// <param name="firstPort">The port of member 0; the others follow it.</param>

@@ -39,7 +39,7 @@ public sealed record ProcessCommand(string Program, IReadOnlyList<string> Argume
     /// <inheritdoc/>
     public override string ToString() => $"{Program} {string.Join(' ', Arguments)}";
 
-    // The benchmarks also start etcd.
+    // The end-to-end tests also start etcd.
     private static bool IsServerSetting(string variable) =>
         variable.StartsWith("HOLDFAST_", StringComparison.Ordinal) || variable.StartsWith("ETCD_", StringComparison.Ordinal);
 }

@@ -20,8 +20,8 @@ internal static class Repository
     /// <summary><see cref="Command"/> for a shell script.</summary>
     public static string ShellCommand { get; } = string.Join(' ', Command.Select(word => $"'{word}'"));
 
-    /// <summary>The comparison with other stores, from the same build.</summary>
-    public static string Comparison { get; } = OutputOf("bench", "Holdfast.Bench.Compare", "Holdfast.Bench.Compare.dll");
+    /// <summary>The assembly of a project in bench/, from the same build.</summary>
+    public static string BenchProgram(string project) => OutputOf("bench", project, $"{project}.dll");
 
     /// <summary>The words that start a program file.</summary>
     public static string[] CommandOf(string program)

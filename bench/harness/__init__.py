@@ -1,0 +1,1 @@
+"""What the subcommands share: options, servers, clients, the paired comparison and tables."""
