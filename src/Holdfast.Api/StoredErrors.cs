@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace Holdfast.Api;
@@ -42,11 +43,23 @@ public static class StoredErrors
     /// <summary>A <see cref="SpaceDraft"/> doesn't exist.</summary>
     public static ReadOnlySpan<byte> DraftExpired => "the restore or import was idle for 10 minutes, or has ended; start it again"u8;
 
+    private static ReadOnlySpan<byte> OverBudgetPrefix => "the reply would be longer than the node's buffer limit of "u8;
+
+    /// <summary>The result of a command exceeds what the node that serves it can buffer.</summary>
+    public static byte[] ResultOverBudget(int maxBytes) =>
+    [
+        .. OverBudgetPrefix, .. Encoding.ASCII.GetBytes(maxBytes.ToString(CultureInfo.InvariantCulture)),
+        .. " bytes; request less at a time, give the node more memory, or raise --max-buffer-memory"u8,
+    ];
+
+    /// <summary>Whether a detail is from <see cref="ResultOverBudget"/>.</summary>
+    public static bool IsOverBudget(ReadOnlySpan<byte> detail) => detail.StartsWith(OverBudgetPrefix);
+
     /// <summary>Whether a function's error reports a limit of Holdfast, and not a mistake that Redis would report too.</summary>
     public static bool IsLimit(ReadOnlySpan<byte> detail) =>
         detail.SequenceEqual(ResultTooLong) || detail.SequenceEqual(ValuesTooLarge) || detail.SequenceEqual(BudgetUsed)
         || detail.SequenceEqual(LcsTooLong) || detail.SequenceEqual(SortTooLarge) || detail.SequenceEqual(KeyTooLarge)
-        || detail.SequenceEqual(NameTooLong) || Ascii.Equals(detail, SortedElements.TooMany);
+        || detail.SequenceEqual(NameTooLong) || Ascii.Equals(detail, SortedElements.TooMany) || IsOverBudget(detail);
 
     /// <summary>Returns the text to show for the detail of an error: the explanation of a stored text, or else the detail itself.</summary>
     public static ReadOnlySpan<byte> Explain(ReadOnlySpan<byte> detail) =>

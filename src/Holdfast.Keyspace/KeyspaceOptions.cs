@@ -32,6 +32,12 @@ public sealed record KeyspaceOptions
     /// <summary>The longest result of a call or a batch, in bytes. Only tests lower it.</summary>
     public int MaxReplyBytes { get; init; } = Api.Limits.MaxReplyBytes;
 
+    /// <summary>
+    /// The longest result that this node can buffer, if that is below <see cref="MaxReplyBytes"/>; otherwise 0. It limits only reads, so
+    /// replicas may differ. A command is limited by its own <see cref="Command.ResultLimit"/>.
+    /// </summary>
+    public int ReadResultLimit { get; init; }
+
     /// <summary>The bytes of values that a call or a batch may read and copy. Only tests lower it.</summary>
     public int MaxBatchWorkBytes { get; init; } = DefaultMaxBatchWorkBytes;
 

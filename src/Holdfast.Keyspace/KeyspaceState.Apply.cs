@@ -33,6 +33,7 @@ public sealed partial class KeyspaceState
         FreeShown();
         result = default;
         MoveTime(command.StampMs);
+        _frame.ResultLimit = command.ResultLimit;
         if (command.Kind == CommandKind.Decide)
         {
             ApplyDecision(command, ref result, batchResults);

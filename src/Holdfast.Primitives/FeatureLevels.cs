@@ -21,6 +21,9 @@ public static class FeatureLevels
     /// <summary>The first level at which a limit that stops one operation of a batch aborts the whole batch.</summary>
     public const uint AtomicLimits = 18;
 
+    /// <summary>The first level at which a command may carry its leader's limit for results.</summary>
+    public const uint ResultLimits = 18;
+
     /// <summary>The first level at which calls may carry a node's stream settings, and XSETID checks the highest deleted ID.</summary>
     public const uint StreamSettings = 16;
 

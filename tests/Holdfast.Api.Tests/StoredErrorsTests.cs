@@ -26,6 +26,12 @@ public sealed class StoredErrorsTests
     }
 
     [Fact]
+    public void The_text_for_a_result_over_the_budget_is_frozen() => Assert.Equal(
+        "the reply would be longer than the node's buffer limit of 8388608 bytes; "
+        + "request less at a time, give the node more memory, or raise --max-buffer-memory",
+        Encoding.UTF8.GetString(StoredErrors.ResultOverBudget(8 << 20)));
+
+    [Fact]
     public void Other_texts_are_shown_unchanged() =>
         Assert.Equal("syntax error", Encoding.UTF8.GetString(StoredErrors.Explain("syntax error"u8)));
 }

@@ -15,7 +15,7 @@ public static class BatchReader
     {
         scoped ApplyResult result = default;
         Revision before = keyspace.Revision;
-        keyspace.Frame.QueryMs = nowMs;
+        (keyspace.Frame.QueryMs, keyspace.Frame.ResultLimit) = (nowMs, keyspace.ReadResultLimit);
         try
         {
             int failedAt = keyspace.Batches.Run(batch, BatchUse.Trial, otherResultBytes: 0, keepsItems: true, ref result);

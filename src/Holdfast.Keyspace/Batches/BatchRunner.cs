@@ -126,8 +126,16 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
     private static bool IsLimit(in ApplyResult item) => item.Status is ApplyStatus.ValueTooLarge or ApplyStatus.BatchTooLarge
         || (item.Status == ApplyStatus.InvalidArgument && StoredErrors.IsLimit(item.Payload));
 
-    private void Begin(BatchUse use, long budget, uint otherResultBytes) =>
+    private void Begin(BatchUse use, long budget, uint otherResultBytes)
+    {
+        if (use is BatchUse.Prepared or BatchUse.Flushed)
+        {
+            // It must give what its trial gave, which may have had another leader's limit.
+            keyspace.Frame.ResultLimit = 0;
+        }
+
         (_abortsOnLimits, _budget, _replyRoom) = (AbortsOnLimits(use), budget, keyspace.MaxReplyBytes - otherResultBytes);
+    }
 
     // Whether all operations are unconditional writes that use none of the budget, as those of MSET are.
     private bool CannotFail(in Command batch)
@@ -188,6 +196,12 @@ internal sealed class BatchRunner(KeyspaceState keyspace, ChangeHistory history)
         else if (_abortsOnLimits && _replyRoom < 0)
         {
             Fail(ApplyStatus.LimitExceeded, ref result);
+            if (keepsItems && keyspace.Frame.ResultLimit is > 0 and int limit)
+            {
+                var cause = new ApplyResult { Status = ApplyStatus.InvalidArgument, Payload = StoredErrors.ResultOverBudget(limit) };
+                Results.Add(cause, hasPayload: true);
+            }
+
             return false;
         }
 

@@ -144,6 +144,7 @@ public static partial class CommandCodec
         CommandFlags blocks = inBatch || command.Kind is CommandKind.Level or CommandKind.Compare or CommandKind.Evict ? CommandFlags.None
             : command.Kind is CommandKind.Advance or CommandKind.Prepare or CommandKind.Finish or CommandKind.Resolve ? CommandFlags.HasStamp
             : CommandFlags.HasStamp | OriginFlags;
+        blocks |= !inBatch && command.TakesResultLimit ? CommandFlags.HasResultLimit : CommandFlags.None;
         if ((command.Flags & ~(FlagsOf(command.Kind) | blocks)) != CommandFlags.None)
         {
             return CommandError.UnknownFlags;
@@ -158,7 +159,14 @@ public static partial class CommandCodec
             }
         }
 
-        return DecodeOrigin(ref reader, ref command);
+        CommandError error = DecodeOrigin(ref reader, ref command);
+        if (error != CommandError.None || (command.Flags & CommandFlags.HasResultLimit) == CommandFlags.None)
+        {
+            return error;
+        }
+
+        command.ResultLimit = (int)reader.UInt32();
+        return reader.Failed ? CommandError.Truncated : command.ResultLimit > 0 ? CommandError.None : CommandError.OutOfRange;
     }
 
     private static CommandError DecodeOrigin(ref ByteReader reader, ref Command command)
@@ -253,7 +261,7 @@ public static partial class CommandCodec
 
         return !TryDecode(body.Operations, out Command batch, out CommandError error) ? error
             : batch.Kind != CommandKind.Batch ? CommandError.UnknownKind
-            : batch.StampMs != 0 || !batch.Origin.IsNone ? CommandError.UnknownFlags
+            : batch.StampMs != 0 || !batch.Origin.IsNone || batch.ResultLimit != 0 ? CommandError.UnknownFlags
             : ofMembers is { } count && count != batch.Limit ? CommandError.OutOfRange
             : CommandError.None;
     }

@@ -37,6 +37,7 @@ public enum CommandError
 /// block 8    stamp u64
 /// block 9    session u64, sequence u64, lowest open u64
 /// block 10   token u8+bytes, fingerprint u64
+/// block 11   result limit u32
 ///
 /// put        slot u16, condition u8 [revision u64], [expiry u64], key u16+bytes, value u32+bytes
 /// append     slot u16, key u16+bytes, value u32+bytes
@@ -66,8 +67,8 @@ public enum CommandError
 /// </code>
 /// The revision is there when the condition is on one, the expiry when the flags say so: a deadline or a time to live. Blocks 9
 /// and 10 go with block 8 alone, not with each other, and not with an advance; a touch always has block 9, a level, a compare and an evict none. The steps of a
-/// transaction have block 8, and only a decision another one. Blocks 11..15 are kept for
-/// others.
+/// transaction have block 8, and only a decision another one. Block 11 goes only with a call, a batch,
+/// a prepare or a decision. Blocks 12..15 are kept for others.
 /// </summary>
 public static partial class CommandCodec
 {
@@ -182,6 +183,11 @@ public static partial class CommandCodec
             writer.Bytes8(origin.Token);
             writer.UInt64(origin.Fingerprint);
         }
+
+        if (command.ResultLimit != 0)
+        {
+            writer.UInt32((uint)command.ResultLimit);
+        }
     }
 
     private static void EncodeKeyed(in Command command, ref ByteWriter writer)
@@ -224,7 +230,7 @@ public static partial class CommandCodec
     }
 
     private static CommandFlags FlagsToWrite(in Command command) =>
-        (command.Flags & ~(ExpiryFlags | OriginFlags | CommandFlags.HasStamp))
+        (command.Flags & ~(ExpiryFlags | OriginFlags | CommandFlags.HasStamp | CommandFlags.HasResultLimit))
         | command.Origin.Kind switch
         {
             CommandOriginKind.Session => CommandFlags.HasSession,
@@ -232,6 +238,7 @@ public static partial class CommandCodec
             _ => CommandFlags.None,
         }
         | (command.StampMs == 0 ? CommandFlags.None : CommandFlags.HasStamp)
+        | (command.ResultLimit == 0 ? CommandFlags.None : CommandFlags.HasResultLimit)
         | command.Lifetime.Kind switch
         {
             LifetimeKind.At => CommandFlags.HasDeadline,
@@ -245,7 +252,7 @@ public static partial class CommandCodec
         CommandOriginKind.Session => 3 * sizeof(ulong),
         CommandOriginKind.Token => sizeof(byte) + command.Origin.Token.Length + sizeof(ulong),
         _ => 0,
-    };
+    } + (command.ResultLimit == 0 ? 0 : sizeof(uint));
 
     private static int SizeOf(Condition condition) =>
         sizeof(byte) + (Condition.HasRevision(condition.Kind) ? sizeof(ulong) : 0);

@@ -129,4 +129,7 @@ public enum CommandFlags : ushort
 
     /// <summary>A block holds an idempotency token: <see cref="Command.Origin"/>.</summary>
     HasToken = 1 << 10,
+
+    /// <summary>A block holds <see cref="Command.ResultLimit"/>.</summary>
+    HasResultLimit = 1 << 11,
 }

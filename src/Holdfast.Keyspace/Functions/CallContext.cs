@@ -59,6 +59,9 @@ internal ref struct CallContext
     /// <summary>The longest result, in bytes.</summary>
     public readonly int MaxReplyBytes => _keyspace.MaxReplyBytes;
 
+    /// <inheritdoc cref="CallFrame.ResultLimit"/>
+    public readonly int ResultLimit => _keyspace.Frame.ResultLimit;
+
     /// <summary>What time it is for the call, in ms since the Unix epoch. A write needs <see cref="OperationRow.NeedsTime"/> for it.</summary>
     public readonly ulong NowMs => _keyspace.ReadTimeInCall();
 
@@ -212,7 +215,8 @@ internal ref struct CallContext
     }
 
     /// <summary>Ends a function whose result is longer than a reply may be; it must not have changed anything.</summary>
-    public readonly ApplyStatus RefuseLength() => Refuse(StoredErrors.ResultTooLong);
+    public readonly ApplyStatus RefuseLength() =>
+        Refuse(ResultLimit == 0 ? StoredErrors.ResultTooLong : StoredErrors.ResultOverBudget(ResultLimit));
 
     /// <summary>Chooses the events of the strings that the function writes from now on, instead of the declared one.</summary>
     public readonly void Notify(KeyEvent first, KeyEvent second = default)

@@ -40,8 +40,14 @@ public sealed partial class KeyspaceState
 
     internal int SliceSteps => _options.SliceSteps;
 
-    /// <inheritdoc cref="KeyspaceOptions.MaxReplyBytes"/>
-    internal int MaxReplyBytes => _options.MaxReplyBytes;
+    /// <summary>The <see cref="Command.ResultLimit"/> for the commands that this node creates for the keyspace.</summary>
+    public int WriteResultLimit => FeatureLevel >= FeatureLevels.ResultLimits ? ReadResultLimit : 0;
+
+    /// <inheritdoc cref="KeyspaceOptions.ReadResultLimit"/>
+    internal int ReadResultLimit => _options.ReadResultLimit;
+
+    /// <summary>The longest result of the call or batch that is running, in bytes.</summary>
+    internal int MaxReplyBytes => _frame.ResultLimit == 0 ? _options.MaxReplyBytes : _frame.ResultLimit;
 
     /// <inheritdoc cref="KeyspaceOptions.MaxBatchWorkBytes"/>
     internal int MaxBatchWorkBytes => _options.MaxBatchWorkBytes;
@@ -63,7 +69,7 @@ public sealed partial class KeyspaceState
     public ApplyStatus Query(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, out ReadOnlySpan<byte> result, ulong nowMs = 0)
     {
         Invariant.Require(!CallBody.FunctionOf(body).Row().IsWrite, "a query changes nothing");
-        _frame.QueryMs = nowMs;
+        (_frame.QueryMs, _frame.ResultLimit) = (nowMs, ReadResultLimit);
         try
         {
             ApplyStatus status = Run(Command.Call(body, slots));
@@ -79,7 +85,7 @@ public sealed partial class KeyspaceState
     /// <summary>Removes what a query has left behind, also one that threw, so that the next write can't see it.</summary>
     internal void EndQuery()
     {
-        _frame.QueryMs = 0;
+        (_frame.QueryMs, _frame.ResultLimit) = (0, 0);
         EndEdits(_frame.Edits, ApplyStatus.InvalidArgument);
     }
 
@@ -110,7 +116,7 @@ public sealed partial class KeyspaceState
     /// </summary>
     public LongCall BeginQuery(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, ulong nowMs)
     {
-        LongCall call = BeginLongCall(body, slots, _actingMs);
+        LongCall call = BeginLongCall(body, slots, _actingMs, ReadResultLimit);
         call.Frame.QueryMs = nowMs;
         return call;
     }
@@ -187,15 +193,17 @@ public sealed partial class KeyspaceState
     }
 
     /// <summary>Starts a call on its keys as they are at a group time.</summary>
-    internal LongCall BeginLongCall(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, ulong actingMs)
+    internal LongCall BeginLongCall(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, ulong actingMs, int resultLimit)
     {
         var call = new LongCall(this, _state, body, slots, actingMs);
+        call.Frame.ResultLimit = resultLimit;
         _longCalls.Add(call);
         return call;
     }
 
     /// <summary>Takes the finished call of a lookahead that stands for a call on the current keys; null if there is none.</summary>
-    internal LongCall? TakeFinished(CommandLookahead from, in Command call, ulong actingMs) => from.Take(call, _state, actingMs);
+    internal LongCall? TakeFinished(CommandLookahead from, in Command call, ulong actingMs, int resultLimit) =>
+        from.Take(call, _state, actingMs, resultLimit);
 
     /// <summary>Runs something with a long call as the call that is running.</summary>
     internal void RunIn(LongCall call, Action slice)
@@ -301,7 +309,7 @@ public sealed partial class KeyspaceState
         ApplyStatus status = !body.HasRequiredArguments ? call.Refuse("wrong number of arguments"u8)
             : !this.HasStrings(body, command.Slots) && !call.ChecksTypeItself(body.Function) ? ApplyStatus.WrongType
             : !this.ValuesFit(body, command.Slots) ? call.Refuse(StoredErrors.ValuesTooLarge)
-            : TakeFinished(Lookahead, command, _actingMs) is { } done ? Adopt(done)
+            : TakeFinished(Lookahead, command, _actingMs, _frame.ResultLimit) is { } done ? Adopt(done)
             : FunctionBodies.Of(body.Function).Run(ref call);
         EndEdits(_frame.Edits, status);
         if (_callScratch.Length > KeptCallBytes)

@@ -20,7 +20,8 @@ internal static class WholeFunctions
     {
         CallKey key = call.NextKey();
         var description = new ArrayBufferWriter<byte>();
-        bool? isWhole = call.Describe(key, Limits.MaxBatchBytes, description);
+        bool hasLowerLimit = call.ResultLimit is > 0 and < Limits.MaxBatchBytes;
+        bool? isWhole = call.Describe(key, hasLowerLimit ? call.ResultLimit : Limits.MaxBatchBytes, description);
         if (isWhole is null)
         {
             call.Result.Null();
@@ -29,7 +30,7 @@ internal static class WholeFunctions
 
         if (isWhole == false)
         {
-            return call.Refuse(StoredErrors.KeyTooLarge);
+            return hasLowerLimit ? call.RefuseLength() : call.Refuse(StoredErrors.KeyTooLarge);
         }
 
         call.CountWork(description.WrittenCount);

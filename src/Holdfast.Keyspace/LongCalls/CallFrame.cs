@@ -19,6 +19,9 @@ internal sealed class CallFrame(LongCall? owner = null)
     /// <summary>See <see cref="KeyspaceState.CallWork"/>.</summary>
     public long Work { get; set; }
 
+    /// <summary>The <see cref="Command.ResultLimit"/> of a write, or the <see cref="KeyspaceOptions.ReadResultLimit"/> of a read.</summary>
+    public int ResultLimit { get; set; }
+
     /// <summary>The clock of a query; zero for a write.</summary>
     public ulong QueryMs { get; set; }
 }

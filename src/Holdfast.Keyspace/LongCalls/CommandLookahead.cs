@@ -51,15 +51,15 @@ public sealed class CommandLookahead
         ulong actingMs = Math.Max(_keyspace.TimeMs, command.StampMs);
         if (command.Kind == CommandKind.Call)
         {
-            Add(command, actingMs, earlier);
+            Add(command, actingMs, command.ResultLimit, earlier);
         }
         else if (command.Kind == CommandKind.Batch)
         {
-            AddAll(command, actingMs, earlier);
+            AddAll(command, actingMs, command.ResultLimit, earlier);
         }
         else if (TransactionBody.TryRead(command.Value, out TransactionBody step))
         {
-            AddStep(command.Kind, step, actingMs);
+            AddStep(command.Kind, step, actingMs, command.ResultLimit);
         }
 
         return _calls.Count > 0;
@@ -100,11 +100,11 @@ public sealed class CommandLookahead
     }
 
     /// <summary>Takes the finished call that stands for one which is applied now; null if there is none.</summary>
-    internal LongCall? Take(in Command call, RecordTable table, ulong actingMs)
+    internal LongCall? Take(in Command call, RecordTable table, ulong actingMs, int resultLimit)
     {
         for (int i = 0; i < _calls.Count; i++)
         {
-            if (_calls[i] is var done && done.StandsFor(call, table, actingMs))
+            if (_calls[i] is var done && done.Frame.ResultLimit == resultLimit && done.StandsFor(call, table, actingMs))
             {
                 _calls.RemoveAt(i);
                 return done;
@@ -134,7 +134,7 @@ public sealed class CommandLookahead
     };
 
     // What a transaction has prepared is run with the operations and at the time that are on record.
-    private void AddStep(CommandKind kind, scoped TransactionBody step, ulong actingMs)
+    private void AddStep(CommandKind kind, scoped TransactionBody step, ulong actingMs, int resultLimit)
     {
         if (_keyspace.TryFind(step.Id, out TransactionNote note))
         {
@@ -144,32 +144,32 @@ public sealed class CommandLookahead
             }
 
             step = note.Body;
-            actingMs = note.TimeMs;
+            (actingMs, resultLimit) = (note.TimeMs, 0);
         }
 
         if (!step.Operations.IsEmpty && CommandCodec.TryDecodeOuter(step.Operations, out Command batch))
         {
-            AddAll(batch, actingMs, earlier: null);
+            AddAll(batch, actingMs, resultLimit, earlier: null);
         }
     }
 
-    private void AddAll(in Command batch, ulong actingMs, CommandLookahead? earlier)
+    private void AddAll(in Command batch, ulong actingMs, int resultLimit, CommandLookahead? earlier)
     {
         var operations = new BatchOperations(batch.Value);
         for (uint i = 0; i < batch.Limit && _calls.Count < MaxCalls && operations.TryRead(out Command operation, out _); i++)
         {
-            Add(operation, actingMs, earlier);
+            Add(operation, actingMs, resultLimit, earlier);
         }
     }
 
-    private void Add(in Command operation, ulong actingMs, CommandLookahead? earlier)
+    private void Add(in Command operation, ulong actingMs, int resultLimit, CommandLookahead? earlier)
     {
         if (operation.Kind == CommandKind.Call
             && WriteEffort.Of(CallBody.FunctionOf(operation.Value), operation.Value.Length, _keyspace.SliceSteps) is { } estimate
             && _keyspace.MayTakeLong(operation, estimate))
         {
-            LongCall? finished = earlier is null ? null : _keyspace.TakeFinished(earlier, operation, actingMs);
-            _calls.Add(finished ?? _keyspace.BeginLongCall(operation.Value, operation.Slots, actingMs));
+            LongCall? finished = earlier is null ? null : _keyspace.TakeFinished(earlier, operation, actingMs, resultLimit);
+            _calls.Add(finished ?? _keyspace.BeginLongCall(operation.Value, operation.Slots, actingMs, resultLimit));
         }
     }
 }

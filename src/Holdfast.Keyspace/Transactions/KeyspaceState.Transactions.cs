@@ -57,7 +57,8 @@ public sealed partial class KeyspaceState
         bool isKnown = _sessions.TryFind(body.Id, out TransactionNote note);
         if (isKnown && note.Kind == TransactionNoteKind.Intent)
         {
-            // Asked again, it gives the same.
+            // A repeated prepare gives the same results, even if a leader with a lower limit has proposed it.
+            _frame.ResultLimit = 0;
             Unlock(body.Id);
             Effects.IsPrepared = true;
             Run(body, note.TimeMs, BatchUse.Trial, ref result, output);

@@ -190,6 +190,9 @@ public sealed record EngineOptions
     /// </summary>
     internal const int MaxTicksWithinInputs = 2;
 
+    /// <summary>The longest result that fits into the budget, if that is below <see cref="MaxReplyBytes"/>; otherwise 0.</summary>
+    internal int ResultLimit => Budget.MaxReplyBytes < MaxReplyBytes ? (int)Budget.MaxReplyBytes : 0;
+
     /// <summary>How much log a partition may keep for a new replica that is copying it.</summary>
     internal long MaxLogBytesForLearners => Math.Min(MaxLogBytes, LogBudgetOf(groups: 4) / 2);
 
@@ -231,6 +234,7 @@ public sealed record EngineOptions
         SliceSteps = SliceSteps,
         MaxValueBytes = maxValueBytes,
         MaxReplyBytes = MaxReplyBytes,
+        ReadResultLimit = ResultLimit,
         MaxBatchWorkBytes = MaxBatchWorkBytes,
         MaxHistoryBytes = Math.Min(MaxHistoryBytes, Math.Max(MinHistoryBytes, MaxHistoryBytesOfAll / map.Partitions.Count)),
         HistoryMs = HistoryMs,

@@ -114,6 +114,8 @@ public class CommandCodecTests
     [InlineData("01 10 0000 0100 00 00 0100 01000000 01 6B 0040", CommandError.OutOfRange)]
     [InlineData("01 10 0000 FFFF 00 00 0100 01000000 01 6B 0730", CommandError.UnknownKind)]
     [InlineData("01 10 0100 0100 00 00 0100 01000000 01 6B 0730", CommandError.UnknownFlags)]
+    [InlineData("01 10 0008 00000000 0100 00 00 0100 01000000 01 6B 0730", CommandError.OutOfRange)]
+    [InlineData("01 06 0008 00008000", CommandError.UnknownFlags)]
     [InlineData("01 0F 0000", CommandError.UnknownFlags)]
     [InlineData("01 0F 0001 0100000000000000", CommandError.UnknownFlags)]
     [InlineData("01 0F 0005 0100000000000000 01 61 0000000000000000", CommandError.UnknownFlags)]

@@ -31,8 +31,10 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     /// <param name="slot">Its key's slot.</param>
     /// <param name="partitionBy">What decides a key's slot.</param>
     /// <param name="stampMs">The leader's time, from which the command's times are counted; zero for none.</param>
+    /// <param name="state">The keyspace that the command is for.</param>
     /// <param name="output">Where it is written.</param>
-    public void Translate(in Request request, Slot slot, PartitionBy partitionBy, ulong stampMs, IBufferWriter<byte> output)
+    public void Translate(
+        in Request request, Slot slot, PartitionBy partitionBy, ulong stampMs, KeyspaceState state, IBufferWriter<byte> output)
     {
         // CommandOf clears the locals of all its cases, which costs more than a put itself.
         Command command = request.Operation == Operation.Put ? PutOf(request, slot)
@@ -41,6 +43,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
             : CommandOf(request, slot, partitionBy);
         command.StampMs = stampMs;
         command.Origin = OriginOf(request);
+        command.ResultLimit = command.TakesResultLimit ? state.WriteResultLimit : 0;
         CommandCodec.Encode(command, output);
     }
 

@@ -218,7 +218,8 @@ internal sealed partial class Router
         }
 
         _command.Clear();
-        _translator.Translate(request, slot, _table.PartitionBy, CommandTranslator.SpeaksOfTime(request) ? _clock.UnixMs : 0, _command);
+        ulong stampMs = CommandTranslator.SpeaksOfTime(request) ? _clock.UnixMs : 0;
+        _translator.Translate(request, slot, _table.PartitionBy, stampMs, replica.Machine.State, _command);
         bool waits = replica.LongWork.Early.MustWait(session, request.Id, _command.Written);
         _command.Clear();
         if (waits)
@@ -236,7 +237,7 @@ internal sealed partial class Router
             || replica.Expiry.MayBeOverdue;
         ulong stampMs = isStamped ? _clock.UnixMs : 0;
         _translator.AheadMs = replica.AheadMs;
-        _translator.Translate(request, slot, _table.PartitionBy, stampMs, _command);
+        _translator.Translate(request, slot, _table.PartitionBy, stampMs, replica.Machine.State, _command);
         ProposeResult result = replica.Raft.Propose(_command.Written, out id);
         if (request.Operation is Operation.Prepare or Operation.Finish && result == ProposeResult.Accepted)
         {

@@ -30,8 +30,8 @@ internal sealed class CollectionLogs : IChangeVisitor
     /// <summary>Whether a key was changed at all, even if it is as absent now as it was before.</summary>
     public bool Contains(byte[] key) => _logs.ContainsKey(key);
 
-    /// <summary>The steps of a changed collection, or those that build it if some are missing; null if that exceeds a batch.</summary>
-    public byte[]? Of(byte[] key, ValueView now)
+    /// <summary>The steps of a changed collection, or those that build it if some are missing; null if those exceed a size.</summary>
+    public byte[]? Of(byte[] key, ValueView now, int maxBytes = Limits.MaxBatchBytes)
     {
         KeyLog log = _logs[key];
         if (!log.IsUntold)
@@ -40,7 +40,7 @@ internal sealed class CollectionLogs : IChangeVisitor
         }
 
         log.Steps.ResetWrittenCount();
-        return now.Describe(from: 0, Limits.MaxBatchBytes, log.Steps) == 0 ? log.Steps.WrittenSpan.ToArray() : null;
+        return now.Describe(from: 0, maxBytes, log.Steps) == 0 ? log.Steps.WrittenSpan.ToArray() : null;
     }
 
     /// <summary>The calls of SETRANGE that make a changed string what it is; null if it was replaced, or if they exceed a size.</summary>

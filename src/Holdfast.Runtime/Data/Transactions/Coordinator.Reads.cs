@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
@@ -56,7 +57,7 @@ internal sealed partial class Coordinator
     {
         if (reply.Fault == FaultCode.InvalidArgument)
         {
-            AbandonCopies(transaction, LimitErrors.KeyTooLargeToCopy);
+            AbandonCopies(transaction, KeyContent.ErrorOf(reply.Payload));
             return;
         }
 
@@ -67,6 +68,13 @@ internal sealed partial class Coordinator
         }
 
         KeyReading reading = transaction.Reading!;
+        reading.Bytes += reply.Payload.Length;
+        if (_options.ResultLimit > 0 && reading.Bytes > _options.ResultLimit)
+        {
+            AbandonCopies(transaction, BufferBudget.DescribeTooLarge("the data to copy from other partitions", _options.ResultLimit));
+            return;
+        }
+
         asked.Key!.Take(asked.Operation, reply);
         if (!reading.IsDone)
         {

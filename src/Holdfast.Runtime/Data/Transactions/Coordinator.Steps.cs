@@ -163,6 +163,11 @@ internal sealed partial class Coordinator
 
     private void Prepared(Transaction transaction, SpreadBatch.Part part, Reply reply)
     {
+        if (reply.Fault == FaultCode.None && transaction.Batch.WouldExceed(_options.ResultLimit, part, reply.Payload.Length))
+        {
+            reply = TransactionReplies.OverBudget(_options.ResultLimit);
+        }
+
         if (reply.Fault == FaultCode.None)
         {
             part.IsDone = true;

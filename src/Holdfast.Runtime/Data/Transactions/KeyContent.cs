@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Text;
 using Holdfast.Api;
 
 namespace Holdfast.Runtime.Data.Transactions;
@@ -8,6 +9,10 @@ internal static class KeyContent
 {
     /// <summary>The call that asks for all that a key holds.</summary>
     public static byte[] Ask(ReadOnlySpan<byte> key) => Call(Function.Describe, key);
+
+    /// <summary>The error for a key whose leader has refused to describe it, with this detail.</summary>
+    public static string ErrorOf(ReadOnlySpan<byte> detail) =>
+        StoredErrors.IsOverBudget(detail) ? Encoding.UTF8.GetString(detail) : LimitErrors.KeyTooLargeToCopy;
 
     /// <summary>The call that does what a log says, and sets the key's deadline.</summary>
     public static byte[] Edit(ReadOnlySpan<byte> key, ReadOnlySpan<byte> log, ulong deadlineMs)

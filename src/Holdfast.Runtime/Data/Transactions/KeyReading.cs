@@ -15,6 +15,9 @@ internal sealed class KeyReading
     /// <summary>The keys, each once.</summary>
     public IReadOnlyCollection<ReadKey> Keys => _keys.Values;
 
+    /// <summary>The size of the replies so far.</summary>
+    public long Bytes { get; set; }
+
     /// <summary>Whether all answers have come.</summary>
     public bool IsDone => _keys.Values.All(key => key.IsDone);
 

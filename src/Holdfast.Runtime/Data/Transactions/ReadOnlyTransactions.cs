@@ -110,6 +110,12 @@ internal sealed class ReadOnlyTransactions : IReplySink
             return;
         }
 
+        if (reading.Batch.WouldExceed(_options.ResultLimit, part, reply.Payload.Length))
+        {
+            Answer(reading, TransactionReplies.OverBudget(_options.ResultLimit));
+            return;
+        }
+
         part.Items = reply.Payload.ToArray();
         reading.Since[index] = reply.Revision;
         reading.HasChanged |= (reply.Flags & ReplyFlags.More) != ReplyFlags.None;

@@ -313,7 +313,8 @@ internal sealed class ScratchRun : IDisposable
     private Reply Apply(scoped in Request request)
     {
         _command.ResetWrittenCount();
-        _translator.Translate(request, request.Operation.HasKey() ? SlotHash.Of(request.Key, _partitionBy) : default, _partitionBy, _nowMs, _command);
+        Slot slot = request.Operation.HasKey() ? SlotHash.Of(request.Key, _partitionBy) : default;
+        _translator.Translate(request, slot, _partitionBy, _nowMs, _machine.State, _command);
         return _machine.Apply(_command.WrittenSpan, request.Operation, (request.Flags & RequestFlags.ReturnOld) != RequestFlags.None);
     }
 

@@ -39,6 +39,13 @@ internal sealed class SpreadBatch
     public bool Fits(int maxOperations) =>
         _parts.TrueForAll(part => part.Indexes.Count <= maxOperations && part.Operations.Length <= Limits.MaxBatchBytes);
 
+    /// <summary>
+    /// Whether the results of a part would take those of all parts past a limit; zero is no limit. Parts below their even share of the
+    /// limit always pass, so that small transactions skip the sum.
+    /// </summary>
+    public bool WouldExceed(int limit, Part part, int resultBytes) => limit > 0 && resultBytes > limit / _parts.Count
+        && resultBytes + _parts.Sum(other => other == part ? 0L : other.Items.Length) > limit;
+
     /// <summary>Takes a batch apart that was checked before; null when one operation has keys in several partitions.</summary>
     public static SpreadBatch? TrySplit(in Request batch, PartitionId home, SlotRanges ranges, PartitionBy partitionBy)
     {

@@ -104,7 +104,7 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
         }
 
         _command.ResetWrittenCount();
-        _translator.Translate(request, slot, _machine.PartitionBy, nowMs, _command);
+        _translator.Translate(request, slot, _machine.PartitionBy, nowMs, State, _command);
         return _machine.Apply(_command.WrittenSpan, request.Operation, (request.Flags & RequestFlags.ReturnOld) != RequestFlags.None);
     }
 }
