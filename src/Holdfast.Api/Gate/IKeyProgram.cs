@@ -11,6 +11,9 @@ public interface IKeyProgram
     /// <summary>The estimated nanoseconds that its last run took. After expensive runs the engine serves other clients first.</summary>
     long Cost => 0;
 
+    /// <summary>The bytes of its last run's result, which it holds until the run has committed.</summary>
+    long ResultBytes => 0;
+
     /// <summary>The caller's next program, which may run right after this one and share its commit.</summary>
     IKeyProgram? Following => null;
 

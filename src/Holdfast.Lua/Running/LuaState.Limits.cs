@@ -27,6 +27,9 @@ public sealed partial class LuaState
     /// <summary>The steps that the last run took.</summary>
     public long Steps => _granted - Fuel;
 
+    /// <summary>The memory of the running script, including garbage that has not been measured yet.</summary>
+    public long AllocatedBytes => _allocated;
+
     private void StartCounting(LuaLimits limits)
     {
         _limits = limits;

@@ -43,7 +43,7 @@ internal sealed class ReplySize(ScriptBudget budget)
             }
         }
 
-        ScriptBudget.RequireOutputFits(_bytes);
+        budget.RequireOutputFits(_bytes);
     }
 
     private void AddContent(LuaTable table, in LuaValue value, int depth)

@@ -13,9 +13,10 @@ internal sealed class RunDiscardedException : Exception;
 /// Counts all that one run of a script causes besides Lua's own steps and memory; the scripts of a transaction share one. It knows nothing
 /// of how scripts get at their keys (docs/adr/0050).
 /// </summary>
+/// <param name="limits">The limits on memory.</param>
 /// <param name="clock">Limits CPU time, in case the cost is underestimated. Null where all nodes must reach the same verdict.</param>
 /// <param name="copies">Learns of the cost as it grows, and may pause or interrupt the run.</param>
-internal sealed class ScriptBudget(IRespClock? clock, IKeyCopies? copies = null) : ILuaMeter
+internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyCopies? copies = null) : ILuaMeter
 {
     /// <summary>
     /// In estimated nanoseconds. The estimates are lower bounds, so no script that takes less than a second is ended by it.
@@ -23,8 +24,6 @@ internal sealed class ScriptBudget(IRespClock? clock, IKeyCopies? copies = null)
     private const long MaxCost = 1_500_000_000;
 
     private const long MaxCpuMicros = 2_000_000;
-    private const long MaxDataBytes = 256 << 20;
-    private const long MaxOutputBytes = 128 << 20;
 
     // Reading the CPU time is a system call, which short scripts never make.
     private const long CpuCheckMicros = 10_000;
@@ -45,12 +44,16 @@ internal sealed class ScriptBudget(IRespClock? clock, IKeyCopies? copies = null)
     /// <summary>The nanoseconds that the run has taken so far: as estimated, or as measured if that is more.</summary>
     public long Cost => Math.Max(_cost, _cpuMicros * 1_000);
 
+    /// <summary>Is told the bytes of the changes and the output so far, before the run may pause.</summary>
+    public Action<long>? ReportMemory { get; set; }
+
     /// <summary>Ends the script if so many bytes of output are too many.</summary>
-    public static void RequireOutputFits(long bytes)
+    public void RequireOutputFits(long bytes)
     {
-        if (bytes > MaxOutputBytes)
+        if (bytes > limits.Output.Bytes)
         {
-            throw new ScriptLimitException("the script's result and published messages exceed the limit of 128 MiB");
+            throw new ScriptLimitException(limits.Output.Describe(
+                "the script's output", "the script's result and published messages exceed the limit of 128 MiB"));
         }
     }
 
@@ -78,6 +81,7 @@ internal sealed class ScriptBudget(IRespClock? clock, IKeyCopies? copies = null)
         if (Cost >= _reportAtCost && copies is not null)
         {
             _reportAtCost = Cost + ReportedCost;
+            ReportMemory?.Invoke(Math.Max(0, _dataBytes) + _outputBytes);
             if (!copies.MayContinue(Cost))
             {
                 throw new RunDiscardedException();
@@ -92,9 +96,10 @@ internal sealed class ScriptBudget(IRespClock? clock, IKeyCopies? copies = null)
     public void ChargeCommand(long bytes, long keyspaceCost, long addedBytes)
     {
         _dataBytes += addedBytes;
-        if (_dataBytes > MaxDataBytes)
+        if (_dataBytes > limits.Data.Bytes)
         {
-            throw new ScriptLimitException("the script's changes need more than 256 MiB of memory");
+            throw new ScriptLimitException(limits.Data.Describe(
+                "the memory for the script's changes", "the script's changes need more than 256 MiB of memory"));
         }
 
         Charge(CommandCost + (bytes / BytesPerNanosecond) + keyspaceCost);

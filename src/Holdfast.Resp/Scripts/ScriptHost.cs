@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Lua;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
@@ -13,14 +14,18 @@ using Holdfast.Resp.Server;
 namespace Holdfast.Resp.Scripts;
 
 /// <summary>Runs scripts, with what Redis offers them as <c>redis</c>. One thread.</summary>
+#pragma warning disable CA1001 // its reservation is empty between runs
 internal sealed class ScriptHost
+#pragma warning restore CA1001
 {
-    /// <summary>What the Lua code of a script may take. <see cref="ScriptBudget"/> limits all else that it causes.</summary>
-    private static readonly LuaLimits Limits = new(Steps: 10_000_000, MemoryBytes: 64 << 20);
+    /// <summary>The steps that the Lua code of a script may take. <see cref="ScriptBudget"/> limits all else that it causes.</summary>
+    private const long MaxSteps = 10_000_000;
 
     private readonly RespOptions _options;
     private readonly RespServer _server;
     private readonly CommandText _command = new();
+    private readonly Reservation _memory;
+    private readonly Action<long> _reportMemory;
     private LuaState _lua;
     private FunctionRegister _register;
     private ScriptCalls _calls;
@@ -33,9 +38,13 @@ internal sealed class ScriptHost
     /// <summary>A host for the scripts of one front end.</summary>
     public ScriptHost(RespOptions options, RespServer server)
     {
-        (_options, _server) = (options, server);
+        (_options, _server, Limits) = (options, server, new ScriptLimits(server.Budget));
+        (_memory, _reportMemory) = (new Reservation(server.Budget.Scripts), ReportMemory);
         Renew();
     }
+
+    /// <summary>The limits on the memory of a run.</summary>
+    public ScriptLimits Limits { get; }
 
     /// <summary>Runs a script on copies, and writes what it gives as a reply. When it lacks a key, what is written means nothing.</summary>
     public void Run(ScriptRun run, IKeyCopies copies, ScriptBudget budget, ArrayBufferWriter<byte> result)
@@ -53,7 +62,8 @@ internal sealed class ScriptHost
         {
             _calls.Begin(run, copies);
             _lua.RandomSeed = (int)(run.Seed & int.MaxValue);
-            LuaLimits limits = Limits with { Meter = budget };
+            budget.ReportMemory = _reportMemory;
+            var limits = new LuaLimits(MaxSteps, Limits.Lua.Bytes, budget);
             LuaValue value = run.Script.IsFunction ? RunFunction(run, limits) : RunScript(run, limits);
             new LuaReply(writer, _repliesInResp3, result, budget).Write(value);
         }
@@ -65,7 +75,10 @@ internal sealed class ScriptHost
         {
             copies.GiveUp();
             result.ResetWrittenCount();
-            writer.Error($"ERR {exceeded.Message}; none of its changes were applied");
+            string cause = exceeded is LuaLimitException { Limit: LuaLimit.Memory }
+                ? Limits.Lua.Describe("the script's memory", exceeded.Message)
+                : exceeded.Message;
+            writer.Error($"ERR {cause}; none of its changes were applied");
         }
         catch (RunDiscardedException)
         {
@@ -85,6 +98,7 @@ internal sealed class ScriptHost
             _lua.Reset();
             _register.Clear();
             _calls.End();
+            _memory.Add(-_memory.Bytes);
             (_run, _copies, _budget) = (null, null, null);
         }
     }
@@ -97,6 +111,8 @@ internal sealed class ScriptHost
         _lua.SetGlobalTable("os", os => os.Set("clock", call => call.Push(_server.Clock.ThreadCpuMicros / 1e6)));
         _register = new FunctionRegister(_lua);
     }
+
+    private void ReportMemory(long otherBytes) => _memory.Add(_lua.AllocatedBytes + otherBytes - _memory.Bytes);
 
     private LuaValue RunScript(ScriptRun run, LuaLimits limits)
     {
@@ -188,9 +204,9 @@ internal sealed class ScriptHost
             bytes += call.Bytes(i).Length;
         }
 
-        if (bytes > _options.MaxCommandBytes)
+        if (bytes > Limits.Command.Bytes)
         {
-            throw new ScriptLimitException($"the script called a command that is larger than {_options.MaxCommandBytes >> 20} MiB");
+            throw new ScriptLimitException(Limits.CommandError);
         }
 
         _command.Begin(call.Count);

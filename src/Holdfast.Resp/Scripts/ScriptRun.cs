@@ -71,6 +71,9 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <inheritdoc/>
     public long Cost { get; private set; }
 
+    /// <inheritdoc/>
+    public long ResultBytes => _result.WrittenCount + (long)_messages.WrittenCount;
+
     /// <summary>The connection's next script, if both are in the same call.</summary>
     public ScriptRun? Next { get; set; }
 
@@ -144,7 +147,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     }
 
     /// <summary>A budget for one run.</summary>
-    public ScriptBudget NewBudget(IKeyCopies copies) => new(caller.Server().Clock, copies);
+    public ScriptBudget NewBudget(IKeyCopies copies) => new(caller.Server().ScriptHost.Limits, caller.Server().Clock, copies);
 
     /// <summary>Runs within a budget that it may share with other scripts.</summary>
     public void Run(IKeyCopies copies, ScriptBudget budget)

@@ -33,6 +33,9 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
     public long Cost => _budget?.Cost ?? 0;
 
     /// <inheritdoc/>
+    public long ResultBytes => _items.WrittenCount + scripts.Sum(static script => script.Run.ResultBytes);
+
+    /// <inheritdoc/>
     public void Run(IKeyCopies copies)
     {
         _budget = null;

@@ -111,7 +111,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     internal ScriptStore Scripts { get; private init; } = new();
 
     /// <summary>What runs them, on this engine's thread.</summary>
-    internal ScriptHost ScriptHost => field ??= new ScriptHost(new RespOptions(), this);
+    internal ScriptHost ScriptHost => field ??= new ScriptHost(new RespOptions().Within(Budget), this);
 
     /// <summary>Decodes the scripts that other nodes forward to this engine.</summary>
     public IProgramLoader ScriptLoader => field ??= new ScriptLoader(this);

@@ -87,9 +87,9 @@ internal sealed class TestCluster : IDisposable
     public TestNode Restart(uint id) => Start(id, _options[id]);
 
     /// <summary>Starts a proxy that is told of one node.</summary>
-    public TestProxy StartProxy(string address, uint join)
+    public TestProxy StartProxy(string address, uint join, Func<EngineOptions, EngineOptions>? change = null)
     {
-        var proxy = new TestProxy(Network, address, AddressOf(join), _random.NextUInt64(), _nowMicros);
+        var proxy = new TestProxy(Network, address, AddressOf(join), _random.NextUInt64(), _nowMicros, change);
         Network.Proxies[address] = proxy;
         return proxy;
     }

@@ -5,10 +5,13 @@ namespace Holdfast.Runtime.Tests.Fakes;
 /// <summary>One process of a proxy.</summary>
 internal sealed class TestProxy : TestMachine
 {
-    public TestProxy(TestNetwork network, string address, string join, ulong seed, long nowMicros)
-        : base(network, address) =>
-        Engine = new ProxyEngine(
-            new EngineOptions { Self = default, Address = address, Peers = [join], ProvesPeers = true }, this, new SeededRandom(seed), nowMicros);
+    public TestProxy(
+        TestNetwork network, string address, string join, ulong seed, long nowMicros, Func<EngineOptions, EngineOptions>? change = null)
+        : base(network, address)
+    {
+        var options = new EngineOptions { Self = default, Address = address, Peers = [join], ProvesPeers = true };
+        Engine = new ProxyEngine(change?.Invoke(options) ?? options, this, new SeededRandom(seed), nowMicros);
+    }
 
     public override ProxyEngine Engine { get; }
 

@@ -36,7 +36,8 @@ internal sealed class LibraryLoader
             try
             {
                 _register.Open();
-                _lua.Run(script, _register.Offered, choose: null, Limits with { Meter = new ScriptBudget(clock: null) });
+                var budget = new ScriptBudget(ScriptLimits.Fixed, clock: null);
+                _lua.Run(script, _register.Offered, choose: null, Limits with { Meter = budget });
                 return _register.All.Count == 0
                     ? throw new FunctionRefusedException("No functions registered")
                     : new LoadedLibrary(header.Name, text, [.. _register.All.Select(function => new LoadedFunction(

@@ -16,9 +16,6 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// </summary>
 internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 {
-    // Leaves room for the header of each partition's effects.
-    private const int MaxBytes = Limits.MaxBatchBytes - (128 << 10);
-
     // Of a longer string, only the bytes that a script has written are logged (docs/adr/0059).
     private const int MaxWholeStringBytes = 2048;
 
@@ -39,8 +36,8 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     public long Bytes { get; private set; }
 
     /// <summary>The error for a script that exceeds the limits of a commit on its own.</summary>
-    public string TooLarge => _mayNest
-        ? "the script's keys and changes exceed the limit of 24 MiB for one commit"
+    public string TooLarge => _mayNest || (MaxBytes < RoundLimits.FixedCommitBytes && _operations <= Limits.MaxSmallBatchOperations)
+        ? services.Limits.CommitError
         : LimitErrors.ChangesTooLarge(Limits.MaxSmallBatchOperations);
 
     /// <summary>Whether a key is changed, or a receipt kept.</summary>
@@ -60,6 +57,8 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     /// <summary>One changed key of each partition that has any.</summary>
     public IEnumerable<byte[]> WrittenKeys => _used.Select(static part => part.Written).OfType<byte[]>();
+
+    private int MaxBytes => services.Limits.CommitBytes;
 
     /// <summary>
     /// Adds the script that has just run. False if the batch would be too large; it then holds the earlier scripts, and takes no more.
@@ -191,7 +190,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         if (exists && now.Type != KeyType.String)
         {
             logs ??= new CollectionLogs(workspace.State, workspace.ScriptStart, workspace.IsCopy);
-            if (logs.Of(key.Name, now) is not { } log)
+            if (logs.Of(key.Name, now, MaxBytes) is not { } log)
             {
                 return false;
             }
@@ -199,6 +198,10 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             AddChecksForEdit(key);
             change.Operation = Operation.Call;
             change.Value = KeyContent.Edit(key.Name, log, deadlineMs);
+        }
+        else if (now.Value.Length > MaxBytes)
+        {
+            return false;
         }
         else
         {

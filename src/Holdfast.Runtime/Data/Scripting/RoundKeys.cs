@@ -6,7 +6,7 @@ using Holdfast.Runtime.Data.Scripting.Copies;
 namespace Holdfast.Runtime.Data.Scripting;
 
 /// <summary>The keys that a round is known to need, and getting them ready for its next run.</summary>
-internal sealed class RoundKeys(ScriptServices services, ulong round, List<ScriptCall> calls) : IDisposable
+internal sealed class RoundKeys(ScriptServices services, ulong round, List<ScriptCall> calls, RoundMemory memory) : IDisposable
 {
     /// <summary>From this attempt on, followers on this engine are taken to be behind.</summary>
     private const int LeaderAttempt = 3;
@@ -24,17 +24,23 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, List<Scrip
     /// <summary>Whether the attempt could not read a key.</summary>
     public bool HasFailed => _sources!.HasFailed;
 
+    /// <inheritdoc cref="KeySources.IsOverLimit"/>
+    public bool IsOverLimit => _sources!.IsOverLimit;
+
     /// <summary>Starts to wait for the known keys, and to fetch those without a replica here.</summary>
     public void BeginAttempt(int attempt, long deadlineMicros)
     {
         _epoch++;
-        _sources = new KeySources(services, deadlineMicros, prefersLeaders: attempt >= LeaderAttempt);
+        _sources = new KeySources(services, memory, deadlineMicros, prefersLeaders: attempt >= LeaderAttempt);
         _readiness = new KeyReadiness(services, round, deadlineMicros);
         foreach (ScriptCall call in calls)
         {
             for (int i = 0; i < call.Keys.Count; i++)
             {
-                _known[call.Keys[i]] = true;
+                if (!call.FetchesOnDemand || _sources.ReplicaOf(call.Keys[i], services.SlotOf(call.Keys[i])) is not null)
+                {
+                    _known[call.Keys[i]] = true;
+                }
             }
 
             if (call.Forwarded is not null && services.Table.LocalReplica(call.Home) is { } home)
@@ -63,6 +69,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, List<Scrip
     public void EndAttempt()
     {
         Dispose();
+        memory.ReleaseFetched();
         services.Reservations.Release(round);
     }
 

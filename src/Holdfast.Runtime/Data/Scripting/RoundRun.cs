@@ -11,7 +11,6 @@ namespace Holdfast.Runtime.Data.Scripting;
 internal sealed class RoundRun(ScriptServices services, Workspace workspace, int maxScripts)
 {
     private const int MaxCommitBytes = 1 << 20;
-    private const long MaxMemoryBytes = 64 << 20;
 
     private readonly ArrayBufferWriter<byte> _result = new();
 
@@ -19,6 +18,9 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
 
     /// <summary>How many scripts were started.</summary>
     public int Scripts { get; private set; }
+
+    /// <summary>The size of their results.</summary>
+    public long ResultBytes { get; private set; }
 
     /// <summary>How many of those in the commit used keys of several partitions.</summary>
     public int Spanning { get; private set; }
@@ -55,7 +57,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         for (IKeyProgram? script = call.Program; script is not null; script = script.Following)
         {
             bool isFull = Scripts == maxScripts || !services.Pace.HasRoom || Commit.Bytes > MaxCommitBytes
-                || workspace.MemoryBytes > MaxMemoryBytes;
+                || workspace.MemoryBytes + ResultBytes > services.Limits.FullBytes;
             if ((Scripts > 0 && isFull) || !TryRun(call, script))
             {
                 return false;
@@ -72,6 +74,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         workspace.BeginScript();
         bool hadMisses = workspace.HasMisses;
         bool hasReturned = TryInvoke(script);
+        ResultBytes += script.ResultBytes;
         services.Pace.Add(workspace.Slices is null ? script.Cost : 0, workspace.IsInterrupted);
         if (workspace.HasMisses)
         {

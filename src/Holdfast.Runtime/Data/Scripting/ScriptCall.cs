@@ -57,6 +57,12 @@ internal sealed class ScriptCall(EngineSession session, ulong id, IKeyProgram? p
     /// <summary>Whether only its first script runs, in a round of its own, to find out which script a commit was refused for.</summary>
     public bool RunsAlone { get; set; }
 
+    /// <summary>
+    /// Whether only the keys that its first script uses are fetched, because all declared keys of its round were too large together. It
+    /// then also <see cref="RunsAlone"/>.
+    /// </summary>
+    public bool FetchesOnDemand { get; set; }
+
     /// <summary>Whether its first script runs in slices. It then also <see cref="RunsAlone"/>.</summary>
     public bool IsLong { get; set; }
 

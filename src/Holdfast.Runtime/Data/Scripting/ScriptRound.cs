@@ -25,7 +25,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     /// <summary>In estimated nanoseconds. A script that costs more starts again in slices (docs/adr/0060).</summary>
     private const long MaxShortScriptCost = 20_000_000;
 
-    private readonly RoundKeys _keys = new(services, number, calls);
+    private readonly RoundMemory _memory = new(services);
     private readonly LongScript? _long = calls[0].IsLong ? new(services, number) : null;
     private long _slowMicros = services.NowMicros + SlowMicros;
     private Phase _phase;
@@ -56,6 +56,8 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     /// <summary>Whether the next round of its line should wait, because it would most likely conflict with this one.</summary>
     public bool HoldsLine => _phase is not (Phase.Confirming or Phase.Done) && !IsSlow && (_long is null || _phase == Phase.Settling);
 
+    private RoundKeys Keys => field ??= new RoundKeys(services, number, calls, _memory);
+
     private bool IsSlow => services.NowMicros >= _slowMicros;
 
     /// <summary>Takes the next steps that are possible. Returns whether it has run scripts or ended.</summary>
@@ -66,10 +68,12 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             RemoveEnded();
         }
 
-        if (_phase == Phase.Resting && services.NowMicros >= _attemptMicros && services.Clock.IsSettled && _long?.TryClaim() != false)
+        // Memory comes before the lane, so that the lane's owner never waits for a round that waits for the lane.
+        if (_phase == Phase.Resting && services.NowMicros >= _attemptMicros && services.Clock.IsSettled && _memory.TryReserve()
+            && _long?.TryClaim() != false)
         {
             (_phase, _attemptMicros) = (Phase.Waiting, services.NowMicros);
-            _keys.BeginAttempt(++_attempts, _deadlineMicros);
+            Keys.BeginAttempt(++_attempts, _deadlineMicros);
         }
 
         if (_phase == Phase.Settling && (IsSlow || _settling!.IsReady()))
@@ -99,18 +103,28 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     public void Dispose()
     {
         _long?.Dispose();
-        _keys.Dispose();
+        Keys.Dispose();
+        _memory.Dispose();
     }
 
     private bool TryRun()
     {
-        if (_keys.HasFailed)
+        if (Keys.HasFailed)
         {
             Rest();
             return false;
         }
 
-        if (!_keys.IsReady())
+        if (Keys.IsOverLimit && !calls[0].FetchesOnDemand)
+        {
+            // A script must fail only for the data that it needs itself.
+            calls.ForEach(static call => (call.FetchesOnDemand, call.RunsAlone) = (true, true));
+            PutBack(static _ => true);
+            End();
+            return true;
+        }
+
+        if (!Keys.IsReady())
         {
             ReleaseBystanders();
             return false;
@@ -123,7 +137,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             return true;
         }
 
-        if (!services.Pace.HasRoom)
+        if (!services.Pace.HasRoom || !_memory.HasRoomForOutput)
         {
             return false;
         }
@@ -134,7 +148,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         }
         else if (_long is { IsSliced: true })
         {
-            _long.Start(_keys.NewWorkspace(), calls);
+            _long.Start(Keys.NewWorkspace(), calls);
             _phase = Phase.Running;
         }
         else
@@ -155,7 +169,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         (_phase, _attemptMicros) = (Phase.Waiting, services.NowMicros);
         if (mustRestart)
         {
-            _keys.Learn(ended.Workspace.Keys, ended.Workspace.Listings.Ranges);
+            Keys.Learn(ended.Workspace.Keys, ended.Workspace.Listings.Ranges);
             Rest();
         }
         else
@@ -168,7 +182,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private void Run()
     {
-        Workspace workspace = _keys.NewWorkspace();
+        Workspace workspace = Keys.NewWorkspace();
         workspace.MaxScriptCost = _long is null ? MaxShortScriptCost : long.MaxValue;
         var run = new RoundRun(services, workspace, _maxScripts);
 
@@ -183,7 +197,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private void Finish(RoundRun run, Workspace workspace)
     {
-        if (_keys.MustRunAgain(workspace))
+        if (Keys.MustRunAgain(workspace))
         {
             // A script that keeps finding new keys may never settle, so it goes on alone.
             if (IsSlow && calls.Exists(static call => call.HasMissedKeys))
@@ -202,6 +216,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
         PutBack(static call => !call.HasRun);
         _spanning = run.Spanning;
+        _memory.AddOutput(run.Commit.Bytes + run.ResultBytes);
         if (run.Commit.IsEmpty)
         {
             Complete();
@@ -209,7 +224,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         else if (!run.Commit.HasEffects && ReadConfirmation.TryStart(services, workspace, _deadlineMicros, OnConfirmed))
         {
             _phase = Phase.Confirming;
-            _keys.EndAttempt();
+            Keys.EndAttempt();
         }
         else
         {
@@ -295,7 +310,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private void OnConflict(SentCommit sent)
     {
-        _keys.Learn(sent.Keys, sent.Ranges);
+        Keys.Learn(sent.Keys, sent.Ranges);
         _long?.OnConflict(isLocal: sent.Ranges.Exists(static range => range.Replica is { Serves: true }));
         _maxScripts = sent.DependsOnDeadlines && _attempts >= PromptAttempts ? 1 : _maxScripts;
         Rest();
@@ -318,7 +333,8 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private void Rest()
     {
-        _keys.EndAttempt();
+        Keys.EndAttempt();
+        _memory.ReleaseOutput();
         (_phase, _attemptMicros) = (Phase.Resting, services.NowMicros + services.Random.Next(MaxRestMicros));
     }
 
@@ -328,9 +344,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         if (IsSlow && !_hasSplit)
         {
             _hasSplit = true;
-            if (calls.Exists(_keys.WaitsForKeyOf))
+            if (calls.Exists(Keys.WaitsForKeyOf))
             {
-                PutBack(call => !_keys.WaitsForKeyOf(call));
+                PutBack(call => !Keys.WaitsForKeyOf(call));
             }
         }
     }
@@ -378,6 +394,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         calls.Clear();
         _phase = Phase.Done;
         _long?.Dispose();
-        _keys.EndAttempt();
+        Keys.EndAttempt();
+        _memory.ReleaseOutput();
     }
 }

@@ -41,6 +41,11 @@ internal sealed class ScriptServices
 
     public LongScriptLane Lane { get; } = new();
 
+    public RoundLimits Limits => field ??= new RoundLimits(Options.Budget);
+
+    /// <summary>The bytes of the commits and results of the rounds that wait for their outcome.</summary>
+    public long OutputBytes { get; set; }
+
     /// <summary>The engine's time.</summary>
     public long NowMicros { get; set; }
 

@@ -41,12 +41,12 @@ internal sealed class FetchedKey(byte[] name, PartitionId partition, bool withCo
 /// Where one attempt of a round gets its data: from this engine's replicas as they are, and otherwise from what it has fetched.
 /// </summary>
 /// <param name="services">The runner's services.</param>
+/// <param name="memory">Counts what is fetched.</param>
 /// <param name="deadlineMicros">The deadline of its requests.</param>
 /// <param name="prefersLeaders">Whether followers only lend large collections, because they have proved to be behind.</param>
-internal sealed class KeySources(ScriptServices services, long deadlineMicros, bool prefersLeaders) : IDisposable
+internal sealed class KeySources(ScriptServices services, RoundMemory memory, long deadlineMicros, bool prefersLeaders) : IDisposable
 {
     private const int MaxInFlight = 2_048;
-    private const long MaxFetchedBytes = 256 << 20;
 
     private readonly Dictionary<byte[], FetchedKey> _keys = new(BytesComparer.Instance);
     private readonly Dictionary<byte[], byte[]?> _queries = new(BytesComparer.Instance);
@@ -60,8 +60,11 @@ internal sealed class KeySources(ScriptServices services, long deadlineMicros, b
     /// <summary>Whether replies are outstanding.</summary>
     public bool IsFetching => _inFlight.Count + _openQueries > 0;
 
-    /// <summary>Whether a read has failed, or a key changed between two reads, so that the attempt is over.</summary>
+    /// <summary>Whether the attempt is over: a read has failed or found no memory, or a key changed between two reads.</summary>
     public bool HasFailed { get; private set; }
+
+    /// <summary>Whether contents were dropped because of <see cref="RoundLimits.FetchedBytes"/>.</summary>
+    public bool IsOverLimit => _fetchedBytes > services.Limits.FetchedBytes;
 
     /// <summary>How many of the fetched keys exist.</summary>
     public int FoundCount { get; private set; }
@@ -172,7 +175,7 @@ internal sealed class KeySources(ScriptServices services, long deadlineMicros, b
         if (operation == Operation.Query && reply.Fault == FaultCode.InvalidArgument)
         {
             // The script may only test for the key and delete it.
-            key.Problem = LimitErrors.KeyTooLargeToCopy;
+            key.Problem = KeyContent.ErrorOf(reply.Payload);
             Send(key, new Request { Operation = Operation.Measure, Key = key.Name });
             return;
         }
@@ -200,9 +203,15 @@ internal sealed class KeySources(ScriptServices services, long deadlineMicros, b
     private void Store(FetchedKey key, Operation operation, ReadOnlySpan<byte> payload)
     {
         _fetchedBytes += payload.Length;
-        if (_fetchedBytes > MaxFetchedBytes)
+        if (IsOverLimit)
         {
-            key.Problem = "the script needs more data from other nodes than the limit of 256 MiB";
+            key.Problem = services.Limits.FetchError;
+            return;
+        }
+
+        if (!memory.TryAddFetched(payload.Length))
+        {
+            HasFailed = true;
             return;
         }
 

@@ -1,0 +1,33 @@
+using Holdfast.Api;
+using Holdfast.Buffers;
+
+namespace Holdfast.Runtime.Data.Scripting;
+
+/// <summary>The memory limits of a round of scripts. With a budget of 256 MiB or more, they are the fixed ones.</summary>
+internal sealed class RoundLimits(BufferBudget budget)
+{
+    /// <summary>The largest commit on any node. Leaves room for the header of each partition's effects.</summary>
+    public const int FixedCommitBytes = Limits.MaxBatchBytes - (128 << 10);
+
+    private const long FixedFetchedBytes = 256 << 20;
+
+    /// <summary>The size of its commit, which takes the same way as a client's request.</summary>
+    public int CommitBytes { get; } = (int)Math.Min(FixedCommitBytes, budget.MaxRequestBytes);
+
+    /// <summary>The data that it fetches from other nodes. A larger node has enough headroom for one round to overdraw the share.</summary>
+    public long FetchedBytes { get; } =
+        Math.Min(FixedFetchedBytes, budget.Scripts.LimitBytes + (2 * Math.Max(0, budget.Bytes - (128 << 20))));
+
+    /// <summary>No further script joins a run whose copies and results have this size.</summary>
+    public long FullBytes { get; } = Math.Min(64 << 20, budget.Scripts.LimitBytes / 2);
+
+    /// <summary>The error for a script that exceeds <see cref="CommitBytes"/>.</summary>
+    public string CommitError => CommitBytes < FixedCommitBytes
+        ? BufferBudget.DescribeTooLarge("the size of the script's keys and changes", CommitBytes)
+        : "the script's keys and changes exceed the limit of 24 MiB for one commit";
+
+    /// <summary>The error for a script that exceeds <see cref="FetchedBytes"/>.</summary>
+    public string FetchError => FetchedBytes < FixedFetchedBytes
+        ? BufferBudget.DescribeTooLarge("the data that the script needs from other nodes", FetchedBytes)
+        : "the script needs more data from other nodes than the limit of 256 MiB";
+}

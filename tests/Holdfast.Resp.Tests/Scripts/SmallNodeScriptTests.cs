@@ -1,0 +1,38 @@
+using Holdfast.Resp.Tests.Fakes;
+
+namespace Holdfast.Resp.Tests.Scripts;
+
+/// <summary>Scripts on a node with 256 MiB of memory, whose budget is 32 MiB.</summary>
+public sealed class SmallNodeScriptTests
+{
+    private const string Start = "redis.call('set', 'mark', 1) local s, t = string.rep('x', 2^20), {} ";
+
+    private readonly FakeNode _node = new(budgetBytes: 32 << 20);
+
+    [Theory]
+    [InlineData("for i = 1, 9 do t[i] = s .. i end", "the script's memory exceeds the 8388608 bytes")]
+    [InlineData("for i = 1, 9 do t[i] = s end return t", "the script's output exceeds the 8388608 bytes")]
+    [InlineData("for i = 1, 9 do t[i] = s end redis.pcall('rpush', 'l', unpack(t))", "a command of the script exceeds the 8388608 bytes")]
+    [InlineData("for i = 1, 20 do redis.call('set', i, s) end", "the memory for the script's changes exceeds the 16777216 bytes")]
+    public void A_script_that_exceeds_the_budget_has_no_effect(string script, string error)
+    {
+        using FakeConnection client = _node.Connect();
+
+        string reply = client.Call("EVAL", Start + script, "0");
+
+        Assert.StartsWith($"-ERR {error}", reply, StringComparison.Ordinal);
+        Assert.Equal(":0\r\n", client.Call("EXISTS", "mark"));
+        Assert.Equal(0, _node.Server.Budget.Scripts.UsedBytes);
+    }
+
+    [Fact]
+    public void A_script_can_use_a_few_values_of_a_megabyte()
+    {
+        using FakeConnection client = _node.Connect();
+
+        string reply = client.Call(
+            "EVAL", Start + "for i = 1, 4 do redis.call('set', i, s) t[i] = redis.call('get', i) end return #t[4]", "0");
+
+        Assert.Equal(":1048576\r\n", reply);
+    }
+}
