@@ -84,6 +84,9 @@ public sealed record EngineOptions
     /// <summary>The most bytes of the histories of all partitions: where there are many, each keeps its share, if that is less.</summary>
     public long MaxHistoryBytesOfAll { get; init; } = long.MaxValue;
 
+    /// <summary>The most bytes of history in the snapshots of all partitions. It limits what one partition borrows from others.</summary>
+    public long MaxStoredHistoryBytes { get; init; } = long.MaxValue;
+
     /// <summary>What a partition's share is at least, in bytes.</summary>
     public long MinHistoryBytes { get; init; }
 

@@ -65,6 +65,7 @@ internal static class NodeSettings
             MaxHistoryBytes = history.Bytes,
             MinHistoryBytes = WatchHistory.MinBytes,
             MaxHistoryBytesOfAll = options.WatchHistory is null ? WatchHistory.BytesOfAll(memoryBytes, diskBytes) : long.MaxValue,
+            MaxStoredHistoryBytes = WatchHistory.BytesOfAll(long.MaxValue, diskBytes),
             HistoryMs = (ulong)history.Time.TotalMilliseconds,
             ReadsByLease = options.ReadMode == ReadMode.Lease,
             MaxClockDrift = options.MaxClockDriftPercent / 100.0,
@@ -130,7 +131,7 @@ internal static class NodeSettings
     /// <summary>The event loop's options.</summary>
     public static EventLoopOptions LoopOptionsOf(FrontOptions options, EngineOptions engine, string threadName, INetworkObserver observer) => new()
     {
-        IdleChunkBytes = (int)Math.Min(EventLoopOptions.DefaultIdleChunkBytes, engine.Budget.Bytes / 4 / engine.Engines),
+        IdleChunkBytes = (int)Math.Min(EventLoopOptions.DefaultIdleChunkBytes, engine.Budget.Bytes / 16 / engine.Engines),
         Observer = observer,
         ThreadName = threadName,
         MaxPollMicros = MaxPollMicrosOf(options),

@@ -19,6 +19,7 @@ internal sealed class MemoryManager
     private readonly RaftClock _clock;
     private readonly long _startedMicros;
     private readonly IdlePartitions _idle = new();
+    private readonly HistoryPool _histories;
     private volatile EngineMemory _measured = new();
 
     public MemoryManager(EngineOptions options, GroupSet groups, KeyspaceArena arena, RaftClock clock)
@@ -27,6 +28,7 @@ internal sealed class MemoryManager
         Budget = new MemoryBudget(options.Self, groups.Partitions);
         Evictor = new Evictor(options.Self, groups, Budget);
         Watches = new WatchInterest((long)options.HistoryMs);
+        _histories = new HistoryPool(options);
         EntryBlocks = new EntryBlockPool(Math.Min(options.MaxLogBytes, options.LogBudgetOf(groups: 1)) / 4);
         Settings = new MemorySettings(options.MaxMemoryBytes, options.EvictionPolicy, options.EvictionSamples);
     }
@@ -76,13 +78,8 @@ internal sealed class MemoryManager
     /// <summary>Shortens histories that no watch needs, and frees a bounded amount of unused memory.</summary>
     public void Reclaim()
     {
-        long historyBytes = Watches.KeptBytes(_clock.Micros);
-        foreach (PartitionReplica replica in _groups.Partitions)
-        {
-            replica.Machine.State.KeepHistory(historyBytes);
-        }
-
         long budget = ReclaimBytes;
+        _histories.Balance(_groups.Partitions, Watches.KeptBytes(_clock.Micros), ref budget);
         foreach (PartitionReplica replica in _groups.Partitions)
         {
             replica.Machine.State.Reclaim(ref budget);
