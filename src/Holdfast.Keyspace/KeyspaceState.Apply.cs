@@ -53,6 +53,17 @@ public sealed partial class KeyspaceState
         _history.Trim(TimeMs);
     }
 
+    /// <summary>Drops the reusable buffers that are larger than this. The last result stays valid.</summary>
+    public void ReleaseScratch(int keptBytes)
+    {
+        if (_frame.Result.Capacity + (long)_callScratch.Length + _step.Capacity + _keptBatchResults.Capacity > keptBytes)
+        {
+            (_frame.Result, _callScratch, _step, _keptBatchResults) = (new(), [], new(), new());
+        }
+
+        Batches.Results.ReleaseScratch(keptBytes);
+    }
+
     private void Execute(in Command command, ref ApplyResult result, IBufferWriter<byte>? batchResults)
     {
         Revision before = Revision;

@@ -7,8 +7,6 @@ namespace Holdfast.Keyspace;
 /// <summary>Gathers the items of a batch's results, and writes them behind the header once it is known how the batch ended.</summary>
 internal sealed class BatchResultWriter
 {
-    // What a batch with long values needed is not kept for the next.
-    private const int KeptBytes = 1 << 20;
     private const int MaxItemHeadSize = 2 + (3 * sizeof(ulong)) + (2 * sizeof(uint));
 
     private ArrayBufferWriter<byte> _items = new();
@@ -65,14 +63,12 @@ internal sealed class BatchResultWriter
     /// <summary>Forgets the items.</summary>
     public void Reset()
     {
-        if (_items.Capacity > KeptBytes)
-        {
-            _items = new ArrayBufferWriter<byte>();
-        }
-
         _items.ResetWrittenCount();
         _count = 0;
     }
+
+    /// <summary>Call it between batches.</summary>
+    public void ReleaseScratch(int keptBytes) => _items = _items.Capacity > keptBytes ? new() : _items;
 
     public void WriteTo(IBufferWriter<byte> output, ApplyStatus status, int failedAt, Revision revision)
     {

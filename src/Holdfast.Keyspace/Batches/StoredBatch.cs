@@ -10,7 +10,7 @@ public sealed class StoredBatch(BatchMode mode)
     /// <summary>The most operations that a batch may have.</summary>
     public const int MaxOperations = Api.Limits.MaxBatchOperations;
 
-    private readonly ArrayBufferWriter<byte> _operations = new();
+    private ArrayBufferWriter<byte> _operations = new();
     private bool _afterChecks;
 
     /// <summary>What the batch does about operations that fail.</summary>
@@ -40,6 +40,9 @@ public sealed class StoredBatch(BatchMode mode)
         _afterChecks = false;
         _operations.ResetWrittenCount();
     }
+
+    /// <summary>Drops the buffer if it is larger than this. Call it between batches.</summary>
+    public void ReleaseScratch(int keptBytes) => _operations = _operations.Capacity > keptBytes ? new() : _operations;
 
     /// <summary>
     /// Adds an operation: a put, append, delete, increment, expire, get, measure, check, copy or rename, without a stamp or an

@@ -7,9 +7,6 @@ namespace Holdfast.Keyspace;
 /// <content>Calls: functions on values, which write their results themselves.</content>
 public sealed partial class KeyspaceState
 {
-    // What a long value needed is not kept for the next call.
-    private const int KeptCallBytes = 1 << 20;
-
     /// <summary>What a key takes beside its bytes and the value's: the record's head, and its share of the indexes (docs/operations/sizing.md).</summary>
     internal const int KeyOverheadBytes = 62;
 
@@ -296,11 +293,6 @@ public sealed partial class KeyspaceState
 
     private ApplyStatus Run(in Command command)
     {
-        if (_frame.Result.Capacity > KeptCallBytes)
-        {
-            _frame.Result = new ArrayBufferWriter<byte>();
-        }
-
         _frame.Result.ResetWrittenCount();
         _frame.Work = 0;
         bool read = CallBody.TryRead(command.Value, out CallBody body);
@@ -312,11 +304,6 @@ public sealed partial class KeyspaceState
             : TakeFinished(Lookahead, command, _actingMs, _frame.ResultLimit) is { } done ? Adopt(done)
             : FunctionBodies.Of(body.Function).Run(ref call);
         EndEdits(_frame.Edits, status);
-        if (_callScratch.Length > KeptCallBytes)
-        {
-            _callScratch = [];
-        }
-
         return status;
     }
 

@@ -7,9 +7,6 @@ namespace Holdfast.Keyspace;
 /// <content>Exactly once: commands that are known again when they come again.</content>
 public sealed partial class KeyspaceState
 {
-    // What the results of a large batch needed is not kept for the next.
-    private const int KeptBatchResultsBytes = 1 << 20;
-
     private SessionTable _sessions;
     private ArrayBufferWriter<byte> _keptBatchResults = new();
 
@@ -104,11 +101,6 @@ public sealed partial class KeyspaceState
     // batch were too many to be kept, or it was for a transaction that is over, and nothing was done.
     private bool TryExecute(in Command command, ref ApplyResult result, IBufferWriter<byte>? batchResults)
     {
-        if (_keptBatchResults.Capacity > KeptBatchResultsBytes)
-        {
-            _keptBatchResults = new ArrayBufferWriter<byte>();
-        }
-
         _keptBatchResults.ResetWrittenCount();
         Execute(command, ref result, _keptBatchResults);
         if (result.Status is ApplyStatus.SessionsFull or ApplyStatus.TransactionOver)

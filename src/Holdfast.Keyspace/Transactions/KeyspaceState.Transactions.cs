@@ -13,9 +13,6 @@ public sealed partial class KeyspaceState
     /// <summary>How far the end of a transaction may be ahead of group time, in ms. Part of what the log means: never changes.</summary>
     internal const ulong MaxTransactionMs = 300_000;
 
-    // What a long answer needed is not kept for the next.
-    private const int KeptStepBytes = 1 << 20;
-
     // The locked keys that have a deadline. Only these are looked up when their locks are released.
     private readonly HashSet<byte[]> _suspended = new(BytesComparer.Instance);
 
@@ -156,7 +153,7 @@ public sealed partial class KeyspaceState
             NoteCommitted(committed, TimeMs, untilMs: 0);
         }
 
-        ResetStep();
+        _step.ResetWrittenCount();
         _step.Write(body.Answer);
         result.Payload = _step.WrittenSpan;
     }
@@ -246,19 +243,9 @@ public sealed partial class KeyspaceState
 
     private void NoteCommitted(in TransactionBody body, ulong timeMs, ulong untilMs)
     {
-        ResetStep();
+        _step.ResetWrittenCount();
         body.Write(_step);
         _sessions.Note(body.Id, TransactionNoteKind.Committed, timeMs, _step.WrittenSpan, untilMs);
-    }
-
-    private void ResetStep()
-    {
-        if (_step.Capacity > KeptStepBytes)
-        {
-            _step = new ArrayBufferWriter<byte>();
-        }
-
-        _step.ResetWrittenCount();
     }
 
     private void Run(scoped TransactionBody body, ulong asOfMs, BatchUse use, ref ApplyResult result, IBufferWriter<byte>? output)

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using Holdfast.Buffers;
 using Holdfast.Redis;
 using Holdfast.Resp.Protocol;
 
@@ -10,7 +11,7 @@ namespace Holdfast.Resp.Scripts;
 /// <summary>A command that a script calls, as an array of bulk strings. Used again for the next one.</summary>
 internal sealed class CommandText
 {
-    private readonly ArrayBufferWriter<byte> _bytes = new(256);
+    private ArrayBufferWriter<byte> _bytes = new(256);
     private ArgumentRange[] _arguments = new ArgumentRange[16];
 
     /// <summary>How many arguments it has, its name included.</summary>
@@ -25,6 +26,7 @@ internal sealed class CommandText
     /// <summary>Begins a command of so many arguments.</summary>
     public void Begin(int count)
     {
+        Scratch.ReleaseIfLarge(ref _bytes);
         _bytes.ResetWrittenCount();
         Count = 0;
         _arguments = _arguments.Length < count ? new ArgumentRange[count] : _arguments;

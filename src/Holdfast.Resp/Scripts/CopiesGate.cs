@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.PubSub;
 
@@ -74,6 +75,7 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
             (_replies, _delivered) = (_delivered, _replies);
             _replies.ResetWrittenCount();
             _sink!.OnReplies(_delivered.WrittenSpan);
+            Scratch.ReleaseIfLarge(ref _delivered);
         }
     }
 

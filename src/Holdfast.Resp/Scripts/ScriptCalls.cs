@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Resp.Scripts;
@@ -11,8 +12,6 @@ namespace Holdfast.Resp.Scripts;
 internal sealed class ScriptCalls : IRespOutput
 #pragma warning restore CA1001
 {
-    private const int KeptBytes = 64 * 1024;
-
     private readonly RespOptions _options;
     private readonly RespServer _server;
     private readonly CopiesGate _gate;
@@ -56,11 +55,6 @@ internal sealed class ScriptCalls : IRespOutput
     public ReadOnlySpan<byte> Call(ReadOnlySpan<byte> command, bool resp3, bool isResultUsed, ScriptBudget budget)
     {
         RespSession session = _session ?? throw Invariant.Unreachable("a script's commands follow its beginning");
-        if (_output.Capacity > KeptBytes)
-        {
-            _output = new ArrayBufferWriter<byte>();
-        }
-
         _output.ResetWrittenCount();
         session.Client.Resp3 = resp3;
         IKeyCopies copies = _gate.Copies!;
@@ -85,7 +79,11 @@ internal sealed class ScriptCalls : IRespOutput
     }
 
     /// <summary>Ends a run.</summary>
-    public void End() => (_gate.Copies, _gate.Messages, _gate.Misses) = (null, null, null);
+    public void End()
+    {
+        (_gate.Copies, _gate.Messages, _gate.Misses) = (null, null, null);
+        Scratch.ReleaseIfLarge(ref _output);
+    }
 
     /// <inheritdoc/>
     public void Changed()

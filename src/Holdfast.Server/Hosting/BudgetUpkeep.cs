@@ -11,7 +11,7 @@ internal sealed class BudgetUpkeep(BufferBudget budget, EventLoop loop) : ILoopW
     /// <summary>Sizes the buffer pool, wakes the engines when memory is free, and looks for stalled clients from now on.</summary>
     public static void Start(BufferBudget budget, int nodesInProcess, IReadOnlyList<EventLoop> loops)
     {
-        BufferPool.MaxIdleBytes = Math.Min(MaxIdlePoolBytes, budget.Bytes / 2) * nodesInProcess;
+        BufferPool.MaxIdleBytes = Math.Min(MaxIdlePoolBytes, budget.Bytes / 6 * nodesInProcess);
         var wake = new LoopWork(static () => { });
         budget.Replies.OnGranted = () =>
         {

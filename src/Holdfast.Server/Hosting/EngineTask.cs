@@ -58,6 +58,7 @@ internal sealed class EngineTask(Strangers strangers, ShortSlices? slices) : ILo
             lanes.MayPoll = engine.IsLightlyLoaded;
         }
 
+        HeapGovernor.Check();
         if (engine.IsHeavilyLoaded != _wasHeavilyLoaded)
         {
             SwitchSlices(engine.IsHeavilyLoaded);

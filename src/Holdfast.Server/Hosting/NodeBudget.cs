@@ -9,6 +9,9 @@ internal static class NodeBudget
     /// <summary>The program, its threads and the heap of an idle node.</summary>
     private const long ProcessBytes = 64 << 20;
 
+    /// <summary>The heap of an idle node, the young generations, and what the collector can't use.</summary>
+    private const long FixedHeapBytes = 42 << 20;
+
     /// <summary>The budget of a node or proxy.</summary>
     public static BufferBudget Of(FrontOptions options) => new(BytesOf(options));
 
@@ -25,7 +28,7 @@ internal static class NodeBudget
         return Derive(FindProcessLimit(), heapBytes, keyBytes, options.NodesInProcess);
     }
 
-    /// <summary>Data in flight is copied, and the copies leave garbage. So the budget is half of the free memory, and a third of the heap.</summary>
+    /// <summary>Data in flight is copied and leaves garbage. So the budget is half of the free memory, or 35% of the free heap.</summary>
     /// <param name="processBytes">The memory that the process may use.</param>
     /// <param name="heapBytes">The limit of the .NET heap.</param>
     /// <param name="keyBytes">The node's limit for keys. Half of the memory is assumed for them, unless this is more.</param>
@@ -33,7 +36,7 @@ internal static class NodeBudget
     internal static long Derive(long processBytes, long heapBytes, long keyBytes, int nodes)
     {
         long ofKeys = Math.Clamp(keyBytes * nodes, processBytes / 2, processBytes - (processBytes / 8));
-        long bytes = Math.Min((processBytes - ofKeys - ProcessBytes) / 2, heapBytes / 3) / nodes;
+        long bytes = Math.Min((processBytes - ofKeys - ProcessBytes) / 2, (heapBytes - FixedHeapBytes) * 35 / 100) / nodes;
         return Math.Max(FrontOptions.MinBufferBytes, bytes >> 20 << 20);
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
@@ -15,10 +16,10 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
 
     private readonly StoredBatch _batch = new(BatchMode.Atomic);
     private readonly KeySlots _slots = new();
-    private readonly ArrayBufferWriter<byte> _operations = new();
-    private readonly ArrayBufferWriter<byte> _step = new();
-    private readonly ArrayBufferWriter<byte> _effectOperations = new();
-    private readonly ArrayBufferWriter<byte> _effects = new();
+    private ArrayBufferWriter<byte> _operations = new();
+    private ArrayBufferWriter<byte> _step = new();
+    private ArrayBufferWriter<byte> _effectOperations = new();
+    private ArrayBufferWriter<byte> _effects = new();
 
     /// <summary>For <see cref="PlantedBugs.ForgetsTokensOfOthers"/>: a token counts together with this, unless it is zero.</summary>
     public ulong TokenSalt { get; set; }
@@ -45,6 +46,13 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         command.Origin = OriginOf(request);
         command.ResultLimit = command.TakesResultLimit ? state.WriteResultLimit : 0;
         CommandCodec.Encode(command, output);
+        if (command.Value.Length > Scratch.KeptBytes / 2)
+        {
+            Scratch.ReleaseIfLarge(ref _operations);
+            Scratch.ReleaseIfLarge(ref _step);
+            Scratch.ReleaseIfLarge(ref _effectOperations);
+            Scratch.ReleaseIfLarge(ref _effects);
+        }
     }
 
     /// <summary>
@@ -69,7 +77,9 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
             rest = rest[consumed..];
         }
 
-        return _batch.ToCommand();
+        Command batch = _batch.ToCommand();
+        _batch.ReleaseScratch(Scratch.KeptBytes);
+        return batch;
     }
 
     private Command StepOf(in Request request, PartitionBy partitionBy)

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
@@ -13,8 +14,8 @@ namespace Holdfast.Runtime.Data.Groups;
 internal sealed partial class PartitionMachine(
     KeyspaceState state, PartitionId partition, SlotRange slots, NodeId self, ClusterClock clock)
 {
-    private readonly ArrayBufferWriter<byte> _page = new();
-    private readonly ArrayBufferWriter<byte> _results = new();
+    private ArrayBufferWriter<byte> _page = new();
+    private ArrayBufferWriter<byte> _results = new();
     private readonly KeySlots _slots = new();
     private readonly byte[] _time = new byte[sizeof(ulong)];
     private PartitionBatchReader? _batchReader;
@@ -53,6 +54,7 @@ internal sealed partial class PartitionMachine(
     {
         var result = default(ApplyResult);
         State.Apply(command, ref result);
+        State.ReleaseScratch(Scratch.KeptBytes);
     }
 
     /// <summary>Applies a command; gives the reply for the kind of request that it came from.</summary>
@@ -68,6 +70,7 @@ internal sealed partial class PartitionMachine(
         }
 
         State.Apply(command, ref result);
+        State.ReleaseScratch(Scratch.KeptBytes);
         WasRepeated = result.Repeated;
         FaultCode fault = FaultOf(result.Status);
         return new Reply
@@ -108,12 +111,14 @@ internal sealed partial class PartitionMachine(
             }
         }
 
+        ReadOnlySpan<byte> items = _page.WrittenSpan;
+        ReleaseScratch();
         if (result.Status == ApplyStatus.LimitExceeded && cause.IsEmpty)
         {
             return TransactionReplies.ReplyTooLong with { ServedBy = self, Partition = partition };
         }
 
-        if (_page.WrittenCount > Limits.MaxReplyBytes)
+        if (items.Length > Limits.MaxReplyBytes)
         {
             // Only below FeatureLevels.AtomicLimits: values became longer since the batch was proposed.
             return new Reply
@@ -138,7 +143,7 @@ internal sealed partial class PartitionMachine(
             ServedBy = self,
             Partition = partition,
             RetryAfterMs = result.Status == ApplyStatus.TransactionOver ? 0 : RetryAfterOf(fault),
-            Payload = fault == FaultCode.None ? _page.WrittenSpan
+            Payload = fault == FaultCode.None ? items
                 : result.Status == ApplyStatus.TransactionOver
                     ? "the transaction was rejected: either it has already ended, or the nodes' clocks differ by several minutes"u8
                 : result.Status == ApplyStatus.BatchTooLarge ? BatchWorkExceeded
@@ -205,7 +210,7 @@ internal sealed partial class PartitionMachine(
         {
             case Operation.Get or Operation.Measure:
                 ReadKey(request, slot, ref reply);
-                break;
+                return reply;
             case Operation.Deadline:
                 ReadDeadline(request, slot, ref reply);
                 break;
@@ -238,6 +243,7 @@ internal sealed partial class PartitionMachine(
                 throw Invariant.Unreachable("only reads are read");
         }
 
+        ReleaseScratch();
         return reply;
     }
 
@@ -252,6 +258,7 @@ internal sealed partial class PartitionMachine(
         rest = isDone ? null : State.BeginQuery(request.Value, keySlots, clock.UnixMs);
         SetResult(status, result, ref reply);
         DescribeKey(request, slot, ref reply);
+        State.ReleaseScratch(Scratch.KeptBytes);
         return reply;
     }
 
@@ -261,6 +268,13 @@ internal sealed partial class PartitionMachine(
         reply.Fault = FaultOf(status);
         reply.Outcome = reply.Fault == FaultCode.None ? Outcome.Done : Outcome.NotApplied;
         reply.Payload = reply.Fault is FaultCode.None or FaultCode.InvalidArgument ? result : Detail(reply.Fault);
+    }
+
+    private void ReleaseScratch()
+    {
+        State.ReleaseScratch(Scratch.KeptBytes);
+        Scratch.ReleaseIfLarge(ref _page);
+        Scratch.ReleaseIfLarge(ref _results);
     }
 
     private bool IsGoneByOwnClock(ulong deadlineMs) => Bugs.ReadsByOwnClock && deadlineMs != 0 && deadlineMs <= (ulong)clock.OwnMs;

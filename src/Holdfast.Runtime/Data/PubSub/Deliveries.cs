@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.PubSub;
@@ -7,7 +8,7 @@ namespace Holdfast.Runtime.Data.PubSub;
 /// <summary>Messages on their way to the sessions that listened when they came. Each is kept once, however many get it.</summary>
 internal sealed class Deliveries
 {
-    private const int MostKeptBytes = 1 << 20;
+    private const int MaxKeptReceivers = 1 << 16;
 
     private Batch _next = new();
     private Batch _spare = new();
@@ -85,12 +86,12 @@ internal sealed class Deliveries
             Messages.Clear();
             Receivers.Clear();
             Bytes.ResetWrittenCount();
-            if (Bytes.Capacity > MostKeptBytes)
+            if (Bytes.Capacity > Scratch.KeptBytes)
             {
                 Bytes = new();
             }
 
-            if (Receivers.Capacity > MostKeptBytes / 16)
+            if (Receivers.Capacity > MaxKeptReceivers)
             {
                 Receivers = [];
             }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
@@ -36,7 +37,7 @@ internal sealed partial class Forwarder(
     private const int MaxSpare = 8192;
 
     private readonly Dictionary<ulong, Forwarded> _inFlight = [];
-    private readonly ArrayBufferWriter<byte> _own = new(256);
+    private ArrayBufferWriter<byte> _own = new(256);
     private readonly List<Forwarded> _taken = [];
     private readonly List<ForwardLane> _mayGoOn = [];
     private readonly Stack<Forwarded> _spare = new();
@@ -301,6 +302,7 @@ internal sealed partial class Forwarder(
             _own.ResetWrittenCount();
             Encode(forwarded, number, _own);
             OwnSession.Submit(_own.WrittenSpan);
+            Scratch.ReleaseIfLarge(ref _own);
             return true;
         }
 

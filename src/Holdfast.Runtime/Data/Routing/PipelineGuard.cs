@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
@@ -19,7 +20,7 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
 
     private readonly Dictionary<ulong, Forwarded> _parked = [];
     private readonly List<Forwarded> _reads = [];
-    private readonly ArrayBufferWriter<byte> _reply = new();
+    private ArrayBufferWriter<byte> _reply = new();
     private Action<PartitionReplica, SessionNumber>? _answerReads;
 
     /// <summary>How many reads have a result that waits for the reply to a later write.</summary>
@@ -156,6 +157,7 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
             _reply.ResetWrittenCount();
             reply.Write(_reply);
             read.ParkedReply = _reply.WrittenSpan.ToArray();
+            Scratch.ReleaseIfLarge(ref _reply);
             _parked.Add(read.Order, read);
         }
         else

@@ -106,6 +106,13 @@ internal sealed partial class Router
             return true;
         }
 
+        if ((isSpread || request.Operation == Operation.Script) && LacksMemoryForForwarded(request))
+        {
+            _options.Budget.Requests.CountWait();
+            HoldOrRefuse(session, encoded, request, replica.Group.Partition, deadlineMicros);
+            return false;
+        }
+
         if (request.Operation == Operation.Script)
         {
             Scripts.Accept(PendingRequest.Keep(session, encoded, request, deadlineMicros));

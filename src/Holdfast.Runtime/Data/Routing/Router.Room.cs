@@ -39,6 +39,14 @@ internal sealed partial class Router
     /// <summary>Whether a write of another node's clients has to wait there. One that can't be brought again in its old order is taken.</summary>
     private static bool IsTooSoon(PartitionReplica replica, in Request request) => request.IsInOrder && replica.Pace.IsFull;
 
+    /// <summary>
+    /// Whether a forwarded transaction or script has to wait at its own node. All nodes can send theirs to the same leader, which copies
+    /// each several times before it reaches the log. So the budgets of the senders don't bound the leader's memory.
+    /// </summary>
+    private bool LacksMemoryForForwarded(in Request request) =>
+        request.IsInOrder && request.Value.Length > _options.Budget.Requests.UncountedBytes
+        && Transactions.ForwardedBytes + Scripts.CountForwardedBytes() >= _options.Budget.Requests.LimitBytes / 2;
+
     private ProposeResult ProposeIfRoom(EngineSession session, PartitionReplica replica, in Request request, Slot slot, out EntryId id)
     {
         id = default;

@@ -78,6 +78,9 @@ internal sealed class ScriptCall(EngineSession session, ulong id, IKeyProgram? p
     /// <summary>Whether a run of it was discarded because it lacked keys that it did not declare.</summary>
     public bool HasMissedKeys { get; set; }
 
+    /// <summary>Whether it has its final reply.</summary>
+    public bool IsFinished { get; private set; }
+
     /// <summary>The payload of the reply to a forwarded call.</summary>
     public ReadOnlySpan<byte> Payload => _reply is null ? default : _reply.WrittenSpan[.._acceptedBytes];
 
@@ -128,6 +131,7 @@ internal sealed class ScriptCall(EngineSession session, ulong id, IKeyProgram? p
     public void Finish(Reply reply)
     {
         reply.Id = id;
+        IsFinished = true;
         session.Reply(reply);
         Forwarded?.Release();
     }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Scripting;
@@ -10,7 +11,6 @@ namespace Holdfast.Runtime.Data.Scripting;
 internal sealed class ScriptForwarder(ScriptServices services, Action<ScriptCall> runHere)
 {
     private const int MaxCallBytes = 16 << 20;
-    private const int KeptBytes = 1 << 20;
 
     private ArrayBufferWriter<byte> _call = new();
 
@@ -31,7 +31,7 @@ internal sealed class ScriptForwarder(ScriptServices services, Action<ScriptCall
             services.Send(request, call.DeadlineMicros, (in Reply reply) => OnReply(call, home, withSource, reply), isQueued: true);
         }
 
-        _call = _call.Capacity > KeptBytes ? new() : _call;
+        Scratch.ReleaseIfLarge(ref _call);
         return isSent;
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Scripting;
@@ -59,8 +60,6 @@ internal sealed class ScriptRequests : IReplySink
 
     private sealed class Outbox(EngineSession session)
     {
-        private const int KeptBytes = 1 << 20;
-
         private ArrayBufferWriter<byte> _unsent = new();
 
         public bool HasUnsent => _unsent.WrittenCount > 0;
@@ -73,7 +72,7 @@ internal sealed class ScriptRequests : IReplySink
             {
                 session.Submit(_unsent.WrittenSpan);
                 _unsent.ResetWrittenCount();
-                _unsent = _unsent.Capacity > KeptBytes ? new() : _unsent;
+                Scratch.ReleaseIfLarge(ref _unsent);
             }
         }
     }

@@ -28,6 +28,7 @@ internal sealed class ScriptRunner : IDisposable
     private readonly Action<PartitionReplica> _resume;
     private readonly Dictionary<int, Line> _lines = [];
     private readonly List<Line> _waiting = [];
+    private readonly List<ScriptCall> _largeForwarded = [];
     private readonly List<ScriptRound> _rounds = [];
     private ulong _lastRound;
     private bool _hasNewCalls;
@@ -71,6 +72,10 @@ internal sealed class ScriptRunner : IDisposable
         }
     }
 
+    /// <summary>The size of the large calls that other nodes have forwarded, and that have no reply yet.</summary>
+    public long CountForwardedBytes() =>
+        _largeForwarded.Where(static call => !call.IsFinished).Sum(static call => (long)call.Forwarded!.Value.Bytes.Length);
+
     /// <summary>Takes an <see cref="Operation.Script"/> for a partition that is led here.</summary>
     public void Accept(PendingRequest forwarded)
     {
@@ -78,13 +83,19 @@ internal sealed class ScriptRunner : IDisposable
         List<byte[]> keys = [];
         IKeyProgram? program = Load(request.Value, keys);
         long deadlineMicros = forwarded.DeadlineMicros - Math.Min(ReturnMicros, (forwarded.DeadlineMicros - _services.NowMicros) / 10);
-        Enqueue(new ScriptCall(forwarded.Session, forwarded.Id, program, program is null ? [] : keys, deadlineMicros)
+        var call = new ScriptCall(forwarded.Session, forwarded.Id, program, program is null ? [] : keys, deadlineMicros)
         {
             Forwarded = forwarded,
             Home = request.Partition,
             Origin = request.Session,
             IsRetry = request.Argument != 0,
-        });
+        };
+        if (request.Value.Length > _services.Options.Budget.Requests.UncountedBytes)
+        {
+            _largeForwarded.Add(call);
+        }
+
+        Enqueue(call);
     }
 
     /// <summary>Advances the rounds and starts new ones, after a turn's replies are delivered. Returns whether anything ran.</summary>
@@ -112,6 +123,7 @@ internal sealed class ScriptRunner : IDisposable
         }
 
         _rounds.RemoveAll(static round => round.IsDone);
+        _largeForwarded.RemoveAll(static call => call.IsFinished);
         _waiting.RemoveAll(static line => line.TryLeave());
         Count = CountCalls();
         hasProgressed |= HasWork;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
@@ -35,7 +36,8 @@ internal sealed partial class Coordinator : IReplySink
 
     // Those who were told to drop what they had prepared, and were not reached: their names stay locked until they hear of it.
     private readonly List<(long AtMicros, Asked Abort)> _untold = [];
-    private readonly ArrayBufferWriter<byte> _steps = new();
+    private PooledBuffer _steps = NewSteps();
+    private PooledBuffer? _spareSteps;
     private ulong _lastNumber;
     private readonly ulong _ageOrigin;
     private ulong _lastAge;
@@ -73,6 +75,11 @@ internal sealed partial class Coordinator : IReplySink
 
     /// <summary>How many are not answered yet.</summary>
     public int Count => _replies.Unanswered;
+
+    /// <summary>The size of the large transactions that other nodes have forwarded, and that have no reply yet.</summary>
+    public long ForwardedBytes => _all
+        .Where(static other => !other.IsAnswered && other.Request.Session.IsForwarder)
+        .Sum(other => other.Request.Bytes.Length > _options.Budget.Requests.UncountedBytes ? other.Request.Bytes.Length : 0L);
 
     /// <summary>Whether one rests, so that the next tick matters.</summary>
     public bool IsBusy => _all.Count + _untold.Count + _carriedOut.Count > 0;
@@ -161,6 +168,8 @@ internal sealed partial class Coordinator : IReplySink
 
         Send();
     }
+
+    private static PooledBuffer NewSteps() => new(leastBytes: 4 << 10, keptBytes: 64 << 10);
 
     /// <summary>Ages are unique across nodes and engines, because two transactions of equal age would wait for each other.</summary>
     private TransactionAge NewAge() => new(_clock.UnixMs, _ageOrigin | (++_lastAge & AgeCounterMask));
@@ -339,12 +348,14 @@ internal sealed partial class Coordinator : IReplySink
             _queue.TakeReady(_nowMicros).ForEach(draft => Start(draft.Members));
         }
 
-        if (_steps.WrittenCount > 0)
+        if (_steps.Written.Length > 0)
         {
-            // What is answered at once may ask for more.
-            byte[] steps = _steps.WrittenSpan.ToArray();
-            _steps.ResetWrittenCount();
-            Session.Submit(steps);
+            // An immediate reply may cause further steps.
+            PooledBuffer steps = _steps;
+            (_steps, _spareSteps) = (_spareSteps ?? NewSteps(), null);
+            Session.Submit(steps.Written);
+            steps.Clear();
+            _spareSteps = steps;
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Transactions;
@@ -41,7 +42,7 @@ internal static class StepRequest
     public static void Write(
         Operation operation, PartitionId partition, ulong id, uint timeoutMs, in TransactionBody body, scoped in Request asked, IBufferWriter<byte> output)
     {
-        var value = new ArrayBufferWriter<byte>(body.EncodedBytes);
+        var value = new PooledBuffer(body.EncodedBytes, keptBytes: 0);
         body.Write(value);
         new Request
         {
@@ -49,11 +50,12 @@ internal static class StepRequest
             Partition = partition,
             Id = id,
             TimeoutMs = timeoutMs,
-            Value = value.WrittenSpan,
+            Value = value.Written,
             Argument = asked.Argument,
             Session = asked.Session,
             Token = asked.Token,
             Fingerprint = asked.Fingerprint,
         }.Write(output);
+        value.Clear();
     }
 }

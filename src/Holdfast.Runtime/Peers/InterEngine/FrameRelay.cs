@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Wire.Frames;
@@ -15,7 +16,7 @@ internal sealed class FrameRelay(LocalNode node, EngineOutbox outbox)
     /// <summary>Frames for an engine with this large a backlog are dropped, as a network would.</summary>
     private const long MaxUnreadBytes = 64 << 20;
 
-    private readonly ArrayBufferWriter<byte> _frame = new(256);
+    private ArrayBufferWriter<byte> _frame = new(256);
 
     public void Send(int engine, ReadOnlySpan<byte> frame)
     {
@@ -30,6 +31,7 @@ internal sealed class FrameRelay(LocalNode node, EngineOutbox outbox)
     {
         MessageWriter.Write(StartFrame(from, FrameKind.Consensus), group, message);
         Send(node.EngineOf(group), _frame.WrittenSpan);
+        Scratch.ReleaseIfLarge(ref _frame);
     }
 
     /// <summary>Sends a heartbeat reply to the engine that it names. Returns false if that is no other engine.</summary>

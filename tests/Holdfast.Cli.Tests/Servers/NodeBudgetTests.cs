@@ -1,0 +1,17 @@
+using Holdfast.Server.Hosting;
+
+namespace Holdfast.Cli.Tests.Servers;
+
+public sealed class NodeBudgetTests
+{
+    [Theory]
+    [InlineData(256, 102, 128, 1, 21)]
+    [InlineData(1024, 409, 512, 1, 128)]
+    [InlineData(2048, 819, 1024, 1, 271)]
+    [InlineData(2048, 819, 1700, 1, 142)]
+    [InlineData(8192, 8192, 0, 1, 2016)]
+    [InlineData(8192, 8192, 0, 3, 672)]
+    [InlineData(128, 51, 64, 1, 16)]
+    public void The_budget_fits_beside_the_keys_and_into_the_heap(long processMiB, long heapMiB, long keysMiB, int nodes, long budgetMiB) =>
+        Assert.Equal(budgetMiB << 20, NodeBudget.Derive(processMiB << 20, heapMiB << 20, keysMiB << 20, nodes));
+}

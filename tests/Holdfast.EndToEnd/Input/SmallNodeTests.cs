@@ -1,0 +1,123 @@
+using System.Net;
+using System.Text;
+using Holdfast.EndToEnd.EtcdApi;
+using Holdfast.EndToEnd.Harness;
+using StackExchange.Redis;
+using static Holdfast.EndToEnd.EtcdApi.EtcdText;
+
+namespace Holdfast.EndToEnd.Input;
+
+/// <summary>Nodes that have the heap limit of the image in a container of 256 MiB.</summary>
+[Trait("Tier", "Extended")]
+public sealed class SmallNodeTests
+{
+    private const int Clients = 48;
+    private const int Rounds = 4;
+    private const string BudgetSetting = "--max-buffer-memory";
+
+    private static readonly string[] Container =
+        ["env", "DOTNET_GCTotalPhysicalMemory=10000000", "DOTNET_GCHeapHardLimitPercent=0x28", "HOLDFAST_MAX_MEMORY=128MiB"];
+
+    [Fact]
+    public async Task Large_values_from_many_clients_are_all_written_and_read()
+    {
+        await using Cluster cluster = await StartAsync(nodes: 3);
+        await cluster.PutAsync(0, "unread", ValueOf(0, 0));
+        using RawConnection stalled = await RawConnection.OpenAsync(cluster.PortOf(0));
+        await stalled.SendAsync(string.Concat(Enumerable.Repeat("GET unread\r\n", 200)));
+
+        await Task.WhenAll(Enumerable.Range(0, Clients).Select(client =>
+            client % 2 == 0 ? RunRedisClientAsync(cluster, client) : RunHttpClientAsync(cluster, client)));
+
+        Assert.All(cluster.Ids, id => Assert.False(cluster[id].HasExited, cluster[id].Log));
+        Assert.DoesNotContain(nameof(OutOfMemoryException), cluster.Story(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_request_that_can_never_fit_is_refused_over_every_protocol()
+    {
+        await using Cluster cluster = await StartAsync(nodes: 1);
+        string value = new('x', 12 << 20);
+        using var http = new HttpClient();
+
+        using RawConnection redis = await RawConnection.OpenAsync(cluster.PortOf(0));
+        await redis.SendAsync($"*3\r\n$3\r\nSET\r\n$1\r\nk\r\n${value.Length}\r\n{value}\r\n");
+        Assert.Contains(BudgetSetting, await redis.ReadUntilAsync("\r\n"), StringComparison.Ordinal);
+
+        using HttpResponseMessage put = await cluster.Clients[0].PutAsync("k", value);
+        Assert.Equal(HttpStatusCode.RequestEntityTooLarge, put.StatusCode);
+        Assert.Contains(BudgetSetting, await put.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+
+        GatewayError error = await new GatewayClient(http, cluster.PortOf(0)).FailAsync("kv/put", new { key = Utf8("k"), value });
+        Assert.Contains(BudgetSetting, error.Message, StringComparison.Ordinal);
+
+        using var call = new GrpcCall(http, cluster.PortOf(0), "KV/Put", [Proto.Of((1, "k"), (2, value))]);
+        Assert.Contains(BudgetSetting, (await call.ReadStatusAsync()).Message, StringComparison.Ordinal);
+
+        Assert.Null(await cluster.Clients[0].GetAsync("k"));
+        string metrics = await http.GetStringAsync($"http://{cluster.AddressOf(0)}/metrics");
+        Assert.Contains($"holdfast_buffer_limit_bytes{{share=\"requests\"}} {(21 << 20) / 8}\n", metrics, StringComparison.Ordinal);
+    }
+
+    private static async Task<Cluster> StartAsync(int nodes)
+    {
+        var cluster = new Cluster(null, nodes);
+        try
+        {
+            foreach (int id in cluster.Ids)
+            {
+                cluster.Start(id, Container);
+            }
+
+            await cluster.SettledAsync();
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static string ValueOf(int client, int round) => $"{client}/{round}".PadRight(1_000_000, 'x');
+
+    private static async Task RunHttpClientAsync(Cluster cluster, int client)
+    {
+        (int id, string key) = (client % cluster.Count, $"client/{client}");
+        for (int round = 0; round < Rounds; round++)
+        {
+            string value = ValueOf(client, round);
+            await cluster.PutAsync(id, key, value);
+            string read = await Patience.ForAsync($"{key} is read", () => cluster.Clients[id].GetAsync(key), cluster.Story);
+            Assert.True(read == value, $"{key} starts with {read[..10]} in round {round}");
+        }
+    }
+
+    private static async Task RunRedisClientAsync(Cluster cluster, int client)
+    {
+        await using ConnectionMultiplexer connection =
+            await ConnectionMultiplexer.ConnectAsync($"{cluster.AddressOf(client % cluster.Count)},asyncTimeout=60000,connectTimeout=60000");
+        IDatabase database = connection.GetDatabase();
+        string key = $"client/{client}";
+        for (int round = 0; round < Rounds; round++)
+        {
+            byte[] value = Encoding.ASCII.GetBytes(ValueOf(client, round));
+            byte[]? read = null;
+            await cluster.UntilAsync($"{key} is written and read", async () =>
+            {
+                try
+                {
+                    await database.StringSetAsync(key, value);
+                    read = await database.StringGetAsync(key);
+                    return true;
+                }
+                catch (RedisException)
+                {
+                    // A busy machine can cause an election.
+                    return false;
+                }
+            });
+            Assert.True(value.AsSpan().SequenceEqual(read), $"{key} differs in round {round}");
+        }
+    }
+}
