@@ -8,10 +8,11 @@ namespace Holdfast.Consensus;
 /// entries dead, after it moved them twice: they live too long to die young, and not for ever. For one thread.
 /// </summary>
 /// <param name="maxIdleBytes">How much is kept for later at most, in bytes; more is left to the collector.</param>
-public sealed class EntryBlockPool(long maxIdleBytes)
+/// <param name="blockBytes">The size of a standard block: a power of two.</param>
+public sealed class EntryBlockPool(long maxIdleBytes, int blockBytes = EntryBlockPool.DefaultBlockBytes)
 {
-    /// <summary>The size of a standard block, in bytes. Smaller ones are not pooled.</summary>
-    internal const int BlockBytes = 64 * 1024;
+    /// <summary>The usual size of a standard block, in bytes.</summary>
+    public const int DefaultBlockBytes = 64 * 1024;
 
     /// <summary>Larger blocks have so many sizes between two powers of two, so that entries of about the same length share them.</summary>
     private const int SizesADoubling = 8;
@@ -26,6 +27,9 @@ public sealed class EntryBlockPool(long maxIdleBytes)
 
     /// <summary>The size of the blocks that hold entries now, in bytes.</summary>
     public long RentedBytes { get; private set; }
+
+    /// <summary>The size of a standard block, in bytes. Smaller ones are neither pooled nor counted.</summary>
+    internal int BlockBytes => blockBytes;
 
     /// <summary>Leaves all idle blocks to the collector.</summary>
     public void Clear()

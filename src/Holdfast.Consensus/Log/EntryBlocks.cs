@@ -10,9 +10,9 @@ namespace Holdfast.Consensus;
 public sealed class EntryBlocks(EntryBlockPool? pool = null)
 {
     private const int SmallestBlock = 4 * 1024;
-    private const int LargestBlock = EntryBlockPool.BlockBytes;
 
     private readonly Queue<Block> _full = new();
+    private readonly int _largestBlock = pool?.BlockBytes ?? EntryBlockPool.DefaultBlockBytes;
     private Block? _current;
     private int _nextSize = SmallestBlock;
 
@@ -71,9 +71,9 @@ public sealed class EntryBlocks(EntryBlockPool? pool = null)
             _full.Enqueue(_current);
         }
 
-        int size = Math.Max(needed, _nextSize);
-        _current = size >= LargestBlock && pool is not null ? pool.Rent(size) : new Block(GC.AllocateUninitializedArray<byte>(size));
-        _nextSize = Math.Min(_nextSize * 2, LargestBlock);
+        int size = Math.Max(needed, Math.Min(_nextSize, _largestBlock));
+        _current = size >= _largestBlock && pool is not null ? pool.Rent(size) : new Block(GC.AllocateUninitializedArray<byte>(size));
+        _nextSize = Math.Min(_nextSize * 2, _largestBlock);
         return _current;
     }
 

@@ -23,9 +23,9 @@ internal sealed class ReplicaStorage : IDisposable
         Log = new LogPipeline(recovered.Log, lanes, clock, options.MaxCommitDelayMicros, groups.MarkDirty);
         var space = new DiskSpace(recovered.Log.SegmentBytes, recovered.Log.SmallSegmentBytes, SnapshotReserveBytes);
         recovered.Log.Space = space;
-        Snapshots = new SnapshotTaker(_store, Bulk, Log, space, OnSnapshotTaken, OnSnapshotFailed);
-        Sender = new SnapshotSender(_store, Bulk, Snapshots, groups.MarkDirty);
-        Receiver = new SnapshotReceiver(_store, Bulk, space, groups.MarkDirty);
+        Snapshots = new SnapshotTaker(_store, Bulk, Log, space, options.ReplicationBytes, OnSnapshotTaken, OnSnapshotFailed);
+        Sender = new SnapshotSender(_store, Bulk, Snapshots, () => options.MaxSnapshotPieceBytesOf(groups.All.Count), groups.MarkDirty);
+        Receiver = new SnapshotReceiver(_store, Bulk, space, options.ReplicationBytes, clock, groups.MarkDirty);
         Space = new SpaceKeeper(groups, space, Log, _store, Snapshots, Sender, Receiver, Bulk, options.SnapshotLogBytes);
     }
 

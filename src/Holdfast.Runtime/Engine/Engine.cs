@@ -350,6 +350,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
             router.ResumeWaiting(finished);
         }
 
+        _parts.Storage.Receiver.StartWaiting();
         for (int round = 0; round < MaxRoundsPerFlush; round++)
         {
             _driver.ProcessDirty();

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
@@ -18,8 +19,6 @@ public sealed record EngineOptions
 
     /// <summary>The default of <see cref="MaxHeldBytes"/>.</summary>
     public const long DefaultMaxHeldBytes = 128L * 1024 * 1024;
-
-    private const long MinLogBytesOfGroup = 128 << 10;
 
     /// <summary>This node.</summary>
     public required NodeId Self { get; init; }
@@ -196,11 +195,21 @@ public sealed record EngineOptions
     /// <summary>The longest result that fits into the budget, if that is below <see cref="MaxReplyBytes"/>; otherwise 0.</summary>
     internal int ResultLimit => Budget.MaxReplyBytes < MaxReplyBytes ? (int)Budget.MaxReplyBytes : 0;
 
+    /// <summary>One engine's share of the budget for replication.</summary>
+    internal long ReplicationBytes => Budget.Replication.LimitBytes / Engines;
+
+    /// <summary>The unit in which the memory of log entries is allocated and counted. Only a budget below 3 MiB makes it smaller.</summary>
+    internal int LogBlockBytes =>
+        1 << BitOperations.Log2((ulong)Math.Clamp(Budget.Replication.LimitBytes / 16, 512, EntryBlockPool.DefaultBlockBytes));
+
     /// <summary>How much log a partition may keep for a new replica that is copying it.</summary>
     internal long MaxLogBytesForLearners => Math.Min(MaxLogBytes, LogBudgetOf(groups: 4) / 2);
 
     /// <summary>One engine's share of the budget for log entries. Each of its groups needs at least two blocks.</summary>
-    internal long LogBudgetOf(int groups) => Math.Max(Budget.Replication.LimitBytes / Engines, groups * MinLogBytesOfGroup);
+    internal long LogBudgetOf(int groups) => Math.Max(ReplicationBytes, groups * 2L * LogBlockBytes);
+
+    /// <summary>The largest piece of a snapshot to send. Each of so many groups may have one in flight to each of four followers.</summary>
+    internal int MaxSnapshotPieceBytesOf(int groups) => (int)Math.Clamp(ReplicationBytes / groups / 4, 16 << 10, int.MaxValue);
 
     /// <summary>How consensus behaves in one of so many groups.</summary>
     internal RaftOptions RaftOptionsOfOne(uint groups)

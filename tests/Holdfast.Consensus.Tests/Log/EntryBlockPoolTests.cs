@@ -5,7 +5,7 @@ namespace Holdfast.Consensus.Tests.Log;
 
 public class EntryBlockPoolTests
 {
-    private const int Block = EntryBlockPool.BlockBytes;
+    private const int Block = EntryBlockPool.DefaultBlockBytes;
 
     [Fact]
     public void A_log_that_forgets_entries_gives_their_blocks_back_for_the_next_ones()

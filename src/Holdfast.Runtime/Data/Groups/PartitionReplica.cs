@@ -113,6 +113,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public override long StateBytes => Machine.State.LogicalBytes;
 
     /// <inheritdoc/>
+    public override long MemoryBytes => Machine.State.UsedBytes;
+
+    /// <inheritdoc/>
     public override long SnapshotBytes => _load?.Bytes ?? Machine.State.SnapshotBytes;
 
     /// <inheritdoc/>

@@ -90,6 +90,9 @@ internal abstract class Replica(GroupId group, RaftNode raft)
     /// <summary>The bytes of the state, as users count them.</summary>
     public abstract long StateBytes { get; }
 
+    /// <summary>The memory that the state uses, in bytes.</summary>
+    public virtual long MemoryBytes => StateBytes;
+
     /// <summary>The bytes that a snapshot would hold, about.</summary>
     public virtual long SnapshotBytes => StateBytes;
 

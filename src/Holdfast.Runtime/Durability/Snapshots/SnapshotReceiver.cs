@@ -6,9 +6,16 @@ using Holdfast.Storage;
 
 namespace Holdfast.Runtime.Durability.Snapshots;
 
-/// <summary>Stores the pieces of snapshots that come from leaders, and builds the states from them as they come.</summary>
-internal sealed class SnapshotReceiver(SnapshotStore store, BulkWork bulk, DiskSpace space, Action<Replica> changed) : IDisposable
+/// <summary>
+/// Stores the pieces of snapshots that come from leaders, and builds the states from them as they come. The old state stays until the new
+/// one is complete, so several receptions run only while their old states fit into <paramref name="budgetBytes"/>. One always runs.
+/// </summary>
+internal sealed class SnapshotReceiver(
+    SnapshotStore store, BulkWork bulk, DiskSpace space, long budgetBytes, RaftClock clock, Action<Replica> changed) : IDisposable
 {
+    /// <summary>A reception that gets no piece for this long loses its turn, if others wait.</summary>
+    private const long StallMicros = 5_000_000;
+
     /// <summary>
     /// A reception that came to a stop is given up after so many looks at a disk that lacks room. And after so many one that found too little may
     /// find out anew how much it needs.
@@ -18,24 +25,86 @@ internal sealed class SnapshotReceiver(SnapshotStore store, BulkWork bulk, DiskS
     private readonly Dictionary<GroupId, Incoming> _incoming = [];
     private readonly HashSet<Incoming> _abandoned = [];
     private readonly Dictionary<GroupId, Lack> _lacks = [];
+    private readonly ReceptionQueue _queue = new();
+
+    /// <summary>The groups that hold a new state beside their old one.</summary>
+    public IEnumerable<GroupId> Groups => _incoming.Keys;
 
     /// <summary>A follower got bytes of a snapshot.</summary>
     public void Write(Replica replica, in SnapshotWriteRequest request)
     {
-        Incoming? incoming = _incoming.GetValueOrDefault(replica.Group);
-        if (request.Offset == 0)
+        if (request.Offset > 0)
         {
-            if (!MayBegin(replica, request.Meta, incoming))
+            Append(replica, request);
+        }
+        else if (!MayBegin(replica, request.Meta, _incoming.GetValueOrDefault(replica.Group)))
+        {
+            _queue.Remove(replica.Group);
+            Lose(replica, request.Meta);
+        }
+        else
+        {
+            Abandon(replica.Group);
+
+            // The system group is small, and the node needs it for everything else.
+            if (replica.Group.IsSystem || (_queue.First is null && Fits(replica)))
             {
-                Lose(replica, request.Meta);
+                Begin(replica, request);
+            }
+            else
+            {
+                _queue.Add(replica, request);
+            }
+        }
+    }
+
+    /// <summary>Starts the waiting receptions that have memory now.</summary>
+    public void StartWaiting()
+    {
+        while (_queue.First is { } next)
+        {
+            Replica replica = next.Replica;
+            bool isWanted = replica.Raft.Term == next.Term && MayBegin(replica, next.FirstPiece.Meta, current: null);
+            if (isWanted && !Fits(replica))
+            {
+                GiveUpStalled();
                 return;
             }
 
-            Abandon(replica.Group);
-            incoming = Begin(replica, request.Meta);
-            _incoming[replica.Group] = incoming;
+            _queue.Remove(replica.Group);
+            if (isWanted)
+            {
+                Begin(replica, next.FirstPiece);
+            }
+            else
+            {
+                Lose(replica, next.FirstPiece.Meta);
+            }
         }
+    }
 
+    private bool Fits(Replica replica)
+    {
+        // A stored snapshot is installed at once, unless the replica has caught up without it. Then it must not block the others.
+        long used = _incoming.Values.Where(other => !other.IsStored || !HasStalled(other)).Concat(_abandoned)
+            .Sum(static other => other.Replica.MemoryBytes);
+        return used == 0 || used + replica.MemoryBytes <= budgetBytes;
+    }
+
+    private bool HasStalled(Incoming incoming) =>
+        incoming.OnDisk == 0 && (incoming.Replica.Raft.Term != incoming.Term || clock.Micros - incoming.ProgressMicros >= StallMicros);
+
+    private void GiveUpStalled()
+    {
+        while (_incoming.Values.FirstOrDefault(incoming => !incoming.IsStored && HasStalled(incoming)) is { } stalled)
+        {
+            GiveUp(stalled.Replica, stalled);
+        }
+    }
+
+    private void Append(Replica replica, in SnapshotWriteRequest request)
+    {
+        Incoming? incoming = _incoming.GetValueOrDefault(replica.Group);
         if (incoming is null || incoming.Meta.Id != request.Meta.Id || incoming.Writer.Length != (long)request.Offset)
         {
             return;
@@ -115,15 +184,18 @@ internal sealed class SnapshotReceiver(SnapshotStore store, BulkWork bulk, DiskS
         }
     }
 
-    private Incoming Begin(Replica replica, SnapshotMeta meta)
+    private void Begin(Replica replica, in SnapshotWriteRequest firstPiece)
     {
+        SnapshotMeta meta = firstPiece.Meta;
         var id = new SnapshotId(meta.Id.Index, meta.Id.Term);
         if (store.Unfinished(replica.StoredAs, id) is { } left)
         {
             bulk.Submit(left.Abandon(), static _ => { });
         }
 
-        return new Incoming(meta, store.Begin(replica.StoredAs, id, SnapshotTaker.Describe(meta)), replica.BeginReceive(), new FileBudget(space));
+        SnapshotWriter writer = store.Begin(replica.StoredAs, id, SnapshotTaker.Describe(meta));
+        _incoming[replica.Group] = new Incoming(replica, meta, writer, replica.BeginReceive(), new FileBudget(space));
+        Append(replica, firstPiece);
     }
 
     /// <summary>
@@ -141,6 +213,7 @@ internal sealed class SnapshotReceiver(SnapshotStore store, BulkWork bulk, DiskS
     {
         incoming.Room.Written(bytes);
         incoming.OnDisk--;
+        incoming.ProgressMicros = clock.Micros;
         if (incoming.IsAbandoned)
         {
             FinishAbandon(incoming);
@@ -176,6 +249,7 @@ internal sealed class SnapshotReceiver(SnapshotStore store, BulkWork bulk, DiskS
         _lacks.Remove(replica.Group);
 
         incoming.IsStored = true;
+        incoming.ProgressMicros = clock.Micros;
         replica.SnapshotIndex = LogIndex.Max(replica.SnapshotIndex, incoming.Meta.Id.Index);
         replica.Raft.SnapshotStored(incoming.Meta);
         changed(replica);
@@ -217,6 +291,7 @@ internal sealed class SnapshotReceiver(SnapshotStore store, BulkWork bulk, DiskS
     {
         Abandon(group);
         _lacks.Remove(group);
+        _queue.Remove(group);
     }
 
     private void Abandon(GroupId group)
@@ -250,8 +325,16 @@ internal sealed class SnapshotReceiver(SnapshotStore store, BulkWork bulk, DiskS
         }
     }
 
-    private sealed class Incoming(SnapshotMeta meta, SnapshotWriter writer, IncomingState state, FileBudget room)
+    private sealed class Incoming(Replica replica, SnapshotMeta meta, SnapshotWriter writer, IncomingState state, FileBudget room)
     {
+        public Replica Replica => replica;
+
+        /// <summary>The term of the leader that sends it. No other leader can continue it.</summary>
+        public Term Term { get; } = replica.Raft.Term;
+
+        /// <summary>When its last disk work finished.</summary>
+        public long ProgressMicros { get; set; }
+
         public SnapshotMeta Meta => meta;
 
         public SnapshotWriter Writer => writer;

@@ -6,7 +6,8 @@ using Holdfast.Storage;
 namespace Holdfast.Runtime.Durability.Snapshots;
 
 /// <summary>Reads pieces of the newest snapshot for followers that the log no longer reaches.</summary>
-internal sealed class SnapshotSender(SnapshotStore store, BulkWork bulk, SnapshotTaker taker, Action<Replica> changed)
+internal sealed class SnapshotSender(
+    SnapshotStore store, BulkWork bulk, SnapshotTaker taker, Func<int> maxPieceBytes, Action<Replica> changed)
 {
     /// <summary>After so many looks at a disk that lacks room, the file of an old snapshot is let go of that nobody read from.</summary>
     private const int QuietLooks = 20;
@@ -59,7 +60,8 @@ internal sealed class SnapshotSender(SnapshotStore store, BulkWork bulk, Snapsho
         ReplicaId to = request.To;
         outgoing.IsReading = true;
         outgoing.QuietLooks = 0;
-        bulk.Submit(outgoing.Reader.Read((long)request.Offset, request.MaxBytes), work => PieceRead(replica, to, outgoing, (SnapshotRead)work));
+        SnapshotRead piece = outgoing.Reader.Read((long)request.Offset, Math.Min(request.MaxBytes, maxPieceBytes()));
+        bulk.Submit(piece, work => PieceRead(replica, to, outgoing, (SnapshotRead)work));
     }
 
     /// <summary>A new snapshot is durable: those who waited for one get it.</summary>

@@ -15,20 +15,20 @@ namespace Holdfast.Runtime.Durability.Snapshots;
 /// one group after the other. A durable snapshot lets the log go.
 /// </summary>
 internal sealed class SnapshotTaker(
-    SnapshotStore store, BulkWork bulk, LogPipeline log, DiskSpace space, Action<Replica> finished, Action<Replica> failed) : IDisposable
+    SnapshotStore store, BulkWork bulk, LogPipeline log, DiskSpace space, long budgetBytes,
+    Action<Replica> finished, Action<Replica> failed) : IDisposable
 {
     private const uint HeaderFormat = 1;
     private const int PieceBytes = 256 * 1024;
     private const int PiecesAhead = 2;
 
-    /// <summary>When writes make a snapshot hold back more than this, it goes ahead of the disk to let go of it.</summary>
-    private const long HeldBytesAtEase = 64L * 1024 * 1024;
-
-    private const int PiecesAheadUnderPressure = 64;
-
     /// <summary>What is kept on the disk is for one after the other (<see cref="SnapshotReserve"/>), so there is one at a time.</summary>
     private const int AtOnce = 1;
 
+    /// <summary>When writes make a snapshot hold back more than this, it runs further ahead of the disk to free that memory.</summary>
+    private readonly long _maxHeldBytes = Math.Min(64L << 20, budgetBytes / 2);
+
+    private readonly long _piecesAheadUnderPressure = Math.Clamp(budgetBytes / 4 / PieceBytes, PiecesAhead, 64);
     private readonly Dictionary<GroupId, Taking> _taking = [];
     private readonly Queue<Replica> _wanted = new();
     private readonly HashSet<GroupId> _isWanted = [];
@@ -125,7 +125,7 @@ internal sealed class SnapshotTaker(
 
     private void Step(Taking taking)
     {
-        while (!taking.IsWritten && taking.OnDisk < (taking.State.HeldBytes > HeldBytesAtEase ? PiecesAheadUnderPressure : PiecesAhead))
+        while (!taking.IsWritten && taking.OnDisk < (taking.State.HeldBytes > _maxHeldBytes ? _piecesAheadUnderPressure : PiecesAhead))
         {
             _piece.ResetWrittenCount();
             taking.IsWritten = taking.State.Step(PieceBytes, _piece);

@@ -29,7 +29,7 @@ internal sealed class MemoryManager
         Evictor = new Evictor(options.Self, groups, Budget);
         Watches = new WatchInterest((long)options.HistoryMs);
         _histories = new HistoryPool(options);
-        EntryBlocks = new EntryBlockPool(Math.Min(options.MaxLogBytes, options.LogBudgetOf(groups: 1)) / 4);
+        EntryBlocks = new EntryBlockPool(Math.Min(options.MaxLogBytes, options.LogBudgetOf(groups: 1)) / 4, options.LogBlockBytes);
         Settings = new MemorySettings(options.MaxMemoryBytes, options.EvictionPolicy, options.EvictionSamples);
     }
 
