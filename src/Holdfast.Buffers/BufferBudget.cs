@@ -28,7 +28,7 @@ public sealed class BufferBudget(long bytes)
     public BudgetShare Replication { get; } = new("replication", bytes / 8 * 3);
 
     /// <summary>The memory of running scripts.</summary>
-    public BudgetShare Scripts { get; } = new("scripts", bytes / 4);
+    public BudgetShare Scripts { get; init; } = new("scripts", bytes / 4);
 
     /// <summary>All shares.</summary>
     public IEnumerable<BudgetShare> Shares => [Requests, Replies, Replication, Scripts];

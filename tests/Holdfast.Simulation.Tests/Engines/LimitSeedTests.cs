@@ -21,6 +21,17 @@ public class LimitSeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Pipelines_keep_their_order_while_reads_and_writes_wait_for_the_budget()
+    {
+        var options = new SimulationOptions { World = new WorldOptions { Proxies = 1, MostEngines = 2 } };
+
+        SeedResult result = SeedRunner.Run(4, options.Pipelining().WithSmallLimits(), new EngineFactory());
+
+        Assert.True(result.Violation is null, result.Report);
+        Assert.Empty(result.Work.Missing(WorkKind.ReadRepeated, WorkKind.ProposalDelayed));
+    }
+
+    [Fact]
     public void A_transaction_that_continues_after_a_limit_error_is_found()
     {
         SeedResult? found = BugHunt.Find(

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Simulation;
@@ -16,17 +17,20 @@ internal interface IClient
 }
 
 /// <summary>A client's session with one process of one node. It watches that the process keeps the promises of the gate.</summary>
-internal sealed class ClientSession(World world, SimHost host, IClient client) : IReplySink
+internal sealed class ClientSession(World world, SimHost host, IClient client) : IReplySink, IBudgetedSink
 {
     private readonly int _boot = host.Boot;
     private readonly HashSet<ulong> _open = [];
     private readonly Dictionary<ulong, BatchProgram> _programs = [];
+    private readonly ReplyAccount _account = new(world, host);
     private IRequestSession? _session;
     private bool _submitting;
 
     public bool IsUsable => host.Boot == _boot && host.Node is not null;
 
     public SimHost Host => host;
+
+    public Reservation? ReplyMemory => _account.Memory;
 
     /// <summary>Sends one request; it reaches the node after a while, unless the process ends first.</summary>
     public void Send(ulong id, ClientOperation operation, uint timeoutMs, long latency, WriteIdentity identity = default)
@@ -43,6 +47,7 @@ internal sealed class ClientSession(World world, SimHost host, IClient client) :
             world.Fail("replies never come from within a submit", $"n{host.Index}");
         }
 
+        _account.Send(replies.Length);
         while (!replies.IsEmpty)
         {
             if (Reply.TryRead(replies, out Reply reply, out int consumed) != OperationStatus.Done || !_open.Remove(reply.Id))

@@ -73,6 +73,7 @@ public sealed class EngineFactory : ISimNodeFactory
             },
         };
         options = environment.HasMixedTiming ? DrawTiming(options, environment.Random) : options;
+        options = environment.Budget is { } budget ? options with { Budget = budget } : options;
         options = environment.Limits?.Apply(options) ?? options;
         return new EngineNode(environment, Configure(options), SegmentBytes);
     }

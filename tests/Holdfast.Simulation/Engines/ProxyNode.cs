@@ -81,6 +81,7 @@ public sealed class ProxyNode(NodeEnvironment environment) : ISimNode
             Peers = [.. environment.Founders],
             Bugs = EngineFactory.BugsOf(environment.Bug),
         };
+        options = environment.Budget is { } budget ? options with { Budget = budget } : options;
         return environment.Limits?.Apply(options) ?? options;
     }
 }

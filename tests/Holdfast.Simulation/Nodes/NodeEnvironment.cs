@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Simulation;
@@ -65,6 +66,9 @@ public sealed record NodeEnvironment
 
     /// <inheritdoc cref="World.Limits"/>
     public SmallLimits? Limits { get; init; }
+
+    /// <inheritdoc cref="SimHost.Budget"/>
+    public BufferBudget? Budget { get; init; }
 
     /// <summary>The node's clocks.</summary>
     public required SimClock Clock { get; init; }

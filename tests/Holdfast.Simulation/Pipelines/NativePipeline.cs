@@ -1,12 +1,14 @@
 using System.Buffers;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Simulation;
 
 /// <summary>A connection that pipelines GET, SET and MSET as requests of the native protocol.</summary>
-internal sealed class NativePipeline(World world, SimHost host, SeededRandom random) : PipelineConnection(world, host, random), IReplySink
+internal sealed class NativePipeline(World world, SimHost host, SeededRandom random)
+    : PipelineConnection(world, host, random), IReplySink, IBudgetedSink
 {
     private IRequestSession? _session;
     private byte[] _input = [];
@@ -20,6 +22,7 @@ internal sealed class NativePipeline(World world, SimHost host, SeededRandom ran
     /// <inheritdoc/>
     public void OnReplies(ReadOnlySpan<byte> replies)
     {
+        Account.Send(replies.Length);
         for (; Reply.TryRead(replies, out Reply reply, out int used) == OperationStatus.Done; replies = replies[used..])
         {
             int position = (int)reply.Id;
@@ -69,5 +72,9 @@ internal sealed class NativePipeline(World world, SimHost host, SeededRandom ran
         _input = _input[whole..];
     }
 
-    public override void Dispose() => _session?.Dispose();
+    public override void Dispose()
+    {
+        _session?.Dispose();
+        Account.Close();
+    }
 }

@@ -1,3 +1,4 @@
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Simulation;
@@ -23,6 +24,11 @@ internal abstract class PipelineConnection(World world, SimHost host, SeededRand
 
     /// <summary>Whether a transaction over partitions is ordered with all its other commands, or only with those on the same keys.</summary>
     public abstract bool OrdersTransactions { get; }
+
+    /// <summary>The replies that count in the process's budget.</summary>
+    public Reservation? ReplyMemory => Account.Memory;
+
+    protected ReplyAccount Account { get; } = new(world, host);
 
     protected bool IsClosed { get; private set; }
 

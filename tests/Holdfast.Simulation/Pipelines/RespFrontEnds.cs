@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Resp;
 using Holdfast.Runtime;
 
@@ -25,6 +26,7 @@ internal sealed class RespFrontEnds
         var identity = new RespIdentity { RunId = $"{host.Index:x20}{host.Boot:x20}", Port = 8000 };
         var server = new RespServer(new Gate(first, first), first.View, new Clock(host.Clock), identity)
         {
+            Budget = host.Budget ?? new BufferBudget(BufferBudget.AmpleBytes),
             Routes = first.Routes,
             Libraries = () => first.Libraries,
         };

@@ -39,6 +39,7 @@ internal sealed class RespPipeline(World world, SimHost host, SeededRandom rando
         {
             byte[] bytes = _output.WrittenSpan.ToArray();
             _output.ResetWrittenCount();
+            Account.Send(bytes.Length);
             ToClient(() => ReadReplies(bytes));
         }
 
@@ -73,6 +74,7 @@ internal sealed class RespPipeline(World world, SimHost host, SeededRandom rando
     {
         _hasEnded = true;
         _session?.Dispose();
+        Account.Close();
     }
 
     /// <summary>The text of a reply, with spaces between the elements of an array; null for a null or an empty array.</summary>

@@ -114,6 +114,7 @@ public sealed class SeedRunner : IDisposable
         if (_world.Limits is { } limits)
         {
             _sides.Add(new LimitTraffic(_world, limits));
+            _sides.Add(new BudgetPressure(_world));
         }
 
         if (_options.World.HasStreams)

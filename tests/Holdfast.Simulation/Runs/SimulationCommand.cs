@@ -33,7 +33,7 @@ public static class SimulationCommand
     private const int EnginesEach = 5;
     private const int MostEngines = 3;
 
-    // Two in so many have small limits, and no clients of pipelines, streams or etcd, which expect the real limits.
+    // Two in so many have small limits and budgets, and no clients of streams or etcd, which expect the real limits.
     private const int LimitsEach = 13;
 
     // In one of so many, nodes load their partitions while they run.
@@ -99,6 +99,7 @@ public static class SimulationCommand
 
         if (options.World.HasSmallLimits || (IsOpen("--limits") && IsOpen("--plant") && seed % LimitsEach is 4 or 5))
         {
+            options = IsOpen("--pipelines") && IsOpen("--plant") && seed % StreamsEach != 0 ? options.Pipelining() : options;
             return (IsOpen("--types") && seed % 2 == 0 ? OfAllTypes(options) : options).WithSmallLimits();
         }
 

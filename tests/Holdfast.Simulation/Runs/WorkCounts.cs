@@ -166,6 +166,12 @@ public enum WorkKind
 
     /// <summary>A transaction or script was refused because it exceeded a limit.</summary>
     OverLimit,
+
+    /// <summary>A reply was dropped, and its read waited for memory to run again.</summary>
+    ReadRepeated,
+
+    /// <summary>A write waited because the log had used up its budget.</summary>
+    ProposalDelayed,
 }
 
 /// <summary>How often each kind of work occurred.</summary>

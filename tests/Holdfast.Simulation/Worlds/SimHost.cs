@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Simulation;
@@ -59,6 +60,9 @@ public sealed class SimHost
     /// <summary>How many processes there have been: what was meant for an earlier one never reaches a later one.</summary>
     public int Boot { get; private set; }
 
+    /// <summary>The latest process's memory for data in flight; null unless the world has small limits.</summary>
+    public BufferBudget? Budget { get; private set; }
+
     /// <summary>What changed about the running process's replicas.</summary>
     internal GroupChanges Changes { get; } = new();
 
@@ -111,6 +115,7 @@ public sealed class SimHost
         }
 
         int boot = ++Boot;
+        Budget = _world.Limits is null ? null : SmallLimits.DrawBudget(_random);
         SimDiskLanes lanes = new(_world, this, _random.Fork());
 
         // Once the first nodes have left, an operator starts a node without data with those that there are.
@@ -129,6 +134,7 @@ public sealed class SimHost
             HistoryBytes = _world.HistoryBytes,
             Memory = _world.Memory,
             Limits = _world.Limits,
+            Budget = Budget,
             Disk = Disk,
             HasOlderCopy = Disk.HasOlderCopy || Disk.IsDamaged,
             Lanes = lanes,
