@@ -62,6 +62,14 @@ public sealed class OldBackupTests : IDisposable
         Assert.Equal(["plain=1"], all);
     }
 
+    [Fact]
+    public async Task A_backup_of_format_6_has_a_whole_partition_in_place_of_its_changes()
+    {
+        // The history of {a} overflowed after {a}gone was deleted. {a}after is in the next incremental backup.
+        IReadOnlyList<string> all = await RestoreAsync("backup-7d3be12.tar.gz");
+        Assert.Equal(["{a}after=3", "{a}changed=2", "{a}kept=1", "{a}list=list x y", "{b}changed=2", "{b}kept=1"], all);
+    }
+
     private async Task<IReadOnlyList<string>> RestoreAsync(string fixture, Action<StoredCluster>? afterwards = null)
     {
         await using (FileStream file = File.OpenRead(Path.Combine(FixturesFolder(), fixture)))

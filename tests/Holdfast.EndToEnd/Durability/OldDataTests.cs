@@ -39,6 +39,7 @@ public sealed class OldDataTests(ITestOutputHelper output)
     [InlineData("data-963c664.tar.gz", 15, "field deadlines, idempotent producers, the empty key and a long one, in snapshots and log")]
     [InlineData("data-d284eec.tar.gz", 16, "stream settings, a refused XSETID and a hash that expired as it was created, in its log")]
     [InlineData("data-e80bc64.tar.gz", 17, "two etcd keyspaces with history, compactions and leases, in snapshots and log")]
+    [InlineData("data-7d3be12.tar.gz", 18, "marks of watched absent keys and transactions that limits aborted, in snapshots and log")]
     public async Task A_directory_of_an_earlier_version_is_read_written_and_read_again(string fixture, int level, string has)
     {
         output.WriteLine($"a directory with {has}");
@@ -195,6 +196,11 @@ public sealed class OldDataTests(ITestOutputHelper output)
             Assert.Matches("\"35-0\".*\"35-0\".*idmp-maxsize\"[,:]7,", await node.CommandAsync("""["XINFO","STREAM","settings/stream"]"""));
         }
 
+        if (level >= 18)
+        {
+            await CheckMarksAndLimitsAsync(node);
+        }
+
         if (level >= 1)
         {
             // Each was changed before the snapshots and after them.
@@ -216,6 +222,23 @@ public sealed class OldDataTests(ITestOutputHelper output)
             Assert.StartsWith("""{"result":["f0","f37","f74","f10",""", fields, StringComparison.Ordinal);
             string stream = await node.CommandAsync($"""["XINFO","STREAM","newer/stream{n}"]""");
             Assert.Matches("iids-added\"[,:]1,", stream);
+        }
+    }
+
+    private static async Task CheckMarksAndLimitsAsync(NodeClient node)
+    {
+        // The key's mark is in a snapshot, and the transaction that checks the mark is in the log.
+        Assert.Equal("""{"result":"yes"}""", await node.CommandAsync("""["GET","{marks}held"]"""));
+        Assert.Equal("""{"result":["2","2","2","2"]}""", await node.CommandAsync("""["MGET","marks/a","marks/b","marks/c","marks/d"]"""));
+
+        // The first keys are in the snapshots, the second in the log. One transaction on 'limited' exceeded only the result limit in
+        // its entry, which is lower than this node's.
+        foreach (string prefix in new[] { "{marks}1", "{marks}2" })
+        {
+            string written = await node.CommandAsync($"""["MGET","{prefix}/claimed","{prefix}/script"]""");
+            Assert.Equal("""{"result":["yes","yes"]}""", written);
+            string absent = await node.CommandAsync($"""["MGET","{prefix}/temp","{prefix}/aborted","{prefix}/limited"]""");
+            Assert.Equal("""{"result":[null,null,null]}""", absent);
         }
     }
 
