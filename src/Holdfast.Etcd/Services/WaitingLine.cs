@@ -106,7 +106,8 @@ internal sealed class WaitingLine(EtcdCall call, ByteString name)
         try
         {
             SpaceCall<SpaceTxnResult> delete = SpaceCalls.Txn(space.Name, cleanup);
-            await space.SendAsync(delete, isStale: false, EtcdSpace.DefaultTimeoutMs, UserMeter.Unlimited, client: null, CancellationToken.None);
+            await space.SendAsync(
+                delete, isStale: false, EtcdSpace.DefaultTimeoutMs, UserMeter.Unlimited, client: null, CancellationToken.None);
             return true;
         }
         catch (RpcException failure)

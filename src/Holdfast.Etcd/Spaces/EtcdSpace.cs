@@ -46,7 +46,7 @@ internal sealed class EtcdSpace
         return _hasSeenLeader;
     }
 
-    /// <summary>Sends a call to the engine. The result owns its memory, which counts in the budget of a <paramref name="client"/>.</summary>
+    /// <summary>Sends a call to the engine. The result owns its memory, which counts against <paramref name="client"/>.</summary>
     /// <exception cref="Grpc.Core.RpcException">The call failed.</exception>
     public async ValueTask<SpaceReply<T>> SendAsync<T>(
         SpaceCall<T> call, bool isStale, uint timeoutMs, UserMeter meter, EtcdCall? client, CancellationToken cancellation)

@@ -66,7 +66,8 @@ internal sealed class GrpcTransport
         try
         {
             string path = http.Request.Path.Value ?? "";
-            (EtcdMethod method, RequestDelegate serve) = _byPath.TryGetValue(path, out var found) ? found : throw EtcdErrors.Unimplemented(path);
+            (EtcdMethod method, RequestDelegate serve) =
+                _byPath.TryGetValue(path, out var found) ? found : throw EtcdErrors.Unimplemented(path);
             using EtcdCall call = await _admission.AdmitAsync(http, method);
             if (method.IsUnary && await PeekLengthAsync(http) is var length and <= MaxMessageBytes)
             {

@@ -8,7 +8,9 @@ using Holdfast.Primitives;
 namespace Holdfast.Net.Loop;
 
 /// <summary>A TCP connection on an <see cref="EventLoop"/>. Only the loop's thread uses it.</summary>
+#pragma warning disable CA1001 // closing the connection disposes its budget
 public sealed partial class LoopConnection : IPollSource, ILoopWork
+#pragma warning restore CA1001
 {
     private readonly int _fd;
     private readonly OutputQueue _output;

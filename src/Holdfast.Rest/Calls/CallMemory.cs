@@ -23,7 +23,8 @@ public sealed class CallMemory(HttpBudget budget, HttpContext http) : IBudgetCli
     public Reservation Replies => _replies ?? Open(ref _replies, Budget.Replies);
 
     /// <inheritdoc/>
-    long ITransferCounter.TransferredBytes => WhileOpen(() => (_connection ??= http.Features.Get<ITransferCounter>())?.TransferredBytes ?? 0);
+    long ITransferCounter.TransferredBytes =>
+        WhileOpen(() => (_connection ??= http.Features.Get<ITransferCounter>())?.TransferredBytes ?? 0);
 
     /// <inheritdoc/>
     bool IBudgetClient.HoldsUpMemory => _isReadingBody || WhileOpen(() => http.Response.HasStarted);
@@ -47,7 +48,8 @@ public sealed class CallMemory(HttpBudget budget, HttpContext http) : IBudgetCli
         {
             _isReadingBody = false;
             var granted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            if (!request.Claim(missing, granted.SetResult).IsGranted && !await budget.TryWaitAsync(http, missing, granted.Task, cancellation))
+            if (!request.Claim(missing, granted.SetResult).IsGranted
+                && !await budget.TryWaitAsync(http, missing, granted.Task, cancellation))
             {
                 return false;
             }

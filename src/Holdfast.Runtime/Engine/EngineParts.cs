@@ -153,6 +153,7 @@ internal sealed class EngineParts : IDisposable
         // Long commands and snapshots refer to the states, which live in the arena.
         Groups.LongWork.Dispose();
         Requests.Router.Scripts.Dispose();
+        LogMemory.Dispose();
         Storage.Dispose();
         Replicas.Dispose();
         Recovered.Arena.Dispose();

@@ -95,8 +95,8 @@ public sealed class SmallNodeTests
 
     private static async Task RunRedisClientAsync(Cluster cluster, int client)
     {
-        await using ConnectionMultiplexer connection =
-            await ConnectionMultiplexer.ConnectAsync($"{cluster.AddressOf(client % cluster.Count)},asyncTimeout=60000,connectTimeout=60000");
+        string options = $"{cluster.AddressOf(client % cluster.Count)},asyncTimeout=60000,connectTimeout=60000";
+        await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(options);
         IDatabase database = connection.GetDatabase();
         string key = $"client/{client}";
         for (int round = 0; round < Rounds; round++)

@@ -119,7 +119,7 @@ internal sealed class ReadJournal : IDisposable
         return operation == Operation.Batch ? BatchCheck.OnlyReads(request) : request.Cut.IsNone;
     }
 
-    /// <summary>Keeps the reads from the first open one on, as far as they fit into half the journal. False if the new bytes don't fit.</summary>
+    /// <summary>Keeps the reads from the first open one on, up to half the journal. False if the new bytes don't fit.</summary>
     private bool TryCompact(int newBytes)
     {
         int from = _reads.Written.Length + newBytes - (MaxBytes / 2);

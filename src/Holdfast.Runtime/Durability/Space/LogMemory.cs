@@ -11,6 +11,7 @@ namespace Holdfast.Runtime.Durability.Space;
 /// soon, and then delays new writes. It never affects an entry that is committed.
 /// </summary>
 internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlockPool blocks, LogPipeline log, RaftClock clock)
+    : IDisposable
 {
     /// <summary>How long writes wait for a follower that frees no memory, before that follower has to take a snapshot instead.</summary>
     private const long FollowerTimeoutMicros = 500_000;
@@ -79,7 +80,7 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
         return backlog < limit;
     }
 
-    /// <summary>Frees memory if it is short, and calls <paramref name="release"/> for the partitions whose writes have waited longest.</summary>
+    /// <summary>Frees memory if it is short, and calls <paramref name="release"/> for the waiting partitions, in order.</summary>
     public void Trim(Action<PartitionId> release)
     {
         long limit = LimitBytes;
@@ -105,6 +106,9 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
 
     /// <summary>Updates the metrics.</summary>
     public void Report() => _reported.Add(blocks.RentedBytes - _reported.Bytes);
+
+    /// <inheritdoc/>
+    public void Dispose() => _reported.Dispose();
 
     /// <summary>The last entry that none of the leader's followers needs, of those that <paramref name="counts"/> selects.</summary>
     private static LogIndex UnneededBy(PartitionReplica replica, Func<ReplicaProgress, bool> counts) => replica.Raft.Progress
@@ -141,7 +145,8 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
             return;
         }
 
-        IEnumerable<PartitionReplica> retaining = groups.Partitions.Where(static replica => replica.Raft.FirstIndex <= replica.Raft.Applied);
+        IEnumerable<PartitionReplica> retaining =
+            groups.Partitions.Where(static replica => replica.Raft.FirstIndex <= replica.Raft.Applied);
         foreach (PartitionReplica replica in retaining.OrderBy(static replica => (replica.IsLeader, -replica.Raft.LogBytes)))
         {
             replica.Raft.Compact(upTo(replica));
