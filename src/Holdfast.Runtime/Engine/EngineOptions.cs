@@ -195,6 +195,9 @@ public sealed record EngineOptions
     /// <summary>The longest result that fits into the budget, if that is below <see cref="MaxReplyBytes"/>; otherwise 0.</summary>
     internal int ResultLimit => Budget.MaxReplyBytes < MaxReplyBytes ? (int)Budget.MaxReplyBytes : 0;
 
+    /// <summary>The budget that other nodes must respect; 0 if the fixed limits come first.</summary>
+    internal long ReportedBudgetBytes => ResultLimit == 0 ? 0 : Budget.Bytes;
+
     /// <summary>One engine's share of the budget for replication.</summary>
     internal long ReplicationBytes => Budget.Replication.LimitBytes / Engines;
 

@@ -55,7 +55,7 @@ internal sealed class EngineParts : IDisposable
         Leadership = new Leadership(Groups, Peers, clock, maxLagBytes: 2 * options.Raft.MaxInflightBytes);
         Proposer = new SystemProposer(Node, Groups, Peers);
 
-        var admission = new Admission(options.Self, Memory.Budget, Memory.Evictor) { Engines = index.Count };
+        var admission = new Admission(options.Self, Memory.Budget, Memory.Evictor) { Engines = index.Count, Buffers = Memory.Buffers };
         Capacity = new CapacityMonitor(admission, Storage.Space, Totals, OtherEngines, Peers);
         Requests = new RequestPath(new RequestPathSetup
         {

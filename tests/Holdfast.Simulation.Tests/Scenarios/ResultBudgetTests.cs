@@ -47,22 +47,17 @@ public sealed class ResultBudgetTests : IDisposable
     }
 
     [Fact]
-    public void All_replicas_apply_a_command_with_the_limit_of_its_leader()
+    public void All_replicas_apply_a_command_with_the_limit_of_the_smallest()
     {
-        HashSet<string> lengths = [];
         foreach (char tag in "abcdefgh")
         {
             Fill($"RPUSH {tag}", 3);
-            bool isRefused = _redis.Call($"LPOP {tag} 3").StartsWith(OverBudget, StringComparison.Ordinal);
+            Assert.StartsWith(OverBudget + "131072 ", _redis.Call($"LPOP {tag} 3"), StringComparison.Ordinal);
 
             // The replicas compare their states meanwhile.
             _redis.Settle();
-            string length = _redis.Call($"LLEN {tag}");
-            Assert.Equal(isRefused ? "3" : "0", length);
-            lengths.Add(length);
+            Assert.Equal("3", _redis.Call($"LLEN {tag}"));
         }
-
-        Assert.Equal(2, lengths.Count);
     }
 
     private void Fill(string command, int elements)

@@ -176,6 +176,7 @@ public class ControlFormatTests
         NodeRecord.zone=2 String
         NodeReport.asks=15 Bool
         NodeReport.backup=27 Message BackupReport
+        NodeReport.buffer_budget_bytes=71 Int64
         NodeReport.client_port=42 UInt32
         NodeReport.cluster_ms=10 Int64
         NodeReport.confirmed=22 Message GroupReport repeated
@@ -204,6 +205,7 @@ public class ControlFormatTests
         NodeReport.resp_cluster_port=8 UInt32
         NodeReport.sentinel_port=41 UInt32
         NodeReport.setting_version=40 UInt64
+        NodeReport.spare_history_bytes=70 Int64
         NodeReport.states=24 Message StateReport repeated
         NodeReport.sync_us=29 Int64
         NodeReport.takes_broadcasts=50 Bool

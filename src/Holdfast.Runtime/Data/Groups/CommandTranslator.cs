@@ -27,6 +27,9 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     /// <summary>How much later the steps of transactions end here than the cluster's time says (<see cref="PartitionReplica.AheadMs"/>).</summary>
     public ulong AheadMs { get; set; }
 
+    /// <summary>The result limit of the partition's smallest replica; zero for that of this node.</summary>
+    public int ReplicaResultLimit { get; set; }
+
     /// <summary>Encodes the command that a write asks for.</summary>
     /// <param name="request">The write.</param>
     /// <param name="slot">Its key's slot.</param>
@@ -44,7 +47,9 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
             : CommandOf(request, slot, partitionBy);
         command.StampMs = stampMs;
         command.Origin = OriginOf(request);
-        command.ResultLimit = command.TakesResultLimit ? state.WriteResultLimit : 0;
+        command.ResultLimit = !command.TakesResultLimit ? 0
+            : ReplicaResultLimit > 0 && state.FeatureLevel >= FeatureLevels.ResultLimits ? ReplicaResultLimit
+            : state.WriteResultLimit;
         CommandCodec.Encode(command, output);
         if (command.Value.Length > Scratch.KeptBytes / 2)
         {

@@ -57,15 +57,15 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
         }
 
         // The sink may submit requests, so it is called only after all replies are sorted.
-        PooledBuffer passed = new(leastBytes: 256, keptBytes: 0);
+        PooledBuffer copies = new(leastBytes: 256, keptBytes: 0);
         Delay delay = _delay ??= pacers.Begin(this);
-        long reserved = Sort(replies, passed, delay);
-        if (!passed.Written.IsEmpty)
+        ReadOnlySpan<byte> passed = Sort(replies, copies, delay, out long reserved);
+        if (!passed.IsEmpty)
         {
-            sink.OnReplies(passed.Written);
+            sink.OnReplies(passed);
         }
 
-        passed.Clear();
+        copies.Clear();
         delay.Memory?.Add(-reserved);
     }
 
@@ -110,25 +110,33 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
         sink.OnReplies(replies);
     }
 
-    /// <summary>Drops replies or adds them to <paramref name="passed"/>. Returns the bytes that were reserved for them.</summary>
-    private long Sort(ReadOnlySpan<byte> replies, PooledBuffer passed, Delay delay)
+    /// <summary>Returns the replies that are not dropped. They are copied only if a dropped one leaves a gap before them.</summary>
+    private ReadOnlySpan<byte> Sort(ReadOnlySpan<byte> all, PooledBuffer copies, Delay delay, out long reserved)
     {
         var reads = new RepeatableReads(_journal, delay.Dropped.Keys, pacers);
-        long reserved = 0;
+        ReadOnlySpan<byte> replies = all;
+        ReadOnlySpan<byte> passed = default;
+        reserved = 0;
         for (int length; Reply.TryRead(replies, out Reply reply, out length) == OperationStatus.Done; replies = replies[length..])
         {
             bool isReserved = delay.Reserved.Remove(reply.Id, out long bytes);
             reserved += bytes;
-            long total = passed.Written.Length + length;
+            long total = passed.Length + length;
             bool fits = isReserved || total <= pacers.Share.UncountedBytes || pacers.Share.HasRoom(total);
             if (reads.TryDrop(reply.Id, fits, out JournaledRead read))
             {
                 delay.Dropped.Add(read.Offset, new DelayedRequest(_journal.BytesOf(read).ToArray(), length, pacers.NowMicros));
                 _journal.Dropped();
             }
+            else if (passed.Length + replies.Length == all.Length)
+            {
+                passed = all[..(passed.Length + length)];
+            }
             else
             {
-                passed.Write(replies[..length]);
+                copies.Write(passed[copies.Written.Length..]);
+                copies.Write(replies[..length]);
+                passed = copies.Written;
             }
         }
 
@@ -146,8 +154,8 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
             _journal.Clear();
         }
 
-        _journal.Delivered(passed.Written);
-        return reserved;
+        _journal.Delivered(passed);
+        return passed;
     }
 
     private void ResumeRound(Delay delay)

@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Transactions;
 using Holdfast.Runtime.Durability.Space;
 
 namespace Holdfast.Runtime.Data.Routing;
@@ -20,6 +21,9 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
     /// <summary>How many engines share the node's memory.</summary>
     public int Engines { get; init; } = 1;
 
+    /// <summary>The nodes' budgets for data in flight.</summary>
+    public ReplicaBudgets Buffers { get; init; } = new(self, ownBytes: 0);
+
     /// <summary>Whether the node is still loading partitions.</summary>
     public bool IsLoading { get; set; }
 
@@ -37,6 +41,11 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
     public Fault? Refuse(PartitionReplica replica, in Request request, out bool mayWait, bool hasRunEarly = false)
     {
         mayWait = false;
+        if (Buffers.Refuse(replica, request) is { } tooLarge && !EndsTransaction(request))
+        {
+            return tooLarge;
+        }
+
         if (IsLoading && memory.MaxBytes > 0 && _takenWhileLoading >= memory.MaxBytes / PartsWhileLoading / Engines && WriteNeeds.Of(request) == WriteNeed.Value)
         {
             return new Fault(FaultCode.Overloaded, Outcome.NotApplied,
@@ -63,6 +72,10 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
     public void Proposed(in Request request) => _takenWhileLoading += IsLoading ? BytesOf(request) : 0;
 
     private static int BytesOf(in Request request) => request.Key.Length + request.Value.Length;
+
+    // A decision to commit may still be refused: its transaction then aborts.
+    private static bool EndsTransaction(in Request request) => request.Operation is Operation.Finish or Operation.Resolve
+        || (request.Operation == Operation.Decide && StepRequest.BodyOf(request).Is(TransactionFlags.Fails));
 
     private Fault? RefuseByNeed(PartitionReplica replica, in Request request, bool hasMemory, ref bool mayWait)
     {

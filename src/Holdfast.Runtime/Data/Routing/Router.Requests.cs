@@ -226,6 +226,7 @@ internal sealed partial class Router
 
         _command.Clear();
         ulong stampMs = CommandTranslator.SpeaksOfTime(request) ? _clock.UnixMs : 0;
+        _translator.ReplicaResultLimit = _admission.Buffers.ResultLimitOf(replica);
         _translator.Translate(request, slot, _table.PartitionBy, stampMs, replica.Machine.State, _command);
         bool waits = replica.LongWork.Early.MustWait(session, request.Id, _command.Written);
         _command.Clear();
@@ -244,6 +245,7 @@ internal sealed partial class Router
             || replica.Expiry.MayBeOverdue;
         ulong stampMs = isStamped ? _clock.UnixMs : 0;
         _translator.AheadMs = replica.AheadMs;
+        _translator.ReplicaResultLimit = _admission.Buffers.ResultLimitOf(replica);
         _translator.Translate(request, slot, _table.PartitionBy, stampMs, replica.Machine.State, _command);
         ProposeResult result = replica.Raft.Propose(_command.Written, out id);
         if (request.Operation is Operation.Prepare or Operation.Finish && result == ProposeResult.Accepted)

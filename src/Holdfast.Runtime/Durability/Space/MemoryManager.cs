@@ -26,6 +26,7 @@ internal sealed class MemoryManager
     {
         (_groups, _arena, _clock, _startedMicros) = (groups, arena, clock, clock.Micros);
         Budget = new MemoryBudget(options.Self, groups.Partitions);
+        Buffers = new ReplicaBudgets(options.Self, options.ReportedBudgetBytes);
         Evictor = new Evictor(options.Self, groups, Budget);
         Watches = new WatchInterest((long)options.HistoryMs);
         _histories = new HistoryPool(options);
@@ -34,6 +35,8 @@ internal sealed class MemoryManager
     }
 
     public MemoryBudget Budget { get; }
+
+    public ReplicaBudgets Buffers { get; }
 
     public Evictor Evictor { get; }
 
@@ -126,6 +129,7 @@ internal sealed class MemoryManager
     {
         // A peer's headroom is estimated from how this node's keys grow. During a load that is misleading, and would evict keys.
         Budget.Heard(peer, report.MemoryBytes, isLoading ? 0 : report.MaxMemoryBytes, report.Replicas, report.SpareHistoryBytes);
+        Buffers.Heard(peer, report.BufferBudgetBytes);
         Evictor.Heard(peer, EvictionPolicies.OfNumber(report.EvictionPolicy));
         Watches.Heard(report.HasWatchedAgoMs ? report.WatchedAgoMs : 0, _clock.Micros);
     }
@@ -144,6 +148,7 @@ internal sealed class MemoryManager
     public void Forget(NodeId peer)
     {
         Budget.Lost(peer);
+        Buffers.Forget(peer);
         Evictor.Forget(peer);
     }
 
