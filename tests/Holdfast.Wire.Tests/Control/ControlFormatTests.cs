@@ -251,9 +251,12 @@ public class ControlFormatTests
         SnapshotHeader.term=3 UInt64
         SpaceReport.bytes=7 Int64
         SpaceReport.compacted=3 Int64
+        SpaceReport.history_bytes=8 Int64
+        SpaceReport.is_compaction_off=10 Bool
         SpaceReport.keys=4 Int64
         SpaceReport.leases=6 Int64
         SpaceReport.name=1 String
+        SpaceReport.quota_bytes=9 Int64
         SpaceReport.revision=2 Int64
         SpaceReport.versions=5 Int64
         SpoiledState.group=1 UInt32
