@@ -38,7 +38,10 @@ internal static class EtcdErrors
         error.Text());
 
     public static RpcException Of(in Reply reply) =>
-        SpaceErrors.Of(reply) is not SpaceError.None and var error ? Of(error) : Of(reply.ToFault());
+        SpaceErrors.Of(reply) is not SpaceError.None and var error ? Of(error)
+        : reply.Fault == FaultCode.InvalidArgument && StoredErrors.IsOverBudget(reply.Payload)
+            ? Of(StatusCode.ResourceExhausted, reply.ToFault().Detail)
+        : Of(reply.ToFault());
 
     public static RpcException Of(Fault fault) => fault switch
     {

@@ -51,14 +51,14 @@ internal static unsafe class SpaceFunction
             return ApplyStatus.WrongType;
         }
 
-        var output = new SpaceOutput(call.Output, call.Meter);
+        var output = new SpaceOutput(call.Output, call.Meter, call.ResultLimit);
         ReadOnlySpan<byte> argument = call.Next();
         fixed (byte* start = argument)
         {
             using var pinned = new PinnedBytes(start, argument.Length);
             if (body(call, space, pinned.Memory, output) is var error and not SpaceError.None)
             {
-                return Refuse(call, error);
+                return error == SpaceError.ReplyTooLarge && call.ResultLimit > 0 ? call.RefuseLength() : Refuse(call, error);
             }
         }
 

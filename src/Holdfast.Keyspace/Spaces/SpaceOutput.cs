@@ -4,7 +4,7 @@ using Holdfast.Api;
 namespace Holdfast.Keyspace;
 
 /// <summary>Writes the result of a call on a space, which <see cref="SpaceCall{TResult}"/> decodes.</summary>
-internal readonly struct SpaceOutput(ArrayBufferWriter<byte> buffer, WorkMeter meter)
+internal readonly struct SpaceOutput(ArrayBufferWriter<byte> buffer, WorkMeter meter, int resultLimit)
 {
     /// <summary>Leaves room for the fixed fields of all results of a transaction, which are written without a check.</summary>
     private const int MaxBytes = Limits.MaxReplyBytes - (SpaceLimits.MaxOperations * 32);
@@ -15,7 +15,7 @@ internal readonly struct SpaceOutput(ArrayBufferWriter<byte> buffer, WorkMeter m
 
     public int Bytes => buffer.WrittenCount;
 
-    public bool IsTooLarge => Bytes > MaxBytes;
+    public bool IsTooLarge => Bytes > MaxBytes || (resultLimit > 0 && Bytes > resultLimit);
 
     public void Reset() => buffer.ResetWrittenCount();
 
