@@ -47,7 +47,7 @@ public readonly ref struct ValueView
     public bool CanBeLent => Collection is { IsNone: false, IsTree: true };
 
     /// <summary>The bytes of a string, or of a collection's elements.</summary>
-    internal long Bytes => Collection.IsNone ? Value.Length : Collection.LogicalBytes;
+    public long Bytes => Collection.IsNone ? Value.Length : Collection.LogicalBytes;
 
     internal Record Collection { get; init; }
 

@@ -29,6 +29,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         _newLoader = newLoader;
         _self = raft.Id.Node;
         Machine = new PartitionMachine(state, group.Partition, slots, _self, clock);
+        WriteReplies = new WriteReplies(Machine);
         Locks = new PartitionLocks(this);
         Cuts = new HeldCuts(Machine);
         LongWork = new LongWork(this);
@@ -63,6 +64,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
     /// <summary>Proposals that copy long values.</summary>
     public CopyingWrites Copying { get; } = new();
+
+    /// <summary>The expected replies of the proposals.</summary>
+    public WriteReplies WriteReplies { get; }
 
     /// <summary>The keys that are about to be evicted.</summary>
     public PendingEvictions Evictions { get; } = new();
@@ -188,6 +192,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 }
 
                 isDone = reply.Fault == FaultCode.None;
+                WriteReplies.Applied(entry.Id, isDone ? reply.Payload.Length : null);
                 uint delayMs = Pace.Charge(entry.Size, write.DeadlineMicros);
                 reply.RetryAfterMs = reply.Fault == FaultCode.None ? delayMs : reply.RetryAfterMs;
                 write.Session.Handover = new Handover(write.ProposedMicros, write.Operation);
@@ -209,6 +214,8 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             }
         }
 
+        // Also for a write that has timed out.
+        WriteReplies.Applied(entry.Id, replyBytes: null);
         if (_taken.Count > 0)
         {
             RefuseLost();

@@ -21,6 +21,11 @@ internal sealed partial class Router
     /// <summary>Entries of a partition that is led here were committed: what waits for that has room again.</summary>
     public void MadeRoom(PartitionReplica replica)
     {
+        while (_replyRoom.TryTakeWaiting(out PartitionId waiting))
+        {
+            Release(waiting);
+        }
+
         if (_held.Count > 0 && replica.Serves && HasRoom(replica))
         {
             Release(replica.Group.Partition);
@@ -51,6 +56,7 @@ internal sealed partial class Router
     {
         id = default;
         if (replica.Copying.BytesAfter(replica.Raft.Applied) >= MaxCopiedBytes
+            || !_replyRoom.Admits(session, replica, request, out ReplyEstimate reply)
             || !_logMemory!.Admits(replica, request.Value.Length, session.IsForwarder))
         {
             return ProposeResult.TooMuchUncommitted;
@@ -64,6 +70,7 @@ internal sealed partial class Router
         if (result == ProposeResult.Accepted)
         {
             replica.Copying.Add(id.Index, replica.Machine.EstimateCopying(request));
+            replica.WriteReplies.Add(id, reply);
             _admission.Proposed(request);
         }
 

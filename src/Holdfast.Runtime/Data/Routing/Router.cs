@@ -39,6 +39,7 @@ internal sealed partial class Router : IRequestRouter
     private readonly ReplicaReadServer _replicaReads;
     private readonly EngineDispatcher? _otherEngines;
     private readonly BatchDispatcher _batches;
+    private readonly ReplyRoom _replyRoom;
     private readonly HeldRequests _held = new();
     private readonly List<EngineSession> _withReplies = [];
     private readonly List<EngineSession> _delivering = [];
@@ -57,6 +58,7 @@ internal sealed partial class Router : IRequestRouter
         (Counts, _logMemory) = (setup.Counts, setup.LogMemory);
         Postponed = new PostponedReads(_options.Budget.Replies.LimitBytes / _options.Engines);
         Pacers = new ReplyPacers(_options.Budget.Replies, _table, this);
+        _replyRoom = new ReplyRoom(_options, _table);
         _translator = new CommandTranslator(_options.Bugs);
         _metrics = new RequestMetrics(_options, Counts, setup.LogTimes, setup.Clock);
         _timeouts = new RequestTimeouts(_options.Self, _table, _held, Postponed, ServerOf);
