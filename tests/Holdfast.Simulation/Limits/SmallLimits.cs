@@ -14,7 +14,7 @@ public sealed record SmallLimits(int ValueBytes, int ReplyBytes, int WorkBytes)
     public static SmallLimits Draw(SeededRandom random) =>
         new(random.Next(2_000, 6_000), random.Next(6_000, 16_000), random.Next(12_000, 40_000));
 
-    /// <summary>Draws the budget of one process, from 16 KiB to 512 KiB. Scripts get more: their fixed overhead is too large for it.</summary>
+    /// <summary>Draws the budget of one process, from 16 KiB to 512 KiB. Scripts get more, for their fixed overhead.</summary>
     public static BufferBudget DrawBudget(SeededRandom random) =>
         new((long)random.Next(16 << 10, 32 << 10) << random.Next(5)) { Scripts = new BudgetShare("scripts", 1 << 20) };
 
