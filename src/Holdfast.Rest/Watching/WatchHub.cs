@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Threading.Channels;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Rest.Watching;
@@ -178,7 +179,7 @@ internal sealed class WatchHub : IDisposable
     {
         if (!_inputs.Writer.TryWrite(() => Take(tail, replies, length)))
         {
-            ArrayPool<byte>.Shared.Return(replies);
+            BufferPool.Return(replies);
         }
     }
 
@@ -193,7 +194,7 @@ internal sealed class WatchHub : IDisposable
             Take(tail, reply);
         }
 
-        ArrayPool<byte>.Shared.Return(replies);
+        BufferPool.Return(replies);
     }
 
     private void Take(ChangeTail tail, in Reply reply)
