@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: f10d2a6d996e37732b7145304a7b567da35431d92f06d87ff977472d09be02ff
+// Checksum: 0028b821f342fa861bd2452ee4841737bcc1663a5dc998a75be4427a07724d0f
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -694,10 +694,7 @@ export interface components {
             readonly undo_problem: string | null;
             /** @default null */
             readonly keyspaces?: readonly string[];
-            /**
-             * Format: int64
-             * @default null
-             */
+            /** @default null */
             readonly evicted?: number;
         };
         readonly Session: {
