@@ -25,12 +25,12 @@ internal sealed class MissingKeys
         }
     }
 
-    /// <summary>As many of the keys as fit into a record; null if there are none.</summary>
-    public string? ToText()
+    /// <summary>As many of these keys and the others as fit into a record; null if there are none.</summary>
+    public string? ToText(MissingKeys others)
     {
         int length = 0;
-        return _keys.Count == 0 ? null : string.Join(
-            ' ', _keys.Select(key => $"{key.Database}:{Convert.ToBase64String(key.Bytes)}")
+        return _keys.Count + others._keys.Count == 0 ? null : string.Join(
+            ' ', _keys.Union(others._keys).Select(key => $"{key.Database}:{Convert.ToBase64String(key.Bytes)}")
                 .TakeWhile(key => (length += key.Length) <= MaxTextLength));
     }
 

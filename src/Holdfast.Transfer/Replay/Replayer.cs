@@ -27,9 +27,7 @@ internal sealed class Replayer(EvictionGuard target, PostponedDeadlines later, S
     private readonly TransactionPlanner _planner = new(target);
     private readonly HashSet<string> _unknownNames = [];
     private readonly List<ReplayCommand> _queue = [];
-
-    /// <summary>Keys whose commands failed after the rest of the queue was planned. They are deleted once it is applied.</summary>
-    private MissingKeys _damaged = new();
+    private readonly MissingKeys _damaged = skipReport.Damaged;
 
     public bool HasMovedDeadlines => _rewriter.HasMovedDeadlines;
 
@@ -195,7 +193,7 @@ internal sealed class Replayer(EvictionGuard target, PostponedDeadlines later, S
                 await target.ApplyAsync(deletions, _queue[^1].After, cancellationToken);
             }
 
-            _damaged = new MissingKeys();
+            _damaged.Load(null);
         }
 
         _queue.Clear();

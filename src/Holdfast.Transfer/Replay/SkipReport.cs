@@ -17,6 +17,9 @@ internal sealed class SkipReport(Action<string> notify)
     /// <summary>The keys that a replay skips.</summary>
     public MissingKeys Missing { get; } = new();
 
+    /// <summary>Keys whose commands failed after later commands were planned. They become missing once those are applied.</summary>
+    public MissingKeys Damaged { get; } = new();
+
     /// <summary>Whether a key of a type that clusters have was left out.</summary>
     public bool HasKeys => _named.Count > 0;
 

@@ -52,6 +52,7 @@ internal sealed class ChangeApplier : IReplayTarget
     {
         _interrupted = null;
         _skipReport.Missing.Load(null);
+        _skipReport.Damaged.Load(null);
         ReplayCommand flush = new([CommandWords.Word("FLUSHALL")], 0);
         Guard.Begin();
         ReplayOutcome outcome = await WriteAsync(
@@ -120,7 +121,8 @@ internal sealed class ChangeApplier : IReplayTarget
         Migration next = change(Record);
         next = Evictions.State?.Total > next.Evictions ? next with { Evictions = -1 } : next;
         string names = string.Join(' ', (next.SkipReport?.Split(' ') ?? []).Union(_skipReport.Names).Take(MaxLeftOutNames));
-        next = next with { Step = Record.Step + 1, Missing = _skipReport.Missing.ToText(), SkipReport = names.Length > 0 ? names : null };
+        string? missing = _skipReport.Missing.ToText(_skipReport.Damaged);
+        next = next with { Step = Record.Step + 1, Missing = missing, SkipReport = names.Length > 0 ? names : null };
         ReplayOutcome outcome = await _cluster.ApplyAsync(commands, next, cancellationToken);
         Record = outcome.Replies is null ? Record : next;
         return outcome;
