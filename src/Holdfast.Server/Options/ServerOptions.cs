@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -88,7 +89,7 @@ public sealed record ServerOptions : FrontOptions
     public TimeSpan? EtcdHistory { get; init; } = DefaultEtcdHistory;
 
     /// <summary>The sizes at which etcd keyspaces refuse puts, by name. The empty name stands for all others.</summary>
-    public IReadOnlyDictionary<string, long> EtcdQuotas { get; init; } = new Dictionary<string, long>(StringComparer.Ordinal);
+    public IReadOnlyDictionary<string, long> EtcdQuotas { get; init; } = ReadOnlyDictionary<string, long>.Empty;
 
     /// <summary>The default of <see cref="EtcdHistory"/>.</summary>
     public static TimeSpan DefaultEtcdHistory => TimeSpan.FromHours(1);
