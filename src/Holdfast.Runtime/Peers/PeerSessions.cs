@@ -15,11 +15,8 @@ internal sealed class PeerSessions(IRequestRouter router)
     {
         if (!_sessions.TryGetValue(peer.Id, out (Peer Sender, EngineSession Session) known))
         {
-            known = (peer, new EngineSession(router, new ReplySink(peer), isForwarder: true)
-            {
-                IsCounted = isProxy,
-                QueuedBytes = () => peer.QueuedBytes,
-            });
+            var sink = new ReplySink(peer);
+            known = (peer, new EngineSession(router, sink, isForwarder: true) { IsCounted = isProxy, QueuedBytes = sink.CountQueuedBytes });
             _sessions.Add(peer.Id, known);
         }
 
@@ -48,6 +45,8 @@ internal sealed class PeerSessions(IRequestRouter router)
 
     private sealed class ReplySink(Peer peer) : IReplySink
     {
+        public long CountQueuedBytes() => peer.QueuedBytes;
+
         public bool HasRoom => peer.HasRoomForReplies;
 
         public void OnReplies(ReadOnlySpan<byte> replies)
