@@ -8,7 +8,7 @@ namespace Holdfast.Server.Hosting;
 /// </summary>
 internal static class HeapGovernor
 {
-    private static readonly long LimitBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    private static readonly long LimitBytes = NodeBudget.FindHeapBytes();
     private static readonly Lock Lock = new();
     private static long s_thresholdBytes = TargetBytes;
     private static long s_nextCheckAllocatedBytes;

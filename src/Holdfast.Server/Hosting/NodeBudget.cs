@@ -23,10 +23,13 @@ internal static class NodeBudget
             return given;
         }
 
-        long heapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         long keyBytes = options is ServerOptions server ? server.MaxMemoryBytes ?? 0 : 0;
-        return Derive(FindProcessLimit(), heapBytes, keyBytes, options.NodesInProcess);
+        return Derive(FindProcessLimit() ?? FindMachineBytes(), FindHeapBytes(), keyBytes, options.NodesInProcess);
     }
+
+    /// <summary>The memory for the .NET heap. In a container, .NET's default limit would leave too little for the keys.</summary>
+    public static long FindHeapBytes() =>
+        Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, FindProcessLimit() is { } limit ? limit / 5 * 2 : long.MaxValue);
 
     /// <summary>Data in flight is copied and leaves garbage. So the budget is half of the free memory, or 35% of the free heap.</summary>
     /// <param name="processBytes">The memory that the process may use.</param>
@@ -40,8 +43,8 @@ internal static class NodeBudget
         return Math.Max(FrontOptions.MinBufferBytes, bytes >> 20 << 20);
     }
 
-    /// <summary>The container's limit, the one that .NET was given instead, or the machine's memory.</summary>
-    private static long FindProcessLimit()
+    /// <summary>The container's limit, or the one that .NET was given instead; null if the process may use the whole machine.</summary>
+    private static long? FindProcessLimit()
     {
         string? text = Environment.GetEnvironmentVariable("DOTNET_GCTotalPhysicalMemory");
         text = text is ['0', 'x' or 'X', .. string digits] ? digits : text;
@@ -50,8 +53,10 @@ internal static class NodeBudget
             return given;
         }
 
-        // The collector's threshold is 90% of the memory, or a little more on a very large machine.
-        long machineBytes = GC.GetGCMemoryInfo().HighMemoryLoadThresholdBytes / 9 * 10;
-        return Math.Min(ContainerMemory.FindLimit() ?? machineBytes, machineBytes + (machineBytes / 64));
+        long machineBytes = FindMachineBytes();
+        return ContainerMemory.FindLimit() is { } limit ? Math.Min(limit, machineBytes + (machineBytes / 64)) : null;
     }
+
+    /// <summary>The collector's threshold is 90% of the memory, or a little more on a very large machine.</summary>
+    private static long FindMachineBytes() => GC.GetGCMemoryInfo().HighMemoryLoadThresholdBytes / 9 * 10;
 }
