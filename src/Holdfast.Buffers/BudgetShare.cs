@@ -33,7 +33,7 @@ public sealed class BudgetShare(string name, long limitBytes)
     /// <summary>Its size.</summary>
     public long LimitBytes => limitBytes;
 
-    /// <summary>What a client may use without a reservation. Small requests therefore never wait.</summary>
+    /// <summary>The bytes that a client may use without a reservation. Small requests therefore never wait.</summary>
     public int UncountedBytes { get; init; }
 
     /// <summary>The most that one client can hold, with an overdraft.</summary>

@@ -29,7 +29,7 @@ public sealed class Reservation(BudgetShare share, IBudgetClient? client = null)
 
     internal bool IsDisposed { get; set; }
 
-    /// <summary>What the client had transferred when it last made progress, and the sweeps since then.</summary>
+    /// <summary>The bytes that the client had transferred when it last made progress, and the sweeps since then.</summary>
     internal (long TransferredBytes, int Sweeps) Stall { get; set; }
 
     /// <summary>Counts memory that is in use already, whether or not it fits. A negative number frees memory.</summary>

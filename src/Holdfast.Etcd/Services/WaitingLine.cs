@@ -90,7 +90,7 @@ internal sealed class WaitingLine(EtcdCall call, ByteString name)
     private static ByteString Join(ByteString name, string suffix) =>
         ByteString.CopyFrom([.. name.Span, .. Encoding.ASCII.GetBytes(suffix)]);
 
-    // Without a leader the cleanup fails, and the client's session could keep the dead key alive for good.
+    // Without a leader the cleanup fails, and the client's session could keep the dead key alive forever.
     private static async Task RetryAsync(EtcdSpace space, SpaceTxn cleanup)
     {
         do

@@ -46,7 +46,7 @@ public sealed class AbsenceMarks
     public bool IsFresh(ReadOnlySpan<byte> key, ulong nowMs) =>
         Find(HashOf(key)) is { IsNone: false } record && record.DeadlineMs >= nowMs + LifeMs;
 
-    /// <summary>Whether a key has lost a mark for good. A replica that is behind may not have seen the mark yet.</summary>
+    /// <summary>Whether a key has lost a mark permanently. A replica that is behind may not have seen the mark yet.</summary>
     public bool HasLost(ReadOnlySpan<byte> key, Revision mark) => mark <= Table.Changes && Of(key) != mark;
 
     /// <summary>Applies <see cref="CommandKind.MarkAbsent"/>.</summary>

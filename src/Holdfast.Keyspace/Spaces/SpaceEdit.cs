@@ -9,7 +9,7 @@ namespace Holdfast.Keyspace;
 /// </summary>
 internal sealed class SpaceEdit : CollectionEdit
 {
-    /// <summary>What the visit of a version counts for in a <see cref="Sweep"/>.</summary>
+    /// <summary>The cost of visiting a version in a <see cref="Sweep"/>.</summary>
     public const int VisitBytes = 4096;
 
     // A larger buffer is not kept for the next call.

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Rest.Calls;
 
 /// <summary>
-/// What one HTTP request holds of the node's budget: its body, and the replies that its response is made from. A small request reserves
+/// One HTTP request's part of the node's budget: its body, and the replies that its response is made from. A small request reserves
 /// nothing. The request's handler uses it, and the engine and the budget call it from other threads.
 /// </summary>
 public sealed class CallMemory(HttpBudget budget, HttpContext http) : IBudgetClient, IDisposable

@@ -77,7 +77,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Whether the run saw something that only a commit can confirm, such as a key that has expired but is still stored.</summary>
     public bool NeedsCommit { get; set; }
 
-    /// <summary>What the writes so far need when memory is full.</summary>
+    /// <summary>The room that the writes so far need when memory is full.</summary>
     public MemoryDemand Demand => _demand;
 
     /// <summary>Pauses the run, if it is long.</summary>
