@@ -321,7 +321,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     }
 
     /// <summary>Lets a request wait for those who hold its names.</summary>
-    public void Wait(in PendingRequest request) => Locks.Wait(request, _clock.UnixMs);
+    public void Wait(in PendingRequest request, LockClaim claim = LockClaim.Full) => Locks.Wait(request, _clock.UnixMs, claim);
 
     /// <summary>Answers a read from the state as it is now.</summary>
     public void Answer(EngineSession session, in Request request, Slot slot)

@@ -64,11 +64,12 @@ internal sealed class Router : IRequestRouter
             ? new EngineDispatcher(_options, _table, systemRequests, outbox, this, setup.Clock)
             : null;
         Forwarder = new Forwarder(_options, setup.Peers, _table, setup.Random, this, setup.Outbox, setup.Clock);
-        var locks = new LockWaits(_options);
+        _publisher = new CommitPublisher(this);
+        var services = ScriptServices.Of(setup, this, _publisher);
+        var locks = new LockWaits(_options, services.Reservations);
         _deferrals = new Deferrals(_options, _table, _held);
         Waiters = new ReplicaWaiters(_options, _table, _held, _deferrals, locks, Postponed, Again, Release);
-        _publisher = new CommitPublisher(this);
-        Scripts = new ScriptRunner(ScriptServices.Of(setup, this, _publisher), Again, Waiters.Resume);
+        Scripts = new ScriptRunner(services, Again, Waiters.Resume);
         Transactions = new Coordinator(setup, this, Scripts, Again);
         var reads = new ReadOnlyTransactions(_options, _table, this, () => _nowMicros, Again);
         _batches = new BatchDispatcher(_options, _table, reads, Scripts, partition => _otherEngines?.Owns(partition) ?? true, Again);

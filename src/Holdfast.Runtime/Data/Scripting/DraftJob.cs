@@ -15,8 +15,11 @@ internal abstract class DraftJob : IKeyProgram
     /// <summary>The time of its runs in ms since the Unix epoch; null for the current time.</summary>
     public ulong? TimeMs { get; protected init; }
 
-    /// <summary>Whether it neither takes reservations nor waits for them, because it may work for their holder.</summary>
+    /// <summary>Whether it doesn't wait for reservations, because it may work for their holder.</summary>
     public bool IgnoresReservations { get; protected init; }
+
+    /// <summary>The age of the transaction that commits it, if there is one.</summary>
+    public TransactionAge? Age { get; init; }
 
     /// <summary>How many earlier jobs have failed to commit the same request.</summary>
     public int EarlierAttempts { get; init; }

@@ -10,7 +10,7 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// Decides when this engine's replicas show the newest state of some keys, so that a run on them is unlikely to be wasted: a follower has
 /// caught up, a leader has applied the writes that it has proposed, and no transaction or older round holds a key.
 /// </summary>
-internal sealed class KeyReadiness(ScriptServices services, ulong round, long deadlineMicros)
+internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, long deadlineMicros)
 {
     private readonly List<(byte[] Key, PartitionReplica Replica)> _keys = [];
 
@@ -21,6 +21,12 @@ internal sealed class KeyReadiness(ScriptServices services, ulong round, long de
 
     /// <summary>The partition that the last check waited for, if that is known.</summary>
     public PartitionId? Obstacle { get; private set; }
+
+    /// <summary>The key that was last found locked, and since when some key has been; null if the wait has met no lock.</summary>
+    public (byte[] Key, long SinceMicros)? Locked { get; private set; }
+
+    /// <summary>The keys that it waits for.</summary>
+    public IEnumerable<byte[]> Keys => _keys.Select(static key => key.Key);
 
     /// <summary>Waits for a key.</summary>
     public void Add(byte[] key, PartitionReplica replica)
@@ -62,12 +68,12 @@ internal sealed class KeyReadiness(ScriptServices services, ulong round, long de
         return search.IsFound;
     }
 
-    /// <summary>Holds back further writes to the keys that are led here, and waits for those that are proposed already.</summary>
-    public void Reserve()
+    /// <summary>Holds back younger writes to the keys that are led here, and waits for those that are proposed already.</summary>
+    public void Reserve(ulong round, TransactionAge roundAge)
     {
         foreach ((byte[] key, _) in _keys.Where(static key => key.Replica.Serves))
         {
-            services.Reservations.Reserve(round, key);
+            services.Reservations.Reserve(round, roundAge, key);
         }
 
         AwaitProposed();
@@ -111,7 +117,7 @@ internal sealed class KeyReadiness(ScriptServices services, ulong round, long de
             }
         }
 
-        Obstacle = null;
+        (Obstacle, Locked) = (null, null);
         return true;
     }
 
@@ -125,8 +131,10 @@ internal sealed class KeyReadiness(ScriptServices services, ulong round, long de
     {
         if (replica.Machine.State.IsReadable(key))
         {
-            return !services.Reservations.IsReservedByOlder(round, key);
+            return !services.Reservations.IsReservedByOlder(age, key);
         }
+
+        Locked = (key, Locked?.SinceMicros ?? services.NowMicros);
 
         // A follower may learn only with the next tick that the lock is gone. The leader replies as soon as it is.
         if (!replica.Serves)

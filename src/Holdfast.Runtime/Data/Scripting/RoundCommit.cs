@@ -122,7 +122,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     }
 
     /// <summary>The batch. Its home is a partition that is led here, if there is one, so that this engine coordinates it.</summary>
-    public Request ToRequest()
+    public Request ToRequest(TransactionAge age)
     {
         for (int i = 0; i < _acceptedRanges; i++)
         {
@@ -149,7 +149,8 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             {
                 effects.ResetWrittenCount();
                 part.Effects.Write(effects);
-                new Request { Operation = Operation.Effects, Key = KeyOf(part), Value = effects.WrittenSpan }.Write(operations);
+                var nested = new Request { Operation = Operation.Effects, Key = KeyOf(part), Value = effects.WrittenSpan };
+                RequestAges.Stamp(nested, age).Write(operations);
             }
             else
             {

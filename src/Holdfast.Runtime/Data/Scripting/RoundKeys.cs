@@ -7,10 +7,13 @@ using Holdfast.Runtime.Data.Scripting.Remote;
 namespace Holdfast.Runtime.Data.Scripting;
 
 /// <summary>The keys that a round is known to need, and getting them ready for its next run.</summary>
-internal sealed class RoundKeys(ScriptServices services, ulong round, List<ScriptCall> calls, RoundMemory memory) : IDisposable
+internal sealed class RoundKeys(ScriptServices services, ulong round, TransactionAge age, List<ScriptCall> calls, RoundMemory memory)
+    : IDisposable
 {
     /// <summary>From this attempt on, followers on this engine are taken to be behind.</summary>
     private const int LeaderAttempt = 3;
+
+    private const long MaxLockWaitMicros = 20_000;
 
     // With whether the value is needed, and not only the revision.
     private readonly Dictionary<byte[], bool> _known = new(BytesComparer.Instance);
@@ -38,14 +41,14 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, List<Scrip
     /// <inheritdoc cref="KeySources.AwaitsDraft"/>
     public bool AwaitsDraft => _sources is { AwaitsDraft: true };
 
-    private ulong Age => _job is { IgnoresReservations: true } ? KeyReservations.Oldest : round;
+    private TransactionAge WaitingAge => _job is { IgnoresReservations: true } ? KeyReservations.Oldest : age;
 
     /// <summary>Starts to wait for the known keys, or to fetch them. A repeated attempt reserves them first.</summary>
     public void BeginAttempt(int attempt, long deadlineMicros)
     {
         _epoch++;
         _sources = new KeySources(services, memory, deadlineMicros, prefersLeaders: attempt >= LeaderAttempt);
-        _readiness = new KeyReadiness(services, Age, deadlineMicros);
+        _readiness = new KeyReadiness(services, WaitingAge, deadlineMicros);
         foreach (ScriptCall call in calls)
         {
             for (int i = 0; i < call.Keys.Count; i++)
@@ -63,7 +66,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, List<Scrip
         }
 
         (_isRepeated, _isPrepared) = (attempt > 1, false);
-        _remote = _isRepeated && services.FeatureLevel() >= FeatureLevels.RemoteKeys ? new LeaderReservations(services) : null;
+        _remote = _isRepeated && services.FeatureLevel() >= FeatureLevels.RemoteKeys ? new LeaderReservations(services, age) : null;
         _remote?.Reserve(_known.Keys);
         TryPrepare();
     }
@@ -88,6 +91,22 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, List<Scrip
 
     /// <summary>Whether the scripts can run now.</summary>
     public bool IsReady() => TryPrepare() && _readiness!.IsReady() && !_sources!.IsFetching;
+
+    /// <summary>
+    /// Whether the attempt should start again and reserve its keys, because a stream of transactions could keep one locked for good.
+    /// </summary>
+    /// <param name="reservedMicros">How long to wait for a key that this attempt did reserve.</param>
+    public bool IsLockedOut(long reservedMicros) => _readiness!.Locked is var (key, sinceMicros) && !_sources!.IsFetching
+        && services.NowMicros - sinceMicros >= (_isRepeated && _known.ContainsKey(key) ? reservedMicros : MaxLockWaitMicros);
+
+    /// <summary>Makes the next attempt reserve the undeclared keys that this one waits for.</summary>
+    public void LearnAwaited()
+    {
+        foreach (byte[] key in _readiness!.Keys)
+        {
+            _known.TryAdd(key, true);
+        }
+    }
 
     /// <summary>Whether the attempt waits for a partition in which a call has declared a key.</summary>
     public bool WaitsForKeyOf(ScriptCall call) => call.Keys
@@ -114,7 +133,8 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, List<Scrip
 
         foreach (ScriptKey key in workspace.Keys)
         {
-            bool isReserved = key is { MayBeChanged: true, Replica: not null } && services.Reservations.IsReservedByOlder(Age, key.Name);
+            bool isReserved = key is { MayBeChanged: true, Replica: not null }
+                && services.Reservations.IsReservedByOlder(WaitingAge, key.Name);
             if (key.IsMissed || isReserved)
             {
                 mustRunAgain = true;
@@ -159,18 +179,9 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, List<Scrip
         }
 
         _ranges.ForEach(PrepareRange);
-        if (services.Options.Bugs.ScriptsIgnorePendingWrites || !(_isRepeated || _readiness!.HasPendingWrite(_known)))
+        if (!services.Options.Bugs.ScriptsIgnorePendingWrites && (_isRepeated || _readiness!.HasPendingWrite(_known)))
         {
-            return true;
-        }
-
-        if (Age == KeyReservations.Oldest)
-        {
-            _readiness!.AwaitProposed();
-        }
-        else
-        {
-            _readiness!.Reserve();
+            _readiness!.Reserve(round, age);
         }
 
         return true;
@@ -198,7 +209,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, List<Scrip
 
         if (replica is { Serves: true })
         {
-            services.Reservations.Reserve(round, range.Start, range.End);
+            services.Reservations.Reserve(round, age, range.Start, range.End);
         }
     }
 }

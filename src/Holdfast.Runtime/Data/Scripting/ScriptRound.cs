@@ -16,7 +16,7 @@ namespace Holdfast.Runtime.Data.Scripting;
 internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> calls, ulong number, Action<List<ScriptCall>> putBack)
     : IDisposable
 {
-    /// <summary>After this time a round no longer holds up its line, and an attempt no longer holds up writes.</summary>
+    /// <summary>After this time a round no longer holds up its line.</summary>
     private const long SlowMicros = 250_000;
     private const int MaxRestMicros = 20_000;
     private const int MaxScripts = 1_024;
@@ -28,12 +28,14 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private readonly RoundMemory _memory = new(services);
     private readonly LongScript? _long = calls[0].IsLong ? new(services, number, isJob: calls[0].Job is not null) : null;
     private readonly DraftJob? _job = calls[0].Job;
+    private readonly TransactionAge _age = calls[0].Job?.Age ?? services.Ages.Next();
     private long _slowMicros = services.NowMicros + SlowMicros;
     private Phase _phase;
     private long _deadlineMicros = calls.Min(static call => call.DeadlineMicros);
     private long _attemptMicros;
     private long _draftMicros;
     private int _attempts = calls[0].Job?.EarlierAttempts ?? 0;
+    private int _conflicts = calls[0].Job?.EarlierAttempts ?? 0;
     private int _spanning;
     private int _maxScripts = calls[0].RunsAlone ? 1 : MaxScripts;
     private bool _hasSplit;
@@ -59,9 +61,12 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     /// <summary>Whether the next round of its line should wait, because it would most likely conflict with this one.</summary>
     public bool HoldsLine => _phase is not (Phase.Confirming or Phase.Done) && !IsSlow && (_long is null || _phase == Phase.Settling);
 
-    private RoundKeys Keys => field ??= new RoundKeys(services, number, calls, _memory);
+    private RoundKeys Keys => field ??= new RoundKeys(services, number, _age, calls, _memory);
 
     private bool IsSlow => services.NowMicros >= _slowMicros;
+
+    /// <summary>How long an attempt holds up writes. Repeated conflicts show that commits take longer here, so it grows.</summary>
+    private long HoldMicros => SlowMicros << Math.Clamp(_conflicts - PromptAttempts, 0, 3);
 
     /// <summary>Takes the next steps that are possible. Returns whether it has run scripts or ended.</summary>
     public bool Advance()
@@ -83,10 +88,18 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         {
             if (Keys.HasConflict)
             {
+                _conflicts++;
                 _long?.OnConflict(isLocal: false);
             }
 
             Rest(isAfterConflict: Keys.HasConflict);
+        }
+
+        // If the lock is stuck, the writers of the other keys get as much time without reservations as with them.
+        if (_phase == Phase.Waiting && Keys.IsLockedOut(reservedMicros: 2 * HoldMicros))
+        {
+            Keys.LearnAwaited();
+            Rest(isAfterConflict: true);
         }
 
         // Memory comes before the lane, so that the lane's owner never waits for a round that waits for the lane.
@@ -107,8 +120,8 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
         // The work that a leader does for a remote key is a part of the run, so the reservations must outlast it.
         _draftMicros = Keys.AwaitsDraft ? services.NowMicros : _draftMicros;
-        if (services.NowMicros - _attemptMicros >= SlowMicros && _long?.OnSlow() != false
-            && services.NowMicros - _draftMicros >= SlowMicros)
+        if (services.NowMicros - _attemptMicros >= HoldMicros && _long?.OnSlow() != false
+            && services.NowMicros - _draftMicros >= HoldMicros)
         {
             Keys.ReleaseReservations();
         }
@@ -300,7 +313,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private void Commit(RoundRun run, Workspace workspace)
     {
         RoundCommit commit = run.Commit;
-        Request batch = commit.ToRequest();
+        Request batch = commit.ToRequest(_age);
         var sent = new SentCommit(
             commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.IsNested, commit.DependsOnDeadlines, workspace.Keys,
             workspace.Listings.Ranges, commit.Messages);
@@ -310,9 +323,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         bool isHomeLedHere = services.Table.LocalReplica(services.PartitionOf(services.SlotOf(batch.Key))) is { Serves: true };
         bool isQueued = !isHomeLedHere || (!commit.HasEffects && calls.TrueForAll(static call => call.Origin.IsNone));
         services.Send(batch, _deadlineMicros, (in Reply reply) => OnCommitReply(sent, reply), isQueued);
-        if (!commit.IsSpread)
+        if (!commit.IsSpread && _conflicts < PromptAttempts)
         {
-            // One entry takes its place in the log immediately, so the writes that wait can follow it.
+            // One entry normally takes its place in the log immediately, so the writes that wait can follow it.
             services.Reservations.Release(number);
         }
     }
@@ -359,6 +372,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private void OnConflict(SentCommit sent)
     {
+        _conflicts++;
         Keys.Learn(sent.Keys, sent.Ranges);
         _long?.OnConflict(isLocal: sent.Ranges.Exists(static range => range.Replica is { Serves: true }));
         _maxScripts = sent.DependsOnDeadlines && _attempts >= PromptAttempts ? 1 : _maxScripts;
@@ -374,7 +388,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             if (services.Table.LocalReplica(services.PartitionOf(services.SlotOf(key))) is { } replica)
             {
                 (_phase, _slowMicros) = (Phase.Settling, services.NowMicros + SlowMicros);
-                (_settling ??= new KeyReadiness(services, number, _slowMicros)).Add(key, replica);
+                (_settling ??= new KeyReadiness(services, _age, _slowMicros)).Add(key, replica);
             }
         }
     }

@@ -7,6 +7,7 @@ using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Scripting.Copies;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
@@ -20,6 +21,9 @@ internal sealed class ScriptServices
     public required RoutingTable Table { get; init; }
 
     public required ClusterClock Clock { get; init; }
+
+    /// <summary>Shared with the transaction coordinator.</summary>
+    public required RequestAges Ages { get; init; }
 
     public required SeededRandom Random { get; init; }
 
@@ -66,6 +70,7 @@ internal sealed class ScriptServices
         Options = setup.Options,
         Table = setup.Table,
         Clock = setup.WallClock,
+        Ages = new RequestAges(setup.WallClock, setup.Options.Self, setup.Outbox?.Sender.Number ?? 0),
         Random = setup.Random,
         Counts = setup.Counts,
         FeatureLevel = () => setup.SystemGroup.FeatureLevel,
@@ -74,7 +79,7 @@ internal sealed class ScriptServices
         Publisher = publisher,
     };
 
-    /// <summary>The number of a round that starts now. Lower numbers are older.</summary>
+    /// <summary>The number of a round that starts now.</summary>
     public ulong NextRound() => ++_lastRound;
 
     public Slot SlotOf(ReadOnlySpan<byte> key) => SlotHash.Of(key, Table.PartitionBy);

@@ -27,6 +27,7 @@ internal sealed partial class Coordinator
         job = new ComputedBatch(_options, transaction.Request.Bytes, (in Reply refusal) => OnDraftRefused(transaction, id, refusal))
         {
             Id = id,
+            Age = transaction.Age,
             EarlierAttempts = transaction.Attempts - 1,
             IsWanted = () => transaction.Id == id && transaction.Phase is >= TransactionPhase.Computes and <= TransactionPhase.Decides,
             OnExtraTime = transaction.AllowTime,

@@ -28,8 +28,6 @@ internal sealed partial class Coordinator : IReplySink
     private const uint StepTimeoutMs = 1_000;
     private const long AskAgainMicros = 100_000;
     private const int MostRestMicros = 20_000;
-    private const int AgeCounterBits = 28;
-    private const ulong AgeCounterMask = (1UL << AgeCounterBits) - 1;
 
     private readonly List<Transaction> _all = [];
     private readonly Dictionary<ulong, Asked> _asked = [];
@@ -39,8 +37,6 @@ internal sealed partial class Coordinator : IReplySink
     private PooledBuffer _steps = NewSteps();
     private PooledBuffer? _spareSteps;
     private ulong _lastNumber;
-    private readonly ulong _ageOrigin;
-    private ulong _lastAge;
     private long _lastCohort;
     private readonly TransactionQueue _queue = new();
     private readonly TransactionReplies _replies;
@@ -62,7 +58,6 @@ internal sealed partial class Coordinator : IReplySink
     {
         (_options, _table, _clock, _raftClock, _random) = (setup.Options, setup.Table, setup.WallClock, setup.Clock, setup.Random);
         (_drafts, _routeAgain) = (drafts, routeAgain);
-        _ageOrigin = ((ulong)_options.Self.Value << 32) | ((ulong)(setup.Outbox?.Sender.Number ?? 0) << AgeCounterBits);
         _replies = new TransactionReplies(_options.Self);
         Recovery = new TransactionRecovery(_options.Bugs, _table, _clock, router, id => _all.Exists(transaction => transaction.Id == id));
         Session = new EngineSession(router, this, isForwarder: false) { IsCounted = false, IsOfTransactions = true };
@@ -91,7 +86,9 @@ internal sealed partial class Coordinator : IReplySink
     /// <param name="batch">Its operations; null where one has keys in several partitions.</param>
     public void Begin(in PendingRequest request, PartitionReplica home, SpreadBatch? batch)
     {
-        var transaction = new Transaction(request, home, batch, NewAge());
+        // A script's commit is as old as the script, unless it was resent and its first copy is still here.
+        TransactionAge age = RequestAges.Of(request.Decode()) is { } carried && !_queue.Has(carried) ? carried : NewAge();
+        var transaction = new Transaction(request, home, batch, age);
         if (batch is null && home.Machine.State.FeatureLevel >= FeatureLevels.PreparedHome)
         {
             transaction.Plan = BatchPlan.TryCreate(request.Decode(), _drafts.Services);
@@ -172,8 +169,7 @@ internal sealed partial class Coordinator : IReplySink
 
     private static PooledBuffer NewSteps() => new(leastBytes: 4 << 10, keptBytes: 64 << 10);
 
-    /// <summary>Ages are unique across nodes and engines, because two transactions of equal age would wait for each other.</summary>
-    private TransactionAge NewAge() => new(_clock.UnixMs, _ageOrigin | (++_lastAge & AgeCounterMask));
+    private TransactionAge NewAge() => _drafts.Services.Ages.Next();
 
     /// <summary>Starts a transaction by itself, or a merged round as a transaction that has no client.</summary>
     private void Start(List<Transaction> members)

@@ -20,6 +20,19 @@ internal enum LockVerdict : byte
     GivesWay,
 }
 
+/// <summary>Which later requests on its keys wait behind a waiting request.</summary>
+internal enum LockClaim : byte
+{
+    /// <summary>Those that would wait if it had locked the keys.</summary>
+    Full,
+
+    /// <summary>Only writes.</summary>
+    Shared,
+
+    /// <summary>Only those of its own client. It waits for a reservation, whose holder must still read the keys and commit.</summary>
+    None,
+}
+
 /// <summary>
 /// The locks of a partition as its leader sees them: a name counts as held from when the step is proposed that prepares it, so that no write gets between the
 /// two in the log. Requests wait here in the order in which they came; of transactions the older one goes first, so that none waits for another in a circle
@@ -77,7 +90,10 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     public bool HasImpatient => _patience.Count > 0;
 
     /// <summary>What becomes of a request that would be proposed, or take its place among the reads, now.</summary>
-    public LockVerdict Judge(in Request request, long nowMicros)
+    /// <param name="request">The request.</param>
+    /// <param name="isReserved">Whether an older script has reserved a key that it writes. That counts like an older lock.</param>
+    /// <param name="nowMicros">The engine's time.</param>
+    public LockVerdict Judge(in Request request, bool isReserved, long nowMicros)
     {
         if (request.IsOnSpace())
         {
@@ -96,10 +112,10 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         RequestNames.Visit(request, ref search);
         if (!isStep)
         {
-            return search.Holder is null && search.Waiter is null ? LockVerdict.Passes : LockVerdict.Waits;
+            return !isReserved && search.Holder is null && search.Waiter is null ? LockVerdict.Passes : LockVerdict.Waits;
         }
 
-        if (search.Holder < body.Age || (request.Operation == Operation.Prepare && search.Waiter < body.Age))
+        if (isReserved || search.Holder < body.Age || (request.Operation == Operation.Prepare && search.Waiter < body.Age))
         {
             _patience.TryAdd(body.Id, nowMicros + PatienceMicros);
             return _patience[body.Id] > nowMicros ? LockVerdict.Waits : GiveWay(body.Id);
@@ -118,18 +134,26 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     /// <summary>Lets a request wait until something is unlocked.</summary>
     /// <param name="request">The request.</param>
     /// <param name="unixMs">The cluster's time: plain requests are as old as their arrival.</param>
-    /// <param name="letsReadsPass">Whether only writes to its names wait behind it.</param>
-    public void Wait(in PendingRequest request, ulong unixMs, bool letsReadsPass = false)
+    /// <param name="claim">Who waits behind it.</param>
+    public void Wait(in PendingRequest request, ulong unixMs, LockClaim claim)
     {
         Request decoded = request.Decode();
         var id = new TransactionId(0, ++_lastWaiter);
-        TransactionAge age = decoded.Operation.Row().IsStep ? StepRequest.BodyOf(decoded).Age
-            : _ages.TryGetValue((request.Session, request.Id), out TransactionAge first) ? first
-            : new TransactionAge(unixMs, _lastWaiter);
-        var claimer = new RequestNameHolder(_waitedFor, id, age, letsReadsPass);
-        RequestNames.Visit(decoded, ref claimer);
+
+        // A write that meets a reservation is younger than its holder, even within the same millisecond.
+        TransactionAge age = AgeOf(request.Session, decoded) ?? new(unixMs, claim == LockClaim.None ? ulong.MaxValue : _lastWaiter);
+        if (claim != LockClaim.None)
+        {
+            var claimer = new RequestNameHolder(_waitedFor, id, age, claim == LockClaim.Shared);
+            RequestNames.Visit(decoded, ref claimer);
+        }
+
         Add(new Waiter(request, id, age));
     }
+
+    /// <summary>The age that a request carries, or that it got when it first had to wait; null if it has none yet.</summary>
+    public TransactionAge? AgeOf(EngineSession session, in Request request) =>
+        RequestAges.Of(request) ?? (_ages.TryGetValue((session, request.Id), out TransactionAge first) ? first : null);
 
     /// <summary>Whether a request must wait because an earlier one of its client does.</summary>
     public bool IsBehindWaiter(EngineSession session, in Request request) =>

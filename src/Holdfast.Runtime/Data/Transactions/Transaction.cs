@@ -91,7 +91,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public TransactionAge Age => age;
 
     /// <summary>By what it is known among those under way here, through all attempts.</summary>
-    public TransactionId Ticket { get; } = new(0, age.Tie);
+    public TransactionId Ticket => TicketOf(age);
 
     /// <summary>The present attempt.</summary>
     public TransactionId Id { get; set; }
@@ -175,6 +175,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
 
     /// <summary>Whether some partitions have yet to be sent its current prepare or finish.</summary>
     public bool HasUnsentSteps => Phase is TransactionPhase.Prepares or TransactionPhase.Finishes && Pacer is { HasUnsent: true };
+
+    /// <summary>The <see cref="Ticket"/> of the transaction with this age.</summary>
+    public static TransactionId TicketOf(TransactionAge age) => new(age.Ms, age.Tie);
 
     /// <summary>Lets a transaction whose draft has much data last at least this long. Its attempt must not have sent a step yet.</summary>
     public void AllowTime(long micros)

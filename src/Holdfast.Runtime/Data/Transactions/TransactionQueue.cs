@@ -6,7 +6,7 @@ using Holdfast.Runtime.Data.Transactions.Merging;
 namespace Holdfast.Runtime.Data.Transactions;
 
 /// <summary>
-/// Decides when the transactions of one coordinator start. Those with a key in common start in order of arrival, so that none prepares
+/// Decides when the transactions of one coordinator start. Those with a key in common start in order of age, so that none prepares
 /// only to give way: the next one starts when the one before is decided, or together with it in a merged round (docs/adr/0057).
 /// </summary>
 internal sealed class TransactionQueue
@@ -34,6 +34,9 @@ internal sealed class TransactionQueue
 
     /// <summary>Whether <see cref="TakeReady"/> may find something.</summary>
     public bool HasUnchecked => _checked < _queued.Count;
+
+    /// <summary>Whether a transaction of this age claims its keys.</summary>
+    public bool Has(TransactionAge age) => _names.IsHolder(Transaction.TicketOf(age));
 
     /// <summary>Adds a new transaction, which claims its keys until it leaves.</summary>
     public void Add(Transaction transaction)

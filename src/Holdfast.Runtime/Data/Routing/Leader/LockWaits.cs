@@ -1,12 +1,18 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Routing.Leader;
 
-/// <summary>Queues the reads and writes that need a key which a transaction has locked (docs/adr/0033, docs/adr/0049).</summary>
-internal sealed class LockWaits(EngineOptions options)
+/// <summary>
+/// Queues the reads and writes that need a key which a transaction has locked or a script has reserved (docs/adr/0033, docs/adr/0049).
+/// </summary>
+internal sealed class LockWaits(EngineOptions options, KeyReservations reservations)
 {
+    private static readonly TransactionAge Youngest = new(ulong.MaxValue, ulong.MaxValue);
+
     /// <summary>Whether a transaction waits for an older one, and has to give way if the lock isn't released soon.</summary>
     public bool HasTimedWaiters { get; set; }
 
@@ -22,10 +28,11 @@ internal sealed class LockWaits(EngineOptions options)
         return waits;
     }
 
-    /// <summary>Queues a request if one of its keys is locked. A transaction that must give way is refused instead.</summary>
+    /// <summary>Queues a request if a key is locked or reserved. A transaction that must give way is refused instead.</summary>
     public bool TryQueueForLocks(in LeaderRequest call, long nowMicros)
     {
-        switch (call.Replica.Locks.Judge(call.Request, nowMicros))
+        bool isReserved = !reservations.IsEmpty && IsReserved(call);
+        switch (call.Replica.Locks.Judge(call.Request, isReserved, nowMicros))
         {
             case LockVerdict.Passes:
                 return false;
@@ -35,8 +42,24 @@ internal sealed class LockWaits(EngineOptions options)
                 return true;
             default:
                 HasTimedWaiters |= call.Replica.Locks.HasImpatient;
-                call.Replica.Wait(call.Keep());
+                call.Replica.Wait(call.Keep(), isReserved ? LockClaim.None : LockClaim.Full);
+                if (isReserved)
+                {
+                    reservations.AddWaiter(call.Replica);
+                }
+
                 return true;
         }
+    }
+
+    private bool IsReserved(in LeaderRequest call)
+    {
+        // Below that level, a script's own commit has no age and would wait for the script. A write whose client is unknown can't wait
+        // without claiming its keys, because the client's next write would overtake it.
+        bool mayWait = RequestAges.Of(call.Request) is not null
+            ? call.Replica.Machine.State.FeatureLevel >= FeatureLevels.LeaderScripts
+            : call.Request.Operation.IsWrite() && !call.Request.IsOnSpace() && ClientKey.Of(call.Session, call.Request) is not null;
+        return mayWait
+            && reservations.IsReservedByOlder(call.Replica.Locks.AgeOf(call.Session, call.Request) ?? Youngest, call.Request);
     }
 }

@@ -151,11 +151,8 @@ internal sealed class WritePath(
             return Refuse(write, FaultCode.Overloaded, "the transaction is still in progress");
         }
 
-        KeyReservations reservations = scripts.Reservations;
-        bool waits = (!write.Replica.Locks.IsIdle && locks.TryQueueForLocks(write, nowMicros))
-            || (!reservations.IsEmpty
-                && reservations.TryDelay(write.Session, write.Replica, write.Encoded, write.Request, write.DeadlineMicros));
-        return waits ? Disposition.Taken : null;
+        bool isFree = write.Replica.Locks.IsIdle && scripts.Reservations.IsEmpty;
+        return !isFree && locks.TryQueueForLocks(write, nowMicros) ? Disposition.Taken : null;
     }
 
     private Disposition? CheckReplySize(in LeaderRequest write) =>

@@ -5,6 +5,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Routing.Leader;
 
@@ -44,7 +45,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         _command.Clear();
         if (waits)
         {
-            replica.Locks.Wait(write.Keep(), setup.WallClock.UnixMs, letsReadsPass: true);
+            replica.Wait(write.Keep(), LockClaim.Shared);
         }
 
         return waits;
@@ -72,7 +73,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         bool waits = large.IsSending(write.Key);
         if (waits)
         {
-            replica.Locks.Wait(write.Keep(), setup.WallClock.UnixMs, letsReadsPass: true);
+            replica.Wait(write.Keep(), LockClaim.Shared);
         }
 
         return waits;

@@ -9,7 +9,7 @@ namespace Holdfast.Runtime.Data.Scripting.Remote;
 /// The keys that one attempt has reserved at the leaders on other engines (<see cref="ReservationServer"/>). A request that fails is
 /// ignored, because reservations only make the commit more likely to pass.
 /// </summary>
-internal sealed class LeaderReservations(ScriptServices services)
+internal sealed class LeaderReservations(ScriptServices services, TransactionAge age)
 {
     private const long RenewMicros = ReservationServer.HoldMicros / 2;
 
@@ -35,7 +35,7 @@ internal sealed class LeaderReservations(ScriptServices services)
                 continue;
             }
 
-            ArrayBufferWriter<byte> names = _keys.GetValueOrDefault(partition) ?? (_keys[partition] = new());
+            ArrayBufferWriter<byte> names = _keys.GetValueOrDefault(partition) ?? (_keys[partition] = BeginRequest());
             if (names.WrittenCount + key.Length < services.Limits.CommitBytes)
             {
                 BinaryPrimitives.WriteInt32LittleEndian(names.GetSpan(sizeof(int)), key.Length);
@@ -62,6 +62,16 @@ internal sealed class LeaderReservations(ScriptServices services)
     {
         Send(withKeys: false);
         _keys.Clear();
+    }
+
+    private ArrayBufferWriter<byte> BeginRequest()
+    {
+        var value = new ArrayBufferWriter<byte>();
+        var writer = new ByteWriter(value.GetSpan(2 * sizeof(ulong)));
+        writer.UInt64(age.Ms);
+        writer.UInt64(age.Tie);
+        value.Advance(writer.Written);
+        return value;
     }
 
     private void Send(bool withKeys)

@@ -6,7 +6,7 @@ using Holdfast.Runtime.Data.Requests;
 namespace Holdfast.Runtime.Data.Scripting.Remote;
 
 /// <summary>
-/// Serves <see cref="Operation.Reserve"/>. A holder on another engine counts as a round that starts here when its request arrives, and
+/// Serves <see cref="Operation.Reserve"/>, whose value is the holder's age (two u64) and its keys. A holder on another engine
 /// gets its reply once the earlier writes to its keys are applied. It doesn't wait for other holders, so holders can't deadlock.
 /// </summary>
 internal sealed class ReservationServer(ScriptServices services)
@@ -34,10 +34,12 @@ internal sealed class ReservationServer(ScriptServices services)
 
         _holders.Add(request.Argument, (round, services.NowMicros + HoldMicros));
         var keys = new KeyReadiness(services, KeyReservations.Oldest, deadlineMicros);
-        for (var names = new ByteReader(request.Value); !names.IsAtEnd && !names.Failed;)
+        var names = new ByteReader(request.Value);
+        var age = new TransactionAge(names.UInt64(), names.UInt64());
+        while (!names.IsAtEnd && !names.Failed)
         {
             byte[] key = names.Bytes32().ToArray();
-            services.Reservations.Reserve(round, key);
+            services.Reservations.Reserve(round, age, key);
             keys.Add(key, replica);
         }
 

@@ -1,0 +1,37 @@
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Time;
+
+namespace Holdfast.Runtime.Data.Transactions;
+
+/// <summary>
+/// The one order among all who lock or reserve keys: the older request goes first. A request keeps its age when it is retried, so it
+/// conflicts only until the older ones have ended (docs/adr/0073).
+/// </summary>
+internal sealed class RequestAges(ClusterClock clock, NodeId self, int engine)
+{
+    private const int CounterBits = 28;
+    private const ulong CounterMask = (1UL << CounterBits) - 1;
+
+    private readonly ulong _origin = ((ulong)self.Value << 32) | ((ulong)engine << CounterBits);
+    private ulong _last;
+
+    /// <summary>Ages are unique across nodes and engines, because two transactions of equal age would wait for each other.</summary>
+    public TransactionAge Next() => new(clock.UnixMs, _origin | (++_last & CounterMask));
+
+    /// <summary>Puts a script's age into fields of its <see cref="Operation.Effects"/> that neither the log nor older nodes use.</summary>
+    public static Request Stamp(Request effects, TransactionAge age) =>
+        effects with { Revision = new Revision(age.Ms), Argument = (long)age.Tie };
+
+    /// <summary>The age of a valid step or of a script's commit; null for other requests, which are as old as their arrival.</summary>
+    public static TransactionAge? Of(in Request request)
+    {
+        if (request.Operation.Row().IsStep)
+        {
+            return StepRequest.BodyOf(request).Age;
+        }
+
+        _ = Request.TryRead(request.Operation == Operation.Batch ? request.Value : default, out Request first, out _);
+        return first is { Operation: Operation.Effects, Revision.Value: > 0 } ? new(first.Revision.Value, (ulong)first.Argument) : null;
+    }
+}

@@ -1,0 +1,128 @@
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Runtime.Tests.Fakes;
+
+namespace Holdfast.Runtime.Tests.Data.Scripting;
+
+/// <summary>Whatever else keeps writing its keys, a request wins after a few conflicts.</summary>
+public sealed class FairnessTests : IDisposable
+{
+    private const int MaxRuns = 8;
+
+    private readonly TestCluster _cluster = TestCluster.Formed(nodes: 3, partitions: 4, options => options with { MaxFetchCost = 300 });
+    private readonly TestProxy _proxy;
+    private readonly CommandClient _client;
+    private readonly List<Func<bool>> _inFlight = [];
+    private int _started;
+
+    public FairnessTests()
+    {
+        _proxy = _cluster.StartProxy("proxy:1", join: 0, options => options with { MaxFetchCost = 300 });
+        _client = new CommandClient(_cluster);
+        _cluster.Until(() => _proxy.WaitingFor is null);
+        _cluster.Steps(1_100);
+    }
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData(">{a}")]
+    [InlineData(">{b}")]
+    [InlineData(">{a} >{b} >{c}")]
+    [InlineData("?{a} ?{b} >{d}")]
+    public void A_stream_of_transactions_does_not_starve_a_script_wherever_it_runs(string text)
+    {
+        Func<bool> Transact(int client) => Transaction(client, "Append {a} x", "Append {b} x");
+
+        for (int place = 0; place < 4; place++)
+        {
+            var loader = new CountingLoader();
+            RunBeside(Transact, () => Script(place, text, loader));
+            Assert.InRange(loader.Runs, 1, MaxRuns);
+        }
+
+        Assert.Equal(_started + (text.Contains(">{a}", StringComparison.Ordinal) ? 4 : 0), LengthOf("{a}"));
+    }
+
+    [Fact]
+    public void A_stream_of_transactions_does_not_starve_a_script_on_a_large_remote_key()
+    {
+        _client.Run($"Append {{a}} {new string('x', 1_000)}");
+
+        RunBeside(client => Transaction(client, "Append {a} x", "Append {b} x"), () => Script(place: 3, ">{a}", new CountingLoader()));
+
+        Assert.Equal(1_000 + _started + 1, LengthOf("{a}"));
+    }
+
+    [Theory]
+    [InlineData("SInterStore {c}out {a}hot {b}hot")]
+    [InlineData("SUnion {a}hot {b}hot")]
+    public void A_stream_of_transactions_does_not_starve_a_command_across_partitions(string command)
+    {
+        for (int node = 0; node < 3; node++)
+        {
+            RunBeside(
+                client => Transaction(client, $"SAdd {{a}}hot {_started}", $"SAdd {{b}}hot {_started}"), () => Transaction(node, command));
+        }
+    }
+
+    [Fact]
+    public void Scripts_that_run_on_different_nodes_starve_neither_each_other_nor_other_writes()
+    {
+        Func<bool> Contend(int client) => Script(client % 4, ">{a} >{b}", new CountingLoader());
+
+        RunBeside(Contend, () => Script(place: 3, ">{a}", new CountingLoader()));
+        RunBeside(Contend, () => Transaction(client: 1, "Append {a} x", "Append {b} x"));
+        RunBeside(Contend, () => Transaction(client: 2, "Append {a} x"));
+
+        Assert.Equal(_started + 3, LengthOf("{a}"));
+    }
+
+    /// <summary>Keeps twelve clients busy until one more request has succeeded. All their requests must succeed too.</summary>
+    private void RunBeside(Func<int, Func<bool>> beginBusy, Func<Func<bool>> begin)
+    {
+        const int Clients = 12;
+        Func<bool>? isDone = null;
+        int steps = 0;
+        _cluster.Until(() =>
+        {
+            _inFlight.RemoveAll(static hasEnded => hasEnded());
+            if (_inFlight.Count < Clients)
+            {
+                _inFlight.Add(beginBusy(_started++));
+            }
+
+            isDone ??= ++steps == 50 ? begin() : null;
+            return isDone?.Invoke() == true;
+        });
+        _cluster.Until(() => _inFlight.TrueForAll(static hasEnded => hasEnded()));
+    }
+
+    private Func<bool> Transaction(int client, params string[] commands)
+    {
+        BatchSink sink = _client.Begin((uint)client % 3, token: "", commands);
+        return () => sink.Reply is not null && CommandClient.Results(sink).Length == commands.Length;
+    }
+
+    /// <summary>The script declares no key, so it runs at this node, or at the proxy for place 3.</summary>
+    private Func<bool> Script(int place, string text, CountingLoader loader)
+    {
+        var sink = new RecordingSink();
+        IEngine engine = place == 3 ? _proxy.Engine : _cluster[(uint)place].Engine;
+        Assert.True(engine.Open(sink).TryRun(1, CountingScript.Parse(loader, [text]), [], timeoutMs: 0));
+        return () =>
+        {
+            Assert.All(sink.Replies, reply => Assert.True(reply.IsDone, $"at place {place}: {reply.Payload}"));
+            return sink.Replies.Count > 0;
+        };
+    }
+
+    private long LengthOf(string key)
+    {
+        var sink = new RecordingSink();
+        var measure = new Request { Id = 1, Operation = Operation.Measure, Key = Encoding.UTF8.GetBytes(key) };
+        _cluster[0].Engine.Open(sink).Submit(Fakes.Requests.Encode(measure));
+        _cluster.Until(() => sink.Replies.Count > 0);
+        return sink.Replies[0].Number;
+    }
+}
