@@ -94,6 +94,10 @@ internal ref struct CallContext
     /// <summary>Whether a function on strings is called even for a key of another type.</summary>
     public readonly bool ChecksTypeItself(Function function) => FollowsRedis8 && FunctionBodies.Of(function).ChecksArgumentsFirst;
 
+    /// <summary>The size of the collection of which a key holds only a part; null if it holds all.</summary>
+    public readonly long? WholeCountOf(CallKey key) =>
+        _scope.WholeCounts is { } counts && counts.TryGetValue(key.Key.ToArray(), out long count) ? count : null;
+
     /// <summary>The next key.</summary>
     public CallKey NextKey()
     {

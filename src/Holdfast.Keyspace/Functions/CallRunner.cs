@@ -73,6 +73,11 @@ public sealed class CallRunner
     }
 
     /// <summary>
+    /// In a scratch keyspace: the keys that hold only a part of their collection, each with the size of the whole. Null if there are none.
+    /// </summary>
+    public Dictionary<byte[], long>? WholeCounts { get => _scope.WholeCounts; set => _scope.WholeCounts = value; }
+
+    /// <summary>
     /// Calls an action after each slice of work, in the middle of commands, until this is called with null. Nothing else may use the
     /// keyspace during the action.
     /// </summary>

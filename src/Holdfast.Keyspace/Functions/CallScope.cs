@@ -23,6 +23,9 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
     /// <summary>The long calls that are not disposed yet.</summary>
     public List<LongCall> LongCalls { get; } = [];
 
+    /// <inheritdoc cref="CallRunner.WholeCounts"/>
+    public Dictionary<byte[], long>? WholeCounts { get; set; }
+
     /// <summary>Counts the steps of the running call.</summary>
     public WorkMeter Meter => Frame.Meter;
 

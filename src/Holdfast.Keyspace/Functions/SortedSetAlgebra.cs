@@ -176,7 +176,7 @@ internal static class SortedSetAlgebra
         if (join != Join.Difference)
         {
             // The sums don't depend on the order, but for their rounding: as in Redis, from the smallest set on.
-            sources = [.. sources.OrderBy(source => source.Count)];
+            sources = [.. sources.OrderBy(source => source.WholeCount)];
         }
 
         using (TreeAppender appender = result.AppendTo(result.Members))

@@ -26,6 +26,9 @@ internal sealed class JoinSource
 
     public long Count => _edit.Count;
 
+    /// <summary>More than <see cref="Count"/> if a draft has fetched only the members that the call needs.</summary>
+    public long WholeCount { get; private set; }
+
     /// <summary>The set; null for a sorted set.</summary>
     public MapEdit? Set => _set;
 
@@ -47,6 +50,7 @@ internal sealed class JoinSource
                 return false;
             }
 
+            source.WholeCount = call.WholeCountOf(key) ?? source.Count;
             sources[i] = source;
         }
 

@@ -71,6 +71,22 @@ public sealed class RemoteKeyTests : IDisposable
         Assert.InRange(_cluster.Network.Sent.Sum(frame => frame.Length), 1, Large);
     }
 
+    [Theory]
+    [InlineData("ZInter {a}large {b}medium {c}small WITHSCORES")]
+    [InlineData("ZInterStore {d}out {a}large {b}medium {c}small;ZRange {d}out 0 -1 WITHSCORES")]
+    [InlineData("ZUnionStore {d}out {a}large {b}medium {c}small;ZRange {d}out 0 0 WITHSCORES")]
+    public void Scores_are_added_from_the_smallest_key_on_wherever_the_keys_are(string commands)
+    {
+        Start(maxFetchCost: 600);
+        _client.Run("ZAdd {c}small 0.3 m 9 a", "ZAdd {b}medium 0.2 m 9 b 9 c", "ZAdd {a}large 0.1 m 9 d 9 e 9 f");
+
+        foreach (IEngine engine in new IEngine[] { _cluster[0].Engine, _proxy.Engine })
+        {
+            // In the order of the arguments, and with the large key first, the sum would be 0.6000000000000001.
+            Assert.Equal("*1 m 0.6", RunAll(engine, [commands.Split(';')], "", asBatch: false)[^1]);
+        }
+    }
+
     [Fact]
     public void Requests_whose_results_are_ignored_and_loops_of_pops_take_few_runs()
     {

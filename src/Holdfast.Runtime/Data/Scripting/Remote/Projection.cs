@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Transactions;
 
@@ -22,9 +23,11 @@ internal static class Projection
     /// <param name="operation">The operation.</param>
     /// <param name="keys">Its keys.</param>
     /// <param name="call">If not null, the call that has the operation's effect on those parts.</param>
-    public static List<ScriptKey> Begin(Workspace workspace, in Request operation, ScriptKey[] keys, out byte[]? call)
+    /// <param name="wholeCounts">The real sizes of the replaced sources. They decide in which order scores are added and rounded.</param>
+    public static List<ScriptKey> Begin(
+        Workspace workspace, in Request operation, ScriptKey[] keys, out byte[]? call, out Dictionary<byte[], long>? wholeCounts)
     {
-        call = null;
+        (call, wholeCounts) = (null, null);
         List<ScriptKey> sources = [];
         List<ScriptKey> destinations = [];
         for (int i = 0; i < keys.Length; i++)
@@ -45,9 +48,14 @@ internal static class Projection
 
             // A remote driver is fetched, so this run will be discarded.
             List<byte[]> members = workspace.IsRemote(driver) ? [] : MembersOf(workspace, driver);
-            parts.AddRange(sources.Except([driver, .. destinations])
-                .Where(key => workspace.IsRemote(key) && workspace.Measure(key.Name).Count >= count)
-                .Select(key => (key, CallsToBuild(workspace, function, key, members))));
+            foreach (ScriptKey key in sources.Except([driver, .. destinations]).Where(workspace.IsRemote))
+            {
+                if (workspace.Measure(key.Name).Count is var whole && whole >= count)
+                {
+                    parts.Add((key, CallsToBuild(workspace, function, key, members)));
+                    (wholeCounts ??= new(BytesComparer.Instance))[key.Name] = whole;
+                }
+            }
         }
         else if (function == Function.ZRangeStore && keys is [var destination, var source] && source != destination
             && workspace.IsRemote(source) && TryBuildRange(workspace, source, operation, out List<byte[]>? range))

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Transactions;
 
@@ -72,11 +73,20 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
             return request.Operation == Operation.Batch ? AsBatchReply(split, request.Flags.HasFlag(RequestFlags.Sequential)) : split;
         }
 
-        List<ScriptKey> projected = Projection.Begin(workspace, operation, keys, out byte[]? call);
-        Reply reply = workspace.ExecuteLocally(call is null ? request : WithCall(operation, request, call));
-        reply.Payload = reply.Payload.ToArray();
-        projected.ForEach(workspace.EndProjection);
-        return reply;
+        List<ScriptKey> projected = Projection.Begin(workspace, operation, keys, out byte[]? call, out Dictionary<byte[], long>? counts);
+        CallRunner calls = workspace.CreateState().Calls;
+        calls.WholeCounts = counts;
+        try
+        {
+            Reply reply = workspace.ExecuteLocally(call is null ? request : WithCall(operation, request, call));
+            reply.Payload = reply.Payload.ToArray();
+            projected.ForEach(workspace.EndProjection);
+            return reply;
+        }
+        finally
+        {
+            calls.WholeCounts = null;
+        }
     }
 
     /// <summary>A listing must show which keys the run has deleted, and only the leader knows that of a remote key.</summary>
