@@ -30,11 +30,17 @@ internal sealed class MessageHub(
     /// <summary>Who is silent for longer is sent messages, but nobody waits for its answers.</summary>
     private const long SilentMicros = 2_500_000;
 
+    /// <summary>
+    /// A count of subscribers that leaves out a slow node is wrong, and scripts act on it. So a query waits until that node is silent.
+    /// </summary>
+    private const long ExtraQueryMicros = SilentMicros - NodePatienceMicros;
+
     private readonly ListenerTable _listeners = new(counts.Messages);
     private readonly Deliveries _deliveries = new();
     private readonly MessageOrder _order = new();
     private readonly Dictionary<ulong, OpenQuestion> _open = [];
     private readonly Queue<(ulong Number, long DueMicros)> _due = new();
+    private readonly Queue<(ulong Number, long DueMicros)> _dueQueries = new();
     private UserDirectory? _users;
     private ulong _name;
     private ulong _last;
@@ -119,15 +125,8 @@ internal sealed class MessageHub(
     /// <summary>Time has passed: who has not answered by now is not waited for. And who listens is told when the users have changed.</summary>
     public void Tick(UserDirectory users, bool isIdle)
     {
-        while (_due.TryPeek(out (ulong Number, long DueMicros) first) && first.DueMicros <= clock.Micros)
-        {
-            _due.Dequeue();
-            if (_open.Remove(first.Number, out OpenQuestion? late))
-            {
-                late.Finish(self);
-            }
-        }
-
+        FinishLate(_due);
+        FinishLate(_dueQueries);
         _order.Tick(clock.Micros);
         Service?.Tick(isIdle);
         if (!ReferenceEquals(users, _users))
@@ -136,6 +135,18 @@ internal sealed class MessageHub(
             foreach (EngineSession session in _listeners.Sessions.Distinct().ToArray())
             {
                 session.TellOfUsers();
+            }
+        }
+    }
+
+    private void FinishLate(Queue<(ulong Number, long DueMicros)> due)
+    {
+        while (due.TryPeek(out (ulong Number, long DueMicros) first) && first.DueMicros <= clock.Micros)
+        {
+            due.Dequeue();
+            if (_open.Remove(first.Number, out OpenQuestion? late))
+            {
+                late.Finish(self);
             }
         }
     }
@@ -251,7 +262,8 @@ internal sealed class MessageHub(
         if (question.Outstanding > 0)
         {
             _open.Add(request.Id, question);
-            _due.Enqueue((request.Id, dueMicros));
+            bool isQuery = request.Operation == Operation.Listeners;
+            (isQuery ? _dueQueries : _due).Enqueue((request.Id, dueMicros + (isQuery ? ExtraQueryMicros : 0)));
         }
     }
 }

@@ -112,6 +112,25 @@ public sealed class ChannelTests : IDisposable
         Assert.Equal(3, listeners.Length);
     }
 
+    [Theory]
+    [InlineData(1_500, "a=2")]
+    [InlineData(3_000, "a=1")]
+    public void A_count_of_subscribers_includes_a_slow_node_but_does_not_wait_for_one_that_hangs(int pausedSteps, string expected)
+    {
+        _ = new ListeningSink(_cluster[1].Engine, "a");
+        _ = new ListeningSink(_cluster[2].Engine, "a");
+        _cluster.Step();
+        var sink = new PayloadSink();
+
+        _cluster[2].IsPaused = true;
+        SendQuery(sink, new ListenerQuestion(ChannelKind.Channel, ByName: true, OnlyHere: false), "a");
+        _cluster.Steps(pausedSteps);
+        _cluster[2].IsPaused = false;
+        _cluster.Until(() => sink.Names is not null);
+
+        Assert.Equal([expected], sink.Names);
+    }
+
     [Fact]
     public void A_broadcast_gathers_the_replies_of_all_other_nodes_and_proxies_that_are_up()
     {
@@ -182,6 +201,14 @@ public sealed class ChannelTests : IDisposable
 
     private string Listeners(ListenerQuestion question, params string[] names)
     {
+        var sink = new PayloadSink();
+        SendQuery(sink, question, names);
+        _cluster.Until(() => sink.Names is not null);
+        return string.Join(' ', sink.Names!.Order(StringComparer.Ordinal));
+    }
+
+    private void SendQuery(PayloadSink sink, ListenerQuestion question, params string[] names)
+    {
         var value = new ArrayBufferWriter<byte>();
         question.Write(value);
         foreach (string name in names)
@@ -189,10 +216,7 @@ public sealed class ChannelTests : IDisposable
             ListenerQuestion.WriteName(value, Encoding.UTF8.GetBytes(name));
         }
 
-        var sink = new PayloadSink();
         _cluster[0].Engine.Open(sink).Submit(Fakes.Requests.Encode(new Request { Operation = Operation.Listeners, Value = value.WrittenSpan }));
-        _cluster.Until(() => sink.Names is not null);
-        return string.Join(' ', sink.Names!.Order(StringComparer.Ordinal));
     }
 
     private TestProxy Started(string address, uint join)
