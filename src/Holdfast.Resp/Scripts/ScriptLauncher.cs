@@ -97,8 +97,7 @@ internal sealed class ScriptLauncher(
     {
         // Earlier requests must take effect before the script.
         requests.Flush();
-        uint timeoutMs = context.Options.RequestTimeoutMs is > 0 and var own ? own : context.Server.ScriptLimits.TimeoutMs;
-        bool isStarted = requests.Gate.TryRun(RequestId.Of(number, 0), program, keys, timeoutMs);
+        bool isStarted = requests.Gate.TryRun(RequestId.Of(number, 0), program, keys, context.Options.RequestTimeoutMs);
         Invariant.Require(isStarted, "nodes and proxies run scripts");
     }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Holdfast.Api;
 using Holdfast.Buffers;
 
 namespace Holdfast.Resp.Scripts;
@@ -7,9 +6,6 @@ namespace Holdfast.Resp.Scripts;
 /// <summary>The two limits of a running script. The scripts of a transaction share them.</summary>
 public sealed record ScriptLimits
 {
-    /// <summary>A script runs up to three times if its keys change meanwhile (docs/adr/0060).</summary>
-    private const int MaxRuns = 3;
-
     /// <summary>The limits unless the operator sets others.</summary>
     public static ScriptLimits Default { get; } = new();
 
@@ -18,9 +14,6 @@ public sealed record ScriptLimits
 
     /// <summary>The memory for its Lua values, its changes, its result and its messages together.</summary>
     public long MemoryBytes { get; init; } = 1L << 30;
-
-    /// <summary>The timeout of a script whose caller sets none. It grows with a raised <see cref="CpuTime"/>.</summary>
-    internal uint TimeoutMs => (uint)(Limits.DefaultTimeoutMs + (MaxRuns * Math.Max(0, (CpuTime - Default.CpuTime).TotalMilliseconds)));
 
     /// <summary>The error for exceeding <see cref="CpuTime"/>.</summary>
     internal string CpuError => string.Create(

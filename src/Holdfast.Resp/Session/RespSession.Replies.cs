@@ -116,7 +116,7 @@ public sealed partial class RespSession
     // A packed request is a batch over partitions that the packer keeps in order.
     private void Send(ref Request request, bool mayBeStale, uint waitMs, bool isPacked)
     {
-        request.TimeoutMs = Options.RequestTimeoutMs + waitMs + ExtraTimeoutMs(request);
+        request.TimeoutMs = Options.RequestTimeoutMs + waitMs;
         if (Tracking is not null)
         {
             // Tracked reads are never stale: a replica may be behind the change feed, and nothing would invalidate its old value.
@@ -149,11 +149,6 @@ public sealed partial class RespSession
 
         Send(ref request, mayBeStale: true, waitMs: 0, isOverPartitions && _isPacked);
     }
-
-    // Hundreds of thousands of keys or elements take seconds on a busy node, so each MiB of them gets two more.
-    // The total must stay well below the five minutes that a transaction may last.
-    private static uint ExtraTimeoutMs(in Request request) =>
-        request.Operation is Operation.Batch or Operation.Call ? (uint)Math.Min(request.Value.Length >> 20, 60) * 2_000 : 0;
 
     /// <summary>
     /// Whether a command must wait for the replies to earlier ones. The engine orders requests only within a partition, so a command that

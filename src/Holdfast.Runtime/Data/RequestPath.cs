@@ -52,6 +52,9 @@ internal sealed class RequestPathSetup
 
     public required RequestCounts Counts { get; init; }
 
+    /// <summary>A live list of the proxies that are connected to this node.</summary>
+    public IReadOnlyList<Peer> Proxies { get; init; } = [];
+
     /// <summary>If null, placement requests are forwarded to a node like requests for a partition.</summary>
     public PlacementRequests? Placement { get; init; }
 
@@ -81,8 +84,11 @@ internal sealed class RequestPathSetup
 /// </summary>
 internal sealed class RequestPath
 {
+    private readonly RequestPathSetup _setup;
+
     public RequestPath(RequestPathSetup setup)
     {
+        _setup = setup;
         (EngineOptions options, RaftClock clock) = (setup.Options, setup.Clock);
         (Table, WallClock, Counts) = (setup.Table, setup.WallClock, setup.Counts);
         Messages = new MessageHub(options.Self, setup.Random, clock, Counts, setup.MessageTimeoutMicros, setup.MessageTargets);
@@ -149,6 +155,7 @@ internal sealed class RequestPath
     /// <summary>Fails the requests whose deadlines have passed.</summary>
     public void ExpireLate()
     {
+        Table.Deadlines.Update(_setup.Peers, _setup.Proxies, _setup.Clock.Micros);
         Router.ExpireLate();
         Forwarder.ExpireLate();
     }

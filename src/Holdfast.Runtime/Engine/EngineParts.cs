@@ -72,6 +72,7 @@ internal sealed class EngineParts : IDisposable
             MessageTargets = [Peers.All, Proxies.All],
             MessageTimeoutMicros = MessageHub.NodePatienceMicros,
             Counts = ports?.Counts ?? new RequestCounts(),
+            Proxies = Proxies.All,
             Placement = new PlacementRequests(Node, Proposer, clock, WallClock),
             LogMemory = LogMemory,
             LogTimes = Storage.Log.Times,

@@ -65,6 +65,9 @@ internal sealed class Peer
     /// <summary>What it last told of itself.</summary>
     public NodeReport? Report { get; set; }
 
+    /// <summary>The <see cref="NodeReport.WorkCount"/> that <see cref="Data.Routing.Deadlines"/> last heard from it.</summary>
+    public ulong? WorkCount { get; set; }
+
     /// <summary>When <see cref="Report"/> arrived.</summary>
     public long LastReportMicros { get; set; }
 
@@ -121,6 +124,9 @@ internal sealed class Peer
 
     /// <summary>The bytes that wait on the connection of requests and replies; zero if there is none.</summary>
     public long QueuedBytes => _transport.Unsent(Handle, TransportLane.Requests) is not long.MaxValue and var unsent ? unsent : 0;
+
+    /// <summary>The bytes that waited to be sent to it when <see cref="Data.Routing.Deadlines"/> last looked.</summary>
+    public long LastBacklog { get; set; }
 
     /// <summary>Whether a large request may be added to what waits to be sent. Where there is no connection, it is known at once that it wasn't.</summary>
     public bool HasRoomForRequests => QueuedBytes < Math.Min(RequestsBytes, _transport.PeerBytes);

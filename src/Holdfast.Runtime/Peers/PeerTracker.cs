@@ -48,6 +48,7 @@ internal sealed class PeerTracker(
     /// <summary>Applies the parts of a peer's report that concern every engine.</summary>
     public void Apply(Peer peer, NodeReport report)
     {
+        requests.Table.Deadlines.Hear(peer, report.WorkCount);
         peer.Report = report;
         peer.Heartbeats.RepeatsLists = Math.Max(1, report.Engines) < node.EngineIndex.Count;
         memory.Apply(peer.Id, report, isLoading: totals.LoadingCount > 0);

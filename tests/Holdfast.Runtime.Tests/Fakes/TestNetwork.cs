@@ -7,9 +7,10 @@ internal sealed class TestNetwork
 {
     private const int SlowBytes = 60_000;
 
-    private readonly Queue<(TestMachine From, string To, byte[] Frame)> _frames = new();
+    private readonly Queue<Transit> _frames = new();
     private readonly HashSet<string> _cutOff = [];
-    private readonly PriorityQueue<(TestMachine From, string To, byte[] Frame), (long DueMicros, int Order)> _delayed = new();
+    private readonly PriorityQueue<Transit, (long DueMicros, int Order)> _delayed = new();
+    private readonly Dictionary<(string From, string To), long> _partlySent = [];
     private long _nowMicros;
 
     /// <summary>How much longer than a step a frame takes from one address to another.</summary>
@@ -32,6 +33,9 @@ internal sealed class TestNetwork
 
     /// <summary>How many bytes of long frames arrive from a node at another in a step; one goes beyond.</summary>
     public Func<string, string, long> Bandwidth { get; set; } = (_, _) => long.MaxValue;
+
+    /// <summary>If set, only so many bytes of a long frame are sent in a step, and all but liveness frames wait behind it.</summary>
+    public int? BytesPerStep { get; set; }
 
     /// <summary>The frames sent so far, for tests that count.</summary>
     public List<(TransportLane Lane, int Length)> Sent { get; } = [];
@@ -57,19 +61,21 @@ internal sealed class TestNetwork
 
         if (DelayMs(from.Address, to) is > 0 and int delayMs)
         {
-            _delayed.Enqueue((from, to, copy), (_nowMicros + (delayMs * 1_000L), Sent.Count));
+            _delayed.Enqueue(new Transit(from, to, lane, copy), (_nowMicros + (delayMs * 1_000L), Sent.Count));
         }
         else
         {
-            _frames.Enqueue((from, to, copy));
+            _frames.Enqueue(new Transit(from, to, lane, copy));
         }
 
         return true;
     }
 
     /// <summary>The bytes that wait on the way from one node to another.</summary>
-    public long Unsent(TestMachine from, string to) =>
-        IsConnected(from.Address, to) ? _frames.Where(frame => frame.From == from && frame.To == to).Sum(frame => (long)frame.Frame.Length) : long.MaxValue;
+    public long Unsent(TestMachine from, string to) => IsConnected(from.Address, to)
+        ? _frames.Where(frame => frame.From == from && frame.To == to).Sum(frame => (long)frame.Frame.Length)
+            - _partlySent.GetValueOrDefault((from.Address, to))
+        : long.MaxValue;
 
     /// <summary>Parts a node from all others; their connections break.</summary>
     public void CutOff(string address)
@@ -83,6 +89,7 @@ internal sealed class TestNetwork
     /// <summary>The connections to and from a node break.</summary>
     public void Break(string address)
     {
+        _partlySent.Keys.Where(link => link.From == address || link.To == address).ToList().ForEach(link => _partlySent.Remove(link));
         foreach (TestMachine node in Nodes.Values.Concat<TestMachine>(Proxies.Values))
         {
             node.Disconnected(other => node.Address == address || other == address);
@@ -99,13 +106,16 @@ internal sealed class TestNetwork
         }
 
         var arrived = new Dictionary<(string From, string To), long>();
+        var busy = new HashSet<(string From, string To)>();
         for (int remaining = _frames.Count; remaining > 0; remaining--)
         {
-            (TestMachine from, string to, byte[] frame) = _frames.Dequeue();
+            Transit transit = _frames.Dequeue();
+            (TestMachine from, string to, _, byte[] frame) = transit;
             long before = arrived.GetValueOrDefault((from.Address, to));
-            if (IsConnected(from.Address, to) && frame.Length > SlowBytes && before >= Bandwidth(from.Address, to))
+            if (IsConnected(from.Address, to)
+                && ((frame.Length > SlowBytes && before >= Bandwidth(from.Address, to)) || !TrySendRest(transit, busy)))
             {
-                _frames.Enqueue((from, to, frame));
+                _frames.Enqueue(transit);
             }
             else if (IsConnected(from.Address, to))
             {
@@ -115,5 +125,24 @@ internal sealed class TestNetwork
         }
     }
 
+    private bool TrySendRest(Transit transit, HashSet<(string From, string To)> busy)
+    {
+        (string From, string To) link = (transit.From.Address, transit.To);
+        if (BytesPerStep is not { } bytes || transit.Lane == TransportLane.Liveness)
+        {
+            return true;
+        }
+
+        if (transit.Frame.Length <= SlowBytes || !busy.Add(link))
+        {
+            return !busy.Contains(link);
+        }
+
+        _partlySent[link] = _partlySent.GetValueOrDefault(link) + bytes;
+        return _partlySent[link] >= transit.Frame.Length && _partlySent.Remove(link);
+    }
+
     private TestMachine? Find(string address) => Nodes.TryGetValue(address, out TestNode? node) ? node : Proxies.GetValueOrDefault(address);
+
+    private readonly record struct Transit(TestMachine From, string To, TransportLane Lane, byte[] Frame);
 }

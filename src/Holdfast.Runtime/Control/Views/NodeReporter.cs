@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Metrics;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Data.Replication;
@@ -137,6 +138,11 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             ClientPort = (uint)parts.Options.ClientPort,
             Engines = (uint)_node.EngineIndex.Count,
         };
+        if (_node.FeatureLevel >= FeatureLevels.Pieces)
+        {
+            report.WorkCount = others.Statuses.Aggregate(parts.Groups.LongWork.Progress.OwnCount, static (sum, one) => sum + one.WorkCount);
+        }
+
         if (options.Zone is { } zone)
         {
             report.Zone = zone;

@@ -98,13 +98,12 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
     /// <summary>Abandons the writes that were not completed in time.</summary>
     /// <param name="nowMicros">The engine's time.</param>
-    /// <param name="hasTimeouts">Whether requests time out at present.</param>
-    public void AbandonLate(long nowMicros, bool hasTimeouts)
+    /// <param name="cutoffMicros">Requests with a deadline up to this time have timed out.</param>
+    public void AbandonLate(long nowMicros, long cutoffMicros)
     {
         foreach (Write write in _writes)
         {
-            write.IsAbandoned |= (hasTimeouts && nowMicros >= write.Key.DeadlineMicros)
-                || (write.IsSent && nowMicros - write.SentMicros >= KeepMicros);
+            write.IsAbandoned |= write.Key.DeadlineMicros <= cutoffMicros || (write.IsSent && nowMicros - write.SentMicros >= KeepMicros);
         }
 
         Update();

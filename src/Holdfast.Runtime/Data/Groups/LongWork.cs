@@ -13,15 +13,11 @@ internal sealed class LongWork(PartitionReplica replica)
     // Each has a thread and a growing result. Further reads wait, and still show the state as it was when they came.
     private const int MaxRunningReads = 4;
 
-    // The entries behind a long write have to be applied, too, and the leader may finish it later than this replica.
-    private const long TimeoutGraceMicros = 3_000_000;
-
     private readonly List<LongRead> _reads = [];
     private LogIndex _lookedAhead;
     private bool _isWriting;
     private bool _wantsPause;
     private bool _isPaused;
-    private long _timeoutsFromMicros;
     private int _slices;
 
     /// <summary>The engine's scheduler, once the replica is one of its groups.</summary>
@@ -38,10 +34,6 @@ internal sealed class LongWork(PartitionReplica replica)
     /// <summary>Whether <see cref="RunSlice"/> has something to do.</summary>
     public bool NeedsSlices => !replica.IsGone && (_isWriting || _reads.Count > 0 || Early.NeedsSlices || Large.NeedsSlices);
 
-    /// <summary>Whether requests of the partition are late because of a long write. It will end, so they are not failed.</summary>
-    public bool DefersTimeouts(long nowMicros) =>
-        _isWriting || Early.NeedsSlices || nowMicros < _timeoutsFromMicros || Scheduler.IsBehindOverrun(replica);
-
     /// <summary>
     /// Whether the next entry may be applied now. If not, it waits for a later turn or for its long calls, and consensus delivers it again.
     /// </summary>
@@ -53,10 +45,9 @@ internal sealed class LongWork(PartitionReplica replica)
             return false;
         }
 
-        if (entry.Kind == EntryKind.Piece)
+        if (entry.Kind == EntryKind.Piece || entry.Data.Length >= WorkProgress.LargeBytes)
         {
-            // Its request, and those that wait for it, are late because of its size.
-            ExtendTimeouts(Scheduler.TurnMicros);
+            Scheduler.Progress.Note();
         }
 
         if (entry.Kind != EntryKind.Command || entry.Id.Index == _lookedAhead)
@@ -67,7 +58,7 @@ internal sealed class LongWork(PartitionReplica replica)
         ReadOnlySpan<byte> command = entry.Data.Span;
         if (EarlyRuns.IsNotice(command))
         {
-            ExtendTimeouts(Scheduler.TurnMicros);
+            Scheduler.Progress.Note();
             return true;
         }
 
@@ -114,9 +105,6 @@ internal sealed class LongWork(PartitionReplica replica)
         }
     }
 
-    /// <summary>The partition's entries wait behind long ones. Those will end, so the partition's requests don't time out yet.</summary>
-    public void ExtendTimeouts(long nowMicros) => _timeoutsFromMicros = nowMicros + TimeoutGraceMicros;
-
     /// <summary>Lets consensus deliver entries again, unless a long write is still running.</summary>
     public void ResumeIfReady(GroupSet groups)
     {
@@ -144,7 +132,6 @@ internal sealed class LongWork(PartitionReplica replica)
         if (isTurnOfWrites && _isWriting)
         {
             _isWriting = !replica.Machine.State.Lookahead.Step();
-            ExtendTimeouts(nowMicros);
         }
         else if (isTurnOfWrites && Large.NeedsSlices)
         {
@@ -156,7 +143,6 @@ internal sealed class LongWork(PartitionReplica replica)
         }
         else if (isTurnOfWrites && Early.NeedsSlices)
         {
-            ExtendTimeouts(nowMicros);
             if (Early.RunSlice(groups, nowMicros))
             {
                 replica.Locks.Wake();

@@ -10,9 +10,6 @@ internal sealed class LongWorkScheduler
 {
     private const int AppliedSlices = 4;
 
-    // A turn this long has applied an entry that has no slices, such as a FLUSHDB.
-    private const int OverrunSlices = 16;
-
     private readonly List<LongWork> _busy = [];
     private readonly Queue<PartitionReplica> _deferred = new();
     private long _steps;
@@ -20,22 +17,19 @@ internal sealed class LongWorkScheduler
     /// <summary>See <see cref="EngineOptions.SliceSteps"/>.</summary>
     public int SliceSteps { get; set; } = int.MaxValue;
 
-    /// <summary>The engine's time when this turn began.</summary>
-    public long TurnMicros { get; private set; }
+    /// <summary>Keeps requests from timing out while long work advances.</summary>
+    public WorkProgress Progress { get; } = new();
 
     /// <summary>Whether the next turn has something to do.</summary>
     public bool HasWork => _busy.Count + _deferred.Count > 0;
 
     /// <summary>Whether further entries have to wait for the next turn.</summary>
-    public bool IsTurnUsedUp => _steps >= (long)AppliedSlices * SliceSteps || HasReplyBacklog();
+    public bool IsTurnUsedUp => HasUsedAllSteps || HasReplyBacklog();
 
     /// <summary>Whether so many replies wait for delivery that no further write may add its own.</summary>
     public Func<bool> HasReplyBacklog { get; set; } = static () => false;
 
-    private bool HasOverrun => _steps >= (long)OverrunSlices * SliceSteps;
-
-    /// <summary>Whether a replica's entries wait behind an entry that has just made the turn overrun.</summary>
-    public bool IsBehindOverrun(PartitionReplica replica) => HasOverrun && _deferred.Contains(replica);
+    private bool HasUsedAllSteps => _steps >= (long)AppliedSlices * SliceSteps;
 
     /// <summary>Counts the steps of an entry that was applied, or of a write that was tried.</summary>
     public void Count(long steps) => _steps += steps;
@@ -72,15 +66,11 @@ internal sealed class LongWorkScheduler
     /// <returns>The replica, if any, where a waiting write can now be proposed.</returns>
     public PartitionReplica? BeginTurn(GroupSet groups, long nowMicros)
     {
-        if (HasOverrun)
+        if (HasUsedAllSteps)
         {
-            foreach (PartitionReplica replica in _deferred)
-            {
-                replica.LongWork.ExtendTimeouts(nowMicros);
-            }
+            Progress.Note();
         }
 
-        TurnMicros = nowMicros;
         _steps = 0;
         if (_busy.Count == 0)
         {
@@ -92,6 +82,7 @@ internal sealed class LongWorkScheduler
         {
             _busy.Remove(next);
             _busy.Add(next);
+            Progress.Note();
             finished = next.RunSlice(groups, nowMicros);
         }
 

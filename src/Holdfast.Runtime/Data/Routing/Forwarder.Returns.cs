@@ -65,9 +65,8 @@ internal sealed partial class Forwarder
     /// <summary>Answers everything whose deadline passed.</summary>
     public void ExpireLate()
     {
-        Guard.ExpireLate(_nowMicros);
-        TakeInFlight(forwarded => forwarded.Request.DeadlineMicros <= _nowMicros
-            && !table.DefersTimeouts(forwarded.Lane.Partition, _nowMicros));
+        Guard.ExpireLate(IsLate);
+        TakeInFlight(IsLate);
         foreach (Forwarded forwarded in _taken)
         {
             AnswerLate(forwarded, wasSent: true);
@@ -80,15 +79,19 @@ internal sealed partial class Forwarder
 
         foreach (ForwardLane? lane in _lanes)
         {
-            if (lane is { ReturnedCount: > 0 } && !table.DefersTimeouts(lane.Partition, _nowMicros))
+            if (lane is { ReturnedCount: > 0 })
             {
-                foreach (Forwarded forwarded in TakeReturned(lane, forwarded => forwarded.Request.DeadlineMicros <= _nowMicros))
+                foreach (Forwarded forwarded in TakeReturned(lane, IsLate))
                 {
                     AnswerLate(forwarded, wasSent: false);
                 }
             }
         }
     }
+
+    private long DeadlineOf(Forwarded forwarded) => table.Deadlines.Extend(forwarded.Request.DeadlineMicros, forwarded.Lane.Partition);
+
+    private bool IsLate(Forwarded forwarded) => DeadlineOf(forwarded) <= _nowMicros;
 
     // A copy that is still on its way may be applied after this: that is what an unknown outcome means.
     private void AnswerLate(Forwarded forwarded, bool wasSent)
@@ -121,7 +124,7 @@ internal sealed partial class Forwarder
             _returnedCount--;
             last = forwarded.Order;
             forwarded.Retry = lane.Retries;
-            if (forwarded.Request.DeadlineMicros <= _nowMicros && !table.DefersTimeouts(lane.Partition, _nowMicros))
+            if (IsLate(forwarded))
             {
                 AnswerLate(forwarded, wasSent: false);
             }

@@ -337,7 +337,7 @@ internal sealed partial class Forwarder(
     private void Encode(Forwarded forwarded, ulong number, IBufferWriter<byte> output)
     {
         PendingRequest request = forwarded.Request;
-        uint timeoutMs = (uint)Math.Max(1, (request.DeadlineMicros - _nowMicros) / 1000);
+        uint timeoutMs = (uint)Math.Max(1, (DeadlineOf(forwarded) - _nowMicros) / 1000);
         if (forwarded.Kind == ForwardKind.Read && ReadWitness.Fits(request.Bytes)
             && table.WitnessFor(forwarded.Lane.Partition, forwarded.To) is { } witness)
         {

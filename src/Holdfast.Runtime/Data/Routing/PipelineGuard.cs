@@ -112,9 +112,9 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
     }
 
     /// <summary>Fails the parked reads whose deadline has passed.</summary>
-    public void ExpireLate(long nowMicros)
+    public void ExpireLate(Func<Forwarded, bool> isLate)
     {
-        foreach (Forwarded read in _parked.Count == 0 ? [] : _parked.Values.Where(read => read.Request.DeadlineMicros <= nowMicros).ToArray())
+        foreach (Forwarded read in _parked.Count == 0 ? [] : _parked.Values.Where(isLate).ToArray())
         {
             requests.FailOvertaken(read);
         }

@@ -168,7 +168,7 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
         while (_waiting.TryPeek(out (PendingRequest Request, Footprint Keys) next))
         {
             PendingRequest request = next.Request;
-            long leftMs = (request.DeadlineMicros - _nowMicros()) / 1000;
+            long leftMs = (_table.Deadlines.Extend(request.DeadlineMicros, _table.Deadlines.Leaderless) - _nowMicros()) / 1000;
             if (leftMs <= 0)
             {
                 _session.RefuseLate(_options.Self, request.Id, request.Operation, mayBeApplied: false);

@@ -1,3 +1,5 @@
+using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
@@ -22,32 +24,34 @@ internal sealed class RequestTimeouts(
         foreach (PartitionReplica replica in table.LocalReplicas)
         {
             replica.LongWork.Early.DropUnused(nowMicros);
-            bool defersTimeouts = replica.LongWork.DefersTimeouts(nowMicros);
-            replica.LongWork.Large.AbandonLate(nowMicros, hasTimeouts: !defersTimeouts);
-            if (defersTimeouts)
-            {
-                replica.TellLate(nowMicros);
-                continue;
-            }
-
+            long cutoffMicros = table.Deadlines.Cutoff(nowMicros, replica.Group.Partition);
+            long lockCutoffMicros = replica.Locks.Waiting == 0 ? cutoffMicros : table.Deadlines.Cutoff(nowMicros, NeededForLocks(replica));
+            replica.LongWork.Large.AbandonLate(nowMicros, lockCutoffMicros);
             _lateWrites.Clear();
-            replica.Writes.TakeLate(nowMicros, _lateWrites);
+            replica.Writes.TakeLate(cutoffMicros, _lateWrites);
             foreach (PendingWrite write in _lateWrites)
             {
                 write.Session.RefuseLate(self, write.Id, write.Operation, mayBeApplied: true);
             }
 
             _lateReads.Clear();
-            replica.Reads.TakeLate(nowMicros, _lateReads);
-            replica.Locks.TakeLate(nowMicros, _lateReads);
+            replica.Reads.TakeLate(cutoffMicros, _lateReads);
+            replica.Locks.TakeLate(lockCutoffMicros, _lateReads);
             RefuseLateReads();
             replica.TellLate(nowMicros);
         }
 
         _lateReads.Clear();
-        postponed.TakeLate(nowMicros, _lateReads);
+        postponed.TakeLate(table.Deadlines.Cutoff(nowMicros, partitions: []), _lateReads);
         RefuseLateReads();
     }
+
+    // A prepared transaction keeps its locks until its home partition has decided.
+    private static IEnumerable<PartitionId> NeededForLocks(PartitionReplica replica) =>
+        replica.Machine.State.OpenTransactions.Select(id => HomeOf(replica, id)).Append(replica.Group.Partition);
+
+    private static PartitionId HomeOf(PartitionReplica replica, TransactionId id) =>
+        replica.Machine.State.TryFind(id, out TransactionNote note) ? note.Body.Home : replica.Group.Partition;
 
     private void RefuseLateReads()
     {
@@ -60,9 +64,10 @@ internal sealed class RequestTimeouts(
 
     private void ExpireHeld(long nowMicros)
     {
-        foreach (PartitionId partition in held.Partitions.Where(partition => !table.DefersTimeouts(partition, nowMicros)))
+        foreach (PartitionId partition in held.Partitions)
         {
-            foreach (PendingRequest request in held.TakeAll(partition, request => request.DeadlineMicros <= nowMicros))
+            long cutoffMicros = table.Deadlines.Cutoff(nowMicros, partition);
+            foreach (PendingRequest request in held.TakeAll(partition, request => request.DeadlineMicros <= cutoffMicros))
             {
                 if (serverOf(partition) is null && table.LocalReplica(partition) is { IsLoading: true })
                 {

@@ -190,6 +190,7 @@ internal sealed class Router : IRequestRouter
     public void SetTime(long nowMicros)
     {
         _nowMicros = nowMicros;
+        _table.Deadlines.Progress.SetTime(nowMicros);
         Pacers.NowMicros = nowMicros;
         Forwarder.SetTime(nowMicros);
         Transactions.SetTime(nowMicros);

@@ -33,9 +33,8 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>The replicas of partitions on this node.</summary>
     public IReadOnlyList<PartitionReplica> LocalReplicas => groups.Partitions;
 
-    /// <summary>Whether a partition's requests are late because of a long write, as far as this node's replica shows.</summary>
-    public bool DefersTimeouts(PartitionId partition, long nowMicros) =>
-        LocalReplica(partition)?.LongWork.DefersTimeouts(nowMicros) == true;
+    /// <summary>Decides when requests time out.</summary>
+    public Deadlines Deadlines => field ??= new Deadlines(this, groups.LongWork.Progress);
 
     /// <summary>How many requests wait in the replicas here.</summary>
     public int PendingCount { get; private set; }

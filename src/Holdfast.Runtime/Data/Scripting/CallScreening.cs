@@ -14,7 +14,7 @@ internal static class CallScreening
             return true;
         }
 
-        if (call.DeadlineMicros <= services.NowMicros)
+        if (call.DeadlineMicros <= services.NowMicros && !IsExtended(services, call))
         {
             call.RefuseLate(services.Self);
             return true;
@@ -61,5 +61,11 @@ internal static class CallScreening
                 call.NeedsReceipt = call.IsRetry || state == ReceiptState.StartsSession;
                 return false;
         }
+    }
+
+    private static bool IsExtended(ScriptServices services, ScriptCall call)
+    {
+        call.Partitions ??= [.. call.Keys.Select(key => services.PartitionOf(services.SlotOf(key)))];
+        return services.Table.Deadlines.Extend(call.DeadlineMicros, call.Partitions) > services.NowMicros;
     }
 }

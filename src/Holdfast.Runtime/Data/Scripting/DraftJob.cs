@@ -27,9 +27,6 @@ internal abstract class DraftJob : IKeyProgram
     /// <summary>If set, takes the commit instead of the round. It is called outside the runner's exception boundary.</summary>
     public Action<RoundCommit>? TakeCommit { get; init; }
 
-    /// <summary>If set, is told how many microseconds the job was given for the size of its data.</summary>
-    public Action<long>? OnExtraTime { get; init; }
-
     /// <summary>Whether its owner still needs it. After <see cref="TakeCommit"/>, its keys stay reserved for that long.</summary>
     public Func<bool> IsWanted { get; init; } = static () => true;
 

@@ -12,14 +12,13 @@ internal sealed class LongScript(ScriptServices services, ulong round, bool isJo
     private const int MaxSlicedConflicts = 2;
 
     private SlicedRun? _run;
-    private bool _hasConflicted;
     private int _localConflicts;
 
     /// <summary>Whether the next run has pauses.</summary>
     public bool IsSliced => isJob || _localConflicts < MaxSlicedConflicts;
 
-    /// <summary>The memory of the run in progress.</summary>
-    public long MemoryBytes => _run?.Workspace.MemoryBytes ?? 0;
+    /// <summary>How many attempts have ended in a conflict.</summary>
+    public int Conflicts { get; private set; }
 
     /// <summary>Whether it is this script's turn.</summary>
     public bool TryClaim() => services.Lane.TryClaim(round);
@@ -50,7 +49,7 @@ internal sealed class LongScript(ScriptServices services, ulong round, bool isJo
 
     /// <summary>Something that the script read has changed.</summary>
     /// <param name="isLocal">Whether that is led here. Otherwise a run without pauses would have the same conflict.</param>
-    public void OnConflict(bool isLocal) => (_hasConflicted, _localConflicts) = (true, _localConflicts + (isLocal ? 1 : 0));
+    public void OnConflict(bool isLocal) => (Conflicts, _localConflicts) = (Conflicts + 1, _localConflicts + (isLocal ? 1 : 0));
 
     /// <summary>The attempt takes long. Returns whether the writes that wait for it should go ahead.</summary>
     public bool OnSlow()
@@ -60,7 +59,7 @@ internal sealed class LongScript(ScriptServices services, ulong round, bool isJo
             services.Lane.Release(round);
         }
 
-        return _run is null || !_hasConflicted;
+        return _run is null || Conflicts == 0;
     }
 
     /// <summary>Ends the run, if any, and lets the next long script start.</summary>

@@ -19,9 +19,6 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     /// <summary>Whether scripts may run. They wait while the output of this engine's earlier rounds fills its part of the share.</summary>
     public bool HasRoomForOutput => services.OutputBytes < Share.LimitBytes / services.Options.Engines;
 
-    /// <summary>The data that has arrived from other nodes since the last <see cref="ReleaseFetched"/>.</summary>
-    public long FetchedBytes { get; private set; }
-
     private BudgetShare Share => services.Options.Budget.Scripts;
 
     private Reservation Fetched => _fetched ??= new Reservation(Share);
@@ -32,7 +29,6 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     /// <summary>Counts fetched data, within <see cref="RoundLimits.FetchedBytes"/>. False if the attempt must end.</summary>
     public bool TryAddFetched(int bytes)
     {
-        FetchedBytes += bytes;
         if (_claim is not null)
         {
             return true;
@@ -63,7 +59,7 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     public void ReleaseFetched()
     {
         _fetched?.Dispose();
-        (_fetched, _claim, FetchedBytes) = (null, null, 0);
+        (_fetched, _claim) = (null, null);
     }
 
     /// <summary>The run was committed or discarded.</summary>

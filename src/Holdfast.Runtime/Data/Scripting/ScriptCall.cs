@@ -32,10 +32,6 @@ internal enum ScriptStatus : byte
 /// <param name="deadlineMicros">When it must have its reply, in the engine's time.</param>
 internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? program, IReadOnlyList<byte[]> keys, long deadlineMicros)
 {
-    // With the request's own timeout, it must stay well below the five minutes that a transaction may last.
-    private const long MaxExtraMicros = 120_000_000;
-
-    private long _extraMicros;
     private ArrayBufferWriter<byte>? _reply;
     private int _acceptedBytes;
     private int _completed;
@@ -46,7 +42,10 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
 
     public IReadOnlyList<byte[]> Keys => keys;
 
-    public long DeadlineMicros => deadlineMicros + _extraMicros;
+    public long DeadlineMicros => deadlineMicros;
+
+    /// <summary>The partitions of <see cref="Keys"/>; null until its deadline has passed.</summary>
+    public HashSet<PartitionId>? Partitions { get; set; }
 
     /// <summary>The request, if another node or engine forwarded the call.</summary>
     public PendingRequest? Forwarded { get; init; }
@@ -153,13 +152,6 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
         ServedBy = self,
         Payload = Encoding.UTF8.GetBytes(detail),
     });
-
-    /// <summary>A short request may move much data. Each byte then gets a microsecond, so that its size causes no timeout.</summary>
-    public void AllowTimeFor(long bytes)
-    {
-        _extraMicros = Math.Max(_extraMicros, Math.Min(bytes, MaxExtraMicros));
-        Job?.OnExtraTime?.Invoke(_extraMicros);
-    }
 
     /// <summary>Fails the call because its deadline has passed before it was committed.</summary>
     public void RefuseLate(NodeId self) => Refuse(self, FaultCode.Timeout, Outcome.NotApplied, HasMissedKeys

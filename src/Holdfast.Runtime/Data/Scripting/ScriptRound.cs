@@ -71,8 +71,6 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     /// <summary>Takes the next steps that are possible. Returns whether it has run scripts or ended.</summary>
     public bool Advance()
     {
-        AllowTimeFor(Math.Max(_memory.FetchedBytes, _long?.MemoryBytes ?? 0));
-
         // Ending a job that is running would finish its work without pauses.
         if (_phase is Phase.Resting or Phase.Waiting || (_phase == Phase.Running && _job is null))
         {
@@ -197,7 +195,13 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private bool TryFinishSlices()
     {
-        if (_long!.Step(out bool mustRestart) is not { } ended)
+        // Otherwise a program whose keys keep changing would keep itself from timing out.
+        if (_long!.Conflicts < PromptAttempts)
+        {
+            services.Table.Deadlines.Progress.Note();
+        }
+
+        if (_long.Step(out bool mustRestart) is not { } ended)
         {
             return false;
         }
@@ -253,7 +257,6 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         PutBack(static call => !call.HasRun);
         _spanning = run.Spanning;
         _memory.AddOutput(run.Commit.Bytes + run.ResultBytes);
-        AllowTimeFor(run.Commit.Bytes);
         if (calls is [{ Job.TakeCommit: { } takeCommit }])
         {
             _phase = Phase.HandedOver;
@@ -423,19 +426,6 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         else if (stalled.Count > 0)
         {
             PutBack(call => !Keys.WaitsForKeyOf(call));
-        }
-    }
-
-    private void AllowTimeFor(long bytes)
-    {
-        if (bytes > Limits.MaxSmallValueBytes && calls.Count > 0)
-        {
-            foreach (ScriptCall call in calls)
-            {
-                call.AllowTimeFor(bytes);
-            }
-
-            _deadlineMicros = calls.Min(static call => call.DeadlineMicros);
         }
     }
 

@@ -89,7 +89,7 @@ internal sealed class ScriptServices
     /// <summary>See <see cref="ScriptRequests.Add"/>.</summary>
     public void Send(Request request, long deadlineMicros, ReplyHandler onReply, bool isQueued = false)
     {
-        request.TimeoutMs = (uint)Math.Max(1, (deadlineMicros - NowMicros) / 1_000);
+        request.TimeoutMs = (uint)Math.Max(1, (Table.Deadlines.Extend(deadlineMicros, Table.Deadlines.Leaderless) - NowMicros) / 1_000);
         Requests.Add(request, isQueued, onReply);
     }
 }

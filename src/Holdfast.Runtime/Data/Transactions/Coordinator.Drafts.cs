@@ -30,7 +30,6 @@ internal sealed partial class Coordinator
             Age = transaction.Age,
             EarlierAttempts = transaction.Attempts - 1,
             IsWanted = () => transaction.Id == id && transaction.Phase is >= TransactionPhase.Computes and <= TransactionPhase.Decides,
-            OnExtraTime = transaction.AllowTime,
             TakeCommit = commit => Continue(transaction, id, () => PrepareComputed(transaction, job!, commit)),
         };
         if (job.Keys.Count > Limits.MaxCopiedKeys)
@@ -55,12 +54,9 @@ internal sealed partial class Coordinator
 
     private void OnDraftRefused(Transaction transaction, TransactionId id, in Reply refusal)
     {
-        // The next tick reports a timeout.
-        if (refusal.Fault != FaultCode.Timeout)
-        {
-            (FaultCode fault, string detail) = (refusal.Fault, Encoding.UTF8.GetString(refusal.Payload));
-            _drafts.Services.Callbacks.Enqueue(() => Continue(transaction, id, () => AbandonDraft(transaction, detail, fault)));
-        }
+        (FaultCode fault, string detail) = (refusal.Fault, Encoding.UTF8.GetString(refusal.Payload));
+        Action end = fault == FaultCode.Timeout ? () => TimeOut(transaction) : () => AbandonDraft(transaction, detail, fault);
+        _drafts.Services.Callbacks.Enqueue(() => Continue(transaction, id, end));
     }
 
     private void PrepareComputed(Transaction transaction, ComputedBatch job, RoundCommit commit)
@@ -81,9 +77,7 @@ internal sealed partial class Coordinator
             operations.ReachAll(_table.Ranges!.Partitions);
         }
 
-        // As for a request, each byte gets a microsecond to prepare.
-        transaction.AttemptMicros = Math.Max(transaction.AttemptMicros, changes.Value.Length);
-        transaction.NextMicros = Math.Min(_nowMicros + transaction.AttemptMicros, transaction.Request.DeadlineMicros);
+        transaction.NextMicros = Math.Min(_nowMicros + transaction.AttemptMicros, DeadlineOf(transaction));
         transaction.Compute(operations, job.Scope, job.EncodedReply, job.Database);
         Prepare(transaction);
     }

@@ -3,6 +3,8 @@ using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Transactions.Merging;
 using Holdfast.Runtime.Data.Transactions.Plans;
 
@@ -15,17 +17,25 @@ internal sealed partial class Coordinator
     {
         transaction.Failure = default;
         transaction.Id = new TransactionId(_random.NextUInt64(), _random.NextUInt64());
-        transaction.EndMs = _clock.UnixMs + (ulong)Math.Max(0, (transaction.Request.DeadlineMicros - _nowMicros) / 1_000) + GraceMs;
+        SetLifetime(transaction, isLarge: false);
+    }
+
+    /// <summary>
+    /// Sets the end of an attempt that has sent no step yet. Partitions refuse its steps after that time, and keep its record until then.
+    /// So only a large or overdue transaction gets all the time by which its deadline can move.
+    /// </summary>
+    private void SetLifetime(Transaction transaction, bool isLarge)
+    {
+        bool isLong = transaction.Round is null && (isLarge || transaction.Request.DeadlineMicros <= _nowMicros);
+        long micros = Math.Clamp(isLong ? long.MaxValue : DeadlineOf(transaction) - _nowMicros, 0, Deadlines.MaxExtensionMicros);
+        (transaction.PreparesUntilMicros, transaction.EndMs) = (_nowMicros + micros, _clock.UnixMs + (ulong)(micros / 1_000) + GraceMs);
     }
 
     private void BeginAttempt(Transaction transaction)
     {
         NameAttempt(transaction);
-        long leftMicros = transaction.Clients.Min(static client => client.Request.DeadlineMicros) - _nowMicros;
-
-        // A script's 100,000 keys take seconds to prepare, and a timeout would only repeat that work. So each byte gets a microsecond.
-        long bytes = transaction.Clients.Sum(static client => (long)client.Request.Bytes.Length);
-        long firstMicros = _raftClock.Timing.Extend(Math.Max(FirstPatienceMicros, bytes), roundTrips: 6);
+        long leftMicros = transaction.Clients.Min(DeadlineOf) - _nowMicros;
+        long firstMicros = _raftClock.Timing.Extend(FirstPatienceMicros, roundTrips: 6);
         transaction.AttemptMicros = firstMicros << Math.Min(transaction.Attempts++, 6);
         transaction.NextMicros = _nowMicros + Math.Min(transaction.AttemptMicros, leftMicros);
         transaction.IsPlanned = transaction.Plan is { } plan
@@ -58,6 +68,7 @@ internal sealed partial class Coordinator
         }
 
         transaction.Phase = TransactionPhase.Rests;
+        SetLifetime(transaction, isLarge: false);
         Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], refusal));
     }
 
@@ -110,27 +121,26 @@ internal sealed partial class Coordinator
     private void Prepare(Transaction transaction)
     {
         transaction.Phase = TransactionPhase.Prepares;
+        bool isLarge = transaction.Batch.Parts.Sum(static part => (long)part.Operations.Length) >= WorkProgress.LargeBytes;
+        SetLifetime(transaction, isLarge);
+        if (isLarge)
+        {
+            _table.Deadlines.Progress.Note();
+        }
 
         // A transaction on all keys locks whole partitions, so pacing would only make other clients wait longer.
         bool mayPace = transaction is { Round: null, Scope: TransactionFlags.None };
         transaction.Pacer = mayPace ? StepPacer.For(transaction.Batch, _options.WaveKeys) : null;
 
         // The later rounds of a plan must lock all keys right behind the aborts (see EndRound).
-        long paceUntilMicros = transaction.Rounds > 0 ? _nowMicros : transaction.HalfwayFrom(transaction.StartedMicros);
-        ExtendAttempt(transaction, transaction.Preparing.Sum(static part => (long)part.Operations.Length));
+        long paceUntilMicros = transaction.Rounds > 0 ? _nowMicros : HalfwayToDeadline(transaction, transaction.StartedMicros);
         SendPrepares(transaction, BeginStep(transaction, transaction.Preparing, paceUntilMicros));
         DecideIfPrepared(transaction);
     }
 
-    /// <summary>A short request may move much data. As in <see cref="BeginAttempt"/>, each byte gets a microsecond.</summary>
-    private void ExtendAttempt(Transaction transaction, long bytes)
-    {
-        if (bytes > transaction.AttemptMicros && transaction.Round is null)
-        {
-            transaction.AttemptMicros = bytes;
-            transaction.NextMicros = Math.Min(_nowMicros + bytes, transaction.Request.DeadlineMicros);
-        }
-    }
+    /// <summary>Pacing ends halfway to the deadline, so that it causes no timeout.</summary>
+    private long HalfwayToDeadline(Transaction transaction, long startMicros) =>
+        startMicros + ((DeadlineOf(transaction) - startMicros) / 2);
 
     /// <summary>Returns the parts that get the step immediately. The rest follow in <see cref="SendNextWave"/>.</summary>
     private IEnumerable<SpreadBatch.Part> BeginStep(Transaction transaction, IEnumerable<SpreadBatch.Part> parts, long paceUntilMicros)
@@ -153,7 +163,7 @@ internal sealed partial class Coordinator
         }
 
         // The attempt's timeout is for slow partitions, and the time of earlier waves doesn't count toward it.
-        transaction.NextMicros = Math.Min(_nowMicros + transaction.AttemptMicros, transaction.Request.DeadlineMicros);
+        transaction.NextMicros = Math.Min(_nowMicros + transaction.AttemptMicros, DeadlineOf(transaction));
         SendPrepares(transaction, wave);
     }
 
@@ -316,7 +326,7 @@ internal sealed partial class Coordinator
 
         transaction.Phase = TransactionPhase.Decides;
         transaction.NextMicros = long.MaxValue;
-        uint timeoutMs = (uint)Math.Max(1, (transaction.Request.DeadlineMicros - _nowMicros) / 1_000);
+        uint timeoutMs = (uint)Math.Max(1, (DeadlineOf(transaction) - _nowMicros) / 1_000);
         Ask(Operation.Decide, transaction, part: null, transaction.Home.Group.Partition, body, timeoutMs);
     }
 
@@ -392,7 +402,7 @@ internal sealed partial class Coordinator
             transaction.Pacer = StepPacer.ForFlush(transaction.Batch, (int)Math.Min(transaction.Removed, 1 << 28), _options.WaveKeys);
         }
 
-        SendFinishes(transaction, BeginStep(transaction, transaction.Others, transaction.HalfwayFrom(_nowMicros)));
+        SendFinishes(transaction, BeginStep(transaction, transaction.Others, HalfwayToDeadline(transaction, _nowMicros)));
         EndIfCarriedOut(transaction);
     }
 }

@@ -47,6 +47,7 @@ internal sealed partial class Coordinator : IReplySink
     private readonly SeededRandom _random;
     private readonly ScriptRunner _drafts;
     private readonly Action<PendingRequest> _routeAgain;
+    private Predicate<Transaction>? _isLate;
     private long _nowMicros;
 
     /// <summary>A coordinator without transactions.</summary>
@@ -232,20 +233,18 @@ internal sealed partial class Coordinator : IReplySink
     {
         switch (transaction.Phase)
         {
-            case TransactionPhase.Merged:
-            case TransactionPhase.Finishes when transaction is { IsPack: true, IsAnswered: false }
-                && transaction.Request.DeadlineMicros <= _nowMicros:
+            case TransactionPhase.Merged when IsLate(transaction):
+            case TransactionPhase.Finishes when transaction is { IsPack: true, IsAnswered: false } && IsLate(transaction):
                 _replies.SendLate(transaction, mayBeApplied: true);
                 break;
             case TransactionPhase.Prepares when transaction.Round is { } round:
                 Dissolve(transaction, round.MembersIn(transaction.Others.Where(static part => !part.IsDone)), retryMicros: null);
                 break;
-            case <= TransactionPhase.Prepares when transaction.Request.DeadlineMicros <= _nowMicros:
-                Abort(transaction);
-                _replies.SendLate(transaction, mayBeApplied: false);
-                End(transaction);
+            case <= TransactionPhase.Prepares when IsLate(transaction):
+                TimeOut(transaction);
                 break;
-            case TransactionPhase.Waits:
+            case TransactionPhase.Waits or TransactionPhase.Computes:
+            case TransactionPhase.Prepares when IsSlowedByLargeWork(transaction):
                 break;
             case <= TransactionPhase.Prepares:
                 Abort(transaction);
@@ -257,6 +256,23 @@ internal sealed partial class Coordinator : IReplySink
             default:
                 break;
         }
+    }
+
+    private long DeadlineOf(Transaction transaction) => _table.Deadlines.MayExtend(transaction.Request.DeadlineMicros)
+        ? _table.Deadlines.Extend(transaction.Request.DeadlineMicros, transaction.Partitions)
+        : transaction.Request.DeadlineMicros;
+
+    private bool IsLate(Transaction transaction) => DeadlineOf(transaction) <= _nowMicros;
+
+    // Another attempt would only repeat the work.
+    private bool IsSlowedByLargeWork(Transaction transaction) => _nowMicros < transaction.PreparesUntilMicros
+        && _table.Deadlines.MayExtend(_nowMicros) && !_table.Deadlines.Leaderless.Intersect(transaction.Partitions).Any();
+
+    private void TimeOut(Transaction transaction)
+    {
+        Abort(transaction);
+        _replies.SendLate(transaction, mayBeApplied: false);
+        End(transaction);
     }
 
     /// <summary>Drops what was prepared, and begins anew in a moment: an older transaction is in the way, or a partition can't go on now.</summary>
@@ -340,7 +356,7 @@ internal sealed partial class Coordinator : IReplySink
     {
         while (_queue.HasUnchecked)
         {
-            _queue.TakeReady(_nowMicros).ForEach(draft => Start(draft.Members));
+            _queue.TakeReady(_nowMicros, _isLate ??= IsLate).ForEach(draft => Start(draft.Members));
         }
 
         if (_steps.Written.Length > 0)

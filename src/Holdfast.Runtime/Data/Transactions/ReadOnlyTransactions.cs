@@ -78,7 +78,8 @@ internal sealed class ReadOnlyTransactions : IReplySink
             {
                 Request read = RequestFor(part.Partition, part.Operations, flags);
                 read.Id = ++_lastNumber;
-                read.TimeoutMs = (uint)Math.Max(1, (reading.Request.DeadlineMicros - _nowMicros()) / 1_000);
+                long deadlineMicros = _table.Deadlines.Extend(reading.Request.DeadlineMicros, part.Partition);
+                read.TimeoutMs = (uint)Math.Max(1, (deadlineMicros - _nowMicros()) / 1_000);
                 read.Flags |= reading.Since[i] is null ? RequestFlags.None : RequestFlags.IfRevision;
                 read.Revision = reading.Since[i].GetValueOrDefault();
                 read.Write(_requests);
@@ -162,7 +163,8 @@ internal sealed class ReadOnlyTransactions : IReplySink
     private void GiveUp(Reading reading)
     {
         End(reading);
-        if (reading.Request.DeadlineMicros - _nowMicros() >= 1_000)
+        IEnumerable<PartitionId> partitions = reading.Batch.Parts.Select(static part => part.Partition);
+        if (_table.Deadlines.Extend(reading.Request.DeadlineMicros, partitions) - _nowMicros() >= 1_000)
         {
             _routeToLog(reading.Request);
             return;

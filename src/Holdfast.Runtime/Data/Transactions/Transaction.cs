@@ -43,7 +43,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public const long Newcomers = 0;
 
     /// <summary>Who asked, and for what.</summary>
-    public PendingRequest Request { get; private set; } = request;
+    public PendingRequest Request { get; } = request;
 
     /// <summary>The replica that leads its home partition.</summary>
     public PartitionReplica Home => home;
@@ -98,6 +98,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
 
     /// <summary>When that ends, in ms since the Unix epoch.</summary>
     public ulong EndMs { get; set; }
+
+    /// <summary>The engine's time until which the attempt may prepare, so that its decision comes before <see cref="EndMs"/>.</summary>
+    public long PreparesUntilMicros { get; set; }
 
     /// <summary>How many attempts there were.</summary>
     public int Attempts { get; set; }
@@ -176,21 +179,11 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether some partitions have yet to be sent its current prepare or finish.</summary>
     public bool HasUnsentSteps => Phase is TransactionPhase.Prepares or TransactionPhase.Finishes && Pacer is { HasUnsent: true };
 
+    /// <summary>The partitions that it is known to need.</summary>
+    public IEnumerable<PartitionId> Partitions => Batch.Parts.Select(static part => part.Partition).Append(home.Group.Partition);
+
     /// <summary>The <see cref="Ticket"/> of the transaction with this age.</summary>
     public static TransactionId TicketOf(TransactionAge age) => new(age.Ms, age.Tie);
-
-    /// <summary>Lets a transaction whose draft has much data last at least this long. Its attempt must not have sent a step yet.</summary>
-    public void AllowTime(long micros)
-    {
-        if (Phase == TransactionPhase.Computes && StartedMicros + micros - Request.DeadlineMicros is > 0 and long more)
-        {
-            Request = Request with { DeadlineMicros = Request.DeadlineMicros + more };
-            (NextMicros, EndMs) = (Request.DeadlineMicros, EndMs + (ulong)(more / 1_000));
-        }
-    }
-
-    /// <summary>The time halfway to the request's deadline. Pacing ends there, so that it causes no timeout.</summary>
-    public long HalfwayFrom(long startMicros) => startMicros + ((Request.DeadlineMicros - startMicros) / 2);
 
     /// <summary>The operations of the present attempt were computed, with what it does to all keys and the reply to the whole.</summary>
     public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, byte database = 0) =>

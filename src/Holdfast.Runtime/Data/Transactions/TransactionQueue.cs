@@ -100,7 +100,7 @@ internal sealed class TransactionQueue
     public void Tick() => _checked = _waitsForTime ? 0 : _checked;
 
     /// <summary>Takes the transactions that can start now. Each list is one round, and must be started.</summary>
-    public List<RoundDraft> TakeReady(long nowMicros)
+    public List<RoundDraft> TakeReady(long nowMicros, Predicate<Transaction> isLate)
     {
         if (_checked == 0)
         {
@@ -118,7 +118,7 @@ internal sealed class TransactionQueue
                 continue;
             }
 
-            if (next.NotBeforeMicros > nowMicros || next.Request.DeadlineMicros <= nowMicros || !next.Home.Serves)
+            if (next.NotBeforeMicros > nowMicros || isLate(next) || !next.Home.Serves)
             {
                 _waitsForTime = true;
                 continue;

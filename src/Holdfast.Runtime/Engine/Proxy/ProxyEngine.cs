@@ -366,6 +366,7 @@ public sealed class ProxyEngine : IEngine
 
     private void Apply(Peer peer, NodeReport report)
     {
+        _requests.Table.Deadlines.Hear(peer, report.WorkCount);
         peer.Report = report;
         peer.TakesMessages = report.TakesMessages;
         peer.TakesBroadcasts = report.TakesBroadcasts;

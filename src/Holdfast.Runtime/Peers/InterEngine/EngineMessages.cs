@@ -71,6 +71,9 @@ internal sealed class EngineStatus : EngineMessage
 
     public long AppliedWrites { get; init; }
 
+    /// <inheritdoc cref="Data.Groups.WorkProgress.OwnCount"/>
+    public ulong WorkCount { get; init; }
+
     public long EvictedKeys { get; init; }
 
     /// <summary>When a key of its replicas was last evicted.</summary>

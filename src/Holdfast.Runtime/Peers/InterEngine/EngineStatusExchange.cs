@@ -34,6 +34,7 @@ internal sealed class EngineStatusExchange(
     public void Receive(EngineStatus status)
     {
         EngineStatus previous = others.Replace(status);
+        requests.Table.Deadlines.Progress.Compare(previous.WorkCount, status.WorkCount);
         if (requests.Table.Ranges is not null)
         {
             requests.Table.HearSibling(previous.Replicas, status.Replicas, status.Groups.Led, clock.Micros);
@@ -60,6 +61,7 @@ internal sealed class EngineStatusExchange(
         MemoryBytes = _sentMemoryBytes,
         SpareHistoryBytes = memory.Budget.OwnSpareBytes,
         AppliedWrites = totals.OwnAppliedWrites,
+        WorkCount = requests.Table.Deadlines.Progress.OwnCount,
         EvictedKeys = memory.Evictor.EvictedKeys,
         EvictedMicros = memory.Evictor.EvictedMicros,
         HasEvictable = memory.Evictor.HasEvictable,

@@ -45,8 +45,19 @@ public sealed class LongScriptTests : IDisposable
     }
 
     [Fact]
-    public void Long_scripts_end_at_their_deadline_whether_they_run_or_wait()
+    public void Long_scripts_do_not_time_out_while_one_of_them_advances()
     {
+        Script[] scripts = [.. Enumerable.Range(0, 2).Select(_ => new Script(script => script.Spend(4_000)))];
+        long beganMs = _cluster.NowMs;
+        KeptReply[] replies = [.. scripts.Select(script => Begin(script, timeoutMs: 300)).ToArray().Select(Await)];
+        Assert.All(replies, reply => Assert.True(reply.IsDone, reply.Payload));
+        Assert.InRange(_cluster.NowMs - beganMs, 1_000, long.MaxValue);
+    }
+
+    [Fact]
+    public void Endless_scripts_time_out_in_the_end_whether_they_run_or_wait()
+    {
+        _cluster.StepMicros = 50_000;
         Script[] scripts = [.. Enumerable.Range(0, 2).Select(_ => new Script(script => script.Spend(int.MaxValue)))];
         KeptReply[] replies = [.. scripts.Select(script => Begin(script, timeoutMs: 300)).ToArray().Select(Await)];
         Assert.All(replies, reply => Assert.Equal((FaultCode.Timeout, Outcome.NotApplied), (reply.Fault, reply.Outcome)));

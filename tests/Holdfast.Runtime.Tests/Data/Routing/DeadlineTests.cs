@@ -1,0 +1,213 @@
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Tests.Fakes;
+
+namespace Holdfast.Runtime.Tests.Data.Routing;
+
+/// <summary>Requests that take longer than their timeout, because of their size or because of an outage.</summary>
+public sealed class DeadlineTests : IDisposable
+{
+    private const int Partitions = 4;
+    private const int StepMs = 10;
+
+    // At this rate the large value needs eight seconds for one connection.
+    private const int SlowBytesPerStep = 1_000;
+    private static readonly string Large = new('v', 800_000);
+
+    // Partition i of four begins with partition 4i of sixteen.
+    private static readonly string[] Keys = [.. Enumerable.Range(0, Partitions).Select(i => $"{{{SpreadScene.KeyIn(4 * i)}}}")];
+
+    private TestCluster _cluster = null!;
+    private BatchClient _client = null!;
+    private CommandClient _commands = null!;
+
+    private uint Leader => _cluster.LeaderOf(0)!.Value;
+
+    private uint Other => (Leader + 1) % 3;
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    public void A_transaction_that_drains_a_list_gets_its_reply_over_a_slow_link(int replicas, bool spansPartitions)
+    {
+        Form(replicas);
+        _commands.Run($"RPush {Keys[0]} {Large}");
+        _cluster.Network.BytesPerStep = SlowBytesPerStep;
+
+        string first = Keys[spansPartitions ? PartitionLedElsewhere() : 0];
+        BatchSink sink = Outlast(_commands.Begin(Other, token: "", $"LLen {first}", $"LRange {Keys[0]} 0 -1", $"Delete {Keys[0]}"));
+
+        Assert.Equal($"*1 {Large}", CommandClient.Results(sink)[1]);
+        Assert.Equal(["0"], _commands.Run($"LLen {Keys[0]}"));
+    }
+
+    [Theory]
+    [InlineData(Operation.Put)]
+    [InlineData(Operation.Get)]
+    public void A_large_value_passes_a_proxy_with_a_slow_link(Operation operation)
+    {
+        Form(replicas: 3);
+        _client.Put(Keys[0], operation == Operation.Get ? Large : "");
+        TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);
+        _cluster.Until(() => proxy.WaitingFor is null);
+        _cluster.Network.BytesPerStep = SlowBytesPerStep;
+
+        var sink = new BatchSink();
+        proxy.Engine.Open(sink).Submit(operation == Operation.Get ? Fakes.Requests.Get(1, Keys[0]) : Fakes.Requests.Put(1, Keys[0], Large));
+
+        Assert.Equal(operation == Operation.Get ? Large : "", Outlast(sink).Reply!.Payload);
+        Assert.Equal(Large, _client.Get(Leader, Keys[0]));
+    }
+
+    [Theory]
+    [InlineData("transaction")]
+    [InlineData("move")]
+    [InlineData("script")]
+    public void A_write_across_partitions_may_take_longer_than_a_small_transaction_lives(string kind)
+    {
+        Form(replicas: 3, pieceBytes: 100);
+        string distant = Keys[PartitionLedElsewhere()];
+        if (kind == "move")
+        {
+            _commands.Run($"RPush {Keys[0]} {Large}");
+        }
+
+        long beganMs = _cluster.NowMs;
+        Outlast(kind switch
+        {
+            "transaction" => _commands.Begin(Other, token: "", $"Delete {Keys[0]}", $"RPush {distant} {Large}"),
+            "move" => _commands.Begin(Other, token: "", $"Rename {Keys[0]} {distant}"),
+            _ => BeginScript(Other, $"Delete {Keys[0]}", $"RPush {distant} {Large}"),
+        });
+
+        Assert.InRange(_cluster.NowMs - beganMs, 20_000, long.MaxValue);
+        Assert.Equal(["0", $"*1 {Large}"], _commands.Run($"LLen {Keys[0]}", $"LRange {distant} 0 -1"));
+    }
+
+    [Fact]
+    public void A_large_write_survives_its_leader_after_its_own_deadline_has_passed()
+    {
+        Form(replicas: 3, pieceBytes: 300);
+        (uint leader, uint other) = (Leader, Other);
+        BatchSink sink = _commands.Begin(other, token: "", $"RPush {Keys[0]} {Large}");
+        _cluster.Steps((Limits.DefaultTimeoutMs + 2_000) / StepMs);
+        Assert.Null(sink.Reply);
+
+        _cluster.Crash(leader);
+
+        Assert.Equal(["1"], CommandClient.Results(_commands.Wait(sink)));
+    }
+
+    [Fact]
+    public void A_small_write_waits_for_a_large_one_on_its_key()
+    {
+        Form(replicas: 3, pieceBytes: 300);
+        _commands.Begin(Leader, token: "", $"RPush {Keys[0]} {Large}");
+
+        Assert.Equal(["2"], CommandClient.Results(Outlast(_commands.Begin(Other, token: "", $"RPush {Keys[0]} small"))));
+    }
+
+    [Fact]
+    public void The_time_in_which_the_engine_was_busy_does_not_count()
+    {
+        Form(replicas: 3);
+        BatchSink sink = _commands.Begin(Other, token: "", $"RPush {Keys[0]} a", $"RPush {Keys[1]} b");
+
+        _cluster.StepMicros = 2 * Limits.DefaultTimeoutMs * 1_000;
+        _cluster.Step();
+        _cluster.StepMicros = StepMs * 1_000;
+
+        Assert.Equal(["1", "1"], CommandClient.Results(_commands.Wait(sink)));
+    }
+
+    [Theory]
+    [InlineData("command")]
+    [InlineData("transaction")]
+    [InlineData("move")]
+    [InlineData("script")]
+    public void A_request_to_an_unavailable_partition_fails_in_time_while_large_work_goes_on_elsewhere(string kind)
+    {
+        Form(replicas: 1, pieceBytes: 100);
+        int lost = PartitionLedElsewhere();
+        (uint node, uint silent) = (Leader, _cluster.LeaderOf(lost)!.Value);
+        BatchSink large = _commands.Begin(node, token: "", $"RPush {Keys[0]}2 {Large}");
+        _cluster.Network.LosesBetween = (from, to) => from == TestCluster.AddressOf(silent) || to == TestCluster.AddressOf(silent);
+        long beganMs = _cluster.NowMs;
+
+        BatchSink sink = _commands.Wait(kind switch
+        {
+            "command" => _commands.Begin(node, token: "", $"RPush {Keys[lost]} a"),
+            "transaction" => _commands.Begin(node, token: "", $"RPush {Keys[0]} a", $"RPush {Keys[lost]} a"),
+            "move" => _commands.Begin(node, token: "", $"Rename {Keys[0]} {Keys[lost]}"),
+            _ => BeginScript(node, $"RPush {Keys[0]} a", $"RPush {Keys[lost]} a"),
+        });
+
+        Assert.Equal(FaultCode.Timeout, sink.Reply!.Fault);
+        Assert.InRange(_cluster.NowMs - beganMs, Limits.DefaultTimeoutMs, Limits.DefaultTimeoutMs + 2_000);
+        Assert.Null(large.Reply);
+        Assert.Equal(["1"], CommandClient.Results(_commands.Wait(large)));
+    }
+
+    [Fact]
+    public void A_request_fails_soon_after_its_transfer_has_stopped()
+    {
+        Form(replicas: 3);
+        _cluster.Network.BytesPerStep = SlowBytesPerStep;
+        BatchSink sink = _client.Begin(Other, Fakes.Requests.Put(1, Keys[0], Large));
+        _cluster.Steps(3_000 / StepMs);
+
+        _cluster.Network.BytesPerStep = 0;
+        long stoppedMs = _cluster.NowMs;
+
+        Assert.Equal(FaultCode.Timeout, _client.Wait(sink).Fault);
+        Assert.InRange(_cluster.NowMs - stoppedMs, Limits.DefaultTimeoutMs - 200, Limits.DefaultTimeoutMs + 1_200);
+    }
+
+    private void Form(int replicas, int? pieceBytes = null)
+    {
+        _cluster = TestCluster.Formed(nodes: 3, Partitions, options => options with
+        {
+            Replicas = replicas,
+            MaxEntryBytes = pieceBytes ?? options.MaxEntryBytes,
+            PieceBytes = pieceBytes ?? options.PieceBytes,
+        });
+        _cluster.StepMicros = StepMs * 1_000;
+        (_client, _commands) = (new BatchClient(_cluster), new CommandClient(_cluster));
+    }
+
+    private int PartitionLedElsewhere() => Enumerable.Range(0, Partitions).First(partition => _cluster.LeaderOf(partition) != Leader);
+
+    /// <summary>Waits for a request that succeeds only after its timeout.</summary>
+    private BatchSink Outlast(BatchSink sink)
+    {
+        long beganMs = _cluster.NowMs;
+        BatchReply reply = _client.Wait(sink);
+        Assert.True(reply.Fault == FaultCode.None, $"after {_cluster.NowMs - beganMs} ms: {reply.Fault} {reply.Outcome}");
+        Assert.InRange(_cluster.NowMs - beganMs, Limits.DefaultTimeoutMs + 1_000, long.MaxValue);
+        return sink;
+    }
+
+    private BatchSink BeginScript(uint node, params string[] commands)
+    {
+        var sink = new BatchSink();
+        byte[][] keys = [.. commands.Select(command => Encoding.UTF8.GetBytes(command.Split(' ')[1]))];
+        Assert.True(_cluster[node].Engine.Open(sink).TryRun(1, new Script(commands), keys, timeoutMs: 0));
+        return sink;
+    }
+
+    private sealed class Script(string[] commands) : IKeyProgram
+    {
+        public void Run(IKeyCopies copies)
+        {
+            foreach (string command in commands)
+            {
+                byte[] request = Fakes.Requests.Encode(CommandClient.Parse(command.Split(' ')));
+                copies.CarryOut(request, new System.Buffers.ArrayBufferWriter<byte>());
+            }
+        }
+    }
+}
