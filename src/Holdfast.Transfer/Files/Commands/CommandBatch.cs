@@ -57,10 +57,20 @@ internal sealed class CommandBatch
         }
     }
 
+    /// <summary>
+    /// How many commands from <paramref name="start"/> on can run without splitting a transaction of the file: at most
+    /// <paramref name="maxCount"/>, but at least the first command or transaction.
+    /// </summary>
+    public int CountWhole(int start, int maxCount)
+    {
+        int last = maxCount == 0 ? -1 : _commands.FindLastIndex(start + maxCount - 1, maxCount, static command => !command.IsContinued);
+        return (last >= 0 ? last : _commands.FindIndex(start, static command => !command.IsContinued)) + 1 - start;
+    }
+
     /// <summary>Adds a command, if the batch still takes it.</summary>
     private bool TryAdd(FileCommand command, bool mixesDatabases)
     {
-        bool fits = _commands.Count == 0
+        bool fits = _commands.Count == 0 || _commands[^1].IsContinued
             || (_commands.Count < MostCommands && _bytes + command.Bytes <= MostBytes && (mixesDatabases || command.Database == Database));
         if (fits)
         {

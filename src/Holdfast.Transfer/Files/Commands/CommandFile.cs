@@ -90,9 +90,10 @@ internal sealed class CommandFile(PipeReader text, long firstLine, string head, 
                     transaction = null;
                     break;
                 case "EXEC":
-                    foreach (FileCommand queued in transaction ?? [])
+                    for (int i = 0; i < transaction?.Count; i++)
                     {
-                        yield return queued;
+                        FileCommand queued = transaction[i];
+                        yield return queued with { IsContinued = transaction.ElementAtOrDefault(i + 1)?.Database == queued.Database };
                     }
 
                     transaction = null;

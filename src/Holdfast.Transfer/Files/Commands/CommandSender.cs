@@ -61,7 +61,7 @@ internal sealed class CommandSender(
             ];
             if (_replayer is null)
             {
-                await RunAsync(commands, cancellationToken);
+                await RunAsync(batch, commands, cancellationToken);
             }
             else
             {
@@ -89,7 +89,10 @@ internal sealed class CommandSender(
         }
     }
 
-    private async Task RunAsync(List<ReplayCommand> commands, CancellationToken cancellationToken)
+    private string RefusalOf(int commands) =>
+        commands == 1 ? target.Refusal : $"the transaction with this command was not executed: {target.Refusal}";
+
+    private async Task RunAsync(CommandBatch batch, List<ReplayCommand> commands, CancellationToken cancellationToken)
     {
         for (int count = commands.Count; commands.Count > 0;)
         {
@@ -97,7 +100,8 @@ internal sealed class CommandSender(
             if (outcome.Replies is not { } replies)
             {
                 // Those before it are fine. It may only have been one too many for a transaction.
-                count = outcome.RetryCount > 0 ? outcome.RetryCount : throw new BadLineException(commands[0].Line, target.Refusal);
+                int shorter = batch.CountWhole(batch.Commands.Count - commands.Count, outcome.RetryCount);
+                count = shorter < count ? shorter : throw new BadLineException(commands[0].Line, RefusalOf(count));
                 continue;
             }
 

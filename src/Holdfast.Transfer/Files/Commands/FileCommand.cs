@@ -14,5 +14,8 @@ internal sealed record FileCommand(byte[][] Words, long Line, long Next)
     /// <summary>The database that it is for.</summary>
     public int Database { get; init; }
 
+    /// <summary>Whether it must commit together with the next command, which is in the same transaction and database.</summary>
+    public bool IsContinued { get; init; }
+
     public long Bytes { get; } = Words.Sum(word => (long)word.Length);
 }

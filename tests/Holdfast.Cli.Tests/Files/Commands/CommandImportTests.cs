@@ -147,6 +147,47 @@ public sealed class CommandImportTests(ServedNode node) : IClassFixture<ServedNo
         Assert.Equal("m", await node.AskAsync("SMEMBERS set", database: 3));
     }
 
+    [Fact]
+    public async Task An_export_for_Redis_leaves_each_key_whole_or_absent_wherever_its_import_stops()
+    {
+        const int Cuts = 16;
+        string entries = string.Concat(Enumerable.Range(1, 600).Select(static id => $"XADD large {id}-1 f v\n"));
+        string elements = string.Join(' ', Enumerable.Range(0, 5_000));
+        string commands = $"{entries}RPUSH small {elements}\nEXPIRE large 900\nEXPIRE small 900\n";
+        Assert.Equal(0, await ImportAsync(Encoding.UTF8.GetBytes(commands)));
+        string path = _directory.PathOf("all.resp");
+        Assert.Equal(0, await new CliRun { HasNodes = true }.RunAsync(["export", path, .. node.Flags]));
+        byte[] file = await File.ReadAllBytesAsync(path);
+        async Task<string> StateOfAsync(string key, string length) =>
+            $"{await node.AskAsync($"{length} {key}")} {await node.AskAsync($"PERSIST {key}")}";
+
+        List<string> states = [];
+        int[] lengths = [.. Enumerable.Range(1, Cuts - 1).Select(cut => file.Length * cut / Cuts), file.Length - 20, file.Length];
+        foreach (int length in lengths)
+        {
+            await node.AskAsync("FLUSHALL");
+            await ImportAsync(file[..length]);
+            states.Add($"{await StateOfAsync("large", "XLEN")}, {await StateOfAsync("small", "LLEN")}");
+        }
+
+        Assert.Equal(["0 0, 0 0", "600 1, 0 0", "600 1, 5000 1"], states.Distinct());
+        Assert.Equal("2", await node.AskAsync("DBSIZE"));
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(600)]
+    public async Task A_transaction_in_a_file_is_not_split(int writes)
+    {
+        string file = $"SET a 1\nMULTI\n{string.Concat(Enumerable.Repeat("INCR a\n", writes))}SETT b 2\nEXEC\n";
+
+        Assert.Equal(1, await ImportAsync(Encoding.UTF8.GetBytes(file)));
+
+        Assert.Contains("line 3: the transaction with this command was not executed: ERR unknown", _cli.Error, StringComparison.Ordinal);
+        Assert.Contains("resume with --from-line 2", _cli.Error, StringComparison.Ordinal);
+        Assert.Equal("1", await node.AskAsync("GET a"));
+    }
+
     [Theory]
     [InlineData("SETT b 2", "line 2: ERR unknown command 'SETT'", "1 command was executed: resume with --from-line 2")]
     [InlineData("SET \"b 2", "line 2: a quote is not closed", "1 command was executed: resume with --from-line 2")]
