@@ -74,20 +74,6 @@ internal static class KeyCommands
         return trial.Outstanding > 0 ? trial : null;
     }
 
-    /// <summary>The <see cref="CommandTrial"/> of SWAPDB.</summary>
-    public static GatheredReply? TrySwap(RespSession session, in RespCommand command, ulong number)
-    {
-        if (!IntegerText.TryParse(command[1], out long one) || !IntegerText.TryParse(command[2], out long other)
-            || one == other || Math.Min(one, other) < 0 || Math.Max(one, other) >= KeyDatabase.Count)
-        {
-            return null;
-        }
-
-        DatabaseSwap trial = new((int)one, (int)other, session.Server.Gate.PartitionCount) { Number = number, IsTrial = true };
-        trial.Start(session);
-        return trial;
-    }
-
     /// <summary>SCAN cursor [MATCH pattern] [COUNT count] [TYPE type].</summary>
     public static void Scan(RespSession session, in RespCommand command)
     {
@@ -197,7 +183,14 @@ internal static class KeyCommands
                 return;
             }
 
-            DatabaseSwap swap = new(one, other, session.Server.Gate.PartitionCount) { Number = session.NextNumber, IsWrite = true };
+            if (session.QueuingInto is { } transaction)
+            {
+                transaction.TakeSwap(one, other);
+                return;
+            }
+
+            int partitions = session.Server.Gate.PartitionCount;
+            DatabaseSwap swap = new(new SwapPlan(one, other), partitions) { Number = session.NextNumber, IsWrite = true };
             session.Gather(swap, exclusive: true);
             swap.Start(session);
         }

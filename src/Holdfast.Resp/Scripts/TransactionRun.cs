@@ -1,6 +1,8 @@
 using System.Buffers;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.Pending;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Scripts;
@@ -24,6 +26,9 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
     private readonly ArrayBufferWriter<byte> _reply = new();
     private readonly ArrayBufferWriter<byte> _items = new();
     private ScriptBudget? _budget;
+
+    /// <summary>The databases of each SWAPDB. These commands come last.</summary>
+    public IReadOnlyList<(int One, int Other)> Swaps { get; init; } = [];
 
     /// <summary>What came of the operations, as of those of a batch.</summary>
     public ReadOnlySpan<byte> Items => _items.WrittenSpan;
@@ -49,7 +54,7 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
         int done = 0;
         foreach (QueuedScript script in scripts)
         {
-            if (!CarryOut(copies, done, script.OperationBytes))
+            if (!CarryOut(copies, operations.AsSpan(done..script.OperationBytes)))
             {
                 return;
             }
@@ -69,7 +74,11 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
             }
         }
 
-        CarryOut(copies, done, operations.Length);
+        bool isRunning = CarryOut(copies, operations.AsSpan(done));
+        for (int i = 0; isRunning && i < Swaps.Count; i++)
+        {
+            isRunning = Swap(copies, new SwapPlan(Swaps[i].One, Swaps[i].Other));
+        }
     }
 
     /// <inheritdoc/>
@@ -119,22 +128,54 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
         return count;
     }
 
-    private bool CarryOut(IKeyCopies copies, int from, int to)
+    private bool Swap(IKeyCopies copies, SwapPlan plan)
     {
-        if (from == to)
+        for (int side = 0; side < 2; side++)
+        {
+            if (!TrySend(copies, plan.ListingOf(side)))
+            {
+                return false;
+            }
+
+            plan.AddPage(side, _reply.WrittenSpan[Reply.HeaderBytes..]);
+        }
+
+        if (plan.Error is { } error)
+        {
+            copies.GiveUp();
+            Failure = (byte[])[.. Encoding.UTF8.GetBytes(error), .. FaultText.TransactionAborted];
+            return false;
+        }
+
+        var renames = new BatchBuilder();
+        plan.AddRenames(renames);
+        return renames.Count == 0 || CarryOut(copies, renames.ToRequest(key).Value);
+    }
+
+    private bool CarryOut(IKeyCopies copies, ReadOnlySpan<byte> part)
+    {
+        if (part.IsEmpty)
         {
             return true;
         }
 
+        const RequestFlags Flags = RequestFlags.Sequential | RequestFlags.AnySlot;
+        bool isDone = TrySend(copies, new Request { Operation = Operation.Batch, Flags = Flags, Key = key, Value = part });
+        _items.Write(isDone ? _reply.WrittenSpan[Reply.HeaderBytes..] : default);
+        return isDone;
+    }
+
+    /// <summary>Leaves the reply in <see cref="_reply"/>. False if the run has to end.</summary>
+    private bool TrySend(IKeyCopies copies, in Request request)
+    {
         _batch.ResetWrittenCount();
         _reply.ResetWrittenCount();
-        new Request { Operation = Operation.Batch, Flags = RequestFlags.Sequential | RequestFlags.AnySlot, Key = key, Value = operations.AsSpan(from, to - from) }.Write(_batch);
+        request.Write(_batch);
         copies.SetFullMemoryRule(FullMemoryRule.RefusesGrowth);
         copies.CarryOut(_batch.WrittenSpan, _reply);
         Invariant.Require(Reply.TryRead(_reply.WrittenSpan, out Reply reply, out _) == OperationStatus.Done, "copies answer at once");
         if (reply.Fault == FaultCode.None)
         {
-            _items.Write(reply.Payload);
             return true;
         }
 
@@ -142,7 +183,7 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
         {
             copies.GiveUp();
             IsOvertaken = reply.Fault == FaultCode.ConditionFailed;
-            Failure = Pending.FaultText.OfTransaction(reply with { Outcome = Outcome.NotApplied }, isWrite: true);
+            Failure = FaultText.OfTransaction(reply with { Outcome = Outcome.NotApplied }, isWrite: true);
         }
 
         return false;

@@ -144,9 +144,9 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
         ? !_scripts.CanAppend(spec, command)
         : spec is not null && WaitsForEarlier(spec, command);
 
-    // Scripts run outside the session, and may use any partition.
+    // Scripts run outside the session, and may use any partition. SWAPDB must list the keys of the earlier commands.
     private bool StartsAfterReplies(CommandSpec spec) => Transaction is { Queue: { } queue }
-        ? spec.Handler == TransactionCommands.Exec && queue.Scripts.Count > 0
+        ? spec.Handler == TransactionCommands.Exec && (queue.Scripts.Count > 0 || queue.Swaps is not null)
         : spec.MayBlock || spec.ComesAfterReplies || (spec.RunsScript && !Options.Bugs.StartsScriptsEarly);
 
     // One reply of the engine may complete several scripts.

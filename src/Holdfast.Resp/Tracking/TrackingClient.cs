@@ -117,7 +117,7 @@ internal sealed partial class TrackingClient(
 
     /// <summary>Whether changes of a key are invalidated for it.</summary>
     public bool Tracks(ReadOnlySpan<byte> name) =>
-        Has(TrackingOptions.Broadcast) ? PrefixOf(name) >= 0 && !name.StartsWith(DatabaseSwap.Aside) : FindKey(name) is not null;
+        Has(TrackingOptions.Broadcast) ? PrefixOf(name) >= 0 && !name.StartsWith(SwapPlan.Aside) : FindKey(name) is not null;
 
     /// <summary>A command, whose keys have their whole names, is about to be carried out or queued.</summary>
     public void OnCommand(CommandSpec spec, in RespCommand command, bool isQueued)

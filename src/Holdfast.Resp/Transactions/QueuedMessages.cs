@@ -38,7 +38,7 @@ internal sealed class QueuedMessages
         bool isMessage = spec.Channels is { IsFirstAlone: true };
 
         // These take effect or fail after the commit, and later messages must follow them.
-        _isClosed |= spec.IsForListeners || spec.InTransaction is TransactionRule.ChangesAll or TransactionRule.Last;
+        _isClosed |= spec.IsForListeners || spec.InTransaction == TransactionRule.ChangesAll;
         if (isMessage && !_isClosed)
         {
             _messages.Add(new QueuedMessage(index, scripts, command));

@@ -264,6 +264,14 @@ internal sealed class Transaction(BufferBudget budget)
         }
     }
 
+    /// <summary>Takes a SWAPDB. Its keys are listed at EXEC. Until then, a write that changes nothing stands for its renames.</summary>
+    public void TakeSwap(int one, int other)
+    {
+        Take(ReplyShape.Ok, new Request { Operation = Operation.Delete, Key = SwapPlan.Aside });
+        (Queue!.Swaps ??= []).Add((one, other));
+        IsOverPartitions = true;
+    }
+
     /// <summary>Takes a script.</summary>
     public void Take(ScriptRun run)
     {

@@ -186,7 +186,7 @@ internal sealed class TransactionExecutor(
             queue.Write(replies.Writer, _incompleteResults);
             if (queue.TakeOfAll() is { } next)
             {
-                if (next.Spec.InTransaction is TransactionRule.ChangesAll or TransactionRule.Last)
+                if (next.Spec.InTransaction == TransactionRule.ChangesAll)
                 {
                     ReleaseSnapshot();
                 }
@@ -234,6 +234,7 @@ internal sealed class TransactionExecutor(
     private string? Add(CommandSpec spec, in RespCommand command)
     {
         Current.BeginCommand();
+        Current.Queue!.EndsKeyCommands |= spec.InTransaction == TransactionRule.Last;
         _hasFlush |= spec.InTransaction == TransactionRule.ChangesAll;
         if (spec.Handler == ScriptCommands.Load)
         {
@@ -241,7 +242,7 @@ internal sealed class TransactionExecutor(
             context.Server.Scripts.Load(command[2], isKept: true, out _);
         }
 
-        if (spec.InTransaction is TransactionRule.ReadsAll or TransactionRule.Afterwards or TransactionRule.Last
+        if (spec.InTransaction is TransactionRule.ReadsAll or TransactionRule.Afterwards
             || (spec.InTransaction == TransactionRule.ChangesAll && router.IsCluster))
         {
             var kept = new KeptCommand(spec, command);
@@ -294,7 +295,7 @@ internal sealed class TransactionExecutor(
             HasMessages = !batch.Messages.IsEmpty,
             Outstanding = 1,
         };
-        bool hasTrials = queue is { IsWrite: true, Trials: not null };
+        bool hasTrials = queue is { IsWrite: true, Trials: not null } or { Swaps: not null };
         replies.Add(reply, exclusive: _hasSelect || hasTrials);
         batch.Id = RequestId.Of(reply.Number, 0);
         if (hasTrials)
@@ -319,7 +320,7 @@ internal sealed class TransactionExecutor(
         }
 
         byte[] firstKey = Current.Key.ToArray();
-        var run = new TransactionRun(Current.Operations, firstKey, queue.Scripts, queue.Messages);
+        var run = new TransactionRun(Current.Operations, firstKey, queue.Scripts, queue.Messages) { Swaps = queue.Swaps ?? [] };
         List<byte[]> keys = firstKey.Length > 0 ? [firstKey] : [];
         keys.AddRange(queue.Scripts.SelectMany(script => script.Run.KeyNames));
         TransactionReply reply = new(this, queue, DatabaseToRestore)

@@ -44,13 +44,16 @@ internal sealed class TransactionQueue(int checks)
     public bool HasOfAll => _ofAll.Count > 0;
 
     /// <summary>Whether EXEC has nothing to run besides the operations of its batch.</summary>
-    public bool IsOnlyBatch => _scripts.Count + _late.Count + _ofAll.Count == 0;
+    public bool IsOnlyBatch => _scripts.Count + _late.Count + _ofAll.Count == 0 && Swaps is null;
 
     /// <summary>Whether one of them deletes all keys of the node, once the others are done. Commands on all keys that follow it show what is there then.</summary>
     public bool IsFlushedLast { get; private set; }
 
     /// <summary>Whether a command is queued that no command on keys may follow.</summary>
-    public bool EndsKeyCommands { get; private set; }
+    public bool EndsKeyCommands { get; set; }
+
+    /// <summary>The databases of each SWAPDB, in order; null if there is none.</summary>
+    public List<(int One, int Other)>? Swaps { get; set; }
 
     /// <summary>Whether a command that runs after the batch may write or publish.</summary>
     public bool WritesAfterwards => _ofAll.Any(static command => ClientPause.MayWrite(command.Spec));
@@ -93,7 +96,6 @@ internal sealed class TransactionQueue(int checks)
         _ofAll.Enqueue(command);
         (Messages ??= new()).Add(_commands.Count, _scripts.Count, command);
         IsFlushedLast |= command.Spec.InTransaction == TransactionRule.ChangesAll;
-        EndsKeyCommands |= command.Spec.InTransaction == TransactionRule.Last;
         _commands.Add(new QueuedCommand(ReplyForm.OfAll, default, default, 0));
         _keptBytes += command.Bytes;
     }

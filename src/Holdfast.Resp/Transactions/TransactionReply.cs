@@ -1,5 +1,7 @@
 using System.Buffers;
+using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts;
@@ -14,6 +16,10 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     private GatheredReply? _trial;
     private ArrayBufferWriter<byte>? _batch;
 
+    // The operations of the deferred batch, with the renames of the swaps that have started.
+    private BatchBuilder? _withRenames;
+    private int _startedSwaps;
+
     /// <summary>Of a transaction with scripts: its run.</summary>
     public TransactionRun? Run { get; init; }
 
@@ -26,13 +32,18 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     /// <summary>Keeps the batch until the trials of the transaction's commands have succeeded.</summary>
     public void Defer(in Request batch) => batch.Write(_batch = new ArrayBufferWriter<byte>(batch.EncodedBytes));
 
-    /// <summary>Starts the next trial, or sends the deferred batch or the run after the last one.</summary>
+    /// <summary>Starts the next trial or SWAPDB listing, or sends the deferred batch or the run after the last one.</summary>
     public void SendNext(RespSession session)
     {
         _trial = null;
         while (_trial is null && queue.Trials is { } trials && trials.TryDequeue(out KeptCommand? next))
         {
             _trial = next.Spec.Trial!(session, next.Command, Number);
+        }
+
+        while (_trial is null && Run is null && _startedSwaps < queue.Swaps?.Count)
+        {
+            _trial = StartSwap(session, queue.Swaps[_startedSwaps++]);
         }
 
         Outstanding = _trial?.Outstanding ?? 1;
@@ -43,9 +54,13 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
         else if (_trial is null)
         {
             _ = Request.TryRead(_batch!.WrittenSpan, out Request batch, out _);
+            batch.Value = _withRenames is null ? batch.Value : _withRenames.ToRequest(batch.Key).Value;
             session.Send(batch, mayBeStale: false);
         }
     }
+
+    /// <inheritdoc/>
+    public override Deed? Describe(CommandSpec spec) => queue.Swaps is null || _checkFailed ? null : RequestAudit.DescribeFlush("swapdb");
 
     /// <inheritdoc/>
     public override void Release(HeldReplies held) => held.Release(_items);
@@ -110,6 +125,25 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
         {
             queue.Write(writer, _items.Bytes);
         }
+    }
+
+    private DatabaseSwap? StartSwap(RespSession session, (int One, int Other) databases)
+    {
+        if (_withRenames is null)
+        {
+            _withRenames = new BatchBuilder();
+            _ = Request.TryRead(_batch!.WrittenSpan, out Request batch, out _);
+            ReadOnlySpan<byte> rest = batch.Value;
+            for (; Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; rest = rest[used..])
+            {
+                _withRenames.Add(operation);
+            }
+        }
+
+        var plan = new SwapPlan(databases.One, databases.Other);
+        var swap = new DatabaseSwap(plan, session.Server.Gate.PartitionCount, _withRenames) { Number = Number };
+        swap.Start(session);
+        return swap.Outstanding > 0 ? swap : null;
     }
 
     private void ContinueTrial(GatheredReply trial, RespSession session, int part, in Reply reply)

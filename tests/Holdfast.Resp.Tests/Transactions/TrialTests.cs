@@ -2,7 +2,7 @@ using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Transactions;
 
-/// <summary>KEYS and SWAPDB run after their transaction's commit, so their limits are checked before it.</summary>
+/// <summary>The limits of KEYS and SWAPDB stop their whole transaction.</summary>
 public sealed class TrialTests
 {
     private const string Aborted = "; none of the transaction's commands were applied\r\n";
@@ -33,5 +33,47 @@ public sealed class TrialTests
         client.Send("DEL k0 k1\r\n");
         Assert.EndsWith("+OK\r\n", client.Send($"MULTI\r\n{write}\r\nSWAPDB 0 1\r\nEXEC\r\n"), StringComparison.Ordinal);
         Assert.Equal("+OK\r\n:3333\r\n", client.Send("SELECT 1\r\nDBSIZE\r\n"));
+    }
+
+    [Fact]
+    public void SWAPDB_commits_with_its_transaction()
+    {
+        using FakeConnection client = _node.Connect();
+        client.Send("SET old 1\r\n");
+        _node.Gate.Log.Clear();
+
+        Assert.EndsWith("*2\r\n+OK\r\n+OK\r\n", client.Send("MULTI\r\nSET new 1\r\nSWAPDB 0 1\r\nEXEC\r\n"), StringComparison.Ordinal);
+
+        string commit = Assert.Single(_node.Gate.Log, line => line.Contains("Rename", StringComparison.Ordinal));
+        Assert.StartsWith("Sequential: Put new, ", commit, StringComparison.Ordinal);
+        Assert.Equal(":0\r\n+OK\r\n:2\r\n", client.Send("DBSIZE\r\nSELECT 1\r\nDBSIZE\r\n"));
+    }
+
+    [Theory]
+    [InlineData("SWAPDB 0 1", "b=2 c=2|a=1 b=1|")]
+    [InlineData("SWAPDB 0 1;SWAPDB 1 2", "b=2 c=2||a=1 b=1")]
+    [InlineData("APPEND c 3;RENAME a d;DEL b;SWAPDB 1 0", "b=2 c=2|c=3 d=1|")]
+    [InlineData("FLUSHDB;SET c 3;SWAPDB 0 1", "b=2 c=2|c=3|")]
+    [InlineData("FLUSHALL;SET c 3;SWAPDB 0 1", "|c=3|")]
+    [InlineData("SET d 4;DBSIZE;SWAPDB 0 2", "|b=2 c=2|a=1 b=1 d=4")]
+    [InlineData("EVAL \"redis.call('SET', 'c', 3)\" 0;SWAPDB 0 1;SWAPDB 1 2", "b=2 c=2||a=1 b=1 c=3")]
+    public void SWAPDB_sees_the_earlier_commands_of_its_transaction(string commands, string databases)
+    {
+        using FakeConnection client = _node.Connect();
+        client.Send("SELECT 1\r\nMSET b 2 c 2\r\nSELECT 0\r\nMSET a 1 b 1\r\n");
+        string ContentOf(int database)
+        {
+            client.Send($"SELECT {database}\r\n");
+            return string.Join(' ',
+                from key in "abcd"
+                let reply = client.Send($"GET {key}\r\n")
+                where reply != "$-1\r\n"
+                select $"{key}={reply[4]}");
+        }
+
+        string replies = client.Send($"MULTI;{commands};EXEC;".Replace(";", "\r\n", StringComparison.Ordinal));
+
+        Assert.EndsWith("+OK\r\n", replies, StringComparison.Ordinal);
+        Assert.Equal(databases, string.Join('|', Enumerable.Range(0, 3).Select(ContentOf)));
     }
 }
