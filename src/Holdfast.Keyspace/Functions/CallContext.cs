@@ -224,9 +224,28 @@ internal ref struct CallContext
         {
             // Every loop that writes a result asks this for each element.
             Meter.Add(1);
-            return _result.WrittenCount > MaxReplyBytes;
+            return _result.WrittenCount > MaxReplyBytes || _scope.Frame.HasOmittedElement;
         }
     }
+
+    /// <summary>
+    /// Adds a stored element to the result. One that alone exceeds the result limit may not fit into the heap, so it isn't copied. The
+    /// function must check <see cref="HasLongResult"/> before it changes anything or ends.
+    /// </summary>
+    public readonly void WriteElement(ReadOnlySpan<byte> element)
+    {
+        if (ExceedsResultLimit(element))
+        {
+            _scope.Frame.HasOmittedElement = true;
+        }
+        else
+        {
+            Result.Bytes(element);
+        }
+    }
+
+    /// <summary>Ends a function that has written its result and changed nothing.</summary>
+    public readonly ApplyStatus EndReading() => HasLongResult ? RefuseLength() : ApplyStatus.Applied;
 
     /// <inheritdoc cref="CallScope.ExceedsResultLimit"/>
     public readonly bool ExceedsResultLimit(ReadOnlySpan<byte> value) => _scope.ExceedsResultLimit(value);

@@ -131,7 +131,7 @@ public sealed class CallRunner
     {
         CallFrame frame = _scope.Frame;
         frame.Result.ResetWrittenCount();
-        frame.Work = 0;
+        (frame.Work, frame.HasOmittedElement) = (0, false);
         bool read = CallBody.TryRead(command.Value, out CallBody body);
         Invariant.Require(read, "a call was read before");
         var call = new CallContext(_scope, body, command.Slots, frame.Result);

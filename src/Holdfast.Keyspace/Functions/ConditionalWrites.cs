@@ -44,6 +44,11 @@ internal static class ConditionalWrites
             return status != ApplyStatus.Applied ? status : ApplyStatus.ValueTooLarge;
         }
 
+        if (options.ReturnsOld && call.ExceedsResultLimit(old))
+        {
+            return call.RefuseLength();
+        }
+
         if (options.ReturnsOld && type is not null)
         {
             call.Result.Bytes(old);

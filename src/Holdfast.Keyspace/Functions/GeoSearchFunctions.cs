@@ -73,7 +73,7 @@ internal static class GeoSearchFunctions
                 call.Result.Array(parts);
             }
 
-            call.Result.Bytes(set.MemberAt(place.Rank, out double score));
+            call.WriteElement(set.MemberAt(place.Rank, out double score));
             if (search.WithDistance)
             {
                 call.Result.Bytes(GeoPoint.FormatDistance(place.Distance / search.UnitMeters));

@@ -100,7 +100,7 @@ internal static class HashFunctions
         }
 
         WriteValue(call, hash, call.Next());
-        return ApplyStatus.Applied;
+        return call.EndReading();
     }
 
     private static ApplyStatus HMGet(ref CallContext call)
@@ -125,7 +125,7 @@ internal static class HashFunctions
         if (hash.TryGet(field, out ReadOnlySpan<byte> value))
         {
             call.CountWork(value.Length);
-            call.Result.Bytes(value);
+            call.WriteElement(value);
             return true;
         }
 
@@ -167,12 +167,12 @@ internal static class HashFunctions
 
             if (fields)
             {
-                call.Result.Bytes(field);
+                call.WriteElement(field);
             }
 
             if (values)
             {
-                call.Result.Bytes(value);
+                call.WriteElement(value);
             }
         }
 

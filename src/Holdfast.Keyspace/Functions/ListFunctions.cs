@@ -71,7 +71,13 @@ internal static class ListFunctions
         if (!hasCount)
         {
             long index = atFirst ? 0 : list.Count - 1;
-            call.Result.Bytes(list[index]);
+            ReadOnlySpan<byte> element = list[index];
+            if (call.ExceedsResultLimit(element))
+            {
+                return call.RefuseLength();
+            }
+
+            call.Result.Bytes(element);
             list.RemoveRange(index, 1);
             return ApplyStatus.Applied;
         }
@@ -99,7 +105,7 @@ internal static class ListFunctions
         ItemCursor cursor = atFirst ? list.Items.From(0) : list.Items.From(list.Count - 1, step: -1);
         for (long i = 0; i < count && cursor.MoveNext(); i++)
         {
-            call.Result.Bytes(cursor.Current);
+            call.WriteElement(cursor.Current);
             if (call.HasLongResult)
             {
                 return false;
@@ -136,14 +142,14 @@ internal static class ListFunctions
         index = index < 0 ? index + list.Count : index;
         if (index >= 0 && index < list.Count)
         {
-            call.Result.Bytes(list[index]);
+            call.WriteElement(list[index]);
         }
         else
         {
             call.Result.Null();
         }
 
-        return ApplyStatus.Applied;
+        return call.EndReading();
     }
 
     private static ApplyStatus LSet(ref CallContext call)
@@ -225,7 +231,7 @@ internal static class ListFunctions
         for (long i = 0; i < range.Count && cursor.MoveNext(); i++)
         {
             call.CountWork(cursor.Current.Length);
-            call.Result.Bytes(cursor.Current);
+            call.WriteElement(cursor.Current);
             if (call.HasLongResult)
             {
                 return call.RefuseLength();
@@ -332,7 +338,13 @@ internal static class ListFunctions
         }
 
         long index = takesFirst ? 0 : source.Count - 1;
-        byte[] element = source[index].ToArray();
+        ReadOnlySpan<byte> stored = source[index];
+        if (call.ExceedsResultLimit(stored))
+        {
+            return call.RefuseLength();
+        }
+
+        byte[] element = stored.ToArray();
         source.RemoveRange(index, 1);
         destination.Insert(putsFirst ? 0 : destination.Count, element);
         destination.Notify(putsFirst ? KeyEvent.LPush : KeyEvent.RPush);

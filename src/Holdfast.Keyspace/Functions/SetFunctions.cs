@@ -111,7 +111,7 @@ internal static class SetFunctions
         while (!call.HasLongResult && cursor.MoveNext())
         {
             call.CountWork(cursor.Current.Length);
-            call.Result.Bytes(MapEdit.FieldOf(order is null ? cursor.Current : set.Items[order[cursor.Index]]));
+            call.WriteElement(MapEdit.FieldOf(order is null ? cursor.Current : set.Items[order[cursor.Index]]));
         }
 
         return !call.HasLongResult;
@@ -185,7 +185,7 @@ internal static class SetFunctions
         foreach (long index in RandomPick.Different(random, set.Count, count, call.Meter))
         {
             indexes.Add(index);
-            call.Result.Bytes(set.FieldAt(index, out _));
+            call.WriteElement(set.FieldAt(index, out _));
             if (call.HasLongResult)
             {
                 return call.RefuseLength();

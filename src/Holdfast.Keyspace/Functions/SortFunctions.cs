@@ -84,7 +84,7 @@ internal static class SortFunctions
             {
                 if (ShowsElement(options, i))
                 {
-                    call.Result.Bytes(elements[index]);
+                    call.WriteElement(elements[index]);
                 }
                 else
                 {

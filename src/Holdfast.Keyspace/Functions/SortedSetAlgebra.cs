@@ -63,7 +63,7 @@ internal static class SortedSetAlgebra
         ItemCursor cursor = result.Items.From(0);
         while (cursor.MoveNext() && !call.HasLongResult)
         {
-            call.Result.Bytes(SortedSetEdit.Split(cursor.Current, out double score));
+            call.WriteElement(SortedSetEdit.Split(cursor.Current, out double score));
             if (withScores)
             {
                 call.Result.Double(score);

@@ -249,7 +249,7 @@ internal static class SortedSetFunctions
                 call.Result.Array(2);
             }
 
-            call.Result.Bytes(SortedSetEdit.Split(cursor.Current, out double score));
+            call.WriteElement(SortedSetEdit.Split(cursor.Current, out double score));
             call.Result.Double(score);
             if (call.HasLongResult)
             {

@@ -67,7 +67,7 @@ internal static class SortedSetRanges
         for (long i = 0; i < found.Count && cursor.MoveNext(); i++)
         {
             call.CountWork(cursor.Current.Length);
-            call.Result.Bytes(SortedSetEdit.Split(cursor.Current, out double score));
+            call.WriteElement(SortedSetEdit.Split(cursor.Current, out double score));
             if (range.WithScores)
             {
                 call.Result.Double(score);

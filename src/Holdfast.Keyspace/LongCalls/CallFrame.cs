@@ -22,6 +22,9 @@ internal sealed class CallFrame(LongCall? owner = null)
     /// <summary>The <see cref="Command.ResultLimit"/> of a write, or the <see cref="KeyspaceOptions.ReadResultLimit"/> of a read.</summary>
     public int ResultLimit { get; set; }
 
+    /// <summary>Whether an element was left out of the result, because it alone exceeds <see cref="ResultLimit"/>.</summary>
+    public bool HasOmittedElement { get; set; }
+
     /// <summary>The clock of a query; zero for a write.</summary>
     public ulong QueryMs { get; set; }
 }

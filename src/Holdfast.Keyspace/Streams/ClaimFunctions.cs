@@ -56,6 +56,11 @@ internal static class ClaimFunctions
             return status;
         }
 
+        if (call.NeedsDryRun(call.MemoryOf(key)) && call.IsOverResultLimit(claim.DryRun(stream.View, ids, ids.Count)))
+        {
+            return call.RefuseLength();
+        }
+
         if (stream.View.TryGetGroup(claim.Group, out StreamItem group) && lastId > group.Id)
         {
             stream.Put(group with { Group = claim.Group, Id = lastId });
@@ -116,6 +121,11 @@ internal static class ClaimFunctions
         // With one more, where the next call goes on.
         int attempts = (int)Math.Min(count * AttemptsOfEach, StreamCalls.MostDelivered);
         List<StreamId> ids = stream.View.IdsOf(stream.View.PendingOf(claim.Group, start, StreamId.Max).Take(attempts + 1));
+        if (call.NeedsDryRun(call.MemoryOf(key)) && call.IsOverResultLimit(claim.DryRun(stream.View, ids, count)))
+        {
+            return call.RefuseLength();
+        }
+
         List<StreamId> deleted = [];
         int next = 0;
         while (next < Math.Min(attempts, ids.Count) && count > 0 && claim.Try(stream, ids[next]) is var verdict and not Verdict.ResultIsFull)
@@ -202,8 +212,7 @@ internal static class ClaimFunctions
             }
 
             bool isPending = stream.View.TryGet(claimed, out StreamItem pending);
-            bool isReleased = followsRedis8 && pending.IsReleased;
-            if (isPending ? !isReleased && (long)(_nowMs - Math.Min(pending.TimeMs, _nowMs)) < LeastIdleMs : !Forces)
+            if (!IsClaimable(isPending, pending))
             {
                 return Verdict.Left;
             }
@@ -223,6 +232,22 @@ internal static class ClaimFunctions
             stream.Put(claimed with { Count = deliveries });
             _claimed.Add(id);
             return Verdict.Claimed;
+        }
+
+        /// <summary>The budget that would be left after claiming up to so many of these entries.</summary>
+        public readonly long DryRun(StreamView stream, List<StreamId> ids, long count)
+        {
+            long budget = _budget;
+            for (int i = 0; i < ids.Count && count > 0 && !ShowsIdsAlone; i++)
+            {
+                bool isPending = stream.TryGetPending(Group, ids[i], out StreamItem pending);
+                if (IsClaimable(isPending, pending) && stream.TryGetEntry(ids[i], out StreamItem entry))
+                {
+                    count -= StreamCalls.TryAfford(entry, ref budget) ? 1 : 0;
+                }
+            }
+
+            return budget;
         }
 
         public readonly void NoteAttempt(StreamEdit stream)
@@ -249,5 +274,9 @@ internal static class ClaimFunctions
                 }
             }
         }
+
+        private readonly bool IsClaimable(bool isPending, scoped in StreamItem pending) => isPending
+            ? (followsRedis8 && pending.IsReleased) || (long)(_nowMs - Math.Min(pending.TimeMs, _nowMs)) >= LeastIdleMs
+            : Forces;
     }
 }

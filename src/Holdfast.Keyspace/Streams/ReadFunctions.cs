@@ -44,6 +44,11 @@ internal static class ReadFunctions
             return status;
         }
 
+        if (ExceedsResultLimit(reader, keys, ids: call))
+        {
+            return call.RefuseLength();
+        }
+
         // The number of streams comes first, and is known last.
         var found = new ArrayBufferWriter<byte>();
         int streams = 0;
@@ -94,6 +99,31 @@ internal static class ReadFunctions
         return status;
     }
 
+    private static bool ExceedsResultLimit(scoped Reader reader, CallContext keys, CallContext ids)
+    {
+        long storedBytes = 0;
+        for (CallContext rest = keys; keys.ResultLimit > 0 && rest.KeysLeft > 0;)
+        {
+            storedBytes += rest.MemoryOf(rest.NextKey());
+        }
+
+        if (!keys.NeedsDryRun(storedBytes))
+        {
+            return false;
+        }
+
+        while (keys.KeysLeft > 0)
+        {
+            _ = reader.Open(ids, keys.NextKey(), ids.Next(), out StreamEdit? stream, out StreamId? after);
+            if (stream is not null)
+            {
+                reader.DryRun(ids, stream.View, after);
+            }
+        }
+
+        return ids.IsOverResultLimit(reader.Budget);
+    }
+
     private static ApplyStatus Peek(ref CallContext call)
     {
         CallKey key = call.NextKey();
@@ -138,6 +168,8 @@ internal static class ReadFunctions
     private ref struct Reader()
     {
         private long _budget = StreamCalls.MostShownBytes;
+
+        public readonly long Budget => _budget;
 
         public bool HasGroup { get; init; }
 
@@ -200,6 +232,19 @@ internal static class ReadFunctions
             }
         }
 
+        /// <summary>Takes from the budget what <see cref="TryServe"/> would take, and changes nothing else.</summary>
+        public void DryRun(scoped in CallContext call, StreamView view, StreamId? after)
+        {
+            if (HasGroup && after is { } seen)
+            {
+                _ = SelectOwned(view, seen);
+            }
+            else
+            {
+                _ = SelectNext(call, view, after, out _);
+            }
+        }
+
         /// <summary>Writes the key and its entries; false when there is nothing to say of it.</summary>
         public bool TryServe(scoped in CallContext call, scoped in CallKey key, StreamEdit stream, StreamId? after)
         {
@@ -211,9 +256,8 @@ internal static class ReadFunctions
             }
 
             StreamView view = stream.View;
-            List<StreamId>? idle = MinIdleMs is { } minIdleMs ? Afford(view, IdleEntries.Find(call, view, Group, minIdleMs, Count)) : null;
+            ItemRange range = SelectNext(call, view, after, out List<StreamId>? idle);
             int claimed = idle?.Count ?? 0;
-            ItemRange range = Afford(view, view.EntriesAfter(after ?? LastDelivered(view, Group).Id).Take(Count - claimed));
             if (range.Count + claimed == 0)
             {
                 if (HasGroup && call.FollowsRedis8)
@@ -227,7 +271,11 @@ internal static class ReadFunctions
             BeginStream(call, key);
             if (idle is null)
             {
-                call.WriteEntries(view, range);
+                call.Result.Array((int)range.Count);
+                for (StreamCursor entries = view.In(range); entries.MoveNext(); call.Meter.Add(1))
+                {
+                    call.Result.Entry(entries.Current);
+                }
             }
             else
             {
@@ -241,6 +289,15 @@ internal static class ReadFunctions
 
             return true;
         }
+
+        private ItemRange SelectNext(scoped in CallContext call, StreamView view, StreamId? after, out List<StreamId>? idle)
+        {
+            idle = MinIdleMs is { } minIdleMs ? Afford(view, IdleEntries.Find(call, view, Group, minIdleMs, Count)) : null;
+            return Afford(view, view.EntriesAfter(after ?? LastDelivered(view, Group).Id).Take(Count - (idle?.Count ?? 0)));
+        }
+
+        private List<StreamId> SelectOwned(StreamView view, StreamId after) =>
+            Afford(view, view.IdsOf(view.OwnedBy(Group, Consumer, after.Next ?? after, StreamId.Max).Take(Count)));
 
         // Writes the claimed entries and then the new ones, each with its idle time and the number of its earlier deliveries.
         private readonly void Claim(scoped in CallContext call, StreamEdit stream, List<StreamId> idle, ItemRange fresh)
@@ -331,8 +388,7 @@ internal static class ReadFunctions
         private void ServeAgain(scoped in CallContext call, StreamEdit stream, StreamId after)
         {
             See(call, stream, isActive: false);
-            ItemRange owned = stream.View.OwnedBy(Group, Consumer, after.Next ?? after, StreamId.Max).Take(Count);
-            List<StreamId> ids = Afford(stream.View, stream.View.IdsOf(owned));
+            List<StreamId> ids = SelectOwned(stream.View, after);
             call.Result.Array(ids.Count);
             foreach (StreamId id in ids)
             {

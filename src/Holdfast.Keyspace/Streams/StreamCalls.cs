@@ -12,6 +12,9 @@ internal static class StreamCalls
     /// </summary>
     public const int MostShownBytes = 16 << 20;
 
+    /// <summary>How many times its stored size an entry takes in a result, at most.</summary>
+    private const int MaxResultGrowth = 8;
+
     /// <summary>The most pending entries that one read or claim makes or looks at. Part of what the log means: never changes.</summary>
     public const int MostDelivered = 10_000;
 
@@ -108,6 +111,16 @@ internal static class StreamCalls
         return fits;
     }
 
+    /// <summary>
+    /// Whether the entries that <see cref="TryAfford"/> has accepted exceed the result limit. A function that delivers entries checks this
+    /// with a dry run, because it can't be refused once it has changed something.
+    /// </summary>
+    public static bool IsOverResultLimit(this in CallContext call, long budget) => MostShownBytes - budget > call.ResultLimit;
+
+    /// <summary>Whether a result may exceed the result limit at all, so that it needs a dry run.</summary>
+    public static bool NeedsDryRun(this in CallContext call, long storedBytes) =>
+        call.ResultLimit > 0 && storedBytes > call.ResultLimit / MaxResultGrowth;
+
     /// <summary>How long ago a time was; zero for one that is still to come.</summary>
     public static long IdleSince(this in CallContext call, ulong timeMs) => (long)(call.NowMs - Math.Min(timeMs, call.NowMs));
 
@@ -139,7 +152,4 @@ internal static class StreamCalls
             call.Result.Entry(entries.Current);
         }
     }
-
-    /// <summary>Ends a function that has written its result and changed nothing.</summary>
-    public static ApplyStatus EndReading(this in CallContext call) => call.HasLongResult ? call.RefuseLength() : ApplyStatus.Applied;
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Api;
 using Holdfast.Buffers;
 
 namespace Holdfast.Server.Hosting;
@@ -47,14 +48,19 @@ internal static class NodeBudget
     public static long FindHeapBytes() =>
         Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, FindProcessLimit() is { } limit ? HeapBytesOf(limit) : long.MaxValue);
 
-    /// <summary>The error text for a log that doesn't fit the heap. At worst, all of it is read, kept and copied at once.</summary>
-    public static string DescribeLogTooLarge(long logBytes, long heapBytes)
+    /// <summary>
+    /// The error text for a node that ran out of memory. At worst, all of its log is read, kept and copied at once, or else its largest
+    /// value is.
+    /// </summary>
+    public static string DescribeOutOfMemory(long logBytes, long heapBytes)
     {
-        long neededMiB = ((FixedHeapBytes + (3 * logBytes)) >> 20) + 1;
+        long neededBytes = Math.Max(FixedHeapBytes + (3 * Math.Max(logBytes, Limits.DefaultMaxValueBytes)), 2 * heapBytes);
+        long neededMiB = (neededBytes >> 20) + 1;
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"the log's entries don't fit the .NET heap of {heapBytes >> 20} MiB; no data was lost; the node needs a heap of up to "
-                + $"{neededMiB} MiB to start, so give it {((neededMiB * 5) + 1) / 2} MiB of memory");
+            $"the node ran out of memory with a .NET heap of {heapBytes >> 20} MiB, probably because its log or values were written when "
+                + $"it had more; no acknowledged write was lost; the node needs a heap of up to {neededMiB} MiB to start, "
+                + $"so give it {((neededMiB * 5) + 1) / 2} MiB of memory");
     }
 
     /// <summary>Data in flight is copied and leaves garbage. So the budget is half of the free memory, or 35% of the free heap.</summary>

@@ -105,7 +105,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
         }
         catch (OutOfMemoryException failure)
         {
-            throw LogTooLarge(options, failure);
+            throw OutOfMemory(options, failure);
         }
     }
 
@@ -130,15 +130,15 @@ internal sealed class NodeHost : IHost, IEngineChannel
     /// <inheritdoc/>
     void IEngineChannel.Send(int engine, EngineMessage letter) => _engines[engine].Letters.Add(letter);
 
-    private static NodeStoppedException LogTooLarge(ServerOptions options, Exception failure)
+    private static NodeStoppedException OutOfMemory(ServerOptions options, Exception failure)
     {
         var folder = new DirectoryInfo(Path.Combine(options.Data, "log"));
         long logBytes = folder.Exists ? folder.EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Length) : 0;
-        return new(NodeBudget.DescribeLogTooLarge(logBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes), failure);
+        return new(NodeBudget.DescribeOutOfMemory(logBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes), failure);
     }
 
     private void Fail(Exception failure) =>
-        _failed.TrySetResult(failure is OutOfMemoryException && View.Latest.IsLoading ? LogTooLarge(_options, failure) : failure);
+        _failed.TrySetResult(failure is OutOfMemoryException ? OutOfMemory(_options, failure) : failure);
 
     private void ListenToClusterClients()
     {

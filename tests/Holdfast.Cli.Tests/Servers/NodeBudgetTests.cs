@@ -30,7 +30,7 @@ public sealed class NodeBudgetTests
     [Fact]
     public void The_error_for_a_log_that_does_not_fit_names_enough_memory() => Assert.EndsWith(
         "a heap of up to 343 MiB to start, so give it 858 MiB of memory",
-        NodeBudget.DescribeLogTooLarge(logBytes: 100 << 20, heapBytes: 102 << 20),
+        NodeBudget.DescribeOutOfMemory(logBytes: 100 << 20, heapBytes: 102 << 20),
         StringComparison.Ordinal);
 
     [Theory]
