@@ -18,8 +18,13 @@ public sealed class PieceStore
     /// <summary>The size of the stored pieces.</summary>
     public long Bytes => _sessions.PieceBytes;
 
+    /// <summary>The heap memory of the commands that are being put together.</summary>
+    public long AssembledBytes => _assembled.Values.Sum(static command => (long)command.Length);
+
     /// <summary>Stores the bytes of a piece. After the last piece of a command, removes all of them.</summary>
-    public void Apply(in Piece piece)
+    /// <param name="piece">The piece.</param>
+    /// <param name="hasRoom">Whether the node has heap memory to put a command of this size together early. Null stands for never.</param>
+    public void Apply(in Piece piece, Func<int, bool>? hasRoom)
     {
         if (piece.Kind != PieceKind.Data)
         {
@@ -31,7 +36,7 @@ public sealed class PieceStore
         Span<byte> key = stackalloc byte[SessionKey.PieceSize];
         SessionKey.WritePiece(key, piece.Number, piece.Offset);
         _sessions.Put(key, piece.Bytes);
-        if (piece.Offset == 0)
+        if (piece.Offset == 0 && hasRoom?.Invoke(piece.CommandBytes) == true)
         {
             _assembled[piece.Number] = GC.AllocateUninitializedArray<byte>(piece.CommandBytes);
         }
@@ -50,7 +55,7 @@ public sealed class PieceStore
             return command;
         }
 
-        // The first pieces came with a snapshot.
+        // The node had no room when the first piece arrived, or that piece came with a snapshot.
         command = GC.AllocateUninitializedArray<byte>(last.CommandBytes);
         Span<byte> key = stackalloc byte[SessionKey.PieceSize];
         for (int offset = 0; offset < command.Length;)

@@ -29,7 +29,7 @@ public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret
     /// <summary>How long the other side may take until frames may come, in microseconds. A node has given up by then.</summary>
     public long GreetingMicros { get; init; } = 10_000_000;
 
-    /// <summary>The longest frame that may arrive in pieces. A longer one is dropped, and its request times out.</summary>
+    /// <summary>The longest frame that may arrive in pieces. Of a longer one, only the first bytes are delivered.</summary>
     public long MaxAssembledBytes { get; init; } = PeerTransportOptions.MaxFrameBytes;
 
     /// <inheritdoc/>

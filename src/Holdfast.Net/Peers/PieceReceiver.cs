@@ -4,9 +4,12 @@ using Holdfast.Net.Loop;
 namespace Holdfast.Net.Peers;
 
 /// <summary>Puts together the frames of a <see cref="PieceSender"/>. Its memory grows only with the bytes that have arrived.</summary>
-/// <param name="maxFrameBytes">Longer frames are dropped, since this node has no memory for them.</param>
+/// <param name="maxFrameBytes">Longer frames are cut to <see cref="HeadBytes"/>, since this node has no memory for them.</param>
 internal sealed class PieceReceiver(long maxFrameBytes)
 {
+    /// <summary>Enough for the headers, so that the receiver can fail the request that the frame belongs to.</summary>
+    private const int HeadBytes = 128;
+
     private InputBuffer _buffer;
     private int _frameBytes;
     private int _missingBytes;
@@ -30,9 +33,11 @@ internal sealed class PieceReceiver(long maxFrameBytes)
         }
 
         (_frameBytes, _missingBytes) = (frameBytes, missingBytes - bytes.Length);
-        while (frameBytes <= maxFrameBytes && !bytes.IsEmpty)
+        int keptBytes = frameBytes <= maxFrameBytes ? frameBytes : HeadBytes;
+        bytes = bytes[..Math.Min(bytes.Length, keptBytes - _buffer.Length)];
+        while (!bytes.IsEmpty)
         {
-            Span<byte> room = _buffer.Room(frameBytes).Span;
+            Span<byte> room = _buffer.Room(keptBytes).Span;
             int count = Math.Min(room.Length, bytes.Length);
             bytes[..count].CopyTo(room);
             _buffer.Commit(count);

@@ -70,20 +70,21 @@ public sealed class PeerTransportTests
     }
 
     [Fact]
-    public void A_frame_in_pieces_that_exceeds_the_memory_of_its_receiver_is_skipped()
+    public void A_frame_in_pieces_that_exceeds_the_memory_of_its_receiver_is_cut_to_its_headers()
     {
         using var there = new PeerEnd();
         using var here = new PeerEnd();
         PeerHandle peer = here.Open(there.Address);
         here.WaitUntilUp(peer);
+        byte[] large = Frame(PeerEnd.MaxAssembledBytes + 1);
         here.Test.OnLoop(() =>
         {
-            Assert.True(here.Transport.SendInPieces(peer, new byte[PeerEnd.MaxAssembledBytes + 1]));
+            Assert.True(here.Transport.SendInPieces(peer, large));
             Assert.True(here.Transport.SendInPieces(peer, Frame(2)));
         });
 
-        Eventually.True(() => !there.Received.IsEmpty, "the next frame arrives");
-        Assert.Equal(Frame(2), Assert.Single(there.Received));
+        Eventually.True(() => there.Received.Count == 2, "the next frame arrives");
+        Assert.Equal([large[..128], Frame(2)], there.Received);
     }
 
     [Fact]

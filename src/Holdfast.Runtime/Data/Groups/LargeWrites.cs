@@ -32,6 +32,9 @@ internal sealed class LargeWrites(PartitionReplica replica)
     public bool NeedsSlices => _writes.Count > 0 && !_isRefused && IsLeading && Next is not null
         && (_recentPieces.Count < MaxUncommittedPieces || _recentPieces.Peek() <= replica.Raft.Commit);
 
+    /// <summary>The size of the commands that it holds.</summary>
+    public long Bytes => _writes.Sum(static write => (long)write.Command.Length);
+
     private Write? Next => _writes.Find(static write => write.IsAbandoned || !write.IsSent);
 
     private bool IsLeading => replica.Serves && replica.Raft.Term == _term;

@@ -45,6 +45,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>Whether its group goes on without it: nobody there speaks to it any more, so it doesn't know who leads.</summary>
     public bool IsLeftOut { get; set; }
 
+    /// <summary>Whether the engine has the memory to put a command of this size together while its pieces arrive.</summary>
+    public Func<int, bool>? HasRoomForPieces { get; init; }
+
     /// <summary>Proposals that wait for their commit.</summary>
     public WriteQueue Writes { get; } = new();
 
@@ -145,7 +148,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 }
 
                 (long steps, Revision revision) = (Machine.State.Steps, Machine.State.Revision);
-                Machine.State.Pieces.Update(next[i]);
+                Machine.State.Pieces.Update(next[i], HasRoomForPieces);
                 base.Apply(new ReadOnlySpan<Entry>(in entry));
                 Locks.Reached(entry.Id.Index);
                 AppliedWrites += IsCurrent && Machine.State.Revision != revision ? 1 : 0;

@@ -15,11 +15,11 @@ internal static class PieceEntries
         entry.CompletesCommand() ? new Entry(entry.Id, EntryKind.Command, pieces.Assemble(Piece.Read(entry.Data.Span))) : entry;
 
     /// <summary>Stores or removes pieces for an entry. Called after <see cref="Resolve"/>, and before the command is applied.</summary>
-    public static void Update(this PieceStore pieces, in Entry entry)
+    public static void Update(this PieceStore pieces, in Entry entry, Func<int, bool>? hasRoom)
     {
         if (entry.Kind == EntryKind.Piece)
         {
-            pieces.Apply(Piece.Read(entry.Data.Span));
+            pieces.Apply(Piece.Read(entry.Data.Span), hasRoom);
         }
         else if (entry.Kind == EntryKind.NoOp)
         {

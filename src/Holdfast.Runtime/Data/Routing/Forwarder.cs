@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Buffers.Binary;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
@@ -29,6 +31,7 @@ internal sealed partial class Forwarder(
     : IReplySink, IForwardedRequests
 {
     private const int LargeBytes = 64 * 1024;
+    private const int ReplyIdOffset = 8;
 
     /// <summary>A number names the engine in its highest bits: other nodes may send their replies to any.</summary>
     private const int EngineShift = 59;
@@ -105,6 +108,11 @@ internal sealed partial class Forwarder(
             }
 
             replies = replies[consumed..];
+        }
+
+        if (replies.Length >= Reply.HeaderBytes)
+        {
+            OnTruncatedReply(replies);
         }
 
         LetGoOn();
@@ -193,6 +201,30 @@ internal sealed partial class Forwarder(
         request.Lane.Close(request, wasApplied: false);
         request.Request.Session.RefuseOvertaken(options.Self, request.Request.Id, request.Request.Operation);
         Complete(request, WriteEffect.None);
+    }
+
+    /// <summary>The transport had no memory for a reply. A read fails now. A write's outcome stays unknown until its timeout.</summary>
+    private void OnTruncatedReply(ReadOnlySpan<byte> head)
+    {
+        ulong id = BinaryPrimitives.ReadUInt64LittleEndian(head[ReplyIdOffset..]);
+        if (!_inFlight.TryGetValue(id, out Forwarded? forwarded))
+        {
+            outbox?.AddForwardedReply((int)(id >> EngineShift), head);
+        }
+        else if (!forwarded.Request.Operation.IsWrite())
+        {
+            var refusal = new ArrayBufferWriter<byte>();
+            new Reply
+            {
+                Id = id,
+                Fault = FaultCode.ValueTooLarge,
+                Outcome = Outcome.NotApplied,
+                Flags = ReplyFlags.AsWhole,
+                ServedBy = options.Self,
+                Payload = Encoding.UTF8.GetBytes(BufferBudget.DescribeTooLarge("the reply", options.Budget.Bytes / 2)),
+            }.Write(refusal);
+            OnReplies(refusal.WrittenSpan);
+        }
     }
 
     private void Receive(Forwarded forwarded, ref Reply reply)

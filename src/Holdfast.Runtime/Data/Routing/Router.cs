@@ -377,17 +377,27 @@ internal sealed class Router : IRequestRouter
         }
     }
 
-    /// <summary>A write that is too large for a smaller node is refused where it enters, so that node never has to receive it.</summary>
+    /// <summary>A request that is too large for a smaller node is refused where it enters, so that node never has to receive it.</summary>
     private Fault? RefuseForSmallerNode(EngineSession session, in Request request)
     {
-        if (!_admission.Buffers.MayExceedOthers(request) || _table.Ranges is not { } ranges
-            || (request.Operation == Operation.Script ? session.IsForwarder : session.IsOfCluster || !request.Operation.IsWrite()))
+        if (!_admission.Buffers.MayExceedOthers(request) || _table.Ranges is not { } ranges || session.IsForwarder)
         {
             return null;
         }
 
-        return _admission.Buffers.RefuseAtEntry(
-            request.Operation.HasKey() ? ranges.PartitionOf(SlotHash.Of(request.Key, _table.PartitionBy)) : request.Partition, request);
+        Operation operation = request.Operation;
+        PartitionId partition = operation.HasKey() ? ranges.PartitionOf(SlotHash.Of(request.Key, _table.PartitionBy)) : request.Partition;
+        if (operation == Operation.Script || (operation.IsWrite() && !session.IsOfCluster))
+        {
+            return _admission.Buffers.RefuseAtEntry(partition, request);
+        }
+
+        // A leader drops a frame that it has no memory for, and the request would time out.
+        bool isForOneLeader = operation is Operation.Batch or Operation.Prepare or Operation.Query or Operation.ReadBatch
+            or Operation.Draft or Operation.Reserve;
+        return isForOneLeader && partition.Value < ranges.Partitions && ServerOf(partition) is { } leader
+            ? _admission.Buffers.RefuseToSend(leader, request)
+            : null;
     }
 
     private void Forward(in PendingRequest pending, in Request request, PartitionId partition, NodeId leader, bool isSpread)

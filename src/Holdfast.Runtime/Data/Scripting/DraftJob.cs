@@ -36,6 +36,9 @@ internal abstract class DraftJob : IKeyProgram
     /// <inheritdoc/>
     public abstract long ResultBytes { get; }
 
+    /// <summary>Whether its caller has room for its result. It doesn't run until then.</summary>
+    public virtual bool HasRoomForResult => true;
+
     /// <inheritdoc/>
     public void Run(IKeyCopies copies)
     {

@@ -171,7 +171,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             return true;
         }
 
-        if (!services.Pace.HasRoom || !_memory.HasRoomForOutput)
+        if (!services.Pace.HasRoom || !_memory.HasRoomForOutput || _job is { HasRoomForResult: false })
         {
             return false;
         }

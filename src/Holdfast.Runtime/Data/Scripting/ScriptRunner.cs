@@ -84,6 +84,12 @@ internal sealed class ScriptRunner : IDisposable
     /// <summary>Takes an <see cref="Operation.Draft"/> or <see cref="Operation.Reserve"/> at the partition's leader.</summary>
     public void Serve(EngineSession session, PartitionReplica replica, in Request request, long deadlineMicros)
     {
+        if (_services.LeaderMemory.Refuse(request.Value.Length) is { } fault)
+        {
+            session.Refuse(_services.Self, request.Id, fault.Code, fault.Outcome, fault.Detail);
+            return;
+        }
+
         if (request.Operation == Operation.Draft)
         {
             Begin(new RemoteDraft(_services, session, request), deadlineMicros);
@@ -170,6 +176,7 @@ internal sealed class ScriptRunner : IDisposable
     {
         _rounds.ForEach(static round => round.Dispose());
         _services.Scratch.Dispose();
+        _services.LeaderMemory.Dispose();
     }
 
     // Outside of the boundary in Advance, because an exception in the engine must stop the node (docs/adr/0050).

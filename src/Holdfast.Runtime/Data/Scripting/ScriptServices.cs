@@ -7,6 +7,7 @@ using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Scripting.Copies;
+using Holdfast.Runtime.Data.Scripting.Remote;
 using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
@@ -52,6 +53,8 @@ internal sealed class ScriptServices
     public ProgramPace Pace { get; } = new();
 
     public LongScriptLane Lane { get; } = new();
+
+    public LeaderMemory LeaderMemory => field ??= new LeaderMemory(Options);
 
     public RoundLimits Limits => field ??= new RoundLimits(Options.Budget, FeatureLevel);
 

@@ -55,6 +55,7 @@ internal sealed class GroupStarter(
             SpaceMemory = { IsCompactionOff = options.SpaceHistoryMs == 0, Quotas = options.SpaceQuotas },
             Pace = new CopyPace(clock, options.MaxLogBytesForLearners),
             Machine = { Bugs = options.Bugs, MaxReadBytes = options.Budget.Replies.MaxClientBytes },
+            HasRoomForPieces = HasRoomForPieces,
             Cuts = { MaxBytes = options.MaxCutBytesOf(table.Ranges!.Partitions) },
         };
         GoOn(replica, group);
@@ -65,6 +66,10 @@ internal sealed class GroupStarter(
 
         return replica;
     }
+
+    private bool HasRoomForPieces(int commandBytes) =>
+        table.LocalReplicas.Sum(static replica => replica.Machine.State.Pieces.AssembledBytes) + commandBytes
+        <= options.Budget.Replication.LimitBytes / options.Engines;
 
     private RaftNode NewNode(GroupId id, RecoveredGroup? group)
     {

@@ -71,6 +71,12 @@ internal sealed class ReplicaBudgets(NodeId self, long ownBytes)
             : null;
     }
 
+    /// <summary>Refuses a read, or a request of the engine itself, that is too large for another node; null if it fits.</summary>
+    public Fault? RefuseToSend(NodeId node, in Request request) =>
+        node != self && _nodes.GetValueOrDefault(node) is { } budget && BytesOf(request) > MaxWriteBytesOf(budget)
+            ? TooLarge(request.Operation.IsWrite() ? "the write" : "the request", node, MaxWriteBytesOf(budget))
+            : null;
+
     /// <summary>The leader's refusal of a write that is too large for a replica; null if it fits.</summary>
     public Fault? Refuse(PartitionReplica replica, in Request write)
     {

@@ -161,7 +161,7 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
         foreach (ref readonly Entry logged in entries)
         {
             Entry entry = Keyspace?.Pieces.Resolve(logged) ?? logged;
-            Keyspace?.Pieces.Update(logged);
+            Keyspace?.Pieces.Update(logged, hasRoom: null);
             if (entry.Kind == EntryKind.Command)
             {
                 Apply(entry.Id.Index, entry.Data.Span);

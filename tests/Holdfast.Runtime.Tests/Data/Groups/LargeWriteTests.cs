@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
@@ -49,6 +50,28 @@ public sealed class LargeWriteTests : IDisposable
         Assert.Equal(FaultCode.None, _client.Wait(large).Fault);
         Assert.Equal(Large, _client.Get(node, Key));
         AssertSettled();
+    }
+
+    [Fact]
+    public void Large_writes_to_all_partitions_stay_within_the_budget_of_every_node()
+    {
+        const int BudgetBytes = 32 << 10;
+        Form(static options => options with { Budget = new BufferBudget(BudgetBytes) });
+        BatchSink[] writes =
+            [.. Enumerable.Range(0, Partitions).Select(i => _client.Begin(0, Fakes.Requests.Put(1, SpreadScene.KeyIn(i), Large)))];
+        (long assembled, long forwarded) = (0, 0);
+
+        _cluster.Until(() =>
+        {
+            PartitionReplica[] replicas = [.. _cluster[1].Engine.Replicas.OfType<PartitionReplica>()];
+            assembled = Math.Max(assembled, replicas.Sum(replica => replica.Machine.State.Pieces.AssembledBytes));
+            forwarded = Math.Max(forwarded, replicas.Sum(replica => replica.LongWork.Large.Bytes));
+            return writes.All(write => write.Reply is not null);
+        });
+
+        Assert.All(writes, write => Assert.Equal(FaultCode.None, write.Reply!.Fault));
+        Assert.InRange(assembled, Large.Length, BudgetBytes / 8 * 3);
+        Assert.InRange(forwarded, Large.Length, (BudgetBytes / 8) + Large.Length + 100);
     }
 
     [Fact]

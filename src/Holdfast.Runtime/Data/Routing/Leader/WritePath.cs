@@ -161,7 +161,10 @@ internal sealed class WritePath(
     private Disposition? Precompute(in LeaderRequest write) =>
         EarlyRuns.MayBeLong(write.Request) && proposer.TryPrecompute(write) ? Disposition.Taken : null;
 
-    private Disposition? ProposePieces(in LeaderRequest write) => proposer.TryQueueForPieces(write) ? Disposition.Taken : null;
+    private Disposition? ProposePieces(in LeaderRequest write) => !proposer.NeedsPieces(write) ? null
+        : proposer.LacksRoomForPieces(write) ? Defer(write)
+        : proposer.TryQueueForPieces(write) ? Disposition.Taken
+        : null;
 
     private Disposition Propose(in LeaderRequest write, long nowMicros) => proposer.Propose(write, nowMicros) switch
     {

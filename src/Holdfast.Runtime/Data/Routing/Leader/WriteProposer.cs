@@ -54,15 +54,23 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     /// <summary>Whether pieces of a write are in the log already.</summary>
     public bool HasPieces(in LeaderRequest write) => NeedsPieces(write) && write.Replica.LongWork.Large.Has(write.Key);
 
+    /// <summary>
+    /// Whether a forwarded write must wait at its sender, because this engine holds too many large writes. The senders' budgets don't
+    /// bound their sum.
+    /// </summary>
+    public bool LacksRoomForPieces(in LeaderRequest write) =>
+        write.Request.IsInOrder && !HasPieces(write)
+        && setup.Table.LocalReplicas.Sum(static replica => replica.LongWork.Large.Bytes)
+        >= setup.Options.Budget.Requests.LimitBytes / setup.Options.Engines;
+
+    /// <summary>Whether a write is too large for one log entry.</summary>
+    public bool NeedsPieces(in LeaderRequest write) =>
+        write.Request.Value.Length > setup.Options.MaxEntryBytes && write.Replica.Machine.State.FeatureLevel >= FeatureLevels.Pieces;
+
     /// <summary>Queues a large write while its pieces are proposed (docs/adr/0076).</summary>
     public bool TryQueueForPieces(in LeaderRequest write)
     {
         PartitionReplica replica = write.Replica;
-        if (!NeedsPieces(write))
-        {
-            return false;
-        }
-
         LargeWrites large = replica.LongWork.Large;
         if (!large.Has(write.Key))
         {
@@ -121,9 +129,6 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         replica.Messages.OnProposed(entry);
         return messages.ToArray();
     }
-
-    private bool NeedsPieces(in LeaderRequest write) =>
-        write.Request.Value.Length > setup.Options.MaxEntryBytes && write.Replica.Machine.State.FeatureLevel >= FeatureLevels.Pieces;
 
     private ProposeResult Append(PartitionReplica replica, in Request request, Slot slot, out EntryId id)
     {

@@ -248,10 +248,10 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             return;
         }
 
-        if (operation == Operation.Query && reply.Fault == FaultCode.InvalidArgument)
+        if (operation == Operation.Query && reply.Fault is FaultCode.InvalidArgument or FaultCode.ValueTooLarge)
         {
             // It is too large to fetch. The program may not need all of it.
-            key.Problem = KeyContent.ErrorOf(reply.Payload);
+            key.Problem = reply.Fault == FaultCode.ValueTooLarge ? reply.ToFault().Detail : KeyContent.ErrorOf(reply.Payload);
             key.Remote = HasRemoteKeys ? new RemoteKey(copyCost: long.MaxValue) : null;
             Send(key, new Request { Operation = Operation.Measure, Key = key.Name });
             return;

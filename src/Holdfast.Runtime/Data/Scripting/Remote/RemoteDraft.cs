@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting.Copies;
@@ -30,15 +31,24 @@ internal sealed class RemoteDraft : DraftJob
         Keys = [draft.Key.ToArray()];
         TimeMs = (ulong)draft.Argument;
         IgnoresReservations = true;
+        services.LeaderMemory.Add(_requests.Length);
     }
 
     /// <inheritdoc/>
     public override long ResultBytes => _replies.WrittenCount;
 
     /// <inheritdoc/>
-    public override void End(in Reply outcome) => _session.Reply(outcome.Fault != FaultCode.None ? outcome with { Id = _id }
-        : _hasChanged ? new Reply { Id = _id, Fault = FaultCode.ConditionFailed, Outcome = Outcome.NotApplied, ServedBy = _services.Self }
-        : new Reply { Id = _id, ServedBy = _services.Self, Payload = _replies.WrittenSpan });
+    public override bool HasRoomForResult => _session.HasRoom;
+
+    /// <inheritdoc/>
+    public override void End(in Reply outcome)
+    {
+        _services.LeaderMemory.Remove(_requests.Length);
+        _session.Reply(outcome.Fault != FaultCode.None ? outcome with { Id = _id }
+            : _hasChanged
+                ? new Reply { Id = _id, Fault = FaultCode.ConditionFailed, Outcome = Outcome.NotApplied, ServedBy = _services.Self }
+            : new Reply { Id = _id, ServedBy = _services.Self, Payload = _replies.WrittenSpan });
+    }
 
     /// <inheritdoc/>
     protected override void Run(Workspace workspace)
@@ -59,9 +69,11 @@ internal sealed class RemoteDraft : DraftJob
                 EndScript(workspace);
             }
 
-            if (_replies.WrittenCount > _services.Options.MaxReplyBytes)
+            int limit = _services.Options.ResultLimit;
+            if (_replies.WrittenCount > (limit > 0 ? limit : _services.Options.MaxReplyBytes))
             {
-                workspace.Problem ??= LimitErrors.ReplyTooLong;
+                workspace.Problem ??= limit > 0 ? BufferBudget.DescribeTooLarge("the reply", limit) : LimitErrors.ReplyTooLong;
+                return;
             }
 
             if (workspace.LacksKey || !workspace.MayContinue(workspace.Cost + (count * RequestCost)))

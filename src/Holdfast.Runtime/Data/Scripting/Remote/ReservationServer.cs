@@ -14,7 +14,7 @@ internal sealed class ReservationServer(ScriptServices services)
     /// <summary>A reservation ends after this time, in case its holder has failed.</summary>
     public const long HoldMicros = 400_000;
 
-    private readonly Dictionary<long, (ulong Round, long UntilMicros)> _holders = [];
+    private readonly Dictionary<long, (ulong Round, long UntilMicros, int Bytes)> _holders = [];
     private readonly List<(EngineSession Session, ulong Id, long DeadlineMicros, KeyReadiness Keys)> _waiting = [];
 
     /// <summary>Whether a reservation or a request is open.</summary>
@@ -23,7 +23,8 @@ internal sealed class ReservationServer(ScriptServices services)
     /// <summary>Takes a request for a partition that this replica leads.</summary>
     public void Accept(EngineSession session, PartitionReplica replica, in Request request, long deadlineMicros)
     {
-        bool isKnown = _holders.Remove(request.Argument, out (ulong Round, long UntilMicros) holder);
+        bool isKnown = _holders.Remove(request.Argument, out (ulong Round, long UntilMicros, int Bytes) holder);
+        services.LeaderMemory.Remove(holder.Bytes);
         ulong round = isKnown ? holder.Round : services.NextRound();
         if (request.Value.IsEmpty)
         {
@@ -32,7 +33,8 @@ internal sealed class ReservationServer(ScriptServices services)
             return;
         }
 
-        _holders.Add(request.Argument, (round, services.NowMicros + HoldMicros));
+        _holders.Add(request.Argument, (round, services.NowMicros + HoldMicros, request.Value.Length));
+        services.LeaderMemory.Add(request.Value.Length);
         var keys = new KeyReadiness(services, KeyReservations.Oldest, deadlineMicros);
         var names = new ByteReader(request.Value);
         var age = new TransactionAge(names.UInt64(), names.UInt64());
@@ -60,11 +62,12 @@ internal sealed class ReservationServer(ScriptServices services)
             }
         }
 
-        foreach ((long holder, (ulong round, long untilMicros)) in _holders)
+        foreach ((long holder, (ulong round, long untilMicros, int bytes)) in _holders)
         {
             if (untilMicros <= services.NowMicros)
             {
                 _holders.Remove(holder);
+                services.LeaderMemory.Remove(bytes);
                 services.Reservations.Release(round);
             }
         }
