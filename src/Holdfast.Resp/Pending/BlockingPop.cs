@@ -27,11 +27,17 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
     /// <summary>A pop from a later key than this is not worth its checks.</summary>
     private const int MaxChecks = 100;
 
+    private const int PopPart = 0;
+    private const int CheckPart = 1;
+
     private HeldReply _result;
     private long _timeoutMs;
 
     // The one key that the request in flight pops from; null if it runs the whole command.
     private int? _key;
+
+    /// <inheritdoc/>
+    protected override bool HasLastTurn => true;
 
     private bool IsBatch => isOverPartitions && _key != 0;
 
@@ -79,7 +85,17 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
     protected override ElementWait WaitAt(int key) => new() { Type = pop.Type };
 
     /// <inheritdoc/>
-    protected override void UseTurn(RespSession session, int key) => Pop(session, key);
+    protected override void UseTurn(RespSession session, int key)
+    {
+        if (IsTimedOut)
+        {
+            CheckAbsence(session);
+        }
+        else
+        {
+            Pop(session, key);
+        }
+    }
 
     /// <inheritdoc/>
     protected override void OnBacklog(RespSession session, int key) => session.Backlogs.Add(Keys[key]);
@@ -87,6 +103,12 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
     /// <inheritdoc/>
     protected override void TakeOwn(RespSession session, int part, in Reply reply)
     {
+        if (part == CheckPart)
+        {
+            TakeAbsence(session, reply);
+            return;
+        }
+
         if (GuardedPop.IsDeclined(reply))
         {
             Await(session);
@@ -117,6 +139,8 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
         TakeResult(session, ItemReply.Of(item, Operation.Call));
     }
 
+    private static Request IfAbsent(byte[] key) => new() { Operation = Operation.Check, Flags = RequestFlags.IfAbsent, Key = key };
+
     // Across partitions, a pop from the first key needs no transaction. One from a later key checks that the earlier ones are absent,
     // which makes it an ordinary transaction that can be merged with those of other workers (docs/adr/0057).
     private void Pop(RespSession session, int? key, bool isGuarded = false)
@@ -129,7 +153,7 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
             BatchBuilder batch = new();
             for (int i = 0; i < _key; i++)
             {
-                batch.Add(new Request { Operation = Operation.Check, Flags = RequestFlags.IfAbsent, Key = Keys[i] });
+                batch.Add(IfAbsent(Keys[i]));
             }
 
             batch.Add(call);
@@ -137,8 +161,46 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
             call.Flags |= RequestFlags.WithoutRevisions;
         }
 
-        (call.Id, call.Argument) = (IdOf(0), isGuarded ? GuardedPop.Mark : 0);
+        (call.Id, call.Argument) = (IdOf(PopPart), isGuarded ? GuardedPop.Mark : 0);
         session.Send(call, waitMs: IsBatch && isMove ? MoveTimeoutMs : 0);
+    }
+
+    // A null reply says that all keys were empty at one moment. A wait that times out doesn't show that: the turn at another key may be
+    // in flight, or the elements were reserved for a client that then popped elsewhere. A read shows it without a log entry.
+    private void CheckAbsence(RespSession session)
+    {
+        BatchBuilder batch = new();
+        foreach (byte[] key in Keys)
+        {
+            Request check = IfAbsent(key);
+            if (batch.WouldExceed(check.EncodedBytes))
+            {
+                Pop(session, key: null);
+                return;
+            }
+
+            batch.Add(check);
+        }
+
+        Request read = batch.ToRequest(Keys[0]);
+        read.Id = IdOf(CheckPart);
+        session.Send(read, mayBeStale: false);
+    }
+
+    private void TakeAbsence(RespSession session, in Reply reply)
+    {
+        if (reply.Fault == FaultCode.None)
+        {
+            Leave(session);
+        }
+        else if (reply.Fault == FaultCode.ConditionFailed)
+        {
+            Pop(session, key: null);
+        }
+        else
+        {
+            FailBy(session, reply);
+        }
     }
 
     private void TakeResult(RespSession session, in Reply reply)
@@ -162,6 +224,12 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
     private void Retry(RespSession session)
     {
         session.Backlogs.Remove(Keys, count: _key + 1 ?? Keys.Count);
+        if (IsTimedOut)
+        {
+            Leave(session);
+            return;
+        }
+
         int? next = session.Backlogs.FirstOf(Keys);
         if (next is not null || (HasWaited && _key < Keys.Count - 1))
         {

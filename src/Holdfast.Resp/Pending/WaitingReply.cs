@@ -37,6 +37,12 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     /// <summary>After how many ms it takes a turn without being woken; null if it only waits to be woken.</summary>
     protected virtual long? PollMs => null;
 
+    /// <summary>Whether it takes one more turn when its time is over, instead of ending at once.</summary>
+    protected virtual bool HasLastTurn => false;
+
+    /// <summary>Whether its time is over, so that it must not wait again.</summary>
+    protected bool IsTimedOut { get; private set; }
+
     /// <summary>Ends the wait, with an error if there is one, else as if its time were over.</summary>
     public void End(RespSession session, ReadOnlySpan<byte> error)
     {
@@ -157,7 +163,15 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
         }
         else if (session.Context.NowMicros >= _untilMicros)
         {
-            Leave(session);
+            IsTimedOut = true;
+            if (HasLastTurn)
+            {
+                BeginTurn(session, key);
+            }
+            else
+            {
+                Leave(session);
+            }
         }
         else if (PollMs is not null)
         {

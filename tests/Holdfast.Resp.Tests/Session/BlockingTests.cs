@@ -96,6 +96,22 @@ public sealed class BlockingTests : IDisposable
         Assert.Equal("*-1\r\n", _client.Send(""));
     }
 
+    [Theory]
+    [InlineData("BLPOP q r 1", "*2\r\n$1\r\nr\r\n$1\r\na\r\n")]
+    [InlineData("BLMOVE r q LEFT LEFT 1", "$1\r\na\r\n")]
+    [InlineData("BLPOP q s 1", "*-1\r\n")]
+    public void A_pop_whose_time_ends_before_its_turn_returns_null_only_if_its_keys_are_empty(string pop, string expected)
+    {
+        _other.Send("RPUSH r a\r\n");
+        _client.Feed($"{pop}\r\n");
+        Assert.NotEqual(0, _node.Gate.Waiters.Count);
+        _node.Clock.MonotonicMs += 1_000;
+        _node.Clock.UnixTimeMicroseconds += 1_100_000;
+
+        Assert.Equal(expected, _client.Send(""));
+        Assert.Equal(0, _node.Gate.Waiters.Count);
+    }
+
     [Fact]
     public void Who_leaves_while_it_waits_takes_nothing()
     {
