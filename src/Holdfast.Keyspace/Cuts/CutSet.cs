@@ -36,16 +36,15 @@ public sealed class CutSet
     {
         if (!_cuts.ContainsKey(id))
         {
-            long count = _tables.Current.VisibleCount - CountExpired();
-            _cuts.Add(id, new KeyspaceCut(_arena, _clock.Revision, _clock.TimeMs, count, _tables.Acquire()));
+            _cuts.Add(id, new KeyspaceCut(_arena, _clock.Revision, _clock.TimeMs, CountKeys(), _tables.Acquire()));
         }
     }
 
-    /// <summary>The number of keys in a cut; null if it can't be read.</summary>
-    public long? Count(TransactionId id, out CutLoss loss)
+    /// <summary>The number of keys in a cut, or in one database of it; null if it can't be read.</summary>
+    public long? Count(TransactionId id, out CutLoss loss, int? database = null)
     {
         loss = _lost.GetValueOrDefault(id);
-        return _cuts.TryGetValue(id, out KeyspaceCut? cut) ? cut.Count : null;
+        return !_cuts.TryGetValue(id, out KeyspaceCut? cut) ? null : database is { } one ? cut.Counts[one] : cut.Counts.Sum();
     }
 
     /// <summary>The revision and the group time of a cut; null if it isn't kept.</summary>
@@ -205,9 +204,10 @@ public sealed class CutSet
         _lost.Add(id, CutLoss.TooMuchChanged);
     }
 
-    // The expired keys that wait to be removed, up to a limit.
-    private long CountExpired()
+    // Leaves out the expired keys that wait to be removed, up to a limit.
+    private long[] CountKeys()
     {
+        long[] counts = [.. Enumerable.Range(0, KeyDatabase.Count).Select(_tables.Current.Databases.KeysIn)];
         long expired = 0;
         KeyCursor<TreeCursor> next = KeyView.OfStored(_clock.Revision).Over(_tables.Current.ByDeadline());
         for (; expired < MaxCountedExpired && next.IsBefore([]); next.MoveNext())
@@ -217,9 +217,13 @@ public sealed class CutSet
                 break;
             }
 
-            expired += record.IsNone ? 0 : 1;
+            if (!record.IsNone)
+            {
+                expired++;
+                counts[KeyDatabase.Of(record.Key)]--;
+            }
         }
 
-        return expired;
+        return counts;
     }
 }

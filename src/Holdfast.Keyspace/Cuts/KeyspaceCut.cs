@@ -17,12 +17,12 @@ internal sealed class KeyspaceCut
     private byte[] _reached = [];
 
     /// <summary>A cut through the state as it is now.</summary>
-    public KeyspaceCut(KeyspaceArena arena, Revision revision, ulong timeMs, long count, RecordTable table)
+    public KeyspaceCut(KeyspaceArena arena, Revision revision, ulong timeMs, long[] counts, RecordTable table)
     {
         Heap = new SlabHeap(arena);
         _records = new RecordHeap(Heap, blocks: table.Records.Blocks);
         _kept = new OrderedTree<ByKey>(Heap);
-        (Revision, TimeMs, Count, Table) = (revision, timeMs, count, table);
+        (Revision, TimeMs, Counts, Table) = (revision, timeMs, counts, table);
     }
 
     /// <summary>The memory that is the cut's alone.</summary>
@@ -34,8 +34,8 @@ internal sealed class KeyspaceCut
     /// <summary>Group time at that moment.</summary>
     public ulong TimeMs { get; }
 
-    /// <summary>The number of keys at that moment.</summary>
-    public long Count { get; }
+    /// <summary>The number of keys in each database at that moment.</summary>
+    public long[] Counts { get; }
 
     /// <summary>The table that has the unchanged records, and the blocks of large collections. It may have been flushed since.</summary>
     public RecordTable Table { get; }

@@ -31,7 +31,12 @@ internal static class KeyCommands
     public static void RandomKey(RespSession session, in RespCommand command)
     {
         List<int> partitions = session.Covered(Operation.Scan);
-        var search = new RandomKey(partitions, session.Server) { Number = session.NextNumber, Moment = session.Moment, Added = session.AddedKeys(pattern: null) };
+        var search = new RandomKey(partitions, session.Database, session.Server)
+        {
+            Number = session.NextNumber,
+            Moment = session.Moment,
+            Added = session.AddedKeys(pattern: null),
+        };
         if (partitions.Count == 0 || !search.TryStart(session))
         {
             search.Write(session.Writer);
@@ -136,7 +141,19 @@ internal static class KeyCommands
     }
 
     /// <summary>DBSIZE.</summary>
-    public static void DbSize(RespSession session, in RespCommand command) => OverPartitions(session, Operation.Count, session.DatabaseAsked);
+    public static void DbSize(RespSession session, in RespCommand command)
+    {
+        List<int> partitions = session.Covered(Operation.Count);
+        var count = new DatabaseSize(partitions, session.DatabaseAsked) { Number = session.NextNumber, Moment = session.Moment };
+        if (partitions.Count == 0)
+        {
+            count.Write(session.Writer);
+            return;
+        }
+
+        session.Gather(count, exclusive: true);
+        count.Start(session);
+    }
 
     /// <summary>FLUSHALL [ASYNC|SYNC].</summary>
     public static void FlushAll(RespSession session, in RespCommand command) => Flush(session, command, database: 0);
@@ -213,27 +230,22 @@ internal static class KeyCommands
             return;
         }
 
-        OverPartitions(session, Operation.Flush, database);
-    }
-
-    private static void OverPartitions(RespSession session, Operation operation, int database)
-    {
-        PartitionSum sum = new() { Operation = operation, Database = database, Number = session.NextNumber, IsWrite = operation.IsWrite(), Moment = session.Moment };
-        List<int> partitions = session.Covered(operation);
+        DatabaseFlush flush = new() { Database = database, Number = session.NextNumber, IsWrite = true };
+        List<int> partitions = session.Covered(Operation.Flush);
         if (partitions.Count == 0)
         {
-            sum.Write(session.Writer);
+            flush.Write(session.Writer);
             return;
         }
 
-        session.Gather(sum, exclusive: true);
-        if (sum.IsWrite && !session.IsCluster)
+        session.Gather(flush, exclusive: true);
+        if (session.IsCluster)
         {
-            sum.StartAsOne(session, partitions);
+            flush.Start(session, partitions);
         }
         else
         {
-            sum.Start(session, partitions);
+            flush.StartAsOne(session, partitions);
         }
     }
 }

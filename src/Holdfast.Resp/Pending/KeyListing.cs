@@ -1,3 +1,4 @@
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
@@ -8,7 +9,7 @@ namespace Holdfast.Resp.Pending;
 /// KEYS: every partition that it covers is listed page by page, keys only, within the range of the pattern's literal prefix. The keys that
 /// match are gathered, and refused when they are too many for one reply.
 /// </summary>
-internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long maxBytes) : GatheredReply
+internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long maxBytes) : DatabaseRead
 {
     /// <summary>What is asked for at a time is little: it stands in the way of all that others ask.</summary>
     private const int PageKeys = 250;
@@ -19,15 +20,23 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
     private readonly GlobMatcher _matcher = new(pattern, Limits.MaxKeyBytes);
     private readonly List<HeldReply> _keys = [];
     private readonly Queue<int> _partitions = new();
+    private List<int> _covered = [];
     private long _bytes;
     private int _count;
 
     /// <summary>Whether it only checks the limits, and keeps no keys.</summary>
     public bool IsTrial { get; init; }
 
+    /// <inheritdoc/>
+    protected override Request Probe => DatabaseProbes.ForChanges(_start);
+
+    /// <inheritdoc/>
+    protected override bool IsCertain => IsTrial;
+
     /// <summary>Asks some of the partitions for their first pages; the others follow.</summary>
     public void Start(RespSession session, List<int> partitions)
     {
+        _covered = partitions;
         partitions.ForEach(_partitions.Enqueue);
         for (int i = 0; i < PartitionsAtOnce; i++)
         {
@@ -45,7 +54,16 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
     }
 
     /// <inheritdoc/>
-    protected override bool Take(RespSession session, int part, in Reply reply)
+    protected override void Restart(RespSession session)
+    {
+        _keys.Clear();
+        _partitions.Clear();
+        (_bytes, _count) = (0, 0);
+        Start(session, _covered);
+    }
+
+    /// <inheritdoc/>
+    protected override void TakeRead(RespSession session, int partition, in Reply reply)
     {
         // A page of an earlier moment may hold nothing but the key to go on from.
         bool hasKeys = reply.Number > 0;
@@ -64,14 +82,12 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
         if (!Failed && (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
         {
             Invariant.Require(!last.IsEmpty, "a page that is not the last holds a key");
-            SendPage(session, part, last, afterStart: hasKeys);
+            SendPage(session, partition, last, afterStart: hasKeys);
         }
         else if (!Failed)
         {
             SendNext(session);
         }
-
-        return false;
     }
 
     /// <inheritdoc/>
@@ -129,7 +145,7 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
             Key = start,
             Value = _end,
             Id = RequestId.Of(Number, partition),
-            Cut = Moment?.Id ?? default,
+            Cut = Cut,
         });
     }
 }

@@ -1,3 +1,4 @@
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
@@ -8,7 +9,7 @@ namespace Holdfast.Resp.Pending;
 /// RANDOMKEY: one of the keys behind a random place of a partition, which is drawn by how many keys each had lately. Where nothing is behind it,
 /// the search begins at the partition's start, and then goes on to the next partition.
 /// </summary>
-internal sealed class RandomKey(IReadOnlyList<int> partitions, RespServer server) : GatheredReply
+internal sealed class RandomKey(IReadOnlyList<int> partitions, int database, RespServer server) : DatabaseRead
 {
     // Keys are as far apart as their hashes happen to be: one of several evens that out.
     private const int Choice = 16;
@@ -19,8 +20,13 @@ internal sealed class RandomKey(IReadOnlyList<int> partitions, RespServer server
     private readonly int _all = server.Gate.PartitionCount;
     private int _index;
     private int _begun;
-    private long _next;
     private HeldReply? _key;
+
+    /// <inheritdoc/>
+    protected override Request Probe => DatabaseProbes.ForChanges(KeyDatabase.Prefix(database));
+
+    /// <summary>Finding no key proves nothing, because a key may have moved behind the search.</summary>
+    protected override bool IsCertain => _key is not null;
 
     /// <summary>Asks the first partition; false when the key is one that the transaction has added, and nobody has to be asked.</summary>
     public bool TryStart(RespSession session)
@@ -53,40 +59,30 @@ internal sealed class RandomKey(IReadOnlyList<int> partitions, RespServer server
     }
 
     /// <inheritdoc/>
-    protected override bool Take(RespSession session, int part, in Reply reply)
+    protected override void Restart(RespSession session)
+    {
+        (_key, _begun) = (null, 0);
+        SendNext(session, cursor: 0);
+    }
+
+    /// <inheritdoc/>
+    protected override void TakeRead(RespSession session, int partition, in Reply reply)
     {
         int count = 0;
         ReadOnlySpan<byte> chosen = default;
         ReadOnlySpan<byte> page = reply.Payload;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
-            if (KeyDatabase.Of(item.Key) == session.Database && Moment?.Has(item.Key) != false && Random.Shared.Next(++count) == 0)
+            if (KeyDatabase.Of(item.Key) == database && Moment?.Has(item.Key) != false && Random.Shared.Next(++count) == 0)
             {
                 chosen = KeyDatabase.NameOf(item.Key);
             }
         }
 
         _key = count > 0 ? session.Hold(chosen) : null;
-        _next = reply.Number;
-        return false;
-    }
-
-    /// <inheritdoc/>
-    protected override void Continue(RespSession session)
-    {
-        if (_key is not null)
+        if (_key is null)
         {
-            return;
-        }
-
-        if (_next != 0)
-        {
-            Ask(session, _next, NextChoice);
-        }
-        else if (_begun < partitions.Count)
-        {
-            _index = _begun++ > 0 ? (_index + 1) % partitions.Count : _index;
-            Ask(session, PartitionCursor.First(partitions[_index], _all), Choice);
+            SendNext(session, reply.Number);
         }
     }
 
@@ -107,6 +103,19 @@ internal sealed class RandomKey(IReadOnlyList<int> partitions, RespServer server
         }
     }
 
+    private void SendNext(RespSession session, long cursor)
+    {
+        if (cursor != 0)
+        {
+            Ask(session, cursor, NextChoice);
+        }
+        else if (_begun < partitions.Count)
+        {
+            _index = _begun++ > 0 ? (_index + 1) % partitions.Count : _index;
+            Ask(session, PartitionCursor.First(partitions[_index], _all), Choice);
+        }
+    }
+
     private void Ask(RespSession session, long cursor, int choice)
     {
         Outstanding++;
@@ -117,7 +126,7 @@ internal sealed class RandomKey(IReadOnlyList<int> partitions, RespServer server
             Argument = cursor,
             Revision = new Revision((uint)choice | ((ulong)(uint)session.DatabaseAsked << 32)),
             Id = RequestId.Of(Number, partitions[_index]),
-            Cut = Moment?.Id ?? default,
+            Cut = Cut,
         });
     }
 

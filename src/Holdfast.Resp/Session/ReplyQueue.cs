@@ -226,6 +226,9 @@ internal sealed class ReplyQueue(SessionContext context)
         return _held.End();
     }
 
+    /// <summary>Releases the bytes that a command holds, because it starts again.</summary>
+    public void ReleaseHeldBy(GatheredReply reply) => reply.Release(_held);
+
     /// <summary>Updates the estimate of the next replies' length. It rises immediately and falls slowly.</summary>
     public void ObserveReply(int bytes) =>
         _estimatedReplyBytes = Math.Max(Math.Max(bytes, _estimatedReplyBytes - (_estimatedReplyBytes / 4)), 1);

@@ -290,7 +290,7 @@ public sealed partial class RespSession
         ref PendingCommand command = ref Replies[number];
         if (command.Gathered is { } gathered && gathered.Describe(command.Spec!) is { } action)
         {
-            Server.Access.Note(action, Login, gathered.Failed ? "failed" : AccessEvent.IsDone, (gathered as PartitionSum)?.Sum);
+            Server.Access.Note(action, Login, gathered.Failed ? "failed" : AccessEvent.IsDone, (gathered as DatabaseFlush)?.Removed);
         }
 
         Replies.MarkComplete(ref command, number);

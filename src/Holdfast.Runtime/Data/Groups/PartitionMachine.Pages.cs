@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
@@ -24,6 +25,14 @@ internal sealed partial class PartitionMachine
 
     private void List(in Request request, ref Reply reply)
     {
+        reply.Revision = RevisionOfRead(request);
+        if (DatabaseProbes.IsProbe(request))
+        {
+            PageWork = 0;
+            reply.Flags = RecentChanges.MayHaveChanged(State, request.Revision, request.Key) ? ReplyFlags.More : ReplyFlags.None;
+            return;
+        }
+
         _page.ResetWrittenCount();
         bool keysOnly = request.Flags.HasFlag(RequestFlags.KeysOnly);
         int shownBytes = request.Revision == Revision.None ? int.MaxValue : (int)Math.Min(request.Revision.Value, Limits.MaxPreviewBytes);
@@ -87,15 +96,13 @@ internal sealed partial class PartitionMachine
         if (request.Cut.IsNone)
         {
             reply.Number = database is { } now ? State.CountIn(now) : State.Count;
+            reply.Revision = State.Revision;
+            bool hasChanged = DatabaseProbes.IsProbe(request) && RecentChanges.MayHaveRemoved(State, request.Revision, database);
+            reply.Flags = hasChanged ? ReplyFlags.More : ReplyFlags.None;
         }
-        else if (State.Cuts.Count(request.Cut, out CutLoss loss) is { } count)
+        else if (State.Cuts.Count(request.Cut, out CutLoss loss, database) is { } count)
         {
-            reply.Number = database switch
-            {
-                null => count,
-                0 => count - CountCut(request.Cut, 0),
-                { } then => CountCut(request.Cut, then),
-            };
+            reply.Number = count;
             reply.Revision = State.Cuts.PositionOf(request.Cut)!.Value.Revision;
         }
         else
@@ -104,15 +111,7 @@ internal sealed partial class PartitionMachine
         }
     }
 
-    // Key by key: hardly anybody asks for that where it takes long.
-    private long CountCut(TransactionId cut, int database)
-    {
-        ReadOnlySpan<byte> prefix = database == 0 ? KeyDatabase.Others : KeyDatabase.Prefix(database);
-        var query = new ListQuery { Start = prefix, End = KeyRange.EndOfPrefix(prefix), Limit = int.MaxValue, MaxBytes = long.MaxValue, KeysOnly = true, MaxSkipped = int.MaxValue };
-        var counter = new DatabaseCounter(database);
-        State.Cuts.List(cut, query, ref counter, out _);
-        return counter.Count;
-    }
+    private Revision RevisionOfRead(in Request request) => request.Cut.IsNone ? State.Revision : Revision.None;
 
     private static void SayGone(CutLoss loss, ref Reply reply)
     {
@@ -140,6 +139,7 @@ internal sealed partial class PartitionMachine
     private void Scan(in Request request, ref Reply reply)
     {
         PageWork = 0;
+        reply.Revision = RevisionOfRead(request);
         _page.ResetWrittenCount();
         ScanCursor first = ScanCursor.AtSlot(slots.First);
         var from = new ScanCursor(Math.Max((ulong)Math.Max(request.Argument, 0), first.Value));
@@ -176,18 +176,6 @@ internal sealed partial class PartitionMachine
 
         reply.Flags = reply.Number != 0 ? ReplyFlags.More : ReplyFlags.None;
         reply.Payload = _page.WrittenSpan;
-    }
-
-    // Counts the keys of a numbered database; of the first one those that are not in it.
-    private struct DatabaseCounter(int database) : IPairVisitor
-    {
-        public long Count { get; private set; }
-
-        public void Visit(PairView pair)
-        {
-            int of = KeyDatabase.Of(pair.Key);
-            Count += of == database == (database > 0) ? 1 : 0;
-        }
     }
 
     private ref struct PageWriter(PartitionMachine machine, bool keysOnly, Request request) : IPairVisitor

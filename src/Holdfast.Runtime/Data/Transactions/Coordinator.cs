@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
@@ -39,6 +40,7 @@ internal sealed partial class Coordinator : IReplySink
     private ulong _lastNumber;
     private long _lastCohort;
     private readonly TransactionQueue _queue = new();
+    private readonly SnapshotPacer _snapshots = new();
     private readonly TransactionReplies _replies;
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
@@ -102,7 +104,15 @@ internal sealed partial class Coordinator : IReplySink
 
         _all.Add(transaction);
         _replies.Expect();
-        _queue.Add(transaction);
+        if (DatabaseProbes.IsPacedSnapshot(request.Decode()))
+        {
+            _snapshots.Add(transaction);
+        }
+        else
+        {
+            _queue.Add(transaction);
+        }
+
         Send();
     }
 
@@ -258,9 +268,11 @@ internal sealed partial class Coordinator : IReplySink
         }
     }
 
-    private long DeadlineOf(Transaction transaction) => _table.Deadlines.MayExtend(transaction.Request.DeadlineMicros)
-        ? _table.Deadlines.Extend(transaction.Request.DeadlineMicros, transaction.Partitions)
-        : transaction.Request.DeadlineMicros;
+    private long DeadlineOf(Transaction transaction) => Math.Min(
+        transaction.LatestMicros,
+        _table.Deadlines.MayExtend(transaction.Request.DeadlineMicros)
+            ? _table.Deadlines.Extend(transaction.Request.DeadlineMicros, transaction.Partitions)
+            : transaction.Request.DeadlineMicros);
 
     private bool IsLate(Transaction transaction) => DeadlineOf(transaction) <= _nowMicros;
 
@@ -354,6 +366,7 @@ internal sealed partial class Coordinator : IReplySink
 
     private void Send()
     {
+        _snapshots.Advance(_queue, _nowMicros);
         while (_queue.HasUnchecked)
         {
             _queue.TakeReady(_nowMicros, _isLate ??= IsLate).ForEach(draft => Start(draft.Members));

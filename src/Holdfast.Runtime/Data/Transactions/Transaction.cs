@@ -158,6 +158,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>The earliest time at which it leaves the queue again, after a failed round.</summary>
     public long NotBeforeMicros { get; set; }
 
+    /// <summary>When it times out at the latest, even if its request has more time.</summary>
+    public long LatestMicros { get; set; } = long.MaxValue;
+
     /// <summary>When it last left the queue, in the engine's time.</summary>
     public long StartedMicros { get; set; }
 

@@ -1,6 +1,8 @@
 using System.Text;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Data.Transactions;
@@ -38,6 +40,35 @@ public sealed class WholeTransactionTests : IDisposable
             long sum = Enumerable.Range(0, 20).Where(account => account != round).Sum(account => long.Parse(_client.Get(0, $"a{account}")));
             _client.Put($"a{round}", $"{2000 - sum}");
         }
+    }
+
+    [Fact]
+    public void Clients_that_request_paced_snapshots_in_a_loop_all_get_them_and_leave_writers_most_of_the_time()
+    {
+        const int Steps = 1_000;
+        RawSink?[] clients = new RawSink?[6];
+        int[] taken = new int[clients.Length];
+        int lockedSteps = 0;
+        for (int step = 0; step < Steps; step++)
+        {
+            for (int i = 0; i < clients.Length; i++)
+            {
+                if (clients[i] is null or { Payload: not null } && step >= 3 * i)
+                {
+                    taken[i] += clients[i] is null ? 0 : 1;
+                    byte[] request = Fakes.Requests.Encode(DatabaseProbes.PacedSnapshot with { Id = 1 });
+                    _cluster[(uint)i % 3].Engine.Open(clients[i] = new RawSink()).Submit(request);
+                }
+            }
+
+            _cluster.Step();
+            lockedSteps += _cluster[0].Engine.Replicas.OfType<PartitionReplica>().Any(replica => !replica.Machine.State.Locks.IsEmpty)
+                ? 1
+                : 0;
+        }
+
+        Assert.All(taken, count => Assert.InRange(count, 3, Steps));
+        Assert.InRange(lockedSteps, 1, Steps / 8);
     }
 
     [Fact]

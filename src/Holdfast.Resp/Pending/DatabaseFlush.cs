@@ -4,20 +4,17 @@ using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Pending;
 
-/// <summary>A command that asks all the partitions that it covers once: DBSIZE, which adds up, and FLUSHALL, which does not.</summary>
-internal sealed class PartitionSum : GatheredReply
+/// <summary>FLUSHALL and FLUSHDB outside a transaction.</summary>
+internal sealed class DatabaseFlush : GatheredReply
 {
     // Asked one by one when the nodes can't do it as one change yet; else null.
     private List<int>? _others;
 
-    /// <summary>The operation on each partition.</summary>
-    public required Operation Operation { get; init; }
-
     /// <summary>Which numbered database it is about, as the operation says it.</summary>
     public int Database { get; init; }
 
-    /// <summary>What the partitions' answers make together.</summary>
-    public long Sum { get; private set; }
+    /// <summary>How many keys it has deleted.</summary>
+    public long Removed { get; private set; }
 
     /// <summary>Asks each of the partitions.</summary>
     public void Start(RespSession session, List<int> partitions)
@@ -25,7 +22,8 @@ internal sealed class PartitionSum : GatheredReply
         Outstanding = partitions.Count;
         foreach (int p in partitions)
         {
-            session.Send(new Request { Operation = Operation, Argument = Database, Partition = new PartitionId((uint)p), Id = RequestId.Of(Number, p), Cut = Moment?.Id ?? default });
+            var flush = new Request { Operation = Operation.Flush, Argument = Database, Partition = new PartitionId((uint)p) };
+            session.Send(flush with { Id = RequestId.Of(Number, p) });
         }
     }
 
@@ -35,7 +33,7 @@ internal sealed class PartitionSum : GatheredReply
         _others = partitions;
         Outstanding = 1;
         BatchBuilder batch = new();
-        batch.Add(new Request { Operation = Operation, Argument = Database });
+        batch.Add(new Request { Operation = Operation.Flush, Argument = Database });
         Request request = batch.ToRequest(default);
         request.Id = RequestId.Of(Number, 0);
         session.Send(request);
@@ -55,20 +53,10 @@ internal sealed class PartitionSum : GatheredReply
             return false;
         }
 
-        Sum += Math.Max(0, reply.Number);
+        Removed += Math.Max(0, reply.Number);
         return true;
     }
 
     /// <inheritdoc/>
-    protected override void WriteResult(RespWriter writer)
-    {
-        if (IsWrite)
-        {
-            writer.Ok();
-        }
-        else
-        {
-            writer.Integer(Sum + (Moment?.Difference ?? 0));
-        }
-    }
+    protected override void WriteResult(RespWriter writer) => writer.Ok();
 }

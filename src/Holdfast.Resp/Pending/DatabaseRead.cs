@@ -1,0 +1,142 @@
+using Holdfast.Access;
+using Holdfast.Api;
+using Holdfast.Primitives;
+
+namespace Holdfast.Resp.Pending;
+
+/// <summary>
+/// A command that reads a whole database with several requests, and shows one moment of it (docs/adr/0074). It reads without locks, and
+/// then probes each partition for changes. If there were any, it reads again from a snapshot. The part of a request is its partition.
+/// </summary>
+internal abstract class DatabaseRead : GatheredReply
+{
+    // The revision of each partition when it was first read.
+    private readonly SortedDictionary<int, Revision> _revisions = [];
+    private Phase _phase;
+    private TransactionId _snapshot;
+    private int _replies;
+    private bool _mustReadAgain;
+
+    private enum Phase : byte
+    {
+        Reading,
+        Probing,
+        TakingSnapshot,
+        ReadingSnapshot,
+
+        /// <summary>The result stands once the outstanding replies have arrived.</summary>
+        Last,
+    }
+
+    /// <summary>The snapshot that requests read from; none for the current state.</summary>
+    protected TransactionId Cut => Moment?.Id ?? _snapshot;
+
+    /// <summary>The probe for a change of the result.</summary>
+    protected abstract Request Probe { get; }
+
+    /// <summary>Whether the result needs no validation.</summary>
+    protected virtual bool IsCertain => false;
+
+    // Anything that goes wrong with the snapshot leaves an unvalidated result. These commands must still work when the disks are full.
+    /// <inheritdoc/>
+    protected sealed override bool IsResult(FaultCode fault) => _phase is Phase.TakingSnapshot or Phase.ReadingSnapshot;
+
+    /// <inheritdoc/>
+    protected sealed override bool Take(RespSession session, int part, in Reply reply)
+    {
+        if (_phase == Phase.Probing)
+        {
+            _mustReadAgain |= HasChanged(part, reply);
+        }
+        else if (_phase == Phase.TakingSnapshot)
+        {
+            _snapshot = reply.Fault == FaultCode.None ? TransactionId.Read(reply.Payload) : default;
+        }
+        else if (reply.Fault != FaultCode.None || _mustReadAgain)
+        {
+            _mustReadAgain = true;
+        }
+        else
+        {
+            _replies++;
+            _revisions.TryAdd(part, reply.Revision);
+            TakeRead(session, part, reply);
+        }
+
+        if (Failed)
+        {
+            EndSnapshot(session);
+        }
+
+        return false;
+    }
+
+    /// <inheritdoc/>
+    protected sealed override void Continue(RespSession session)
+    {
+        if (Outstanding > 0)
+        {
+            return;
+        }
+
+        switch (_phase)
+        {
+            case Phase.Reading when _replies > 1 && !IsCertain && NeedsValidation(session):
+                SendProbes(session);
+                break;
+            case Phase.Probing when _mustReadAgain:
+                (_phase, Outstanding) = (Phase.TakingSnapshot, 1);
+                session.Send(DatabaseProbes.PacedSnapshot with { Id = RequestId.Of(Number, 0) });
+                break;
+            case Phase.TakingSnapshot when !_snapshot.IsNone:
+                ReadAgain(session, Phase.ReadingSnapshot);
+                break;
+            case Phase.ReadingSnapshot when _mustReadAgain:
+                EndSnapshot(session);
+                ReadAgain(session, Phase.Last);
+                break;
+            default:
+                EndSnapshot(session);
+                break;
+        }
+    }
+
+    /// <summary>Whether the reply to a partition's <see cref="Probe"/> makes the result doubtful.</summary>
+    protected virtual bool HasChanged(int partition, in Reply probe) => (probe.Flags & ReplyFlags.More) != ReplyFlags.None;
+
+    /// <summary>Takes the reply to a read, and sends the reads that follow from it.</summary>
+    protected abstract void TakeRead(RespSession session, int partition, in Reply reply);
+
+    /// <summary>Forgets the result, whose held bytes are released already, and sends the first reads again.</summary>
+    protected abstract void Restart(RespSession session);
+
+    /// <summary>False in a transaction or script, which has its own view, and for cluster clients, which combine nodes.</summary>
+    private bool NeedsValidation(RespSession session) => Moment is null && !session.IsOfScript && !session.IsCluster
+        && session.Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.AtomicCommands;
+
+    private void SendProbes(RespSession session)
+    {
+        (_phase, Outstanding) = (Phase.Probing, _revisions.Count);
+        foreach ((int partition, Revision revision) in _revisions)
+        {
+            session.Send(Probe with { Partition = new((uint)partition), Revision = revision, Id = RequestId.Of(Number, partition) });
+        }
+    }
+
+    private void ReadAgain(RespSession session, Phase phase)
+    {
+        (_phase, _mustReadAgain) = (phase, false);
+        session.Replies.ReleaseHeldBy(this);
+        Restart(session);
+    }
+
+    private void EndSnapshot(RespSession session)
+    {
+        for (uint p = 0; !_snapshot.IsNone && p < session.Server.Gate.PartitionCount; p++)
+        {
+            session.Send(new Request { Operation = Operation.EndCut, Partition = new(p), Cut = _snapshot, Id = RequestId.Unheard });
+        }
+
+        _snapshot = default;
+    }
+}
