@@ -11,6 +11,11 @@ public sealed class RequestCounts
     /// <summary>By the number of an operation, of which a client may send any.</summary>
     private static readonly RequestKind[] Kinds = [.. Enumerable.Range(0, byte.MaxValue + 1).Select(operation => KindOf((Operation)operation))];
 
+    /// <summary>Requests for these are always <see cref="RequestStrategy.Direct"/>, so they need no counter of their own.</summary>
+    private static readonly Operation[] OnOneKey =
+        [.. Enum.GetValues<Operation>().Where(static one => one.HasKey() && IsTimed(one) && one != Operation.Batch)];
+
+    private readonly long[] _strategies = new long[(int)RequestStrategy.Computed + 1];
     private readonly long[] _outcomes = new long[Kinds.Length * Outcomes];
     private readonly LatencyCounts _reads = new();
     private readonly LatencyCounts _writes = new();
@@ -39,6 +44,10 @@ public sealed class RequestCounts
     public long this[Operation operation, RequestOutcome outcome] =>
         _outcomes[((int)operation * Outcomes) + (int)outcome] + _parts.Sum(part => part[operation, outcome]);
 
+    /// <summary>How many requests on keys have used a strategy.</summary>
+    public long this[RequestStrategy strategy] => _strategies[(int)strategy] + _parts.Sum(part => part[strategy])
+        + (strategy == RequestStrategy.Direct ? OnOneKey.Sum(one => _outcomes.Skip((int)one * Outcomes).Take(Outcomes).Sum()) : 0);
+
     /// <summary>Counts for another thread to write, which these include from now on. Before anybody reads.</summary>
     public RequestCounts AddPart()
     {
@@ -63,6 +72,9 @@ public sealed class RequestCounts
                 break;
         }
     }
+
+    /// <summary>Counts a batch or a call of scripts that starts.</summary>
+    public void Add(RequestStrategy strategy) => _strategies[(int)strategy]++;
 
     /// <summary>Adds to <see cref="Spanning"/>.</summary>
     public void AddSpanning(int requests = 1) => _spanning += requests;

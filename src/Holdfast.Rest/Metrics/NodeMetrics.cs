@@ -175,6 +175,13 @@ public sealed class NodeMetrics
             }
         }
 
+        text.Begin("holdfast_strategy_requests_total", "counter",
+            "Number of requests on keys, by execution strategy: direct (one partition), read, independent or computed.");
+        foreach (RequestStrategy strategy in Enum.GetValues<RequestStrategy>())
+        {
+            text.Add(_requests[strategy], ("strategy", NameOf(strategy)));
+        }
+
         text.Begin("holdfast_request_duration_seconds", "histogram", "Time from receiving a key request to sending its reply.");
         text.Add(_requests.Reads, ("kind", "read"));
         text.Add(_requests.Writes, ("kind", "write"));

@@ -50,6 +50,19 @@ public sealed partial class MetricsTests : HostedTest
         Has((await Host.SendAsync("GET", "/metrics")).Text, "holdfast_resident_memory_bytes{part=\"history\"} 7");
 
     [Fact]
+    public async Task Requests_are_counted_by_strategy_and_one_on_a_single_key_is_direct()
+    {
+        Host.Requests.Add(Operation.Get, FaultCode.None, Outcome.Done, 5);
+        Host.Requests.Add(RequestStrategy.Direct);
+        Host.Requests.Add(RequestStrategy.Computed);
+        string text = (await Host.SendAsync("GET", "/metrics")).Text;
+
+        Has(text, "holdfast_strategy_requests_total{strategy=\"direct\"} 2");
+        Has(text, "holdfast_strategy_requests_total{strategy=\"read\"} 0");
+        Has(text, "holdfast_strategy_requests_total{strategy=\"computed\"} 1");
+    }
+
+    [Fact]
     public async Task A_request_is_in_all_buckets_that_are_long_enough_for_it()
     {
         Host.Requests.Add(Operation.Get, FaultCode.None, Outcome.Done, 1_000);

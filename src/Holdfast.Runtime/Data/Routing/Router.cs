@@ -72,7 +72,8 @@ internal sealed class Router : IRequestRouter
         Scripts = new ScriptRunner(services, Again, Waiters.Resume);
         Transactions = new Coordinator(setup, this, Scripts, Again);
         var reads = new ReadOnlyTransactions(_options, _table, this, () => _nowMicros, Again);
-        _batches = new BatchDispatcher(_options, _table, reads, Scripts, partition => _otherEngines?.Owns(partition) ?? true, Again);
+        _batches = new BatchDispatcher(
+            _options, _table, Counts, reads, Scripts, partition => _otherEngines?.Owns(partition) ?? true, Again);
         _proposer = new WriteProposer(setup, _replyRoom, _publisher, Postponed);
         _reads = new ReadPath(_options, _table, locks);
         _writes = new WritePath(setup, _deferrals, locks, _proposer, Transactions, Scripts);
@@ -159,6 +160,7 @@ internal sealed class Router : IRequestRouter
             return;
         }
 
+        Counts.Add(RequestStrategy.Computed);
         Scripts.SetTime(_nowMicros);
         long deadlineMicros = _nowMicros + ((timeoutMs == 0 ? Limits.DefaultTimeoutMs : timeoutMs) * 1000L);
         Scripts.Begin(new ScriptCall(session, id, program, keys, deadlineMicros));

@@ -12,11 +12,12 @@ using Holdfast.Runtime.Data.Transactions.Plans;
 namespace Holdfast.Runtime.Data.Transactions;
 
 /// <summary>
-/// Finds the cheapest way for a client's batch, on the node that received it (docs/adr/0057). A batch that only reads bypasses the log.
+/// Starts a client's batch with its strategy, on the node that received it (docs/adr/0073). A batch that only reads bypasses the log.
 /// One that writes to several partitions gets a home that it shares with others, so that they can be merged.
 /// </summary>
 /// <param name="options">What the node was started with.</param>
 /// <param name="table">The partitions and their leaders.</param>
+/// <param name="counts">Counts the strategies.</param>
 /// <param name="reads">Serves read-only batches over several partitions.</param>
 /// <param name="drafts">Serves those with a command that spans partitions.</param>
 /// <param name="isOfEngine">Whether this engine routes a partition's requests.</param>
@@ -24,6 +25,7 @@ namespace Holdfast.Runtime.Data.Transactions;
 internal sealed class BatchDispatcher(
     EngineOptions options,
     RoutingTable table,
+    RequestCounts counts,
     ReadOnlyTransactions reads,
     ScriptRunner drafts,
     Predicate<PartitionId> isOfEngine,
@@ -38,12 +40,9 @@ internal sealed class BatchDispatcher(
     public bool TryTake(EngineSession session, ReadOnlySpan<byte> encoded, in Request batch, uint level, long deadlineMicros)
     {
         // Scripts commit in a session of transactions. Their writes have chosen a home, but their reads need no log either.
-        if (session.IsForwarder || (session.IsOfTransactions && !(batch.Operation == Operation.Batch && BatchCheck.OnlyReads(batch))))
-        {
-            return false;
-        }
-
-        if (batch.Operation == Operation.ReadBatch)
+        bool isDispatched = session.IsForwarder
+            || (session.IsOfTransactions && !(batch.Operation == Operation.Batch && BatchCheck.OnlyReads(batch)));
+        if (batch.Operation == Operation.ReadBatch && !isDispatched)
         {
             // Front ends check a user's rights to the keys of a batch, but not of this.
             session.Refuse(
@@ -51,40 +50,58 @@ internal sealed class BatchDispatcher(
             return true;
         }
 
-        // A retry with a session number or token must meet the first attempt in the log of its own key's partition.
-        bool onlyReads = BatchCheck.OnlyReads(batch);
-        if (level < FeatureLevels.MergedRounds || !batch.Session.IsNone || !batch.Token.IsEmpty || table.Ranges is not { } ranges
-            || !(onlyReads || (batch.Flags & RequestFlags.WithoutRevisions) != RequestFlags.None)
-            || RequestCheck.Refuse(batch, ranges, table.PartitionBy, table.MaxValueBytes, out bool isSpread) is not null)
+        if (batch.Operation == Operation.ReadBatch || (isDispatched && !session.IsCounted)
+            || StrategyClassifier.Classify(batch, table) is not { } strategy)
         {
             return false;
         }
 
-        PartitionId home = ranges.PartitionOf(SlotHash.Of(batch.Key, table.PartitionBy));
-        if (onlyReads && !isSpread)
+        if (session.IsCounted)
         {
-            // It stays in the client's session, which keeps it in order with the client's other requests to the partition.
-            Request read = ReadOnlyTransactions.RequestFor(home, batch.Value, batch.Flags);
-            read.Id = batch.Id;
-            route(PendingRequest.Of(session, read, deadlineMicros));
-            return true;
+            counts.Add(strategy);
         }
 
-        if (onlyReads && SpreadBatch.TrySplit(batch, home, ranges, table.PartitionBy) is { } parts)
+        // A retry with a session number or token must meet the first attempt in the log of its own key's partition.
+        if (isDispatched || level < FeatureLevels.MergedRounds || !batch.Session.IsNone || !batch.Token.IsEmpty)
         {
-            reads.Begin(PendingRequest.Keep(session, encoded, batch, deadlineMicros), parts, home);
-            return true;
+            return false;
         }
 
-        if (onlyReads && !BatchPlan.CanPlan(batch.Value)
-            && new ComputedBatch(options, encoded, session.Reply) is { Keys.Count: <= Limits.MaxCopiedKeys } job)
+        PartitionId home = table.Ranges!.PartitionOf(SlotHash.Of(batch.Key, table.PartitionBy));
+        switch (strategy)
         {
-            drafts.Begin(job, deadlineMicros);
-            return true;
+            case RequestStrategy.Direct when BatchCheck.OnlyReads(batch):
+                // It stays in the client's session, which keeps it in order with the client's other requests to the partition.
+                Request read = ReadOnlyTransactions.RequestFor(home, batch.Value, batch.Flags) with { Id = batch.Id };
+                route(PendingRequest.Of(session, read, deadlineMicros));
+                return true;
+            case RequestStrategy.Read:
+                SpreadBatch parts = SpreadBatch.TrySplit(batch, home, table.Ranges, table.PartitionBy)!;
+                reads.Begin(PendingRequest.Keep(session, encoded, batch, deadlineMicros), parts, home);
+                return true;
+            case RequestStrategy.Computed when BatchCheck.OnlyReads(batch) && !BatchPlan.CanPlan(batch.Value)
+                && new ComputedBatch(options, encoded, session.Reply) is { Keys.Count: <= Limits.MaxCopiedKeys } job:
+                drafts.Begin(job, deadlineMicros);
+                return true;
+            default:
+                return TryShareHome(session, batch, strategy, home, deadlineMicros);
+        }
+    }
+
+    /// <summary>Moves a batch that can be merged to the home that it shares with others. A pack that can't be merged is refused.</summary>
+    private bool TryShareHome(EngineSession session, in Request batch, RequestStrategy strategy, PartitionId home, long deadlineMicros)
+    {
+        // The reply must have no revisions, because those belong to the batch's own home.
+        if ((batch.Flags & RequestFlags.WithoutRevisions) == RequestFlags.None && !BatchCheck.OnlyReads(batch))
+        {
+            return false;
         }
 
         bool isPack = PipelinePack.IsPack(batch);
-        if (!isSpread || !(IsSplittable(batch, ranges) ? MergeRules.CanMerge(batch) : isPack && BatchPlan.CanPlanPack(batch, table)))
+        bool canMerge = strategy == RequestStrategy.Independent
+            ? MergeRules.CanMerge(batch)
+            : strategy == RequestStrategy.Computed && isPack && BatchPlan.CanPlanPack(batch, table);
+        if (!canMerge)
         {
             if (isPack)
             {
@@ -101,7 +118,7 @@ internal sealed class BatchDispatcher(
         }
 
         Request moved = batch;
-        moved.Key = KeyIn(shared, ranges);
+        moved.Key = KeyIn(shared, table.Ranges!);
         route(PendingRequest.Of(session, moved, deadlineMicros));
         return true;
     }
@@ -126,19 +143,6 @@ internal sealed class BatchDispatcher(
 
     private static bool AreSameNodes(IReadOnlyList<NodeId> one, IReadOnlyList<NodeId> other) =>
         one.Count == other.Count && one.All(other.Contains);
-
-    private bool IsSplittable(in Request batch, SlotRanges ranges)
-    {
-        for (ReadOnlySpan<byte> rest = batch.Value; MergeRules.TryTake(ref rest, out Request operation);)
-        {
-            if (KeysPlace.Of(operation, ranges, table.PartitionBy) is null)
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
 
     /// <summary>Some key of a partition. A batch's own key only names its home, and is neither read nor locked.</summary>
     private byte[] KeyIn(PartitionId partition, SlotRanges ranges)

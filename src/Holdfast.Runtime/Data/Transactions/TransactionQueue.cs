@@ -153,8 +153,11 @@ internal sealed class TransactionQueue
         return ready;
     }
 
-    private static void Wait(Transaction transaction) =>
-        (transaction.Phase, transaction.NextMicros) = (TransactionPhase.Waits, transaction.Request.DeadlineMicros);
+    private static void Wait(Transaction transaction)
+    {
+        transaction.Phase = TransactionPhase.Waits;
+        transaction.NextMicros = Math.Min(transaction.Request.DeadlineMicros, transaction.LatestMicros);
+    }
 
     private bool IsBusy(PartitionReplica home, long nowMicros)
     {
