@@ -36,6 +36,9 @@ public static class FeatureLevels
     /// <summary>The first level at which a forwarded script may have entries in KEYS that are too long to be keys.</summary>
     public const uint DataInKeys = 18;
 
+    /// <summary>The first level at which the result of a forwarded script can include its commands, for MONITOR.</summary>
+    public const uint MonitoredScripts = 18;
+
     /// <summary>The first level at which a batch may carry pub/sub messages for its leader to publish.</summary>
     public const uint CommitMessages = 18;
 

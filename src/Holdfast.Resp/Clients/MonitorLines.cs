@@ -48,6 +48,13 @@ internal sealed class MonitorLines
         _bytes.Write("\r\n"u8);
     }
 
+    /// <summary>Takes the lines that another node has written, instead of its own.</summary>
+    public void Replace(ReadOnlySpan<byte> lines)
+    {
+        Clear();
+        _bytes.Write(lines);
+    }
+
     /// <summary>Removes all lines.</summary>
     public void Clear()
     {

@@ -21,6 +21,7 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
     private const byte ReadOnlyBit = 1;
     private const byte Resp3Bit = 2;
     private const byte FunctionBit = 4;
+    private const byte MonitoredBit = 8;
 
     // Sending a short source costs less than finding out that the leader lacks it.
     private const int ShortSourceBytes = 256;
@@ -28,7 +29,7 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
     /// <summary>See <see cref="IPortableProgram.TryWriteCall"/>.</summary>
     public static bool TryWrite(ScriptRun first, RespServer server, IBufferWriter<byte> output, bool withSource)
     {
-        // Tracked keys, rate limits, key misses and the lines for monitors are kept by the caller's node.
+        // Tracked keys, rate limits and key misses are kept by the caller's node.
         Login login = first.Login;
         if (first.Tracking is not null || login.IsNobody || login.User.Limits != UserLimits.None || !server.Access.IsCurrent(login))
         {
@@ -41,8 +42,9 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         for (ScriptRun? run = first; run is not null; run = run.Next)
         {
             StoredScript script = run.Script;
-            if (run.Login != login || run.MonitorLines is not null || run.Misses is not null
-                || (run.KeyNames.Count < run.Keys.Length && !(server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.DataInKeys))
+            if (run.Login != login || run.Misses is not null
+                || (run.MonitorLines is not null && !HasLevel(server, FeatureLevels.MonitoredScripts))
+                || (run.KeyNames.Count < run.Keys.Length && !HasLevel(server, FeatureLevels.DataInKeys))
                 || (script.IsFunction && !ReferenceEquals(functions.Find(script.Name), script)))
             {
                 return false;
@@ -86,6 +88,8 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         return first;
     }
 
+    private static bool HasLevel(RespServer server, uint level) => server.Cluster.Current.FeatureLevel?.Active >= level;
+
     private static void WriteHead(Login login, ulong librariesVersion, IBufferWriter<byte> output)
     {
         var writer = new ByteWriter(output.GetSpan(2 + (2 * sizeof(ulong))));
@@ -112,7 +116,8 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         byte[] name = Encoding.Latin1.GetBytes(run.Script.Name);
         int lengths = (4 + run.Keys.Length + run.Arguments.Length) * sizeof(uint);
         var writer = new ByteWriter(output.GetSpan(2 + lengths + name.Length + source.Length + run.Bytes));
-        writer.Byte((byte)((run.IsReadOnly ? ReadOnlyBit : 0) | (run.Resp3 ? Resp3Bit : 0) | (run.Script.IsFunction ? FunctionBit : 0)));
+        writer.Byte((byte)((run.IsReadOnly ? ReadOnlyBit : 0) | (run.Resp3 ? Resp3Bit : 0) | (run.Script.IsFunction ? FunctionBit : 0)
+            | (run.MonitorLines is null ? 0 : MonitoredBit)));
         writer.Byte((byte)run.Database);
         writer.Bytes32(name);
         writer.Bytes32(source);
@@ -150,7 +155,10 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         StoredScript? script = (flags & FunctionBit) != 0 ? FindFunction(name, librariesVersion)
             : server.Scripts.Find(name) ?? (source.IsEmpty ? null : server.Scripts.Load(source, isKept: false, out _));
         var caller = new ScriptCaller(() => server, login, database, (flags & Resp3Bit) != 0);
-        return script is null || reader.Failed ? null : new ScriptRun(caller, script, keys, arguments, (flags & ReadOnlyBit) != 0);
+        return script is null || reader.Failed ? null : new ScriptRun(caller, script, keys, arguments, (flags & ReadOnlyBit) != 0)
+        {
+            MonitorLines = (flags & MonitoredBit) != 0 ? new() : null,
+        };
     }
 
     private StoredScript? FindFunction(ReadOnlySpan<byte> name, ulong librariesVersion) =>

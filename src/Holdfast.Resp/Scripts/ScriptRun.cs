@@ -131,7 +131,8 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <inheritdoc/>
     public bool TryWriteResult(IBufferWriter<byte> output)
     {
-        int bytes = sizeof(uint) + _result.WrittenCount + _messages.WrittenCount;
+        int bytes = sizeof(uint) + _result.WrittenCount + _messages.WrittenCount
+            + (MonitorLines is null ? 0 : sizeof(uint) + MonitorLines.Written.Length);
         if (WasDenied || bytes > ScriptReceipt.MaxReplyBytes)
         {
             return false;
@@ -139,6 +140,11 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
 
         var writer = new ByteWriter(output.GetSpan(bytes));
         writer.Bytes32(_result.WrittenSpan);
+        if (MonitorLines is not null)
+        {
+            writer.Bytes32(MonitorLines.Written);
+        }
+
         writer.Bytes(_messages.WrittenSpan);
         output.Advance(bytes);
         return true;
@@ -151,6 +157,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
         _result.ResetWrittenCount();
         _messages.ResetWrittenCount();
         _result.Write(reader.Bytes32());
+        MonitorLines?.Replace(reader.Bytes32());
         _messages.Write(result[^reader.Remaining..]);
     }
 

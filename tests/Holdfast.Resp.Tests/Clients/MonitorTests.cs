@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Text.RegularExpressions;
+using Holdfast.Api;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Clients;
@@ -50,6 +52,28 @@ public sealed partial class MonitorTests : IDisposable
     {
         _client.Send(commands.Replace(";", "\r\n", StringComparison.Ordinal) + "\r\n");
         Assert.Equal(shown, Decoration().Replace(_monitor.Take(), "").TrimEnd().Replace("\r\n", ";", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_monitored_script_runs_at_the_leader_if_all_nodes_can_return_its_commands(bool isNewest)
+    {
+        var node = new FakeNode(partitions: 1, isNewest ? new NewestCluster() : null, access: _users.Access);
+        using FakeConnection monitor = node.Connect(), client = node.Connect(remote: "c:1");
+        monitor.Send("MONITOR\r\n");
+        bool wasForwarded = false;
+        node.Gate.ChangeProgram = program =>
+        {
+            var call = new ArrayBufferWriter<byte>();
+            wasForwarded = ((IPortableProgram)program).TryWriteCall(call, withSource: true);
+            return wasForwarded ? new Forwarded((IPortableProgram)program, node.Server.ScriptLoader.Load(call.WrittenSpan, [])!) : program;
+        };
+
+        Assert.Equal(":1\r\n", client.Send("EVAL return(redis.call(ARGV[1],KEYS[1])) 1 k incr\r\n"));
+
+        Assert.Equal(isNewest, wasForwarded);
+        Assert.EndsWith("1 k incr\r\n[0 lua] incr k\r\n", Decoration().Replace(monitor.Take(), ""));
     }
 
     [Fact]
@@ -106,4 +130,16 @@ public sealed partial class MonitorTests : IDisposable
 
     [GeneratedRegex("\\+[0-9.]+ |\"", RegexOptions.None, 1000)]
     private static partial Regex Decoration();
+
+    /// <summary>Runs the leader's copy of a script, and gives the caller's copy only the encoded result.</summary>
+    private sealed class Forwarded(IPortableProgram atCaller, IPortableProgram atLeader) : IKeyProgram
+    {
+        public void Run(IKeyCopies copies)
+        {
+            var result = new ArrayBufferWriter<byte>();
+            atLeader.Run(copies);
+            Assert.True(atLeader.TryWriteResult(result));
+            atCaller.ReadResult(result.WrittenSpan);
+        }
+    }
 }
