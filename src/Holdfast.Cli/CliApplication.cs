@@ -17,8 +17,11 @@ internal static class CliApplication
     private static readonly ParserConfiguration Parser = new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false };
 
     /// <summary>Runs the program with <paramref name="arguments"/>.</summary>
-    public static Task<int> RunAsync(IReadOnlyList<string> arguments, CliHost host, CancellationToken cancellationToken) =>
-        RunAsync(CommandTree.OfProgram(host), arguments, host, Voice.OfProgram, cancellationToken);
+    public static Task<int> RunAsync(IReadOnlyList<string> arguments, CliHost host, CancellationToken cancellationToken)
+    {
+        RootCommand root = CommandTree.OfProgram(host, firstWord: arguments.Count > 0 ? arguments[0] : null);
+        return RunAsync(root, arguments, host, Voice.OfProgram, cancellationToken);
+    }
 
     /// <summary>Runs a command of <paramref name="root"/>.</summary>
     public static Task<int> RunAsync(

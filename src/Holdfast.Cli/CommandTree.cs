@@ -10,44 +10,66 @@ namespace Holdfast.Cli;
 /// <summary>All commands.</summary>
 internal static class CommandTree
 {
-    /// <summary>The program's commands.</summary>
-    public static RootCommand OfProgram(CliHost host)
-    {
-        var root = new RootCommand("Holdfast: a strongly consistent, sharded, replicated key-value store")
-        {
-            new DevCommand(host),
-            new ServerCommand(host),
-            new ProxyCommand(host),
-        };
-        AddStoreCommands(root, host);
-        root.Add(new ShellCommand(host));
-        root.Add(new ImportCommand(host));
-        root.Add(new ExportCommand(host));
-        root.Add(new WatchCommand(host));
-        root.Add(new LockCommand(host));
-        root.Add(new BenchCommand(host));
-        root.Add(new VerifyCommand(host));
-        root.Add(new EventsCommand(host));
-        root.Add(new SlowCommand(host));
-        root.Add(new HotKeysCommand(host));
-        root.Add(new MemoryCommand(host));
-        root.Add(new HealthCommand(host));
-        root.Add(new Command("debug", "Collect diagnostics") { new DebugBundleCommand(host) });
-        root.Add(new Command("cluster", "Change cluster-wide settings") { new ClusterUpdateCommand(host) });
-        root.Add(NodeCommands.Of(host));
-        root.Add(new Command("partition", "List partitions, and move replicas and leaders")
+    /// <summary>The top-level commands, in the order of the help page.</summary>
+    private static readonly (string Name, Func<CliHost, Command> Create)[] Commands =
+    [
+        ("dev", host => new DevCommand(host)),
+        ("server", host => new ServerCommand(host)),
+        ("proxy", host => new ProxyCommand(host)),
+        ("put", host => new PutCommand(host)),
+        ("append", host => new AppendCommand(host)),
+        ("get", host => new GetCommand(host)),
+        ("delete", host => new DeleteCommand(host)),
+        ("list", host => new ListCommand(host)),
+        ("clear", host => new ClearCommand(host)),
+        ("incr", host => new IncrCommand(host)),
+        ("status", host => new StatusCommand(host)),
+        ("shell", host => new ShellCommand(host)),
+        ("import", host => new ImportCommand(host)),
+        ("export", host => new ExportCommand(host)),
+        ("watch", host => new WatchCommand(host)),
+        ("lock", host => new LockCommand(host)),
+        ("bench", host => new BenchCommand(host)),
+        ("verify", host => new VerifyCommand(host)),
+        ("events", host => new EventsCommand(host)),
+        ("slow", host => new SlowCommand(host)),
+        ("hotkeys", host => new HotKeysCommand(host)),
+        ("memory", host => new MemoryCommand(host)),
+        ("health", host => new HealthCommand(host)),
+        ("debug", host => new Command("debug", "Collect diagnostics") { new DebugBundleCommand(host) }),
+        ("cluster", host => new Command("cluster", "Change cluster-wide settings") { new ClusterUpdateCommand(host) }),
+        ("node", NodeCommands.Of),
+        ("partition", host => new Command("partition", "List partitions, and move replicas and leaders")
         {
             new PartitionListCommand(host),
             new PartitionMoveCommand(host),
             new PartitionTransferCommand(host),
             new PartitionMovesCommand(host),
-        });
-        root.Add(UserCommands.Of(host));
-        root.Add(new RecoverCommand(host));
-        root.Add(BackupCommands.Of(host));
-        root.Add(new RestoreCommand(host));
-        root.Add(MigrateCommands.Of(host));
-        root.Add(EtcdCommand.Of(host));
+        }),
+        ("user", UserCommands.Of),
+        ("recover", host => new RecoverCommand(host)),
+        ("backup", BackupCommands.Of),
+        ("restore", host => new RestoreCommand(host)),
+        ("migrate", MigrateCommands.Of),
+        ("etcd", EtcdCommand.Of),
+    ];
+
+    /// <summary>
+    /// The program's commands, or only the one that <paramref name="firstWord"/> names. Creating all of them with their flags would
+    /// slow down every start.
+    /// </summary>
+    public static RootCommand OfProgram(CliHost host, string? firstWord = null)
+    {
+        var root = new RootCommand("Holdfast: a strongly consistent, sharded, replicated key-value store");
+        bool isKnown = Array.Exists(Commands, command => command.Name == firstWord);
+        foreach ((string name, Func<CliHost, Command> create) in Commands)
+        {
+            if (!isKnown || name == firstWord)
+            {
+                root.Add(create(host));
+            }
+        }
+
         root.Options.Add(SettingSources.ConfigFlag);
         new HelpPage(ProgramName.Typed, () => host.Terminal?.Width).Install(root);
         return root;
@@ -66,16 +88,4 @@ internal static class CommandTree
     /// <summary>What the user types for a command, such as <c>node drain</c>; empty for the root.</summary>
     public static string PathOf(Command command) =>
         command.Parents.OfType<Command>().FirstOrDefault() is { } parent ? $"{PathOf(parent)} {command.Name}".TrimStart() : "";
-
-    private static void AddStoreCommands(RootCommand root, CliHost host)
-    {
-        root.Add(new PutCommand(host));
-        root.Add(new AppendCommand(host));
-        root.Add(new GetCommand(host));
-        root.Add(new DeleteCommand(host));
-        root.Add(new ListCommand(host));
-        root.Add(new ClearCommand(host));
-        root.Add(new IncrCommand(host));
-        root.Add(new StatusCommand(host));
-    }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Holdfast.Cli.Help;
+using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Shell;
 using Holdfast.Cli.Tests.Support;
 
@@ -8,6 +9,16 @@ namespace Holdfast.Cli.Tests.Commands;
 
 public sealed partial class HelpTests
 {
+    [Fact]
+    public void A_command_line_creates_only_the_command_that_it_names()
+    {
+        CliHost host = new CliRun().CreateHost(Stream.Null, TextWriter.Null, TextWriter.Null);
+
+        Assert.All(
+            CommandTree.OfProgram(host).Subcommands,
+            command => Assert.Equal(command.Name, Assert.Single(CommandTree.OfProgram(host, command.Name).Subcommands).Name));
+    }
+
     [Fact]
     public async Task Every_command_shows_its_flags_and_an_example_that_parses()
     {
