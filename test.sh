@@ -36,6 +36,8 @@ source .ci/tools.sh
 export UseSharedCompilation=true DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 # Most processes of a run exit before profile-guided or early recompilation pays off.
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400
+# Mapping each compiled method twice, for writing and for running, slows down every start.
+export DOTNET_EnableWriteXorExecute=0
 
 # The simulator runs the same code for minutes, and with the runtime's defaults a seed takes a quarter less time.
 optimize_hot_code() { unset DOTNET_TieredPGO DOTNET_TC_CallCountThreshold; }
@@ -107,8 +109,16 @@ affected_projects() {
   done
 }
 
+# Builds don't depend on timing, so they get the CPU time that the tests leave over. A compiler or MSBuild process that is already
+# running has normal priority, so these builds start their own, and share it: a compiler takes a minute to warm up.
+lower_build_priority() {
+  renice -n 10 "$BASHPID" >/dev/null
+  export SharedCompilationId=holdfast-background-$UID MSBUILDDISABLENODEREUSE=1
+}
+
 build_projects() {
   local solution=Holdfast.slnx analyze=false list
+  ! includes_extended || lower_build_priority
   [ "$build" != analyze ] || analyze=true
   if [ "$tier" = quick ]; then
     solution=.build/quick.slnf
@@ -218,16 +228,18 @@ run_worker() {
   done <"$results/jobs"
 }
 
-# Builds and the simulator don't depend on timing, so a busy machine can't disturb them: they get the CPU time that the workers leave over.
-run_in_background() {
+run_builds() {
+  lower_build_priority
+  run_build packages
+  # Built here so that it doesn't count against a test's timeout. If it fails, the tests that need it say why.
+  run_build releases
+}
+
+# The simulator doesn't depend on timing either, and no job waits for it, so it has the lowest priority.
+run_simulator() {
   renice -n 19 "$BASHPID" >/dev/null
-  if includes_extended; then
-    # The running compiler and MSBuild processes have normal priority, so these builds start their own.
-    export SharedCompilationId=holdfast-background-$UID MSBUILDDISABLENODEREUSE=1
-    run_build packages
-    # Built here so that it doesn't count against a test's timeout. If it fails, the tests that need it say why.
-    run_build releases
-  fi
+  # Until the workers wait for the packages, it would get no CPU time, and would seem to hang.
+  while includes_extended && [ ! -d "$results/claimed/$end_to_end.Extended.Tools" ]; do sleep 1; done
   optimize_hot_code
   run_job "$simulator" "$simulator" "$(filter_of "$simulator")" 20min
 }
@@ -247,7 +259,8 @@ run_jobs() {
   set -m
   run_worker 11000 &
   run_worker 16000 &
-  run_in_background &
+  ! includes_extended || run_builds &
+  run_simulator &
   set +m
   wait
   rm -r "$results/claimed"
