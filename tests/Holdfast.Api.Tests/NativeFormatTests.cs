@@ -320,6 +320,30 @@ public class NativeFormatTests
     }
 
     [Fact]
+    public void Reading_a_request_leaves_no_field_of_the_previous_one()
+    {
+        var plain = new ArrayBufferWriter<byte>();
+        new Request { Operation = Operation.Get, Key = "k"u8 }.Write(plain);
+        var request = new Request
+        {
+            Messages = "m"u8,
+            Expiry = Expiry.After(1),
+            Session = new SessionNumber(1, 2, 3),
+            IsInOrder = true,
+            Token = "t"u8,
+            MaxStalenessMs = 4,
+            Cut = new TransactionId(5, 6),
+            Collections = new CollectionsAsked(WithElements: true),
+            Fingerprint = 7,
+        };
+
+        Assert.Equal(OperationStatus.Done, Request.TryRead(plain.WrittenSpan, out request, out _));
+
+        Assert.Equal((plain.WrittenCount, false, 0UL), (request.EncodedBytes, request.IsInOrder, request.Fingerprint));
+        Assert.True(typeof(Request).GetFields().Count(field => !field.IsStatic) == 18, "reset a new field in Decode, and set it here");
+    }
+
+    [Fact]
     public void The_greeting_of_a_connection_is_frozen()
     {
         Assert.Equal("HFP1"u8.ToArray(), NativeProtocol.Magic.ToArray());

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Api;
@@ -152,7 +153,37 @@ public ref struct Request
     /// </summary>
     public static OperationStatus TryRead(ReadOnlySpan<byte> input, out Request request, out int consumed)
     {
+        // Clearing the struct would take as long as decoding it, and Decode sets every field.
+        Unsafe.SkipInit(out request);
+        OperationStatus status = TryFindFrame(input, out consumed);
+        if (status == OperationStatus.Done && Decode(input[..consumed], ref request))
+        {
+            return OperationStatus.Done;
+        }
+
         request = default;
+        return status == OperationStatus.Done ? OperationStatus.InvalidData : status;
+    }
+
+    /// <summary>The extension of an encoded request.</summary>
+    internal static ReadOnlySpan<byte> ExtensionOf(ReadOnlySpan<byte> encoded) =>
+        encoded.Slice(HeaderBytes, BinaryPrimitives.ReadUInt16LittleEndian(encoded[42..]));
+
+    /// <summary>Copies an encoded request with another id and timeout, and with room for a first field. The caller advances.</summary>
+    internal static Span<byte> CopyWithRoom(ReadOnlySpan<byte> encoded, ulong id, uint timeoutMs, int room, IBufferWriter<byte> output)
+    {
+        Span<byte> span = output.GetSpan(encoded.Length + room)[..(encoded.Length + room)];
+        encoded[..HeaderBytes].CopyTo(span);
+        encoded[HeaderBytes..].CopyTo(span[(HeaderBytes + room)..]);
+        BinaryPrimitives.WriteUInt32LittleEndian(span, (uint)(span.Length - sizeof(uint)));
+        BinaryPrimitives.WriteUInt64LittleEndian(span[8..], id);
+        BinaryPrimitives.WriteUInt32LittleEndian(span[16..], timeoutMs);
+        BinaryPrimitives.WriteUInt16LittleEndian(span[42..], (ushort)(BinaryPrimitives.ReadUInt16LittleEndian(encoded[42..]) + room));
+        return span;
+    }
+
+    private static OperationStatus TryFindFrame(ReadOnlySpan<byte> input, out int consumed)
+    {
         consumed = 0;
         if (input.Length < sizeof(uint))
         {
@@ -171,24 +202,7 @@ public ref struct Request
         }
 
         consumed = sizeof(uint) + (int)length;
-        return Decode(input[..consumed], ref request) ? OperationStatus.Done : OperationStatus.InvalidData;
-    }
-
-    /// <summary>The extension of an encoded request.</summary>
-    internal static ReadOnlySpan<byte> ExtensionOf(ReadOnlySpan<byte> encoded) =>
-        encoded.Slice(HeaderBytes, BinaryPrimitives.ReadUInt16LittleEndian(encoded[42..]));
-
-    /// <summary>Copies an encoded request with another id and timeout, and with room for a first field. The caller advances.</summary>
-    internal static Span<byte> CopyWithRoom(ReadOnlySpan<byte> encoded, ulong id, uint timeoutMs, int room, IBufferWriter<byte> output)
-    {
-        Span<byte> span = output.GetSpan(encoded.Length + room)[..(encoded.Length + room)];
-        encoded[..HeaderBytes].CopyTo(span);
-        encoded[HeaderBytes..].CopyTo(span[(HeaderBytes + room)..]);
-        BinaryPrimitives.WriteUInt32LittleEndian(span, (uint)(span.Length - sizeof(uint)));
-        BinaryPrimitives.WriteUInt64LittleEndian(span[8..], id);
-        BinaryPrimitives.WriteUInt32LittleEndian(span[16..], timeoutMs);
-        BinaryPrimitives.WriteUInt16LittleEndian(span[42..], (ushort)(BinaryPrimitives.ReadUInt16LittleEndian(encoded[42..]) + room));
-        return span;
+        return OperationStatus.Done;
     }
 
     private static bool Decode(ReadOnlySpan<byte> frame, ref Request request)
@@ -210,6 +224,10 @@ public ref struct Request
         request.Argument = BinaryPrimitives.ReadInt64LittleEndian(frame[32..]);
         request.Key = frame.Slice(HeaderBytes + extensionLength, keyLength);
         request.Value = frame[(HeaderBytes + extensionLength + keyLength)..];
+        request.Messages = default;
+        request.Token = default;
+        (request.Expiry, request.Session, request.IsInOrder, request.Fingerprint) = (default, default, false, 0);
+        (request.MaxStalenessMs, request.Cut, request.Collections) = (null, default, null);
         return RequestExtension.TryRead(frame.Slice(HeaderBytes, extensionLength), ref request)
             && (request.IsInOrder || extensionLength <= RequestExtension.MaxBytes);
     }

@@ -156,13 +156,19 @@ internal sealed class RaftLog
         }
 
         int start = _head + (int)(from - First);
-        int available = (int)(to - from) + 1;
-        int count = 0;
-        while (count < available && (count == 0 || bytes + _entries[start + count].Size <= maxBytes))
+        (int count, int total) = (0, 0);
+        foreach (ref readonly Entry entry in _entries.AsSpan(start, (int)(to - from) + 1))
         {
-            bytes += _entries[start + count++].Size;
+            int size = entry.Size;
+            if (count > 0 && total + size > maxBytes)
+            {
+                break;
+            }
+
+            (count, total) = (count + 1, total + size);
         }
 
+        bytes = total;
         return new ReadOnlyMemory<Entry>(_entries, start, count);
     }
 

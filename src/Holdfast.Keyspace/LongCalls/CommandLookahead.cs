@@ -37,9 +37,11 @@ public sealed class CommandLookahead
     public bool Begin(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null) => Plan(stored, earlier) && !TryAtOnce();
 
     /// <summary>As <see cref="Begin"/>, but runs nothing. True if some call may take long, by its estimate.</summary>
-    public bool Plan(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null)
+    public bool Plan(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null) => MayHoldLongCalls(stored) && PlanCalls(stored, earlier);
+
+    private bool PlanCalls(ReadOnlySpan<byte> stored, CommandLookahead? earlier)
     {
-        if (!MayHoldLongCalls(stored) || !CommandCodec.TryDecodeOuter(stored, out Command command))
+        if (!CommandCodec.TryDecodeOuter(stored, out Command command))
         {
             return false;
         }

@@ -15,14 +15,16 @@ public interface INameVisitor
 /// <summary>The names that stored operations are about.</summary>
 public static class StoredNames
 {
+    /// <summary>Whether a stored command is a step of a transaction.</summary>
+    public static bool IsStep(ReadOnlySpan<byte> command) =>
+        command.Length > 1 && (CommandKind)command[1] is >= CommandKind.Prepare and <= CommandKind.Resolve;
+
     /// <summary>The transaction that a stored command is a step of; false when it is none.</summary>
     public static bool TryFindStep(ReadOnlySpan<byte> command, out CommandKind kind, out TransactionBody body)
     {
         kind = command.Length > 1 ? (CommandKind)command[1] : default;
         body = default;
-        return kind is >= CommandKind.Prepare and <= CommandKind.Resolve
-            && CommandCodec.TryDecodeOuter(command, out Command step)
-            && TransactionBody.TryRead(step.Value, out body);
+        return IsStep(command) && CommandCodec.TryDecodeOuter(command, out Command step) && TransactionBody.TryRead(step.Value, out body);
     }
 
     /// <summary>Locks the names of what a step has prepared.</summary>

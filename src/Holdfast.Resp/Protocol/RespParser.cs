@@ -326,17 +326,17 @@ internal sealed class RespParser
     /// <summary>Reads the number of a header line. A protocol error without <see cref="Error"/> is a line that is not a number.</summary>
     private ParseStatus ReadNumber(ReadOnlySpan<byte> input, int start, string tooLong, out long value, out int next)
     {
-        value = 0;
-        next = start;
-        while (next < input.Length && next - start < 10 && (uint)(input[next] - '0') <= 9)
+        long number = 0;
+        int end = start;
+        while ((uint)end < (uint)input.Length && end - start < 10 && (uint)(input[end] - '0') <= 9)
         {
-            value = (value * 10) + (input[next++] - '0');
+            number = (number * 10) + (input[end++] - '0');
         }
 
-        bool canonical = next > start && (input[start] != '0' || next == start + 1);
-        if (canonical && next + 1 < input.Length && input[next] == CarriageReturn)
+        bool canonical = end > start && (input[start] != '0' || end == start + 1);
+        if (canonical && end + 1 < input.Length && input[end] == CarriageReturn)
         {
-            next += 2;
+            (value, next) = (number, end + 2);
             return ParseStatus.Command;
         }
 

@@ -29,9 +29,13 @@ internal sealed class RecordingRouter : IRequestRouter
 
     public void HasReplies(EngineSession session) => WithReplies.Enqueue(session);
 
-    public SlowRequest? Answered(EngineSession session, in OpenRequest request, in Handover handover, in Reply reply) => null;
+    public void Answered(EngineSession session, in OpenRequest request, in Handover handover, in Reply reply)
+    {
+    }
 
-    public SlowRequest? AnsweredNode(in Handover handover, in Reply reply) => null;
+    public void AnsweredNode(EngineSession session, in Handover handover, in Reply reply)
+    {
+    }
 
     public void ReplyLater(EngineSession session, in Reply reply, uint delayMs) => session.Reply(reply);
 

@@ -169,61 +169,33 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             write.Session.AnswerBeforeWrite(this);
         }
 
-        while (Reads.Count > 0 && Reads.TryTakeBefore(entry.Id, out PendingRequest read))
+        if (Reads.Count > 0)
         {
-            if (mine && read.Session == write.Session)
-            {
-                Answer(read);
-            }
-            else
-            {
-                read.Session.Answer(this, read);
-            }
+            AnswerReadsBefore(entry.Id, mine ? write.Session : null);
         }
 
         if (entry.Kind == EntryKind.Command)
         {
-            if (BeforeSessionWrite is not null && IsSound && CommandCodec.TryDecodeOuter(data, out Command command)
-                && command.Origin.Kind == CommandOriginKind.Session)
+            if (BeforeSessionWrite is not null && IsSound)
             {
-                BeforeSessionWrite(this, new SessionNumber(command.Origin.SessionId, command.Origin.Sequence, command.Origin.LowestOpen));
+                NotifySessionWrite(data);
             }
 
             bool isDone = false;
             Cuts.Expect(mine);
-            if (!mine)
+            if (mine)
             {
-                Machine.Apply(data);
+                isDone = ApplyAndReply(entry, write);
             }
             else
             {
-                Reply reply = Machine.Apply(data, write.Operation, (write.Flags & RequestFlags.ReturnOld) != RequestFlags.None);
-                reply.Id = write.Id;
-                if (Machine.WasRepeated && write.Session.IsForwarder && !write.Operation.Row().IsStep)
-                {
-                    reply.Flags |= ReplyFlags.Repeated;
-                }
-
-                isDone = reply.Fault == FaultCode.None;
-                WriteReplies.Applied(entry.Id, isDone ? reply.Payload.Length : null);
-                uint delayMs = Pace.Charge(entry.Size, write.DeadlineMicros);
-                reply.RetryAfterMs = reply.Fault == FaultCode.None ? delayMs : reply.RetryAfterMs;
-                write.Session.Handover = new Handover(write.ProposedMicros, write.Operation);
-                ReplyToWrite(write, reply);
+                Machine.Apply(data);
             }
 
             Compare(entry.Id.Index, data);
-            if (StoredNames.TryFindStep(data, out CommandKind kind, out TransactionBody step))
+            if (StoredNames.IsStep(data))
             {
-                Locks.Applied(step.Id);
-                if (step.Is(TransactionFlags.Cuts) && isDone && kind is CommandKind.Prepare or CommandKind.Decide)
-                {
-                    Cuts.Begin(step.Id);
-                }
-                else if (kind == CommandKind.Finish && !step.Is(TransactionFlags.Commits))
-                {
-                    Cuts.End(step.Id);
-                }
+                OnStepApplied(data, isDone);
             }
         }
 
@@ -233,6 +205,64 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         if (_taken.Count > 0)
         {
             RefuseLost();
+        }
+    }
+
+    private void AnswerReadsBefore(EntryId entry, EngineSession? writer)
+    {
+        while (Reads.TryTakeBefore(entry, out PendingRequest read))
+        {
+            if (read.Session == writer)
+            {
+                Answer(read);
+            }
+            else
+            {
+                read.Session.Answer(this, read);
+            }
+        }
+    }
+
+    private void NotifySessionWrite(ReadOnlySpan<byte> data)
+    {
+        if (CommandCodec.TryDecodeOuter(data, out Command command) && command.Origin.Kind == CommandOriginKind.Session)
+        {
+            BeforeSessionWrite!(this, new SessionNumber(command.Origin.SessionId, command.Origin.Sequence, command.Origin.LowestOpen));
+        }
+    }
+
+    /// <summary>Applies a write that was proposed here. Returns whether it succeeded.</summary>
+    private bool ApplyAndReply(in Entry entry, in PendingWrite write)
+    {
+        Reply reply = Machine.Apply(entry.Data.Span, write.Operation, (write.Flags & RequestFlags.ReturnOld) != RequestFlags.None);
+        reply.Id = write.Id;
+        if (Machine.WasRepeated && write.Session.IsForwarder && !write.Operation.Row().IsStep)
+        {
+            reply.Flags |= ReplyFlags.Repeated;
+        }
+
+        bool isDone = reply.Fault == FaultCode.None;
+        WriteReplies.Applied(entry.Id, isDone ? reply.Payload.Length : null);
+        uint delayMs = Pace.Charge(entry.Size, write.DeadlineMicros);
+        reply.RetryAfterMs = reply.Fault == FaultCode.None ? delayMs : reply.RetryAfterMs;
+        write.Session.Handover = new Handover(write.ProposedMicros, write.Operation);
+        ReplyToWrite(write, reply);
+        return isDone;
+    }
+
+    private void OnStepApplied(ReadOnlySpan<byte> data, bool isDone)
+    {
+        if (StoredNames.TryFindStep(data, out CommandKind kind, out TransactionBody step))
+        {
+            Locks.Applied(step.Id);
+            if (step.Is(TransactionFlags.Cuts) && isDone && kind is CommandKind.Prepare or CommandKind.Decide)
+            {
+                Cuts.Begin(step.Id);
+            }
+            else if (kind == CommandKind.Finish && !step.Is(TransactionFlags.Commits))
+            {
+                Cuts.End(step.Id);
+            }
         }
     }
 

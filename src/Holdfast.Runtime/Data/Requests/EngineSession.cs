@@ -234,23 +234,27 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     {
         Handover handover = Handover;
         Handover = default;
-        SlowRequest? slow = _open is not null && _open.TryTake(reply.Id, out OpenRequest request)
-            ? router.Answered(this, request, handover, reply)
-            : router.AnsweredNode(handover, reply);
-
-        if (IsClosed)
+        if (_open is not null && _open.TryTake(reply.Id, out OpenRequest request))
         {
-            return;
+            router.Answered(this, request, handover, reply);
+        }
+        else
+        {
+            router.AnsweredNode(this, handover, reply);
         }
 
-        if (slow is { } kept && !isForwarder)
-        {
-            (_slow ??= []).Add((reply.Id, kept));
-        }
-
-        if (_order?.TryTake(reply) != true)
+        if (!IsClosed && _order?.TryTake(reply) != true)
         {
             reply.Write(RoomFor(Api.Reply.HeaderBytes + reply.Payload.Length));
+        }
+    }
+
+    /// <summary>Keeps the stages of a slow request until its reply is delivered.</summary>
+    public void NoteSlow(ulong id, in SlowRequest slow)
+    {
+        if (!IsClosed && !isForwarder)
+        {
+            (_slow ??= []).Add((id, slow));
         }
     }
 
@@ -400,11 +404,11 @@ internal interface IRequestRouter
     /// <summary>A session has its first undelivered reply.</summary>
     void HasReplies(EngineSession session);
 
-    /// <summary>A session that is counted answers a request. Gives where its time went, if it took long.</summary>
-    SlowRequest? Answered(EngineSession session, in OpenRequest request, in Handover handover, in Reply reply);
+    /// <summary>A session that is counted replies to a request. If it was slow, the session is notified.</summary>
+    void Answered(EngineSession session, in OpenRequest request, in Handover handover, in Reply reply);
 
-    /// <summary>What another node asked is answered, or a step of a transaction. Gives where its time went, if it took long.</summary>
-    SlowRequest? AnsweredNode(in Handover handover, in Reply reply);
+    /// <summary>A session replies to another node, or to a step of a transaction. If it was slow, the session is notified.</summary>
+    void AnsweredNode(EngineSession session, in Handover handover, in Reply reply);
 
     /// <summary>Gives a session a reply after so many ms.</summary>
     void ReplyLater(EngineSession session, in Reply reply, uint delayMs);

@@ -13,28 +13,32 @@ namespace Holdfast.Runtime.Data.Routing;
 internal sealed class RequestMetrics(EngineOptions options, RequestCounts counts, BatchTimes? logTimes, RaftClock clock)
 {
     /// <inheritdoc cref="IRequestRouter.Answered"/>
-    public SlowRequest? CountReply(EngineSession session, in OpenRequest request, in Handover handover, in Reply reply)
+    public void CountReply(EngineSession session, in OpenRequest request, in Handover handover, in Reply reply)
     {
         // A proxy that reached the wrong node retries at the right one.
         if (session.IsForwarder && reply.Fault == FaultCode.NoLeader)
         {
-            return null;
+            return;
         }
 
         long micros = clock.Micros - request.AskedMicros;
         counts.Add(request.Operation, reply.Fault, reply.Outcome, micros);
-        return counts.Slow.Keeps(micros) && RequestCounts.IsTimed(request.Operation)
-            ? RecordSlow(request, handover.Micros, reply, isOfNode: false)
-            : null;
+        if (counts.Slow.Keeps(micros) && RequestCounts.IsTimed(request.Operation))
+        {
+            RecordSlow(session, request, handover.Micros, reply, isOfNode: false);
+        }
     }
 
     /// <inheritdoc cref="IRequestRouter.AnsweredNode"/>
-    public SlowRequest? TimeReplyToNode(in Handover handover, in Reply reply) =>
-        handover.Micros > 0 && counts.Slow.Keeps(clock.Micros - handover.Micros)
-            ? RecordSlow(new OpenRequest(handover.Operation, handover.Micros), handover.Micros, reply, isOfNode: true)
-            : null;
+    public void TimeReplyToNode(EngineSession session, in Handover handover, in Reply reply)
+    {
+        if (handover.Micros > 0 && counts.Slow.Keeps(clock.Micros - handover.Micros))
+        {
+            RecordSlow(session, new OpenRequest(handover.Operation, handover.Micros), handover.Micros, reply, isOfNode: true);
+        }
+    }
 
-    private SlowRequest RecordSlow(in OpenRequest request, long sentMicros, in Reply reply, bool isOfNode)
+    private void RecordSlow(EngineSession session, in OpenRequest request, long sentMicros, in Reply reply, bool isOfNode)
     {
         long nowMicros = clock.Micros;
         sentMicros = request.StepsMicros > 0 ? request.StepsMicros : sentMicros;
@@ -53,7 +57,7 @@ internal sealed class RequestMetrics(EngineOptions options, RequestCounts counts
             : reply.ServedBy != options.Self ? slow with { Elsewhere = nowMicros - sentMicros }
             : WithLogTimes(slow, sentMicros);
         counts.Slow.Add(slow);
-        return slow;
+        session.NoteSlow(reply.Id, slow);
     }
 
     /// <summary>A majority may have had the entry before this node's own disk did. The rest of the time then counts as theirs.</summary>

@@ -126,22 +126,25 @@ internal sealed class Router : IRequestRouter
     public void Route(EngineSession session, ReadOnlySpan<byte> requests)
     {
         _wasUsed |= !requests.IsEmpty;
-        while (Request.TryRead(requests, out Request request, out int consumed) == OperationStatus.Done)
+        var call = new LeaderRequest(session);
+        ref readonly Request request = ref call.Request;
+        while (Request.TryRead(requests, out call.Request, out int consumed) == OperationStatus.Done)
         {
+            call.Encoded = requests[..consumed];
             if (RefuseForSmallerNode(session, request) is { } tooLarge)
             {
                 session.Asked(request, _nowMicros);
                 session.Refuse(_options.Self, request.Id, tooLarge.Code, tooLarge.Outcome, tooLarge.Detail);
             }
-            else if (_otherEngines is null || !_otherEngines.TryDispatch(session, requests[..consumed], request))
+            else if (_otherEngines is null || !_otherEngines.TryDispatch(session, call.Encoded, request))
             {
                 session.Asked(request, _nowMicros);
                 uint timeout = request.TimeoutMs == 0 ? Limits.DefaultTimeoutMs : request.TimeoutMs;
-                long deadlineMicros = _nowMicros + (timeout * 1000L);
+                call.DeadlineMicros = _nowMicros + (timeout * 1000L);
                 if (request.Operation is not (Operation.Batch or Operation.ReadBatch)
-                    || !_batches.TryTake(session, requests[..consumed], request, _systemGroup.FeatureLevel, deadlineMicros))
+                    || !_batches.TryTake(session, call.Encoded, request, _systemGroup.FeatureLevel, call.DeadlineMicros))
                 {
-                    RouteOne(session, requests[..consumed], request, deadlineMicros);
+                    RouteOne(ref call);
                 }
             }
 
@@ -182,11 +185,12 @@ internal sealed class Router : IRequestRouter
     public void HasReplies(EngineSession session) => _withReplies.Add(session);
 
     /// <inheritdoc/>
-    public SlowRequest? Answered(EngineSession session, in OpenRequest request, in Handover handover, in Reply reply) =>
+    public void Answered(EngineSession session, in OpenRequest request, in Handover handover, in Reply reply) =>
         _metrics.CountReply(session, request, handover, reply);
 
     /// <inheritdoc/>
-    public SlowRequest? AnsweredNode(in Handover handover, in Reply reply) => _metrics.TimeReplyToNode(handover, reply);
+    public void AnsweredNode(EngineSession session, in Handover handover, in Reply reply) =>
+        _metrics.TimeReplyToNode(session, handover, reply);
 
     /// <summary>The engine's time, for the deadlines of what comes next.</summary>
     public void SetTime(long nowMicros)
@@ -290,6 +294,15 @@ internal sealed class Router : IRequestRouter
     /// <summary>Routes a request that belongs to this engine.</summary>
     public void RouteOne(EngineSession session, ReadOnlySpan<byte> encoded, in Request request, long deadlineMicros)
     {
+        var call = new LeaderRequest(session) { Request = request, Encoded = encoded, DeadlineMicros = deadlineMicros };
+        RouteOne(ref call);
+    }
+
+    private void RouteOne(ref LeaderRequest call)
+    {
+        ref readonly Request request = ref call.Request;
+        ReadOnlySpan<byte> encoded = call.Encoded;
+        (EngineSession session, long deadlineMicros) = (call.Session, call.DeadlineMicros);
         if (request.Operation is (>= Operation.Publish and <= Operation.Listeners) or Operation.Broadcast)
         {
             // Also before the cluster is known: who listens then hears what is said later.
@@ -324,7 +337,7 @@ internal sealed class Router : IRequestRouter
         }
         else if (isOfTransaction && replica is { Serves: true })
         {
-            Execute(new LeaderRequest(session, replica, encoded, request, slot, deadlineMicros) { IsSpread = isSpread });
+            Execute(ref call, replica, slot, isSpread);
         }
         else if ((waitsForKey || ReplicaReadServer.IsPoll(request) || isOfTransaction) && !session.IsForwarder)
         {
@@ -345,7 +358,7 @@ internal sealed class Router : IRequestRouter
                 Forwarder.BeforeLocal(line);
             }
 
-            Execute(new LeaderRequest(session, replica, encoded, request, slot, deadlineMicros) { IsSpread = isSpread });
+            Execute(ref call, replica, slot, isSpread);
         }
         else if (!session.IsForwarder && ServerOf(partition) is { } leader)
         {
@@ -363,8 +376,9 @@ internal sealed class Router : IRequestRouter
         }
     }
 
-    private void Execute(in LeaderRequest call)
+    private void Execute(ref LeaderRequest call, PartitionReplica replica, Slot slot, bool isSpread)
     {
+        (call.Replica, call.Slot, call.IsSpread) = (replica, slot, isSpread);
         if (call.Request.Operation.IsWrite())
         {
             _writes.Execute(call, _nowMicros);
@@ -438,7 +452,7 @@ internal sealed class Router : IRequestRouter
             return false;
         }
 
-        if (RequestCheck.Refuse(request, ranges, _table.PartitionBy, _table.MaxValueBytes, out isSpread) is { } fault)
+        if (RequestCheck.Refuse(request, ranges, _table.PartitionBy, _table.MaxValueBytesFor(request), out isSpread) is { } fault)
         {
             session.Refuse(_options.Self, request.Id, fault.Code, Outcome.NotApplied, fault.Detail);
             return false;

@@ -17,6 +17,7 @@ internal sealed class RoutingTable(GroupSet groups)
     private readonly HashSet<PartitionId> _redirected = [];
     private Direction[] _directions = [];
     private Func<int> _maxValueBytes = static () => 0;
+    private int _knownMaxValueBytes;
 
     /// <summary>This node; null on a proxy.</summary>
     public LocalNode? Node { get; init; }
@@ -39,10 +40,14 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>How many requests wait in the replicas here.</summary>
     public int PendingCount { get; private set; }
 
+    /// <summary>The limit to check a request with. It only rises, so it is looked up only if the request may exceed the last one.</summary>
+    public int MaxValueBytesFor(in Request request) =>
+        request.Value.Length <= _knownMaxValueBytes ? _knownMaxValueBytes : _knownMaxValueBytes = MaxValueBytes;
+
     /// <summary>Takes over the settings of the cluster. Only its limit for values can change later.</summary>
     public void Begin(int partitions, PartitionBy partitionBy, Func<int> maxValueBytes)
     {
-        _maxValueBytes = maxValueBytes;
+        (_maxValueBytes, _knownMaxValueBytes) = (maxValueBytes, 0);
         PartitionBy = partitionBy;
         _directions = [.. Enumerable.Range(0, partitions).Select(_ => new Direction())];
         Ranges = new SlotRanges(partitions);

@@ -176,9 +176,13 @@ public sealed class ProxySessionsTests : IEngineChannel, IReplySink, IDisposable
 
         public void HasReplies(EngineSession session) => _withReplies.Enqueue(session);
 
-        public SlowRequest? Answered(EngineSession session, in OpenRequest request, in Handover handover, in Reply reply) => null;
+        public void Answered(EngineSession session, in OpenRequest request, in Handover handover, in Reply reply)
+        {
+        }
 
-        public SlowRequest? AnsweredNode(in Handover handover, in Reply reply) => null;
+        public void AnsweredNode(EngineSession session, in Handover handover, in Reply reply)
+        {
+        }
 
         public void ReplyLater(EngineSession session, in Reply reply, uint delayMs) => throw new NotSupportedException();
 

@@ -5,33 +5,33 @@ using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Routing.Leader;
 
-/// <summary>A valid request for a partition that this engine leads.</summary>
-internal readonly ref struct LeaderRequest(
-    EngineSession session, PartitionReplica replica, ReadOnlySpan<byte> encoded, scoped in Request request, Slot slot, long deadlineMicros)
+/// <summary>
+/// A request on its way to the leader of its partition. The router decodes into it and fills it in, because a <see cref="Api.Request"/>
+/// is too large to copy. Once it reaches a stage of the leader, it is valid, and this engine leads <see cref="Replica"/>.
+/// </summary>
+internal ref struct LeaderRequest(EngineSession session)
 {
     // A field, because a property would copy the request on every use.
-    public readonly Request Request = request;
-
-    private readonly ReadOnlySpan<byte> _encoded = encoded;
+    public Request Request;
 
     public EngineSession Session { get; } = session;
 
-    public PartitionReplica Replica { get; } = replica;
+    public ReadOnlySpan<byte> Encoded { get; set; }
 
-    public Slot Slot { get; } = slot;
+    public long DeadlineMicros { get; set; }
 
-    public long DeadlineMicros { get; } = deadlineMicros;
+    public PartitionReplica Replica { get; set; } = null!;
+
+    public Slot Slot { get; set; }
 
     /// <summary>Whether its keys are in several partitions. <see cref="Replica"/> is then its home partition.</summary>
-    public bool IsSpread { get; init; }
+    public bool IsSpread { get; set; }
 
-    public PartitionId Partition => Replica.Group.Partition;
-
-    public ReadOnlySpan<byte> Encoded => _encoded;
+    public readonly PartitionId Partition => Replica.Group.Partition;
 
     /// <summary>Identifies it among the replica's <see cref="LargeWrites"/>.</summary>
-    public WriteKey Key => new(Session, Request.Id, DeadlineMicros);
+    public readonly WriteKey Key => new(Session, Request.Id, DeadlineMicros);
 
     /// <summary>Copies the request, so that it can wait.</summary>
-    public PendingRequest Keep() => PendingRequest.Keep(Session, _encoded, Request, DeadlineMicros);
+    public readonly PendingRequest Keep() => PendingRequest.Keep(Session, Encoded, Request, DeadlineMicros);
 }
