@@ -4,7 +4,7 @@ using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Transactions;
 
-namespace Holdfast.Runtime.Data.Routing;
+namespace Holdfast.Runtime.Data.Legacy;
 
 /// <summary>Finds the writes that need <see cref="FeatureLevels.LargeRequests"/>, because they exceed the limits of older nodes.</summary>
 internal static class LargeRequest

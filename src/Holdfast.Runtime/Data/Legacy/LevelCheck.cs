@@ -3,9 +3,10 @@ using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
+using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Transactions;
 
-namespace Holdfast.Runtime.Data.Routing;
+namespace Holdfast.Runtime.Data.Legacy;
 
 /// <summary>Whether a write may stand in a log that older versions read, too.</summary>
 internal static class LevelCheck

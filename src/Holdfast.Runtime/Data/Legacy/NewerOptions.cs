@@ -2,7 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
-namespace Holdfast.Runtime.Data.Routing;
+namespace Holdfast.Runtime.Data.Legacy;
 
 /// <summary>
 /// Recognizes the arguments that released functions accept only from a later feature level on. Below that level, the function would

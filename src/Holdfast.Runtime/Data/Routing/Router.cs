@@ -4,6 +4,7 @@ using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Legacy;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing.Leader;

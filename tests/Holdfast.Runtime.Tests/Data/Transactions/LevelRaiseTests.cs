@@ -2,7 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.Routing;
+using Holdfast.Runtime.Data.Legacy;
 using Holdfast.Runtime.Data.Transactions;
 using Holdfast.Runtime.Tests.Fakes;
 using static Holdfast.Runtime.Tests.Fakes.SpreadScene;

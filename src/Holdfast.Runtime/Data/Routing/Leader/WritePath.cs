@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Legacy;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions;
@@ -155,8 +156,9 @@ internal sealed class WritePath(
         return !isFree && locks.TryQueueForLocks(write, nowMicros) ? Disposition.Taken : null;
     }
 
-    private Disposition? CheckReplySize(in LeaderRequest write) =>
-        write.Replica.Machine.ShowsTooMuch(write.Request) ? Refuse(write, FaultCode.ValueTooLarge, LimitErrors.ReplyTooLong) : null;
+    private Disposition? CheckReplySize(in LeaderRequest write) => ReplySizeEstimate.IsTooLarge(write.Replica.Machine, write.Request)
+        ? Refuse(write, FaultCode.ValueTooLarge, LimitErrors.ReplyTooLong)
+        : null;
 
     private Disposition? Precompute(in LeaderRequest write) =>
         EarlyRuns.MayBeLong(write.Request) && proposer.TryPrecompute(write) ? Disposition.Taken : null;

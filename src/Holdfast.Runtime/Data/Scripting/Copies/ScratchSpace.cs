@@ -4,7 +4,7 @@ using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.Routing;
+using Holdfast.Runtime.Data.Legacy;
 
 namespace Holdfast.Runtime.Data.Scripting.Copies;
 
