@@ -31,7 +31,8 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
 {
     private const int MostBytes = 16 << 20;
 
-    private List<Peer>? _notAwaited;
+    // The peers that have not replied, and whether the reply waits for each.
+    private Dictionary<Peer, bool>? _pending;
     private long _number;
     private bool _hasTooMany;
 
@@ -47,13 +48,9 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     /// <summary>Records that a peer was sent the request, and whether the reply waits for that peer.</summary>
     public void SentTo(Peer peer, bool isAwaited)
     {
-        if (isAwaited)
+        if ((_pending ??= []).TryAdd(peer, isAwaited) && isAwaited)
         {
             Outstanding++;
-        }
-        else
-        {
-            (_notAwaited ??= []).Add(peer);
         }
     }
 
@@ -66,7 +63,13 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     /// <summary>Adds what another node answered.</summary>
     public void Add(Peer from, in Reply reply)
     {
-        Outstanding -= _notAwaited?.Contains(from) == true ? 0 : 1;
+        // A restarted proxy replies twice, because it also gets the requests for its predecessor at the same address.
+        if (_pending is null || !_pending.Remove(from, out bool isAwaited))
+        {
+            return;
+        }
+
+        Outstanding -= isAwaited ? 1 : 0;
         _hasTooMany |= reply.Fault != FaultCode.None;
         _number += reply.Number;
         Replies?.Write(reply.Payload);

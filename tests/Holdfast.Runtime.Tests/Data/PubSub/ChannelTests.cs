@@ -132,6 +132,25 @@ public sealed class ChannelTests : IDisposable
     }
 
     [Fact]
+    public void A_proxy_that_restarted_at_the_same_address_is_counted_once_and_does_not_reply_for_a_slow_node()
+    {
+        _cluster.Kill(Started("proxy:1", 0));
+        _cluster.Steps(2_000);
+        _ = new ListeningSink(Started("proxy:1", 0).Engine, "a");
+        _ = new ListeningSink(_cluster[2].Engine, "b");
+        _cluster.Step();
+        var sink = new PayloadSink();
+
+        _cluster[2].IsPaused = true;
+        SendQuery(sink, new ListenerQuestion(ChannelKind.Channel, ByName: true, OnlyHere: false), "a", "b");
+        _cluster.Steps(100);
+        _cluster[2].IsPaused = false;
+        _cluster.Until(() => sink.Names is not null);
+
+        Assert.Equal(["a=1", "b=1"], sink.Names!.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public void A_broadcast_gathers_the_replies_of_all_other_nodes_and_proxies_that_are_up()
     {
         IEngine[] engines = [_cluster[0].Engine, _cluster[1].Engine, _cluster[2].Engine, Started("proxy:1", 0).Engine];
