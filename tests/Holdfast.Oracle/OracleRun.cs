@@ -27,6 +27,9 @@ internal sealed class OracleRun(
     /// <summary>Injects the fault with this number, just as a round's clients start. The task ends when it is repaired.</summary>
     public Func<int, Task>? InjectFault { get; init; }
 
+    /// <summary>Whether leaders move only after a stall, and both databases start empty. KEYS and DBSIZE are compared only then.</summary>
+    public bool ComparesListings { get; init; }
+
     public Summary Run(IEnumerable<int> seeds)
     {
         try
@@ -57,7 +60,12 @@ internal sealed class OracleRun(
         (Operation[] operations, string[][] messages) = round.Run(StartFaultIfDue);
         round.DeleteKeys();
 
-        var history = new History(plan.Scope, operations, messages, WasHealthy: _stalls.Record(operations) && InjectFault is null);
+        bool wasHealthy = _stalls.Record(operations) && InjectFault is null;
+        var history = new History(plan.Scope, operations, messages, wasHealthy)
+        {
+            // A write with an unknown outcome may have created a key after its round.
+            HasExactListings = ComparesListings && wasHealthy && _summary.CountOf(Outcome.Unknown) == 0,
+        };
         Verdict verdict = round.Failures.FirstOrDefault(failure => InjectFault is null || RespConnection.IsHang(failure)) is { } broken
             ? new Verdict.Wrong($"A connection failed: {broken.Message}")
             : OrderSearch.Check(history, order, connectToRedis);

@@ -64,7 +64,11 @@ public sealed class OracleTests(ITestOutputHelper output)
             Environment.GetEnvironmentVariable("HOLDFAST_ORACLE_SECONDS"));
         IPEndPoint[] addresses = [.. cluster.Ids.Select(id => new IPEndPoint(IPAddress.Loopback, cluster.PortOf(id)))];
         var required = new RequiredOrder(Partitions, isStrict: order == "strict");
-        var run = new OracleRun(addresses, redis.Connect, required, output.WriteLine) { InjectFault = injectFault };
+        var run = new OracleRun(addresses, redis.Connect, required, output.WriteLine)
+        {
+            InjectFault = injectFault,
+            ComparesListings = cluster.Count == 1,
+        };
 
         Summary summary = await Task.Run(() => run.Run(seeds));
 

@@ -7,8 +7,12 @@ namespace Holdfast.Oracle.Checking;
 /// <summary>Compares replies exactly, except for the differences that docs/reference/guarantees.md names.</summary>
 internal sealed class ReplyComparison(History history)
 {
-    public bool Matches(Request request, Reply expected, Reply actual) =>
-        request.IsTransaction ? EachMatches(request.Commands, expected, actual) : Matches(request.Commands[0], expected, actual);
+    public bool Matches(Request request, Reply expected, Reply actual) => request switch
+    {
+        { IsTransaction: true } => EachMatches(request.Commands, expected, actual),
+        { IsListing: true } when !history.HasExactListings => expected.Type == actual.Type,
+        _ => Matches(request.Commands[0], expected, actual),
+    };
 
     private static bool HasSameItems(Reply expected, Reply actual, int wordsPerItem)
     {

@@ -7,4 +7,8 @@ namespace Holdfast.Oracle.Recording;
 /// <param name="Operations">The operations. Those of one client are in the order sent.</param>
 /// <param name="Messages">The messages that each subscriber received, in order.</param>
 /// <param name="WasHealthy">Whether no node failed or stalled. Only then are all messages delivered, counted and in commit order.</param>
-internal sealed record History(RoundScope Scope, Operation[] Operations, string[][] Messages, bool WasHealthy);
+internal sealed record History(RoundScope Scope, Operation[] Operations, string[][] Messages, bool WasHealthy)
+{
+    /// <summary>Whether KEYS and DBSIZE must be exact, because no leader changed and the database had no other keys.</summary>
+    public bool HasExactListings { get; init; }
+}

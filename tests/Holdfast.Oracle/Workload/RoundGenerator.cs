@@ -41,6 +41,7 @@ internal sealed class RoundGenerator
         Push,
         Blocking,
         Message,
+        Listing,
     }
 
     public static RoundPlan Generate(int seed) => new RoundGenerator(seed).Plan();
@@ -102,10 +103,22 @@ internal sealed class RoundGenerator
         Kind.Script => Request.Of(_scripts.Next()),
         Kind.Push => Request.Of(_commands.Next(template => template.Contains("PUSH ") || template.StartsWith("ZADD "))),
         Kind.Blocking => Request.Of(_commands.Next(template => template.Contains("$timeout"))),
+        Kind.Listing => Request.Of(Listing()),
         _ => Publishing(),
     };
 
     private Command SingleKey() => _commands.Next(template => !CommandGenerator.IsMultiKey(template));
+
+    private Command Listing()
+    {
+        var keys = new Command(["KEYS", $"{_keys.Prefix}*"], _keys.All);
+        return _random.Next(3) switch
+        {
+            0 => keys,
+            1 => new Command(["DBSIZE"], _keys.All),
+            _ => _scripts.Calling(SingleKey(), keys),
+        };
+    }
 
     private Command[] Body() =>
         [.. Enumerable.Range(0, _random.Next(1, 5)).Select(_ => _random.Chance(0.1) ? _scripts.Next() : _commands.Next(_ => true))];
