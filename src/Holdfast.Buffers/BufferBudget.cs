@@ -39,6 +39,9 @@ public sealed class BufferBudget(long bytes)
     /// <summary>The largest reply that is put together from several values.</summary>
     public long MaxReplyBytes => Math.Max(bytes / 4, RequestSlackBytes);
 
+    /// <summary>The largest frame that is put together from pieces. It holds the longest string that a reply may have.</summary>
+    public long MaxAssembledBytes => Replies.MaxClientBytes + RequestSlackBytes;
+
     /// <summary>The largest body of an HTTP request. In text, values are a third larger.</summary>
     public long MaxBodyBytes(bool isText) => isText ? MaxRequestBytes / 2 * 3 : MaxRequestBytes;
 

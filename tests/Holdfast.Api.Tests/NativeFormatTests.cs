@@ -123,6 +123,27 @@ public class NativeFormatTests
     }
 
     [Fact]
+    public void A_reply_limit_is_frozen_and_must_be_in_range()
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var get = new Request { Operation = Operation.Get, Id = 2, TimeoutMs = 8, Key = "key"u8, ReplyLimit = 1 << 20 };
+        get.Write(output);
+        Assert.Equal(
+            Hex("36000000 01 01 0000 0200000000000000 08000000 00000000 0000000000000000 0000000000000000 0300 0700 00000000"
+                + "83 0400 00001000 6b6579"),
+            Convert.ToHexStringLower(output.WrittenSpan));
+        Assert.Equal(OperationStatus.Done, Request.TryRead(output.WrittenSpan, out Request read, out _));
+        Assert.Equal(1 << 20, read.ReplyLimit);
+
+        foreach (int limit in new[] { -1, 1, Limits.MaxReplyBytes + 1 })
+        {
+            output.ResetWrittenCount();
+            (get with { ReplyLimit = limit }).Write(output);
+            Assert.Equal(OperationStatus.InvalidData, Request.TryRead(output.WrittenSpan, out _, out _));
+        }
+    }
+
+    [Fact]
     public void A_read_that_is_forwarded_with_a_witness_is_frozen()
     {
         var output = new ArrayBufferWriter<byte>();
@@ -335,12 +356,13 @@ public class NativeFormatTests
             Cut = new TransactionId(5, 6),
             Collections = new CollectionsAsked(WithElements: true),
             Fingerprint = 7,
+            ReplyLimit = 1 << 20,
         };
 
         Assert.Equal(OperationStatus.Done, Request.TryRead(plain.WrittenSpan, out request, out _));
 
         Assert.Equal((plain.WrittenCount, false, 0UL), (request.EncodedBytes, request.IsInOrder, request.Fingerprint));
-        Assert.True(typeof(Request).GetFields().Count(field => !field.IsStatic) == 18, "reset a new field in Decode, and set it here");
+        Assert.True(typeof(Request).GetFields().Count(field => !field.IsStatic) == 19, "reset a new field in Decode, and set it here");
     }
 
     [Fact]

@@ -87,6 +87,12 @@ public ref struct Request
     /// <summary>With a token: a hash of what is asked, so that its use for something else is noticed.</summary>
     public ulong Fingerprint;
 
+    /// <summary>
+    /// Of a write: the longest result that the node or proxy of its client can buffer; zero for no limit. A write with a longer result
+    /// fails and changes nothing.
+    /// </summary>
+    public int ReplyLimit;
+
     /// <summary>The bytes that <see cref="Write"/> produces.</summary>
     public readonly int EncodedBytes => HeaderBytes + RequestExtension.SizeOf(this) + Key.Length + Value.Length + Messages.Length;
 
@@ -140,6 +146,9 @@ public ref struct Request
     /// <summary>The key of an encoded request.</summary>
     public static ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> encoded) =>
         encoded.Slice(HeaderBytes + ExtensionOf(encoded).Length, BinaryPrimitives.ReadUInt16LittleEndian(encoded[40..]));
+
+    /// <summary>The flags of an encoded request.</summary>
+    public static RequestFlags FlagsOf(ReadOnlySpan<byte> encoded) => (RequestFlags)BinaryPrimitives.ReadUInt16LittleEndian(encoded[6..]);
 
     /// <summary>Changes the argument of an encoded request.</summary>
     public static void SetArgument(Span<byte> encoded, long argument) => BinaryPrimitives.WriteInt64LittleEndian(encoded[32..], argument);
@@ -227,7 +236,7 @@ public ref struct Request
         request.Messages = default;
         request.Token = default;
         (request.Expiry, request.Session, request.IsInOrder, request.Fingerprint) = (default, default, false, 0);
-        (request.MaxStalenessMs, request.Cut, request.Collections) = (null, default, null);
+        (request.MaxStalenessMs, request.Cut, request.Collections, request.ReplyLimit) = (null, default, null, 0);
         return RequestExtension.TryRead(frame.Slice(HeaderBytes, extensionLength), ref request)
             && (request.IsInOrder || extensionLength <= RequestExtension.MaxBytes);
     }

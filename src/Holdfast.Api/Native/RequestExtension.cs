@@ -15,6 +15,7 @@ namespace Holdfast.Api;
 /// 128 how stale a read may be: milliseconds u32
 /// 129 what a page tells of collections: whether all elements u8, the element to go on at i64, its key's revision u64
 /// 130 the follower that forwards a read (<see cref="ReadWitness"/>): replica u64, term u64
+/// 131 the limit for the reply to a write: bytes u32
 /// </code>
 /// A field of an unknown type is skipped when the type is 128 or above. Below, it could change what the request means: the request is
 /// then one for an operation that this version does not know.
@@ -43,6 +44,12 @@ internal static class RequestExtension
     private const byte CollectionsType = 129;
     private const int CollectionsBytes = 17;
 
+    /// <summary>Versions that skip it send no reply above one frame, which every node accepts.</summary>
+    private const byte ReplyLimitType = 131;
+
+    /// <summary>Commands don't check results that are always short, so a limit must leave room for those.</summary>
+    private const int MinReplyLimit = 64 << 10;
+
     /// <summary>The bytes that a session takes.</summary>
     public const int SessionFieldBytes = FieldHeaderBytes + SessionBytes;
 
@@ -56,7 +63,8 @@ internal static class RequestExtension
         + (request.Cut.IsNone ? 0 : FieldHeaderBytes + TransactionId.Size)
         + (request.Messages.IsEmpty ? 0 : FieldHeaderBytes + sizeof(uint))
         + (request.MaxStalenessMs is null ? 0 : FieldHeaderBytes + sizeof(uint))
-        + (request.Collections is null ? 0 : FieldHeaderBytes + CollectionsBytes);
+        + (request.Collections is null ? 0 : FieldHeaderBytes + CollectionsBytes)
+        + (request.ReplyLimit == 0 ? 0 : FieldHeaderBytes + sizeof(uint));
 
     /// <summary>Writes the fields into a span of exactly <see cref="SizeOf"/> bytes.</summary>
     public static void Write(in Request request, Span<byte> output)
@@ -106,6 +114,11 @@ internal static class RequestExtension
             field[0] = (byte)(!collections.WithElements ? 0 : collections.IsFromOlderClient ? 1 : collections.WithSpaces ? 3 : 2);
             BinaryPrimitives.WriteInt64LittleEndian(field[1..], collections.From);
             BinaryPrimitives.WriteUInt64LittleEndian(field[9..], collections.Of.Value);
+        }
+
+        if (request.ReplyLimit != 0)
+        {
+            BinaryPrimitives.WriteInt32LittleEndian(Field(ref output, ReplyLimitType, sizeof(uint)), request.ReplyLimit);
         }
     }
 
@@ -173,6 +186,8 @@ internal static class RequestExtension
                 return TryReadStaleness(field, ref request);
             case CollectionsType:
                 return TryReadCollections(field, ref request);
+            case ReplyLimitType:
+                return TryReadReplyLimit(field, ref request);
             default:
                 request.Operation = type < FirstSkippableType ? default : request.Operation;
                 return true;
@@ -239,6 +254,17 @@ internal static class RequestExtension
 
         request.MaxStalenessMs = BinaryPrimitives.ReadUInt32LittleEndian(field);
         return true;
+    }
+
+    private static bool TryReadReplyLimit(ReadOnlySpan<byte> field, ref Request request)
+    {
+        if (field.Length != sizeof(uint) || request.ReplyLimit != 0)
+        {
+            return false;
+        }
+
+        request.ReplyLimit = BinaryPrimitives.ReadInt32LittleEndian(field);
+        return request.ReplyLimit is >= MinReplyLimit and <= Limits.MaxReplyBytes;
     }
 
     private static bool TryReadCollections(ReadOnlySpan<byte> field, ref Request request)

@@ -32,13 +32,14 @@ public ref partial struct Command
     public CommandOrigin Origin { get; set; }
 
     /// <summary>
-    /// The longest result in bytes, if the leader that proposed the command can buffer less than the fixed limit; otherwise 0. Only for
-    /// the kinds that <see cref="TakesResultLimit"/>, and not for the operations of a batch.
+    /// The longest result in bytes, if a replica or the client's node can buffer less than the fixed limit; otherwise 0. Only for
+    /// a command that <see cref="TakesResultLimit"/>, and not for the operations of a batch.
     /// </summary>
     public int ResultLimit { get; set; }
 
-    /// <summary>Whether it computes a result that may be long.</summary>
-    public readonly bool TakesResultLimit => Kind is CommandKind.Call or CommandKind.Batch or CommandKind.Prepare or CommandKind.Decide;
+    /// <summary>Whether its result may be long.</summary>
+    public readonly bool TakesResultLimit => Kind is CommandKind.Call or CommandKind.Batch or CommandKind.Prepare or CommandKind.Decide
+        || (Flags & CommandFlags.ReturnOldValue) != CommandFlags.None;
 
     /// <summary>The key's slot. Unused by a clear, a flush, an advance, a batch and a touch.</summary>
     public Slot Slot { get; internal set; }

@@ -50,6 +50,12 @@ internal sealed class OperationRunner(
             }
 
             result.Payload = command.ReturnsOldValue ? target.Record.Value : default;
+            if (result.Payload.Length > command.ResultLimit && command.ResultLimit > 0)
+            {
+                result.Status = ApplyStatus.InvalidArgument;
+                result.Payload = StoredErrors.ResultOverBudget(command.ResultLimit);
+                return;
+            }
         }
 
         Revision before = _clock.Revision;

@@ -169,7 +169,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             Protocol.Peer => new PeerConnectionHandler(frames, secret, tls?.PeerCertificate)
             {
                 Place = PlaceOfPeer,
-                MaxAssembledBytes = Math.Max(PeerTransportOptions.MaxFrameBytes, budget.Bytes / 2),
+                MaxAssembledBytes = Math.Max(PeerTransportOptions.MaxFrameBytes, budget.MaxAssembledBytes),
             },
             _ => null,
         };

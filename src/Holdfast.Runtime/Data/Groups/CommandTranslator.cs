@@ -4,6 +4,7 @@ using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Groups;
@@ -48,8 +49,8 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         command.StampMs = stampMs;
         command.Origin = OriginOf(request);
         command.ResultLimit = !command.TakesResultLimit ? 0
-            : ReplicaResultLimit > 0 && state.FeatureLevel >= FeatureLevels.ResultLimits ? ReplicaResultLimit
-            : state.WriteResultLimit;
+            : state.FeatureLevel < FeatureLevels.ResultLimits ? 0
+            : ResultLimitOf(request, (command.Flags & CommandFlags.ReturnOldValue) != CommandFlags.None, state);
         CommandCodec.Encode(command, output);
         if (command.Value.Length > Scratch.KeptBytes / 2)
         {
@@ -159,6 +160,11 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
             ? Command.Copy(slot, request.Key, destination, request.Value, flags)
             : Command.Rename(slot, request.Key, destination, request.Value, flags);
     }
+
+    // The leader has compared an old value with the replicas' budgets, which allow more for a single string.
+    private int ResultLimitOf(in Request request, bool returnsOld, KeyspaceState state) => returnsOld
+        ? request.ReplyLimit
+        : ReplyLimits.Lower(request.ReplyLimit, ReplicaResultLimit > 0 ? ReplicaResultLimit : state.WriteResultLimit);
 
     private CommandOrigin OriginOf(in Request request) =>
         !request.Session.IsNone && !bugs.ForgetsSessions ? CommandOrigin.OfSession(request.Session.Session, request.Session.Sequence, request.Session.LowestOpen)

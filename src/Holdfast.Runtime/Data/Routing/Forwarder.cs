@@ -39,6 +39,7 @@ internal sealed partial class Forwarder(
     /// <summary>How many unused <see cref="Forwarded"/> objects are kept, so that forwarding allocates nothing.</summary>
     private const int MaxSpare = 8192;
 
+    private readonly bool _limitsReplies = options.ResultLimit > 0;
     private readonly Dictionary<ulong, Forwarded> _inFlight = [];
     private ArrayBufferWriter<byte> _own = new(256);
     private readonly List<Forwarded> _taken = [];
@@ -203,7 +204,10 @@ internal sealed partial class Forwarder(
         Complete(request, WriteEffect.None);
     }
 
-    /// <summary>The transport had no memory for a reply. A read fails now. A write's outcome stays unknown until its timeout.</summary>
+    /// <summary>
+    /// The transport had no memory for a reply. A read fails, and so does a prepare, which aborts its transaction. Other writes carry
+    /// <see cref="ReplyLimits"/>, so theirs is the stored result of an attempt through a larger node, and they must not report a failure.
+    /// </summary>
     private void OnTruncatedReply(ReadOnlySpan<byte> head)
     {
         ulong id = BinaryPrimitives.ReadUInt64LittleEndian(head[ReplyIdOffset..]);
@@ -211,7 +215,7 @@ internal sealed partial class Forwarder(
         {
             outbox?.AddForwardedReply((int)(id >> EngineShift), head);
         }
-        else if (!forwarded.Request.Operation.IsWrite())
+        else if (!forwarded.Request.Operation.IsWrite() || forwarded.Request.Operation == Operation.Prepare)
         {
             var refusal = new ArrayBufferWriter<byte>();
             new Reply
@@ -221,7 +225,7 @@ internal sealed partial class Forwarder(
                 Outcome = Outcome.NotApplied,
                 Flags = ReplyFlags.AsWhole,
                 ServedBy = options.Self,
-                Payload = Encoding.UTF8.GetBytes(BufferBudget.DescribeTooLarge("the reply", options.Budget.Bytes / 2)),
+                Payload = Encoding.UTF8.GetBytes(BufferBudget.DescribeTooLarge("the reply", options.Budget.MaxAssembledBytes)),
             }.Write(refusal);
             OnReplies(refusal.WrittenSpan);
         }
@@ -390,7 +394,26 @@ internal sealed partial class Forwarder(
             Request.SetArgument(request.Bytes, 0);
         }
 
+        if (_limitsReplies && ReplyLimits.Of(options, request) is > 0 and int limit)
+        {
+            EncodeWithLimit(request, number, timeoutMs, session, limit, output);
+            return;
+        }
+
         Request.Forward(request.Bytes, number, timeoutMs, session, output);
+    }
+
+    private static void EncodeWithLimit(
+        in PendingRequest request, ulong number, uint timeoutMs, in SessionNumber session, int limit, IBufferWriter<byte> output)
+    {
+        Request write = request.Decode();
+        (write.Id, write.TimeoutMs, write.ReplyLimit) = (number, timeoutMs, ReplyLimits.Lower(limit, write.ReplyLimit));
+        if (!session.IsNone)
+        {
+            (write.Session, write.IsInOrder) = (session, true);
+        }
+
+        write.Write(output);
     }
 
     private void Entered(Forwarded forwarded)

@@ -4,6 +4,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Scripting.Remote;
 using Holdfast.Runtime.Data.Transactions;
@@ -88,6 +89,10 @@ internal sealed class ComputedBatch : DraftJob
         if (reply is { Fault: FaultCode.ValueTooLarge, Outcome: Outcome.Done } || _items.WrittenCount > workspace.MaxReplyBytes)
         {
             reply = TransactionReplies.ReplyTooLong;
+        }
+        else if (ReplyLimits.Exceeds(_items.WrittenCount, Batch.ReplyLimit))
+        {
+            reply = TransactionReplies.OverBudget(Batch.ReplyLimit);
         }
 
         if (reply.Fault == FaultCode.None)

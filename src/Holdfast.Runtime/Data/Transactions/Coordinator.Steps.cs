@@ -4,6 +4,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Transactions.Merging;
 using Holdfast.Runtime.Data.Transactions.Plans;
@@ -89,7 +90,8 @@ internal sealed partial class Coordinator
     private void EndRound(Transaction transaction, BatchPlan plan)
     {
         RoundOutcome outcome = plan.TakeResults(transaction.Batch.Merge(transaction.Id), _options.Bugs);
-        if (outcome == RoundOutcome.Confirmed && plan.Items.Length <= _options.MaxReplyBytesAt(transaction.Level))
+        Reply refusal = outcome == RoundOutcome.Confirmed ? RefuseReply(transaction, plan.Items.Length) : default;
+        if (outcome == RoundOutcome.Confirmed && refusal.Fault == FaultCode.None)
         {
             transaction.Computed = _replies.SuccessOf(transaction, plan.Items);
             Decide(transaction);
@@ -99,7 +101,7 @@ internal sealed partial class Coordinator
         Abort(transaction);
         if (outcome != RoundOutcome.Revised)
         {
-            AbandonPlan(transaction, outcome == RoundOutcome.Confirmed ? LimitErrors.ReplyTooLong : null);
+            AbandonPlan(transaction, outcome == RoundOutcome.Confirmed ? Encoding.UTF8.GetString(refusal.Payload) : null);
             return;
         }
 
@@ -277,7 +279,7 @@ internal sealed partial class Coordinator
         {
             Dissolve(transaction, oversized, retryMicros: null);
         }
-        else if (transaction.OtherResultBytes <= _options.MaxReplyBytesAt(transaction.Level))
+        else if (RefuseReply(transaction, transaction.OtherResultBytes) is var refusal && refusal.Fault == FaultCode.None)
         {
             Decide(transaction);
         }
@@ -287,9 +289,15 @@ internal sealed partial class Coordinator
         }
         else
         {
-            Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], TransactionReplies.ReplyTooLong));
+            Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], refusal));
         }
     }
+
+    /// <summary>The refusal of a transaction whose reply would be too long; a reply without a fault if it fits.</summary>
+    private Reply RefuseReply(Transaction transaction, long replyBytes) =>
+        ReplyLimits.Exceeds(replyBytes, transaction.ReplyLimit) ? TransactionReplies.OverBudget(transaction.ReplyLimit)
+        : replyBytes > _options.MaxReplyBytesAt(transaction.Level) ? TransactionReplies.ReplyTooLong
+        : default;
 
     private void Decide(Transaction transaction)
     {

@@ -195,7 +195,8 @@ internal sealed partial class Coordinator : IReplySink
         TransactionAge age = members[0].FailedRounds == 0 ? NewAge() : members[0].Age;
         var round = new MergedRound(members, _options.Bugs);
         long deadlineMicros = members.Max(static member => member.Request.DeadlineMicros);
-        PendingRequest none = PendingRequest.Of(Session, new Request { Operation = Operation.Batch }, deadlineMicros);
+        int replyLimit = members.Aggregate(0, static (limit, member) => ReplyLimits.Lower(limit, member.ReplyLimit));
+        var none = PendingRequest.Of(Session, new Request { Operation = Operation.Batch, ReplyLimit = replyLimit }, deadlineMicros);
         _all.Add(new Transaction(none, members[0].Home, round.Batch, age) { Round = round, IsAnswered = true });
         BeginAttempt(_all[^1]);
     }
@@ -361,6 +362,9 @@ internal sealed partial class Coordinator : IReplySink
         Request asked = operation == Operation.Decide ? transaction!.Request.Decode() : default;
         asked.Argument = operation is Operation.Prepare or Operation.Decide ? transaction!.Claim.Argument : 0;
         asked.Messages = operation == Operation.Decide ? DecisionMessages.Of(transaction!) : default;
+
+        // A computed reply was checked already, and is not made of the decision's results.
+        asked.ReplyLimit = transaction is { IsComputed: true } ? 0 : asked.ReplyLimit;
         StepRequest.Write(operation, partition, number, timeoutMs, body, asked, _steps);
     }
 

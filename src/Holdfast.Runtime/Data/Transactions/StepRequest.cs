@@ -38,7 +38,7 @@ internal static class StepRequest
     /// <param name="id">The number that its reply is to carry.</param>
     /// <param name="timeoutMs">How long to wait for it.</param>
     /// <param name="body">What it carries.</param>
-    /// <param name="asked">Gives a step its memory claim, and a decision its messages and its session number or token.</param>
+    /// <param name="asked">Gives a step its memory claim, and a decision its messages, reply limit, and session number or token.</param>
     /// <param name="output">Where it is written.</param>
     public static void Write(
         Operation operation, PartitionId partition, ulong id, uint timeoutMs, in TransactionBody body, scoped in Request asked, IBufferWriter<byte> output)
@@ -57,6 +57,7 @@ internal static class StepRequest
             Session = asked.Session,
             Token = asked.Token,
             Fingerprint = asked.Fingerprint,
+            ReplyLimit = asked.ReplyLimit,
         }.Write(output);
         value.Clear();
     }

@@ -81,6 +81,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether its request has <see cref="Api.Request.Messages"/>.</summary>
     public bool HasMessages { get; } = !request.Decode().Messages.IsEmpty;
 
+    /// <summary>The <see cref="Api.Request.ReplyLimit"/> of its request; for a merged round, the lowest of its members.</summary>
+    public int ReplyLimit { get; } = request.Decode().ReplyLimit;
+
     /// <summary>The items that report the receivers of its messages, once the decision has published them; else null.</summary>
     public byte[]? Receivers { get; set; }
 

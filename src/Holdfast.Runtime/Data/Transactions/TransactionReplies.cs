@@ -29,7 +29,7 @@ internal sealed class TransactionReplies(NodeId self)
     /// <summary>How many transactions have no reply yet.</summary>
     public int Unanswered { get; private set; }
 
-    /// <summary>The refusal of a transaction whose results exceed <see cref="EngineOptions.ResultLimit"/>.</summary>
+    /// <summary>The refusal of a transaction whose results exceed what the coordinator or the client's node can buffer.</summary>
     public static Reply OverBudget(int limit) => ReplyTooLong with { Payload = StoredErrors.ResultOverBudget(limit) };
 
     /// <summary>Writes the answer that the home partition keeps for a retry; nothing if it needn't keep one.</summary>

@@ -1,0 +1,30 @@
+using Holdfast.Api;
+
+namespace Holdfast.Runtime.Data.Requests;
+
+/// <summary>
+/// A reply to a write can't be computed again, so the node that must pass it on to the client sends its limit with the write
+/// (<see cref="Request.ReplyLimit"/>). A limit of zero is no limit.
+/// </summary>
+internal static class ReplyLimits
+{
+    /// <summary>The limit of a node for a write that it forwards.</summary>
+    public static int Of(EngineOptions options, in PendingRequest write)
+    {
+        // The replies to scripts and their commits are short.
+        if (write.Session.IsOfCluster)
+        {
+            return 0;
+        }
+
+        return write.Operation is Operation.Call or Operation.Batch ? options.ResultLimit
+            : (Request.FlagsOf(write.Bytes) & RequestFlags.ReturnOld) == RequestFlags.None || !write.Operation.IsWrite() ? 0
+            : (int)Math.Min(options.Budget.Replies.MaxClientBytes, Limits.MaxReplyBytes);
+    }
+
+    /// <summary>The stricter of two limits.</summary>
+    public static int Lower(int one, int other) => one == 0 || other == 0 ? Math.Max(one, other) : Math.Min(one, other);
+
+    /// <summary>Whether a reply is too long for a limit.</summary>
+    public static bool Exceeds(long replyBytes, int limit) => limit > 0 && replyBytes > limit;
+}
