@@ -234,14 +234,18 @@ internal ref struct CallContext
     /// </summary>
     public readonly void WriteElement(ReadOnlySpan<byte> element)
     {
-        if (ExceedsResultLimit(element))
-        {
-            _scope.Frame.HasOmittedElement = true;
-        }
-        else
+        if (AdmitsElement(element))
         {
             Result.Bytes(element);
         }
+    }
+
+    /// <summary>As <see cref="WriteElement"/>, for an element that the caller writes itself if this returns true.</summary>
+    public readonly bool AdmitsElement(scoped ReadOnlySpan<byte> element)
+    {
+        bool isTooLong = ExceedsResultLimit(element);
+        _scope.Frame.HasOmittedElement |= isTooLong;
+        return !isTooLong;
     }
 
     /// <summary>Ends a function that has written its result and changed nothing.</summary>

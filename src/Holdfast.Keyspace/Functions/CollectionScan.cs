@@ -81,6 +81,7 @@ internal static class CollectionScan
         WorkMeter meter = call.Meter;
         GlobMatcher? matcher = pattern is [(byte)'*'] ? null : new GlobMatcher(pattern, progress: steps => meter.Add(steps / 16));
         var found = new ArrayBufferWriter<byte>();
+        CallContext output = call.WithResult(found);
         int members = 0;
         uint next = 0;
         Span<byte> from = stackalloc byte[sizeof(uint)];
@@ -105,11 +106,11 @@ internal static class CollectionScan
             if (matcher?.Matches(member) != false && fields?.HasExpired(member) != true)
             {
                 members++;
-                new ResultWriter(found).Bytes(member);
-                writeValue?.Invoke(call.WithResult(found), item);
+                output.WriteElement(member);
+                writeValue?.Invoke(output, item);
             }
 
-            if (found.WrittenCount > call.MaxReplyBytes)
+            if (output.HasLongResult)
             {
                 return call.RefuseLength();
             }

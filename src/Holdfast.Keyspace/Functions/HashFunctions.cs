@@ -313,10 +313,10 @@ internal static class HashFunctions
         return pick.Write(call, hash.LiveCount, hash, static (call, hash, index, withValue) =>
         {
             ReadOnlySpan<byte> field = hash.LiveFieldAt(index, out ReadOnlySpan<byte> value);
-            call.Result.Bytes(field);
+            call.WriteElement(field);
             if (withValue)
             {
-                call.Result.Bytes(value);
+                call.WriteElement(value);
             }
         });
     }
@@ -337,7 +337,7 @@ internal static class HashFunctions
         return CollectionScan.Run(ref call, KeyType.Hash, cursor, hash.Items, hash.IsSorted, MapEdit.FieldOf, static (call, item) =>
         {
             MapEdit.Split(item, out _, out ReadOnlySpan<byte> value);
-            call.Result.Bytes(value);
+            call.WriteElement(value);
         }, hash);
     }
 }

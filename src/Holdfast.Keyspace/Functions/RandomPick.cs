@@ -61,7 +61,7 @@ internal sealed class RandomPick
                 write(call, collection, Next(size), false);
             }
 
-            return ApplyStatus.Applied;
+            return call.EndReading();
         }
 
         long given = size == 0 ? 0 : count < 0 ? -count : Math.Min(count, size);

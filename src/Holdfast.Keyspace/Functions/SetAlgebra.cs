@@ -78,14 +78,21 @@ internal static class SetAlgebra
         }
 
         var found = new ArrayBufferWriter<byte>();
-        (int count, int maxBytes) = (0, call.MaxReplyBytes);
+        (int count, int maxBytes, bool fits) = (0, call.MaxReplyBytes, true);
         join(call, sets, walk =>
         {
             count++;
-            new ResultWriter(found).Bytes(walk.Member);
-            return found.WrittenCount <= maxBytes;
+
+            // A member that alone is too long may not fit into the heap.
+            if (walk.Member.Length <= maxBytes)
+            {
+                new ResultWriter(found).Bytes(walk.Member);
+            }
+
+            fits = Math.Max(found.WrittenCount, walk.Member.Length) <= maxBytes;
+            return fits;
         });
-        if (found.WrittenCount > maxBytes)
+        if (!fits)
         {
             return call.RefuseLength();
         }

@@ -205,7 +205,7 @@ internal static class SetFunctions
         }
 
         return call.TryOpenSet(key, out MapEdit set)
-            ? pick.Write(call, set.Count, set, static (call, set, index, _) => call.Result.Bytes(set.FieldAt(index, out ReadOnlySpan<byte> _)))
+            ? pick.Write(call, set.Count, set, static (call, set, index, withValue) => call.WriteElement(set.FieldAt(index, out _)))
             : ApplyStatus.WrongType;
     }
 

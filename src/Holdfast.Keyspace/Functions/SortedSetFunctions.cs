@@ -328,7 +328,7 @@ internal static class SortedSetFunctions
 
         return pick.Write(call, set.Count, set, static (call, set, rank, withScore) =>
         {
-            call.Result.Bytes(set.MemberAt(rank, out double score));
+            call.WriteElement(set.MemberAt(rank, out double score));
             if (withScore)
             {
                 call.Result.Double(score);

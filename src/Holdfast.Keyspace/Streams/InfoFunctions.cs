@@ -57,8 +57,8 @@ internal static class InfoFunctions
         else
         {
             result.Named("groups"u8).Integer(stream.Groups.Count);
-            WriteEnd(result.Named("first-entry"u8), stream, 0);
-            WriteEnd(result.Named("last-entry"u8), stream, stream.Length - 1);
+            WriteEnd(call, "first-entry"u8, stream, 0);
+            WriteEnd(call, "last-entry"u8, stream, stream.Length - 1);
         }
 
         return call.EndReading();
@@ -88,9 +88,10 @@ internal static class InfoFunctions
         result.Named("iids-duplicates"u8).Integer((long)state.Duplicates);
     }
 
-    private static void WriteEnd(ResultWriter result, StreamView stream, long index)
+    private static void WriteEnd(in CallContext call, ReadOnlySpan<byte> name, StreamView stream, long index)
     {
-        if (stream.Length > 0)
+        ResultWriter result = call.Result.Named(name);
+        if (stream.Length > 0 && call.AdmitsElement(stream[index].Fields))
         {
             result.Entry(stream[index]);
         }

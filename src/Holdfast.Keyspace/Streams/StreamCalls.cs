@@ -149,7 +149,10 @@ internal static class StreamCalls
         call.Result.Array((int)Math.Min(range.Count, int.MaxValue));
         for (StreamCursor entries = stream.In(range, isReversed); !call.HasLongResult && entries.MoveNext();)
         {
-            call.Result.Entry(entries.Current);
+            if (call.AdmitsElement(entries.Current.Fields))
+            {
+                call.Result.Entry(entries.Current);
+            }
         }
     }
 }

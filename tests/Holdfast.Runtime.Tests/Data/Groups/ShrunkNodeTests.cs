@@ -22,6 +22,10 @@ public sealed class ShrunkNodeTests : IDisposable
     [InlineData("HSet {k} f #", "HLen {k}", "HGetDel {k} FIELDS 1 f;HGetEx {k} FIELDS 1 f;HGet {k} f;HGetAll {k}")]
     [InlineData("SAdd {k} #", "SCard {k}", "SPop {k} 12345678;SMembers {k}")]
     [InlineData("ZAdd {k} 1 #", "ZCard {k}", "ZPopMin {k};ZMPop {k} MAX;ZRange {k} 0 0")]
+    [InlineData("HSet {k} f #", "HLen {k}", "HScan {k} 0;HRandField {k} 12345678 1 WITHVALUES")]
+    [InlineData("SAdd {k} #", "SCard {k}", "SScan {k} 0;SRandMember {k} 12345678;SRandMember {k} 12345678 -2;SUnion {k};SInter {k}")]
+    [InlineData("ZAdd {k} 1 #", "ZCard {k}", "ZScan {k} 0;ZRandMember {k} 12345678")]
+    [InlineData("XAdd {k} 1-1 f #", "XLen {k}", "XRange {k} - +;XRevRange {k} + -;XInfoStream {k};XInfoStream {k} FULL")]
     public void An_element_above_the_limit_is_neither_copied_nor_removed(string write, string count, string commands)
     {
         _client.Run(write.Replace("#", new string('x', ElementBytes), StringComparison.Ordinal));
