@@ -94,7 +94,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
     public int PartitionCount => _parts.Node.PartitionCount;
 
     /// <inheritdoc/>
-    public int MaxValueBytes => _parts.Node.MaxValueBytes;
+    public int MaxValueBytes => _parts.Node.AcceptedValueBytes;
 
     /// <inheritdoc/>
     public ClusterViewSource View => _role.View;

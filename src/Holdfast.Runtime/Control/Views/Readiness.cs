@@ -67,7 +67,7 @@ internal sealed class Readiness(
     private bool IsNewClusterBelowItsLevel() =>
         peers.All.All(peers.IsUp)
         && totals.Replicas.All(static replica => replica is { IsSound: true, IsUsed: false })
-        && totals.Replicas.Any(replica => replica.FeatureLevel < node.SupportedLevel);
+        && totals.Replicas.Any(replica => Math.Min(replica.FeatureLevel, node.FeatureLevel) < node.SupportedLevel);
 
     private string DescribeDownPeers()
     {

@@ -311,6 +311,11 @@ internal sealed class Router : IRequestRouter
             return;
         }
 
+        if (request.Value.Length > Limits.MaxSmallValueBytes && TryWaitForHigherLimits(session, encoded, request, deadlineMicros))
+        {
+            return;
+        }
+
         if (!TryLocate(session, request, out PartitionId partition, out Slot slot, out bool isSpread))
         {
             return;
@@ -426,6 +431,19 @@ internal sealed class Router : IRequestRouter
         {
             _held.Add(partition, pending);
         }
+    }
+
+    /// <summary>Defers a large request while the level that raises the limits is supported by all nodes, but not active yet.</summary>
+    private bool TryWaitForHigherLimits(EngineSession session, ReadOnlySpan<byte> encoded, in Request request, long deadlineMicros)
+    {
+        if (_systemGroup is not { FeatureLevel: < FeatureLevels.Pieces, SupportedLevel: >= FeatureLevels.Pieces }
+            || _table.Ranges is not { } ranges || !request.Operation.HasKey() || session.IsOfTransactions)
+        {
+            return false;
+        }
+
+        _deferrals.Defer(session, encoded, request, ranges.PartitionOf(SlotHash.Of(request.Key, _table.PartitionBy)), deadlineMicros);
+        return true;
     }
 
     private bool TryLocate(EngineSession session, in Request request, out PartitionId partition, out Slot slot, out bool isSpread)

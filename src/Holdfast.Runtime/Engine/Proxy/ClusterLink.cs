@@ -21,8 +21,8 @@ internal sealed class ClusterLink(EngineOptions options, Incarnation incarnation
     /// <inheritdoc/>
     public uint FeatureLevel { get; private set; }
 
-    /// <summary>A proxy learns of a level only when it is active.</summary>
-    public uint SupportedLevel => FeatureLevel;
+    /// <summary>A proxy learns of a level only when it is active, unless the cluster was founded with it.</summary>
+    public uint SupportedLevel { get; private set; }
 
     /// <summary>A live list with the one node, if any, that passes on published messages. A proxy doesn't know the other proxies.</summary>
     public IReadOnlyList<Peer> MessageRelay => _messageRelay;
@@ -53,6 +53,7 @@ internal sealed class ClusterLink(EngineOptions options, Incarnation incarnation
 
         Tag = tag;
         FeatureLevel = Math.Max(FeatureLevel, welcome.FeatureLevel);
+        SupportedLevel = Math.Max(FeatureLevel, welcome.Map.FoundingLevel);
         return true;
     }
 

@@ -97,7 +97,7 @@ public sealed class ProxyEngine : IEngine
     public int PartitionCount => _partitionCount;
 
     /// <inheritdoc/>
-    public int MaxValueBytes => ValueLimits.Of(_manifest, _cluster.FeatureLevel) ?? _options.MaxValueBytes;
+    public int MaxValueBytes => ValueLimits.Of(_manifest, _cluster.SupportedLevel) ?? _options.MaxValueBytes;
 
     /// <inheritdoc/>
     public ClusterViewSource View { get; }
@@ -356,7 +356,9 @@ public sealed class ProxyEngine : IEngine
         _wallClock.Others = _peers.All.Count;
         if (_requests.Table.Ranges is null)
         {
-            _requests.Table.Begin(map.Partitions.Count, ClusterMaps.PartitionByOf(formation.Settings), () => MaxValueBytes);
+            _requests.Table.Begin(
+                map.Partitions.Count, ClusterMaps.PartitionByOf(formation.Settings),
+                () => ValueLimits.Of(_manifest, _cluster.FeatureLevel)!.Value);
         }
 
         _requests.Table.Place(map);

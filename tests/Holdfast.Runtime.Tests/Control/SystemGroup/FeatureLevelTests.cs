@@ -41,6 +41,27 @@ public sealed class FeatureLevelTests
         Assert.True(IsAt(cluster, FeatureLevels.Newest));
     }
 
+    [Theory]
+    [InlineData(false, Limits.MaxSmallValueBytes + 1)]
+    [InlineData(true, Limits.MaxSmallValueBytes + 1)]
+    [InlineData(false, 0)]
+    public void The_first_write_to_a_new_cluster_waits_for_the_level_that_it_needs(bool usesProxy, int valueBytes)
+    {
+        using var cluster = new TestCluster { SegmentBytes = 32 << 20 };
+        cluster.Start(0, cluster.Options(0, nodes: 1, partitions: 1));
+        IEngine engine = usesProxy ? cluster.StartProxy("proxy:1", join: 0).Engine : cluster[0].Engine;
+        cluster.Until(() => engine.PartitionCount > 0);
+        Assert.Equal(Limits.DefaultMaxValueBytes, engine.MaxValueBytes);
+
+        var sink = new RecordingSink();
+        engine.Open(sink).Submit(valueBytes > 0
+            ? Requests.Encode(new Request { Operation = Operation.Put, Id = 1, Key = "k"u8, Value = new byte[valueBytes] })
+            : Requests.Call(1, Function.XAdd, ["k", "1-1", "f", "v"]));
+        cluster.Until(() => sink.Replies.Count == 1);
+
+        Assert.True(sink.Replies[0].IsDone, $"{sink.Replies[0]}");
+    }
+
     [Fact]
     public void One_node_holds_the_cluster_until_it_is_started_without_the_hold()
     {

@@ -109,16 +109,19 @@ internal sealed class WritePath(
     {
         Operation operation = write.Request.Operation;
         uint missing = LevelCheck.Missing(write.Request, write.IsSpread, write.Replica.Machine.State.FeatureLevel);
-        if ((missing > 0 && operation.Row().IsStep) || (operation == Operation.Prepare && write.Replica.RefusesPrepares))
+
+        // The leader raises the partition's limit for values right after its level.
+        int maxValueBytes = write.Replica.Machine.State.MaxValueBytes;
+        bool needsLimit = write.Request.Value.Length > maxValueBytes && maxValueBytes < setup.Table.MaxValueBytes;
+        if (((missing > 0 || needsLimit) && operation.Row().IsStep)
+            || (operation == Operation.Prepare && write.Replica.RefusesPrepares))
         {
             // The home partition has the level, and this one is about to.
             return Refuse(write, FaultCode.Overloaded, "the partition has not reached the required feature level yet; retry later", 50);
         }
 
         // A level that all nodes support is active soon, as in the first moments of a new cluster.
-        return missing > 0 && (write.IsSpread || operation == Operation.MarkAbsent) && setup.SystemGroup.SupportedLevel >= missing
-            ? Defer(write)
-            : null;
+        return needsLimit || (missing > 0 && setup.SystemGroup.SupportedLevel >= missing) ? Defer(write) : null;
     }
 
     private Disposition? CheckLimits(in LeaderRequest write)
