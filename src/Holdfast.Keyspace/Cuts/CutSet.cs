@@ -13,7 +13,9 @@ public sealed class CutSet
     private readonly KeyspaceClock _clock;
     private readonly HashRun _run = new();
     private readonly Dictionary<TransactionId, KeyspaceCut> _cuts = [];
-    private readonly Dictionary<TransactionId, CutLoss> _lost = [];
+
+    // What remains of the cuts that needed too much memory.
+    private readonly Dictionary<TransactionId, (Revision Revision, long[] Counts)> _lost = [];
 
     // Ended cuts that share collections with the current table, so that their records must be freed one by one.
     private readonly Queue<KeyspaceCut> _ended = new();
@@ -40,11 +42,13 @@ public sealed class CutSet
         }
     }
 
-    /// <summary>The number of keys in a cut, or in one database of it; null if it can't be read.</summary>
-    public long? Count(TransactionId id, out CutLoss loss, int? database = null)
+    /// <summary>The number of keys in a cut, or in one database of it; null if it is unknown. A lost cut still has its counts.</summary>
+    public long? Count(TransactionId id, out Revision revision, int? database = null)
     {
-        loss = _lost.GetValueOrDefault(id);
-        return !_cuts.TryGetValue(id, out KeyspaceCut? cut) ? null : database is { } one ? cut.Counts[one] : cut.Counts.Sum();
+        (Revision Revision, long[]? Counts) kept =
+            _cuts.TryGetValue(id, out KeyspaceCut? cut) ? (cut.Revision, cut.Counts) : _lost.GetValueOrDefault(id);
+        revision = kept.Revision;
+        return database is { } one ? kept.Counts?[one] : kept.Counts?.Sum();
     }
 
     /// <summary>The revision and the group time of a cut; null if it isn't kept.</summary>
@@ -58,7 +62,7 @@ public sealed class CutSet
         result = default;
         if (!_cuts.TryGetValue(id, out KeyspaceCut? cut))
         {
-            return _lost.GetValueOrDefault(id);
+            return LossOf(id);
         }
 
         if (!query.KeysOnly)
@@ -77,7 +81,7 @@ public sealed class CutSet
         next = ScanCursor.Zero;
         if (!_cuts.TryGetValue(id, out KeyspaceCut? cut))
         {
-            return _lost.GetValueOrDefault(id);
+            return LossOf(id);
         }
 
         next = RecordListing.Scan(_run, cut.Table, cut.View, from, end, count, ref visitor);
@@ -161,7 +165,7 @@ public sealed class CutSet
         {
             if (cut.Table != _tables.Current && Math.Min(cut.Table.UsedBytes, _tables.Current.UsedBytes) > MaxBytes)
             {
-                Lose(id);
+                Lose(id, cut);
             }
         }
 
@@ -187,7 +191,7 @@ public sealed class CutSet
             if (usedBytes + record.Size > MaxBytes)
             {
                 usedBytes -= cut.Heap.UsedBytes;
-                Lose(id);
+                Lose(id, cut);
             }
             else
             {
@@ -198,11 +202,13 @@ public sealed class CutSet
     }
 
     // Safe during an enumeration of the cuts: a dictionary allows removals.
-    private void Lose(TransactionId id)
+    private void Lose(TransactionId id, KeyspaceCut cut)
     {
         End(id);
-        _lost.Add(id, CutLoss.TooMuchChanged);
+        _lost.Add(id, (cut.Revision, cut.Counts));
     }
+
+    private CutLoss LossOf(TransactionId id) => _lost.ContainsKey(id) ? CutLoss.TooMuchChanged : CutLoss.Unknown;
 
     // Leaves out the expired keys that wait to be removed, up to a limit.
     private long[] CountKeys()

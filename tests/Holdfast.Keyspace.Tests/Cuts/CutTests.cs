@@ -83,6 +83,7 @@ public class CutTests
         Assert.Null(Lost(world, Id));
         world.Keyspace.Put(new Slot(0), "long"u8, "2"u8);
         Assert.Equal(CutLoss.TooMuchChanged, Lost(world, Id));
+        Assert.Equal(1, world.Keyspace.Cuts.Count(Id, out _));
 
         // What was flushed may stay until others need so much.
         var second = new TransactionId(3, 4);

@@ -100,14 +100,14 @@ internal sealed partial class PartitionMachine
             bool hasChanged = DatabaseProbes.IsProbe(request) && RecentChanges.MayHaveRemoved(State, request.Revision, database);
             reply.Flags = hasChanged ? ReplyFlags.More : ReplyFlags.None;
         }
-        else if (State.Cuts.Count(request.Cut, out CutLoss loss, database) is { } count)
+        else if (State.Cuts.Count(request.Cut, out Revision revision, database) is { } count)
         {
             reply.Number = count;
-            reply.Revision = State.Cuts.PositionOf(request.Cut)!.Value.Revision;
+            reply.Revision = revision;
         }
         else
         {
-            SayGone(loss, ref reply);
+            SayGone(CutLoss.Unknown, ref reply);
         }
     }
 
