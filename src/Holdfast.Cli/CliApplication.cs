@@ -5,6 +5,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Cli.Settings.RedisServer;
 using Holdfast.Client;
+using Holdfast.Redis;
 using Holdfast.Transfer;
 using Holdfast.Workbench;
 
@@ -52,6 +53,10 @@ internal static class CliApplication
         catch (TransferException exception)
         {
             return Fail(host, voice, exception.Message, ExitStatus.Of(exception.Failure));
+        }
+        catch (RedisErrorException exception)
+        {
+            return Fail(host, voice, exception.Message, ExitStatus.Refused);
         }
         catch (WorkbenchException exception)
         {

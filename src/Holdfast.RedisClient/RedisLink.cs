@@ -59,6 +59,11 @@ public sealed class RedisLink : IAsyncDisposable
             {
                 // The next one may be up.
             }
+            catch (RedisErrorException refusal) when (options.User is null && refusal.Code is "ERR" or "WRONGPASS")
+            {
+                // The other protocols find the user by its secret, but AUTH with only a secret means the default user.
+                throw new RedisErrorException($"{refusal.Message} Unless the secret is the default user's, name its user with --user.");
+            }
         }
     }
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Tests.Support;
 using Holdfast.Transfer.Migrate;
 
@@ -33,6 +34,20 @@ public sealed class FollowEdgeTests
         await old.GiveAsync("SELECT 1", $"MSET {string.Join(" w ", keys[7_500..])} w", "EXPIRE key7500 5000", "SWAPDB 0 1", "SET after 1");
         await KeyspaceSnapshot.AssertSameAsync(source.Endpoint, node.Endpoint, KeyspaceSnapshot.Day, () => follower.Output);
         Assert.DoesNotContain("skipped", follower.Output, StringComparison.Ordinal);
+    }
+
+    [SourceFact(SourceKind.Redis7)]
+    public async Task A_login_that_the_cluster_refuses_ends_the_follower_with_a_hint()
+    {
+        using var source = new SourceServer(SourceKind.Redis7);
+        await using var node = new HostedNode();
+        await (await ServerKeys.OpenAsync(node.Endpoint)).DisposeAsync();
+        var run = new CliRun { HasNodes = true, Variables = { ["HOLDFAST_SECRET"] = "the secret of another user" } };
+
+        int status = await run.RunAsync("migrate", "follow", source.Address, "--endpoint", node.Endpoint.ToString());
+
+        Assert.True(status == ExitStatus.Refused, run.Error);
+        Assert.Contains("name its user with --user", run.Error, StringComparison.Ordinal);
     }
 
     [SourceFact(SourceKind.Redis7)]
