@@ -24,6 +24,9 @@ public static class BufferPool
     /// <summary>How much memory the unused large arrays may keep.</summary>
     public static long MaxIdleBytes { get; set; } = 256 << 20;
 
+    /// <summary>Is given the part of each new large array that is about to be filled.</summary>
+    public static Action<Span<byte>>? Prepare { get; set; }
+
     /// <summary>An array of at least this length, with arbitrary contents. Its length depends only on the argument.</summary>
     public static byte[] Rent(int length)
     {
@@ -45,7 +48,9 @@ public static class BufferPool
             }
         }
 
-        return GC.AllocateUninitializedArray<byte>(size);
+        byte[] array = GC.AllocateUninitializedArray<byte>(size);
+        Prepare?.Invoke(array.AsSpan(0, length));
+        return array;
     }
 
     /// <summary>Takes back an array from <see cref="Rent"/>, or an empty one.</summary>

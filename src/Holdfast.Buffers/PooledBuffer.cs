@@ -14,6 +14,9 @@ public sealed class PooledBuffer(int leastBytes, int keptBytes) : IBufferWriter<
     /// <summary>The bytes gathered, until more are written or it is cleared.</summary>
     public ReadOnlySpan<byte> Written => _bytes.AsSpan(0, _count);
 
+    /// <summary>The size of its array.</summary>
+    public int Capacity => _bytes.Length;
+
     /// <inheritdoc/>
     public void Advance(int count)
     {
@@ -34,6 +37,32 @@ public sealed class PooledBuffer(int leastBytes, int keptBytes) : IBufferWriter<
         Reserve(Math.Max(sizeHint, 1));
         return _bytes.AsMemory(_count);
     }
+
+    /// <summary>
+    /// Leaves room for a header, so that nested formats are encoded without copies. The caller writes the contents, takes them from
+    /// <see cref="Reopen"/>, encodes them with their header, and calls <see cref="RequireInPlace"/>.
+    /// </summary>
+    public Range SkipHeader(int headerBytes)
+    {
+        Reserve(headerBytes);
+        _count += headerBytes;
+        return (_count - headerBytes).._count;
+    }
+
+    /// <summary>Goes back to the start of a skipped header. Returns what was written behind it, which stays where it is.</summary>
+    /// <param name="header">From <see cref="SkipHeader"/>.</param>
+    /// <param name="trailerBytes">How much the enclosing format writes after the contents.</param>
+    public ReadOnlySpan<byte> Reopen(Range header, int trailerBytes = 0)
+    {
+        Reserve(trailerBytes);
+        ReadOnlySpan<byte> contents = Written[header.End..];
+        _count = header.Start.Value;
+        return contents;
+    }
+
+    /// <summary>Checks that the header had the size that was skipped for it. A longer one would have overwritten the contents.</summary>
+    public void RequireInPlace(ReadOnlySpan<byte> contents, int trailerBytes = 0) =>
+        Invariant.Require(Written[..^trailerBytes][^contents.Length..] == contents, "a header fills the room that was left for it");
 
     /// <summary>Forgets what was gathered, and gives back an array that is too large to keep.</summary>
     public void Clear()

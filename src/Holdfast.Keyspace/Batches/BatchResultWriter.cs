@@ -26,7 +26,7 @@ internal sealed class BatchResultWriter
             | If(result.Length != 0, StoredItemFlags.HasLength)
             | If(result.DeadlineMs != 0, StoredItemFlags.HasDeadline)
             | If(hasPayload, StoredItemFlags.HasPayload);
-        var writer = new ByteWriter(_items.GetSpan(MaxItemHeadSize + result.Payload.Length));
+        var writer = new ByteWriter(_items.Reserve(MaxItemHeadSize + result.Payload.Length));
         writer.Byte((byte)result.Status);
         writer.Byte((byte)flags);
         if (result.Revision != Revision.None)
@@ -73,7 +73,7 @@ internal sealed class BatchResultWriter
     public void WriteTo(IBufferWriter<byte> output, ApplyStatus status, int failedAt, Revision revision)
     {
         WriteHeader(output, status, failedAt, _count, revision);
-        output.Write(_items.WrittenSpan);
+        output.Append(_items.WrittenSpan);
     }
 
     public static void WriteHeader(IBufferWriter<byte> output, ApplyStatus status, int failedAt, uint count, Revision revision)

@@ -15,6 +15,16 @@ public ref partial struct Command
     public static Command Check(Slot slot, ReadOnlySpan<byte> key, Condition condition) =>
         new() { Kind = CommandKind.Check, Slot = slot, Key = key, Condition = condition };
 
+    /// <summary>A batch of so many operations, which <see cref="WithContents"/> adds.</summary>
+    public static Command Batch(BatchMode mode, int count)
+    {
+        Invariant.Require(count > 0, "a batch has an operation");
+        return new Command { Kind = CommandKind.Batch, Mode = mode, Limit = (uint)count };
+    }
+
+    /// <summary>This batch, step or effects with its encoded contents.</summary>
+    public readonly Command WithContents(ReadOnlySpan<byte> contents) => this with { Value = contents };
+
     /// <summary>Applies a whole <see cref="Api.ScriptEffects"/>, whose operations are stored like those of a batch.</summary>
     public static Command Effects(ReadOnlySpan<byte> body) => new() { Kind = CommandKind.Effects, Value = body };
 

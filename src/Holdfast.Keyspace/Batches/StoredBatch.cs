@@ -51,6 +51,13 @@ public sealed class StoredBatch(BatchMode mode)
     /// <exception cref="InvariantViolationException">It is something else, or one more than <see cref="MaxOperations"/>.</exception>
     public void Add(in Command operation)
     {
+        Admit(operation);
+        Write(operation, _operations);
+    }
+
+    /// <summary>Checks and counts an operation that the caller writes itself.</summary>
+    public void Admit(in Command operation)
+    {
         Invariant.Require(Count < MaxOperations, "a batch is within its limit of operations");
         Invariant.Require(
             BatchOperations.MayHold(operation.Kind) && operation.StampMs == 0 && operation.Origin.IsNone,
@@ -58,16 +65,11 @@ public sealed class StoredBatch(BatchMode mode)
         Invariant.Require(
             Mode != BatchMode.Sequential || operation.Kind != CommandKind.Check || !_afterChecks, "checks come first in a sequential batch");
         _afterChecks |= operation.Kind != CommandKind.Check;
-        Write(operation, _operations);
         Count++;
     }
 
     /// <summary>The batch: its spans point into this builder, so it is good until the next change of it.</summary>
-    public Command ToCommand()
-    {
-        Invariant.Require(Count > 0, "a batch has an operation");
-        return new Command { Kind = CommandKind.Batch, Mode = Mode, Limit = (uint)Count, Value = _operations.WrittenSpan };
-    }
+    public Command ToCommand() => Command.Batch(Mode, Count).WithContents(_operations.WrittenSpan);
 
     /// <summary>The bytes that <see cref="WriteCount"/> writes.</summary>
     internal static int SizeOfCount(uint count) => sizeof(ushort) + (count > ushort.MaxValue ? sizeof(uint) : 0);

@@ -12,7 +12,7 @@ internal sealed class ListEdit : CollectionEdit
     public void Insert(long index, ReadOnlySpan<byte> element)
     {
         Touch();
-        Meter.Add(WorkMeter.TreeSteps / 2);
+        Meter.Add((WorkMeter.TreeSteps / 2) + (element.Length / 64));
         Tell(new EditItem { Step = EditStep.Insert, Index = index, Value = element });
         if (IsLarge)
         {

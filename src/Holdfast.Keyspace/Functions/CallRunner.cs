@@ -67,7 +67,7 @@ public sealed class CallRunner
     /// <summary>Starts a query that <see cref="TryQuery"/> gave up. It sees the current state, whatever is applied later.</summary>
     public LongCall BeginQuery(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, ulong nowMs)
     {
-        var call = new LongCall(_scope, body, slots, _store.Clock.ActingMs, _store.ReadResultLimit);
+        var call = new LongCall(_scope, body.ToArray(), slots, _store.Clock.ActingMs, _store.ReadResultLimit);
         call.Frame.QueryMs = nowMs;
         return call;
     }
@@ -147,7 +147,7 @@ public sealed class CallRunner
     // Takes over the result and the edits of a call that ran ahead.
     private ApplyStatus Adopt(LongCall done)
     {
-        _scope.Frame.Result.Write(done.Result);
+        _scope.Frame.Result.Append(done.Result);
         _scope.Frame.Work = done.Frame.Work;
         _scope.Meter.Add(done.Frame.Meter.Steps);
         foreach (CollectionEdit edit in done.Frame.Edits.Open)

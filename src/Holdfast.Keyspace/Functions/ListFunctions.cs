@@ -9,10 +9,10 @@ internal static class ListFunctions
 {
     public static FunctionImplementation[] All { get; } =
     [
-        new(Function.LPush, (ref call) => Push(ref call, atFirst: true, onlyIfPresent: false)),
-        new(Function.RPush, (ref call) => Push(ref call, atFirst: false, onlyIfPresent: false)),
-        new(Function.LPushX, (ref call) => Push(ref call, atFirst: true, onlyIfPresent: true)),
-        new(Function.RPushX, (ref call) => Push(ref call, atFirst: false, onlyIfPresent: true)),
+        new(Function.LPush, (ref call) => Push(ref call, atFirst: true, onlyIfPresent: false)) { Effort = WriteEffort.PerArgument },
+        new(Function.RPush, (ref call) => Push(ref call, atFirst: false, onlyIfPresent: false)) { Effort = WriteEffort.PerArgument },
+        new(Function.LPushX, (ref call) => Push(ref call, atFirst: true, onlyIfPresent: true)) { Effort = WriteEffort.PerArgument },
+        new(Function.RPushX, (ref call) => Push(ref call, atFirst: false, onlyIfPresent: true)) { Effort = WriteEffort.PerArgument },
         new(Function.LPop, (ref call) => Pop(ref call, atFirst: true)) { Effort = WriteEffort.Pop },
         new(Function.RPop, (ref call) => Pop(ref call, atFirst: false)) { Effort = WriteEffort.Pop },
         new(Function.LLen, LLen),

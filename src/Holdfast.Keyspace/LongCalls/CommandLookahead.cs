@@ -12,10 +12,16 @@ public sealed class CommandLookahead
     // Each holds its result in memory until the batch is applied.
     private const int MaxCalls = 16;
 
+    // Storing so many bytes takes about as long as changing a tree.
+    private const int BytesPerElement = 64 * WorkMeter.TreeSteps;
+
     private readonly CallScope _scope;
     private readonly RecordStore _store;
     private readonly SessionTable _sessions;
     private readonly List<LongCall> _calls = [];
+
+    // Bytes that outlive the planned calls, which therefore need no copy of them. Set only while planning.
+    private ReadOnlyMemory<byte> _lasting;
 
     internal CommandLookahead(CallScope scope, SessionTable sessions) => (_scope, _store, _sessions) = (scope, scope.Store, sessions);
 
@@ -35,6 +41,15 @@ public sealed class CommandLookahead
     /// <param name="stored">The command.</param>
     /// <param name="earlier">What has run the command before. Its results are taken over where they still hold.</param>
     public bool Begin(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null) => Plan(stored, earlier) && !TryAtOnce();
+
+    /// <summary>As <see cref="Begin"/>, for a command whose bytes stay as they are until it is applied. They are not copied.</summary>
+    public bool BeginInPlace(ReadOnlyMemory<byte> stored, CommandLookahead? earlier = null)
+    {
+        _lasting = stored;
+        bool hasWork = Begin(stored.Span, earlier);
+        _lasting = default;
+        return hasWork;
+    }
 
     /// <summary>As <see cref="Begin"/>, but runs nothing. True if some call may take long, by its estimate.</summary>
     public bool Plan(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null) => MayHoldLongCalls(stored) && PlanCalls(stored, earlier);
@@ -61,7 +76,7 @@ public sealed class CommandLookahead
         }
         else if (command.Kind == CommandKind.Batch)
         {
-            AddAll(command, actingMs, command.ResultLimit, earlier);
+            AddAll(command.Value, actingMs, command.ResultLimit, earlier);
         }
         else if (TransactionBody.TryRead(command.Value, out TransactionBody step))
         {
@@ -151,20 +166,33 @@ public sealed class CommandLookahead
 
             step = note.Body;
             (actingMs, resultLimit) = (note.TimeMs, 0);
+
+            // Only a command removes a note, and the next one is the command that is planned.
+            _lasting = step.Operations.Length >= _store.Options.SliceSteps ? new NativeBytes(step.Operations).Memory : default;
         }
 
         if (!step.Operations.IsEmpty && CommandCodec.TryDecodeOuter(step.Operations, out Command batch))
         {
-            AddAll(batch, actingMs, resultLimit, earlier: null);
+            AddAll(batch.Value, actingMs, resultLimit, earlier: null);
         }
+
+        _lasting = default;
     }
 
-    private void AddAll(in Command batch, ulong actingMs, int resultLimit, CommandLookahead? earlier)
+    private void AddAll(ReadOnlySpan<byte> stored, ulong actingMs, int resultLimit, CommandLookahead? earlier)
     {
-        var operations = new BatchOperations(batch.Value);
-        for (uint i = 0; i < batch.Limit && _calls.Count < MaxCalls && operations.TryRead(out Command operation, out _); i++)
+        var operations = new BatchOperations(stored);
+        while (!operations.IsAtEnd && _calls.Count < MaxCalls && operations.TryRead(out Command operation, out _))
         {
-            Add(operation, actingMs, resultLimit, earlier);
+            if (operation.Kind != CommandKind.Effects)
+            {
+                Add(operation, actingMs, resultLimit, earlier);
+            }
+            else if (operation.Value.Length > _store.Options.SliceSteps
+                && ScriptEffects.TryRead(operation.Value, out ScriptEffects effects))
+            {
+                AddAll(effects.Operations, actingMs, resultLimit, earlier);
+            }
         }
     }
 
@@ -175,9 +203,12 @@ public sealed class CommandLookahead
             && MayTakeLong(operation, estimate))
         {
             LongCall? finished = earlier?.Take(operation, actingMs, resultLimit);
-            _calls.Add(finished ?? new LongCall(_scope, operation.Value, operation.Slots, actingMs, resultLimit));
+            _calls.Add(finished ?? new LongCall(_scope, Keep(operation.Value), operation.Slots, actingMs, resultLimit));
         }
     }
+
+    private ReadOnlyMemory<byte> Keep(ReadOnlySpan<byte> body) =>
+        _lasting.Span.Overlaps(body, out int offset) ? _lasting.Slice(offset, body.Length) : body.ToArray();
 
     // Whether a write is valid and, by its estimate, may take more than a slice.
     private bool MayTakeLong(in Command write, WriteEffort.Estimate estimate)
@@ -185,6 +216,9 @@ public sealed class CommandLookahead
         _ = CallBody.TryRead(write.Value, out CallBody body);
         long elements = body.HasRequiredArguments ? estimate(new CallContext(_scope, body, write.Slots, _scope.Frame.Result)) : 0;
         _scope.EndEdits(ApplyStatus.Applied);
+
+        // A few large elements gain from slices only if the call needs no copy of them.
+        elements += _lasting.IsEmpty ? 0 : write.Value.Length / BytesPerElement;
         return elements > _store.Options.SliceSteps / WorkMeter.TreeSteps && _store.ValuesFit(body, write.Slots);
     }
 }

@@ -12,7 +12,7 @@ namespace Holdfast.Keyspace;
 public sealed class LongCall : IDisposable
 {
     private readonly CallScope _scope;
-    private readonly byte[] _body;
+    private readonly ReadOnlyMemory<byte> _body;
     private readonly byte[] _slots;
     private readonly Dictionary<byte[], Input> _inputs = new(BytesComparer.Instance);
     private readonly Coroutine _coroutine;
@@ -21,16 +21,16 @@ public sealed class LongCall : IDisposable
     private bool _isAborted;
     private bool _isDisposed;
 
-    internal LongCall(CallScope scope, ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, ulong actingMs, int resultLimit)
+    internal LongCall(CallScope scope, ReadOnlyMemory<byte> body, ReadOnlySpan<byte> slots, ulong actingMs, int resultLimit)
     {
         (_scope, Table, ActingMs) = (scope, scope.Store.Tables.Acquire(), actingMs);
         scope.LongCalls.Add(this);
         (_featureLevel, _maxValueBytes) = (scope.Store.FeatureLevel, scope.Store.MaxValueBytes);
-        _body = body.ToArray();
+        _body = body;
         _slots = slots.ToArray();
         _coroutine = new Coroutine(Run);
         Frame = new CallFrame(this) { ResultLimit = resultLimit };
-        _ = CallBody.TryRead(body, out CallBody call);
+        _ = CallBody.TryRead(body.Span, out CallBody call);
         ArgumentReader keys = call.Arguments;
         for (int at = 0; at < slots.Length; at += sizeof(ushort))
         {
@@ -118,7 +118,7 @@ public sealed class LongCall : IDisposable
 
     /// <summary>Whether running a call on a table at a group time would give exactly what this one gave.</summary>
     internal bool StandsFor(in Command call, RecordTable table, ulong actingMs) =>
-        IsDone && !NeedsKeyspace && table == Table && (!UsesTime || actingMs == ActingMs) && call.Value.SequenceEqual(_body)
+        IsDone && !NeedsKeyspace && table == Table && (!UsesTime || actingMs == ActingMs) && call.Value.SequenceEqual(_body.Span)
         && _featureLevel == _scope.Store.FeatureLevel && _maxValueBytes == _scope.Store.MaxValueBytes
         && _inputs.All(input => !input.Value.IsRead
             || RevisionOf(FindLive(new CallKey(input.Value.Slot, input.Key), actingMs)) == RevisionOf(input.Value.Copy));
@@ -146,7 +146,7 @@ public sealed class LongCall : IDisposable
         {
             Frame.Result.ResetWrittenCount();
             Frame.Work = 0;
-            _ = CallBody.TryRead(_body, out CallBody body);
+            _ = CallBody.TryRead(_body.Span, out CallBody body);
             var call = new CallContext(_scope, body, _slots, Frame.Result);
             Status = FunctionBodies.Of(body.Function).Run(ref call);
             IsDone = true;

@@ -112,6 +112,11 @@ internal sealed unsafe class ArenaMemory
     public byte* TakeLarge(nuint size)
     {
         byte* memory = (byte*)NativeMemory.Alloc(size);
+        if (size >= LargeCopies.MinBytes)
+        {
+            HugeMemory.PreferHugePages(memory, size);
+        }
+
         CountLarge((long)size);
         return Checked(memory);
     }

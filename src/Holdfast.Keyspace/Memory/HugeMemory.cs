@@ -38,6 +38,14 @@ internal static unsafe partial class HugeMemory
         Free.Enqueue((nint)block);
     }
 
+    /// <summary>Requests huge pages for the whole blocks within other memory. Where the system offers none, small pages do.</summary>
+    public static void PreferHugePages(byte* start, nuint length)
+    {
+        nint first = ((nint)start + BlockSize - 1) & ~(nint)(BlockSize - 1);
+        nint end = (nint)(start + length) & ~(nint)(BlockSize - 1);
+        _ = Advise(first, Math.Max(0, end - first), AdviseHugePage);
+    }
+
     /// <summary>Returns the first block of a new region, and adds the others to the free ones.</summary>
     private static nint MapRegion()
     {

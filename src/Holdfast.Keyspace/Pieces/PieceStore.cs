@@ -38,7 +38,7 @@ public sealed class PieceStore
         _sessions.Put(key, piece.Bytes);
         if (piece.Offset == 0 && hasRoom?.Invoke(piece.CommandBytes) == true)
         {
-            _assembled[piece.Number] = GC.AllocateUninitializedArray<byte>(piece.CommandBytes);
+            _assembled[piece.Number] = Allocate(piece.CommandBytes);
         }
 
         if (_assembled.TryGetValue(piece.Number, out byte[]? command))
@@ -56,7 +56,7 @@ public sealed class PieceStore
         }
 
         // The node had no room when the first piece arrived, or that piece came with a snapshot.
-        command = GC.AllocateUninitializedArray<byte>(last.CommandBytes);
+        command = Allocate(last.CommandBytes);
         Span<byte> key = stackalloc byte[SessionKey.PieceSize];
         for (int offset = 0; offset < command.Length;)
         {
@@ -78,6 +78,13 @@ public sealed class PieceStore
         {
             RemoveWithPrefix(SessionKey.PiecePrefix);
         }
+    }
+
+    private static byte[] Allocate(int length)
+    {
+        byte[] command = GC.AllocateUninitializedArray<byte>(length);
+        LargeCopies.Prepare(command);
+        return command;
     }
 
     private void RemoveRecords(uint number)

@@ -94,7 +94,7 @@ internal sealed class RetryFilter(SessionTable sessions, RecordStore store, Comm
             return false;
         }
 
-        batchResults?.Write(Buffer.WrittenSpan);
+        batchResults?.Append(Buffer.WrittenSpan);
         return true;
     }
 
@@ -103,7 +103,7 @@ internal sealed class RetryFilter(SessionTable sessions, RecordStore store, Comm
         bool read = KeptResult.TryRead(kept, ref result, out ReadOnlySpan<byte> keptBatchResults);
         Invariant.Require(read, "a kept result can be read");
         result.Repeated = true;
-        batchResults?.Write(keptBatchResults);
+        batchResults?.Append(keptBatchResults);
     }
 
     // The most bytes of keys and values that the result holds; a batch's are measured once it ran.

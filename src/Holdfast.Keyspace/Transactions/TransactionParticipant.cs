@@ -150,7 +150,7 @@ internal sealed class TransactionParticipant(
         }
 
         Buffer.ResetWrittenCount();
-        Buffer.Write(body.Answer);
+        Buffer.Append(body.Answer);
         result.Payload = Buffer.WrittenSpan;
     }
 

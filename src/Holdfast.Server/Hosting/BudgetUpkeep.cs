@@ -1,4 +1,5 @@
 using Holdfast.Buffers;
+using Holdfast.Keyspace;
 using Holdfast.Net.Loop;
 
 namespace Holdfast.Server.Hosting;
@@ -11,6 +12,7 @@ internal sealed class BudgetUpkeep(BufferBudget budget, EventLoop loop) : ILoopW
     /// <summary>Sizes the buffer pool, wakes the engines when memory is free, and looks for stalled clients from now on.</summary>
     public static void Start(BufferBudget budget, int nodesInProcess, IReadOnlyList<EventLoop> loops)
     {
+        BufferPool.Prepare = LargeCopies.Prepare;
         BufferPool.MaxIdleBytes = Math.Min(MaxIdlePoolBytes, budget.Bytes / 6 * nodesInProcess);
         var wake = new LoopWork(static () => { });
         budget.Replies.OnGranted = () =>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
@@ -17,10 +18,6 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
 
     private readonly StoredBatch _batch = new(BatchMode.Atomic);
     private readonly KeySlots _slots = new();
-    private ArrayBufferWriter<byte> _operations = new();
-    private ArrayBufferWriter<byte> _step = new();
-    private ArrayBufferWriter<byte> _effectOperations = new();
-    private ArrayBufferWriter<byte> _effects = new();
 
     /// <summary>For <see cref="PlantedBugs.ForgetsTokensOfOthers"/>: a token counts together with this, unless it is zero.</summary>
     public ulong TokenSalt { get; set; }
@@ -39,26 +36,27 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     /// <param name="state">The keyspace that the command is for.</param>
     /// <param name="output">Where it is written.</param>
     public void Translate(
-        in Request request, Slot slot, PartitionBy partitionBy, ulong stampMs, KeyspaceState state, IBufferWriter<byte> output)
+        in Request request, Slot slot, PartitionBy partitionBy, ulong stampMs, KeyspaceState state, PooledBuffer output)
     {
         // CommandOf clears the locals of all its cases, which costs more than a put itself.
         Command command = request.Operation == Operation.Put ? PutOf(request, slot)
-            : request.Operation == Operation.Batch ? Gather(request, partitionBy)
-            : request.Operation.Row().IsStep ? StepOf(request, partitionBy)
+            : request.Operation == Operation.Batch ? BatchOf(request)
+            : request.Operation.Row().IsStep ? StepOf(request)
             : CommandOf(request, slot, partitionBy);
         command.StampMs = stampMs;
         command.Origin = OriginOf(request);
         command.ResultLimit = !command.TakesResultLimit ? 0
             : state.FeatureLevel < FeatureLevels.ResultLimits ? 0
             : ResultLimitOf(request, (command.Flags & CommandFlags.ReturnOldValue) != CommandFlags.None, state);
-        CommandCodec.Encode(command, output);
-        if (command.Value.Length > Scratch.KeptBytes / 2)
+        if (command.Kind is not (CommandKind.Batch or (>= CommandKind.Prepare and <= CommandKind.Resolve)))
         {
-            Scratch.ReleaseIfLarge(ref _operations);
-            Scratch.ReleaseIfLarge(ref _step);
-            Scratch.ReleaseIfLarge(ref _effectOperations);
-            Scratch.ReleaseIfLarge(ref _effects);
+            CommandCodec.Encode(command, output);
+            return;
         }
+
+        // A stored operation is shorter than its request, unless it is a call on many short keys.
+        output.GetSpan(CommandCodec.SizeOf(command) + request.Value.Length);
+        WriteNesting(command, request, partitionBy, output);
     }
 
     /// <summary>
@@ -71,10 +69,10 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         || !request.Session.IsNone
         || !request.Token.IsEmpty;
 
-    /// <summary>The stored form of a batch, valid until the next call.</summary>
+    /// <summary>The stored form of a batch that only reads, valid until the next call.</summary>
     public Command Gather(in Request request, PartitionBy partitionBy)
     {
-        _batch.Reset((request.Flags & RequestFlags.Sequential) != RequestFlags.None ? BatchMode.Sequential : BatchMode.Atomic);
+        _batch.Reset(ModeOf(request));
         ReadOnlySpan<byte> rest = request.Value;
         while (Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done)
         {
@@ -88,28 +86,112 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         return batch;
     }
 
-    private Command StepOf(in Request request, PartitionBy partitionBy)
+    /// <summary>A batch without its operations.</summary>
+    private static Command BatchOf(in Request request)
     {
-        TransactionBody body = StepRequest.BodyOf(request);
-        _operations.ResetWrittenCount();
-        _step.ResetWrittenCount();
-        if (!body.Operations.IsEmpty)
+        int count = 0;
+        for (ReadOnlySpan<byte> rest = request.Value; !rest.IsEmpty; count++)
         {
-            CommandCodec.Encode(Gather(StepRequest.BatchOf(request), partitionBy), _operations);
-            body.Operations = _operations.WrittenSpan;
+            rest = rest[(sizeof(int) + BinaryPrimitives.ReadInt32LittleEndian(rest))..];
         }
 
-        body.EndMs += AheadMs;
-        body.Write(_step);
-        return Command.Step(
-            request.Operation switch
+        return Command.Batch(ModeOf(request), count);
+    }
+
+    private static BatchMode ModeOf(in Request batch) =>
+        (batch.Flags & RequestFlags.Sequential) != RequestFlags.None ? BatchMode.Sequential : BatchMode.Atomic;
+
+    /// <summary>A step without its body.</summary>
+    private static Command StepOf(in Request request) => Command.Step(
+        request.Operation switch
+        {
+            Operation.Prepare => CommandKind.Prepare,
+            Operation.Decide => CommandKind.Decide,
+            Operation.Finish => CommandKind.Finish,
+            _ => CommandKind.Resolve,
+        },
+        default);
+
+    /// <summary>Encodes a batch, a step or a script's effects around its contents, so that values are copied only once.</summary>
+    private void WriteNesting(Command command, in Request request, PartitionBy partitionBy, PooledBuffer output, bool hasLength = false)
+    {
+        Range header = output.SkipHeader((hasLength ? sizeof(uint) : 0) + CommandCodec.SizeOf(command));
+        if (command.Kind == CommandKind.Batch)
+        {
+            WriteOperations(command, request.Value, partitionBy, output);
+        }
+        else if (command.Kind == CommandKind.Effects)
+        {
+            WriteEffects(ScriptEffects.Read(request.Value), partitionBy, output);
+        }
+        else
+        {
+            WriteStep(request, partitionBy, output);
+        }
+
+        command = command.WithContents(output.Reopen(header));
+        if (hasLength)
+        {
+            StoredBatch.Write(command, output);
+        }
+        else
+        {
+            CommandCodec.Encode(command, output);
+        }
+
+        output.RequireInPlace(command.Value);
+    }
+
+    private void WriteOperations(in Command batch, ReadOnlySpan<byte> rest, PartitionBy partitionBy, PooledBuffer output)
+    {
+        _batch.Reset(batch.Mode);
+        for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
+        {
+            Command command = operation.Operation == Operation.Effects
+                ? Command.Effects(default)
+                : CommandOf(operation, SlotHash.Of(operation.Key, partitionBy), partitionBy);
+            _batch.Admit(command);
+            if (command.Kind == CommandKind.Effects)
             {
-                Operation.Prepare => CommandKind.Prepare,
-                Operation.Decide => CommandKind.Decide,
-                Operation.Finish => CommandKind.Finish,
-                _ => CommandKind.Resolve,
-            },
-            _step.WrittenSpan);
+                WriteNesting(command, operation, partitionBy, output, hasLength: true);
+            }
+            else
+            {
+                StoredBatch.Write(command, output);
+            }
+        }
+
+        Invariant.Require(_batch.Count == batch.Limit, "the operations of a batch were checked before");
+    }
+
+    private void WriteStep(in Request request, PartitionBy partitionBy, PooledBuffer output)
+    {
+        TransactionBody body = StepRequest.BodyOf(request);
+        body.EndMs += AheadMs;
+        Range header = output.SkipHeader(body.EncodedBytes - body.Operations.Length);
+        if (!body.Operations.IsEmpty)
+        {
+            Request batch = StepRequest.BatchOf(request);
+            WriteNesting(BatchOf(batch), batch, partitionBy, output);
+        }
+
+        body.Operations = output.Reopen(header);
+        body.Write(output);
+        output.RequireInPlace(body.Operations);
+    }
+
+    private void WriteEffects(ScriptEffects effects, PartitionBy partitionBy, PooledBuffer output)
+    {
+        Range header = output.SkipHeader(ScriptEffects.HeaderBytes + effects.Receipts.Length + effects.Listings.Length);
+        ReadOnlySpan<byte> rest = effects.Operations;
+        for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
+        {
+            StoredBatch.Write(CommandOf(operation, SlotHash.Of(operation.Key, partitionBy), partitionBy), output);
+        }
+
+        effects.Operations = output.Reopen(header);
+        effects.Write(output);
+        output.RequireInPlace(effects.Operations);
     }
 
     private Command CommandOf(in Request request, Slot slot, PartitionBy partitionBy) => request.Operation switch
@@ -129,25 +211,8 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         Operation.Check => Command.Check(slot, request.Key, ConditionOf(request)),
         Operation.Copy or Operation.Rename => CopyOf(request, slot, SlotHash.Of(request.Value, partitionBy)),
         Operation.Call or Operation.Query => Command.Call(request.Value, _slots.Of(request.Value, partitionBy)),
-        Operation.Effects => EffectsOf(request, partitionBy),
         _ => throw Invariant.Unreachable("only writes, and what a batch holds, become commands"),
     };
-
-    private Command EffectsOf(in Request request, PartitionBy partitionBy)
-    {
-        ScriptEffects effects = ScriptEffects.Read(request.Value);
-        _effectOperations.ResetWrittenCount();
-        _effects.ResetWrittenCount();
-        ReadOnlySpan<byte> rest = effects.Operations;
-        for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
-        {
-            StoredBatch.Write(CommandOf(operation, SlotHash.Of(operation.Key, partitionBy), partitionBy), _effectOperations);
-        }
-
-        effects.Operations = _effectOperations.WrittenSpan;
-        effects.Write(_effects);
-        return Command.Effects(_effects.WrittenSpan);
-    }
 
     private static Command PutOf(in Request request, Slot slot) =>
         Command.Put(slot, request.Key, request.Value, ConditionOf(request), ExpiryOf(request), FlagsOf(request));

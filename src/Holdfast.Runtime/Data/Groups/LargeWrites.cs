@@ -11,12 +11,13 @@ internal readonly record struct WriteKey(EngineSession Session, ulong Id, long D
 
 /// <summary>
 /// The writes that a leader proposes in pieces, so that other entries can go between them (docs/adr/0076). A request waits in
-/// <see cref="PartitionReplica.Locks"/> while its pieces are proposed. It is then checked again like a new write, and a small entry
-/// applies it. Until that entry nothing has taken effect, so dropping a write only costs time.
+/// <see cref="PartitionReplica.Locks"/> while the memory for its command is prepared, and again while its pieces are proposed. It is then
+/// checked like a new write, and a small entry applies it. Until that entry nothing has taken effect, so dropping a write only costs time.
 /// </summary>
 internal sealed class LargeWrites(PartitionReplica replica)
 {
     private const int MaxUncommittedPieces = 3;
+    private const int PrefaultedPiecesPerSlice = 4;
 
     // The pieces are kept so long for a request that waits for a lock or for room. It may also have been refused.
     private const long KeepMicros = 10_000_000;
@@ -33,26 +34,29 @@ internal sealed class LargeWrites(PartitionReplica replica)
         && (_recentPieces.Count < MaxUncommittedPieces || _recentPieces.Peek() <= replica.Raft.Commit);
 
     /// <summary>The size of the commands that it holds.</summary>
-    public long Bytes => _writes.Sum(static write => (long)write.Command.Length);
+    public long Bytes => _writes.Sum(static write => (long)write.ExpectedBytes);
 
-    private Write? Next => _writes.Find(static write => write.IsAbandoned || !write.IsSent);
+    private Write? Next => _writes.Find(static write => write.IsAbandoned || write.NeedsSlices);
 
     private bool IsLeading => replica.Serves && replica.Raft.Term == _term;
 
-    /// <summary>Whether some or all pieces of a write are proposed.</summary>
+    /// <summary>Whether a write was added, and is neither completed nor dropped.</summary>
     public bool Has(WriteKey key) => Find(key) is not null;
 
-    /// <summary>Whether a write has to wait until further pieces are proposed.</summary>
-    public bool IsSending(WriteKey key) => Find(key) is { IsSent: false };
+    /// <summary>Whether a write has to wait for further slices.</summary>
+    public bool IsSending(WriteKey key) => Find(key) is { NeedsSlices: true };
 
-    /// <summary>Starts to propose a command, and takes over its memory.</summary>
-    public void Add(WriteKey key, ReadOnlyMemory<byte> command, int pieceBytes)
+    /// <summary>Starts to prepare the memory for a command of about this size.</summary>
+    public void Add(WriteKey key, int commandBytes, int pieceBytes)
     {
         Update();
         _term = replica.Raft.Term;
-        _writes.Add(new Write(key, ++_lastNumber, command, pieceBytes));
+        _writes.Add(new Write(key, ++_lastNumber, commandBytes, pieceBytes));
         replica.LongWork.Scheduler.Add(replica.LongWork);
     }
+
+    /// <summary>A write's buffer, if it is prepared and empty. The caller encodes the command, and calls <see cref="Update"/>.</summary>
+    public PooledBuffer? BufferToFill(WriteKey key) => Find(key) is { NeedsSlices: false, IsEncoded: false } write ? write.Buffer : null;
 
     /// <summary>Proposes the entry that applies a write whose pieces are all proposed.</summary>
     public ProposeResult Complete(WriteKey key, out EntryId entry)
@@ -63,16 +67,30 @@ internal sealed class LargeWrites(PartitionReplica replica)
         if (result == ProposeResult.Accepted)
         {
             _writes.Remove(write!);
-            replica.Locks.Proposed(write!.Command.Span);
+            replica.Locks.Proposed(write!.Command);
+            write.Buffer.Clear();
         }
 
         return result;
     }
 
-    /// <summary>Proposes the next piece; true if it was the last of its write. <see cref="NeedsSlices"/> must hold.</summary>
+    /// <summary>Prepares memory or proposes a piece; true if its write can go on. <see cref="NeedsSlices"/> must hold.</summary>
     public bool RunSlice(GroupSet groups, long nowMicros)
     {
         Write write = Next!;
+        write.LastSliceMicros = nowMicros;
+        if (write is { IsAbandoned: true, SentBytes: 0 })
+        {
+            _writes.Remove(write);
+            return false;
+        }
+
+        if (!write.IsEncoded)
+        {
+            write.Prefault(PrefaultedPiecesPerSlice * write.PieceBytes);
+            return !write.NeedsSlices;
+        }
+
         int length = write.IsAbandoned ? 0 : Math.Min(write.PieceBytes, write.Command.Length - write.SentBytes);
         PieceKind kind = write.IsAbandoned ? PieceKind.Drop : PieceKind.Data;
         _isRefused = Propose(write, kind, length, out EntryId entry) != ProposeResult.Accepted;
@@ -95,7 +113,6 @@ internal sealed class LargeWrites(PartitionReplica replica)
         }
 
         write.SentBytes += length;
-        write.SentMicros = nowMicros;
         return write.IsSent;
     }
 
@@ -106,7 +123,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
     {
         foreach (Write write in _writes)
         {
-            write.IsAbandoned |= write.Key.DeadlineMicros <= cutoffMicros || (write.IsSent && nowMicros - write.SentMicros >= KeepMicros);
+            write.IsAbandoned |= write.Key.DeadlineMicros <= cutoffMicros
+                || (!write.NeedsSlices && nowMicros - write.LastSliceMicros >= KeepMicros);
         }
 
         Update();
@@ -145,7 +163,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
             Number = write.Number,
             CommandBytes = write.Command.Length,
             Offset = write.SentBytes,
-            Bytes = write.Command.Span.Slice(write.SentBytes, length),
+            Bytes = write.Command.Slice(write.SentBytes, length),
         }.Write(_entry);
         ProposeResult result = replica.Raft.ProposePiece(_entry.Written, out entry);
         _entry.Clear();
@@ -165,24 +183,40 @@ internal sealed class LargeWrites(PartitionReplica replica)
         return null;
     }
 
-    private sealed class Write(WriteKey key, uint number, ReadOnlyMemory<byte> command, int pieceBytes)
+    private sealed class Write(WriteKey key, uint number, int expectedBytes, int pieceBytes)
     {
+        private int _prefaultedBytes;
+
         public WriteKey Key => key;
 
         public uint Number => number;
 
-        public ReadOnlyMemory<byte> Command => command;
+        public PooledBuffer Buffer { get; } = new(leastBytes: 0, keptBytes: 0);
+
+        public ReadOnlySpan<byte> Command => Buffer.Written;
+
+        public bool IsEncoded => !Command.IsEmpty;
+
+        public int ExpectedBytes => expectedBytes;
 
         public int PieceBytes => pieceBytes;
 
         public int SentBytes { get; set; }
 
-        /// <summary>When its last piece was proposed.</summary>
-        public long SentMicros { get; set; }
+        public long LastSliceMicros { get; set; }
 
-        public bool IsSent => SentBytes == command.Length;
+        public bool IsSent => IsEncoded && SentBytes == Command.Length;
+
+        public bool NeedsSlices => IsEncoded ? !IsSent : _prefaultedBytes < expectedBytes;
 
         /// <summary>Whether it only waits for the entry that removes its pieces.</summary>
         public bool IsAbandoned { get; set; }
+
+        public void Prefault(int maxBytes)
+        {
+            int bytes = Math.Min(maxBytes, expectedBytes - _prefaultedBytes);
+            LargeCopies.Prefault(Buffer.GetSpan(expectedBytes).Slice(_prefaultedBytes, bytes));
+            _prefaultedBytes += bytes;
+        }
     }
 }

@@ -37,7 +37,9 @@ internal sealed class LongWork(PartitionReplica replica)
     /// <summary>
     /// Whether the next entry may be applied now. If not, it waits for a later turn or for its long calls, and consensus delivers it again.
     /// </summary>
-    public bool MayApply(in Entry entry)
+    /// <param name="entry">The entry.</param>
+    /// <param name="isAssembled">Whether its command came in pieces, and so has an array of its own.</param>
+    public bool MayApply(in Entry entry, bool isAssembled)
     {
         if (Scheduler.IsTurnUsedUp)
         {
@@ -63,7 +65,8 @@ internal sealed class LongWork(PartitionReplica replica)
         }
 
         CommandLookahead? early = Early.Take(entry.Id);
-        bool hasWork = replica.Machine.State.Lookahead.Begin(command, early);
+        CommandLookahead lookahead = replica.Machine.State.Lookahead;
+        bool hasWork = isAssembled ? lookahead.BeginInPlace(entry.Data, early) : lookahead.Begin(command, early);
         early?.Clear();
         if (!hasWork)
         {

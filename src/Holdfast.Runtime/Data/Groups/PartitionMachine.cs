@@ -108,6 +108,7 @@ internal sealed partial class PartitionMachine(
         ReadOnlySpan<byte> cause = default;
         if (BatchResults.TryOpen(_results.WrittenSpan, out BatchResults results))
         {
+            _page.Reserve(_results.WrittenCount);
             while (results.TryReadNext(out StoredItem item))
             {
                 revision = fault == FaultCode.None ? revision : item.Revision;

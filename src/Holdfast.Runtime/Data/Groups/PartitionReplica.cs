@@ -142,7 +142,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             for (int i = 0; i < next.Length; i++)
             {
                 Entry entry = Machine.State.Pieces.Resolve(next[i]);
-                if (!LongWork.MayApply(entry))
+                if (!LongWork.MayApply(entry, isAssembled: entry.Kind != next[i].Kind))
                 {
                     return;
                 }

@@ -120,6 +120,22 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         }
     }
 
+    /// <summary>Submits the requests in a buffer. A huge one that has to wait keeps the buffer's array instead of a copy.</summary>
+    public void SubmitAndClear(PooledBuffer requests)
+    {
+        if (requests.Written.Length < RequestBuffers.HugeBytes)
+        {
+            Submit(requests.Written);
+            requests.Clear();
+            return;
+        }
+
+        ReadOnlyMemory<byte> shared = requests.Take();
+        ReadOnlyMemory<byte> outer = Buffers.Share(shared);
+        Submit(shared.Span);
+        Buffers.Share(outer);
+    }
+
     /// <inheritdoc/>
     public bool TryRun(ulong id, IKeyProgram program, IReadOnlyList<byte[]> keys, uint timeoutMs)
     {

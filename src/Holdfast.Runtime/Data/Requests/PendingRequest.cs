@@ -11,15 +11,17 @@ namespace Holdfast.Runtime.Data.Requests;
 internal readonly struct PendingRequest
 {
     private readonly byte[] _bytes;
+    private readonly int _offset;
     private readonly int _length;
 
-    private PendingRequest(EngineSession session, byte[] bytes, int length, ulong id, Operation operation, long deadlineMicros)
+    private PendingRequest(EngineSession session, byte[] bytes, int offset, int length, in Request request, long deadlineMicros)
     {
         Session = session;
         _bytes = bytes;
+        _offset = offset;
         _length = length;
-        Id = id;
-        Operation = operation;
+        Id = request.Id;
+        Operation = request.Operation;
         DeadlineMicros = deadlineMicros;
     }
 
@@ -39,14 +41,22 @@ internal readonly struct PendingRequest
     public Slot? Slot { get; init; }
 
     /// <summary>The encoded request.</summary>
-    public Span<byte> Bytes => _bytes.AsSpan(0, _length);
+    public Span<byte> Bytes => _bytes.AsSpan(_offset, _length);
+
+    /// <summary>The encoded request, if it is huge and can therefore be shared; otherwise empty.</summary>
+    public ReadOnlyMemory<byte> Shareable => _length >= RequestBuffers.HugeBytes ? _bytes.AsMemory(_offset, _length) : default;
 
     /// <summary>Keeps a copy of an encoded request.</summary>
     public static PendingRequest Keep(EngineSession session, ReadOnlySpan<byte> encoded, in Request request, long deadlineMicros)
     {
+        if (encoded.Length >= RequestBuffers.HugeBytes && session.Buffers.TryFindShared(encoded, out ArraySegment<byte> shared))
+        {
+            return new PendingRequest(session, shared.Array!, shared.Offset, shared.Count, request, deadlineMicros);
+        }
+
         byte[] bytes = session.Buffers.Rent(encoded.Length);
         encoded.CopyTo(bytes);
-        return new PendingRequest(session, bytes, encoded.Length, request.Id, request.Operation, deadlineMicros);
+        return new PendingRequest(session, bytes, offset: 0, encoded.Length, request, deadlineMicros);
     }
 
     /// <summary>Encodes a request and keeps it.</summary>
@@ -66,5 +76,11 @@ internal readonly struct PendingRequest
     }
 
     /// <summary>Gives the array back. Once.</summary>
-    public void Release() => Session.Buffers.Return(_bytes);
+    public void Release()
+    {
+        if (_length < RequestBuffers.HugeBytes)
+        {
+            Session.Buffers.Return(_bytes);
+        }
+    }
 }

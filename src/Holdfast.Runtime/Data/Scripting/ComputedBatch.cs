@@ -17,6 +17,9 @@ internal sealed class ComputedBatch : DraftJob
     // The steps of EngineOptions.SliceSteps that one element or key takes.
     private const int ElementSteps = 16;
 
+    // Copying so many bytes takes about as long.
+    private const int ElementBytes = 512;
+
     private readonly EngineOptions _options;
     private readonly byte[] _request;
     private readonly ReplyHandler _onReply;
@@ -217,7 +220,7 @@ internal sealed class ComputedBatch : DraftJob
             {
                 if (!KeyRoles.IgnoresContent(operation, i))
                 {
-                    sizes.Add(keys[i].Elements);
+                    sizes.Add(Math.Max(keys[i].Elements, keys[i].Bytes / ElementBytes));
                 }
             }
 

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
@@ -31,6 +32,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private int _events;
     private int _acceptedKeys;
     private int _acceptedRanges;
+
+    // The request that holds a large commit is written without a pause, so its memory is prepared during the run.
+    private byte[]? _prefaulted;
 
     /// <summary>About how many bytes the batch has, with the replies that it may have to keep.</summary>
     public long Bytes { get; private set; }
@@ -66,6 +70,8 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     public IEnumerable<byte[]> WrittenKeys => _used.Select(static part => part.Written).OfType<byte[]>();
 
     private int MaxBytes => services.Limits.CommitBytes;
+
+    private int EncodedBytes => (int)Math.Min(Bytes + _eventBytes, MaxBytes) + 256;
 
     /// <summary>
     /// Adds the script that has just run. False if the batch would be too large; it then holds the earlier scripts, and takes no more.
@@ -111,6 +117,12 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
         HasEffects |= hasWritten;
         _demand = workspace.IsGivenUp ? _demand : workspace.Demand;
+        if (workspace.Slices is not null && EncodedBytes >= LargeCopies.MinBytes)
+        {
+            _prefaulted = BufferPool.Rent(EncodedBytes);
+            workspace.Prefault(_prefaulted.AsSpan(0, EncodedBytes));
+        }
+
         return true;
     }
 
@@ -121,8 +133,11 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         new ScriptReceipt { Number = call.Origin, Reply = call.Payload }.Write(Use(PartOf(call.Home)).Receipts ??= new());
     }
 
-    /// <summary>The batch. Its home is a partition that is led here, if there is one, so that this engine coordinates it.</summary>
-    public Request ToRequest(TransactionAge age)
+    /// <summary>
+    /// The batch, without the value that <see cref="WriteOperations"/> writes. Its home is a partition that is led here, if there is one,
+    /// so that this engine coordinates it.
+    /// </summary>
+    public Request ToRequest()
     {
         for (int i = 0; i < _acceptedRanges; i++)
         {
@@ -131,14 +146,25 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
                 .Write(Use(PartOf(range.Partition)).Listings ??= new());
         }
 
-        var operations = new ArrayBufferWriter<byte>((int)Math.Min(Bytes + _eventBytes, MaxBytes) + 256);
+        Part? home = _used.Find(part => services.Table.LocalReplica(part.Partition) is { Serves: true });
+        return new Request
+        {
+            Operation = Operation.Batch,
+            Flags = RequestFlags.AnySlot | RequestFlags.WithoutRevisions,
+            Argument = _demand.ToClaim(IsSpread).Argument,
+            Key = KeyOf(home ?? _used[0]),
+            Messages = Messages.Requests,
+        };
+    }
+
+    /// <summary>Writes the value of the batch from <see cref="ToRequest"/>.</summary>
+    public void WriteOperations(TransactionAge age, PooledBuffer operations)
+    {
+        ReleasePrefaulted();
+        operations.GetSpan(EncodedBytes);
         bool isNested = IsNested;
-        var effects = new ArrayBufferWriter<byte>();
-        Part? home = null;
         foreach (Part part in _used)
         {
-            home ??= services.Table.LocalReplica(part.Partition) is { Serves: true } ? part : null;
-
             // Events must not make a commit fail that would fit without them.
             if (Bytes + _eventBytes + workspace.Listings.Bytes > MaxBytes)
             {
@@ -147,43 +173,51 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
             if (isNested)
             {
-                effects.ResetWrittenCount();
-                part.Effects.Write(effects);
-                var nested = new Request { Operation = Operation.Effects, Key = KeyOf(part), Value = effects.WrittenSpan };
-                RequestAges.Stamp(nested, age).Write(operations);
+                Request nested = RequestAges.Stamp(new Request { Operation = Operation.Effects, Key = KeyOf(part) }, age);
+                Range header = operations.SkipHeader(nested.EncodedBytes);
+                part.Effects.Write(operations);
+                nested.Value = operations.Reopen(header);
+                nested.Write(operations);
+                operations.RequireInPlace(nested.Value);
             }
             else
             {
                 operations.Write(part.Effects.Operations);
             }
         }
-
-        return new Request
-        {
-            Operation = Operation.Batch,
-            Flags = RequestFlags.AnySlot | RequestFlags.WithoutRevisions,
-            Argument = _demand.ToClaim(IsSpread).Argument,
-            Key = KeyOf(home ?? _used[0]),
-            Value = operations.WrittenSpan,
-            Messages = Messages.Requests,
-        };
     }
 
-    /// <summary>The operations of all partitions, for a caller that commits them itself. The run must have listed no keys.</summary>
-    public ReadOnlySpan<byte> ToOperations(int maxOperations)
+    /// <summary>The operations of each partition, for a caller that commits them itself. The run must have listed no keys.</summary>
+    public IEnumerable<(PartitionId Partition, ReadOnlyMemory<byte> Operations)> ToParts(int maxOperations)
+    {
+        if (Bytes + _eventBytes > MaxBytes || OperationCount + _events > maxOperations)
+        {
+            _used.ForEach(static part => part.DropEvents());
+        }
+
+        ReleasePrefaulted();
+        return _used.Select(static part => (part.Partition, part.Accepted));
+    }
+
+    /// <summary>The same in one piece.</summary>
+    public ReadOnlySpan<byte> ToOperations()
     {
         var operations = new ArrayBufferWriter<byte>();
-        foreach (Part part in _used)
+        foreach ((_, ReadOnlyMemory<byte> part) in ToParts(int.MaxValue))
         {
-            if (Bytes + _eventBytes > MaxBytes || OperationCount + _events > maxOperations)
-            {
-                part.DropEvents();
-            }
-
-            operations.Write(part.Effects.Operations);
+            operations.Append(part.Span);
         }
 
         return operations.WrittenSpan;
+    }
+
+    private void ReleasePrefaulted()
+    {
+        if (_prefaulted is { } array)
+        {
+            _prefaulted = null;
+            BufferPool.Return(array);
+        }
     }
 
     private bool Fits() => Bytes + workspace.Listings.Bytes <= MaxBytes && (_mayNest || OperationCount <= Limits.MaxSmallBatchOperations);
@@ -198,7 +232,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         AddCheck(key);
         Part part = PartOf(key.Partition);
         part.Key ??= key.Name;
-        part.Operations.Write(effects.Payload);
+        part.Operations.Append(effects.Payload);
         Bytes += effects.Payload.Length;
         OperationCount += (int)effects.Number;
         DependsOnDeadlines |= effects.Flags.HasFlag(ReplyFlags.More);
@@ -242,17 +276,18 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             }
         }
 
+        ReadOnlyMemory<byte>? log = null;
         if (exists && now.Type != KeyType.String)
         {
             logs ??= new CollectionLogs(workspace);
-            if (logs.Of(key.Name, now, MaxBytes) is not { } log)
+            log = logs.Of(key.Name, now, MaxBytes);
+            if (log is null)
             {
                 return false;
             }
 
             AddChecksForEdit(key);
             change.Operation = Operation.Call;
-            change.Value = KeyContent.Edit(key.Name, log, deadlineMs);
         }
         else if (now.Value.Length > MaxBytes)
         {
@@ -267,7 +302,18 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
 
         AddEvents(key, operations: 1, change, ref logs);
+        if (log is { } steps)
+        {
+            // The call is encoded where the request will have it, which saves a copy.
+            int headerBytes = change.EncodedBytes;
+            int callBytes = KeyContent.SizeOfEdit(key.Name, steps.Span);
+            Span<byte> room = PartOf(key.Partition).Operations.Reserve(headerBytes + callBytes).Slice(headerBytes, callBytes);
+            workspace.Prefault(room);
+            change.Value = KeyContent.WriteEdit(key.Name, steps.Span, deadlineMs, room);
+        }
+
         Add(key, change).PendingWritten = key.Name;
+        workspace.CountCopied(change.Value.Length);
         (key.Committed, key.MayExpire, hasWritten) = (now.Revision, deadlineMs != 0, true);
         return true;
     }
@@ -353,6 +399,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     {
         Part part = PartOf(key.Partition);
         part.Key ??= key.Name;
+        part.Operations.Reserve(operation.EncodedBytes);
         operation.Write(part.Operations);
         Bytes += operation.EncodedBytes;
         OperationCount++;
@@ -421,11 +468,13 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
         public bool IsUsed { get; set; }
 
+        public ReadOnlyMemory<byte> Accepted => Operations.WrittenMemory[.._acceptedBytes];
+
         public ScriptEffects Effects => new()
         {
             Receipts = Receipts is null ? default : Receipts.WrittenSpan,
             Listings = Listings is null ? default : Listings.WrittenSpan,
-            Operations = Operations.WrittenSpan[.._acceptedBytes],
+            Operations = Accepted.Span,
         };
 
         public void Accept() => (_acceptedBytes, Written) = (Operations.WrittenCount, PendingWritten);

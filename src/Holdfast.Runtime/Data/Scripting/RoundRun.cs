@@ -100,8 +100,15 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         }
 
         int messageBytes = Commit.Messages.Take(script);
-        if (workspace.Problem is not null || !call.TryWriteResult(script, _result)
-            || !Commit.TryAddScript(_result.WrittenCount + messageBytes, out bool hasWritten))
+        bool hasWritten = false;
+        bool fits = workspace.Problem is null && call.TryWriteResult(script, _result)
+            && Commit.TryAddScript(_result.WrittenCount + messageBytes, out hasWritten);
+        if (workspace.Slices is { HasPausedInCommit: true } slices && (slices.IsClosed || !slices.TryValidate()))
+        {
+            return false;
+        }
+
+        if (!fits)
         {
             return Fail(call, FaultCode.ValueTooLarge, workspace.Problem ?? Commit.TooLarge);
         }

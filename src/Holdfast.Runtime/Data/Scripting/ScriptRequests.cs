@@ -32,11 +32,12 @@ internal sealed class ScriptRequests : IReplySink
     /// forwarded requests: one of those may be a script that waits for it.
     /// </param>
     /// <param name="onReply">Takes its reply.</param>
-    public void Add(Request request, bool isQueued, ReplyHandler onReply)
+    /// <param name="writeValue">If set, writes the request's value, which then needs no copy.</param>
+    public void Add(Request request, bool isQueued, ReplyHandler onReply, Action<PooledBuffer>? writeValue)
     {
         request.Id = ++_lastId;
         _open.Add(request.Id, onReply);
-        (isQueued ? _queued : _direct).Add(request);
+        (isQueued ? _queued : _direct).Add(request, writeValue);
     }
 
     /// <summary>Routes the requests that were added. Their replies come later, never during this call.</summary>
@@ -60,19 +61,30 @@ internal sealed class ScriptRequests : IReplySink
 
     private sealed class Outbox(EngineSession session)
     {
-        private ArrayBufferWriter<byte> _unsent = new();
+        private readonly PooledBuffer _unsent = new(leastBytes: 256, Scratch.KeptBytes);
 
-        public bool HasUnsent => _unsent.WrittenCount > 0;
+        public bool HasUnsent => !_unsent.Written.IsEmpty;
 
-        public void Add(in Request request) => request.Write(_unsent);
+        public void Add(Request request, Action<PooledBuffer>? writeValue)
+        {
+            if (writeValue is null)
+            {
+                request.Write(_unsent);
+                return;
+            }
+
+            Range header = _unsent.SkipHeader(request.EncodedBytes - request.Messages.Length);
+            writeValue(_unsent);
+            request.Value = _unsent.Reopen(header, request.Messages.Length);
+            request.Write(_unsent);
+            _unsent.RequireInPlace(request.Value, request.Messages.Length);
+        }
 
         public void Submit()
         {
             if (HasUnsent)
             {
-                session.Submit(_unsent.WrittenSpan);
-                _unsent.ResetWrittenCount();
-                Scratch.ReleaseIfLarge(ref _unsent);
+                session.SubmitAndClear(_unsent);
             }
         }
     }

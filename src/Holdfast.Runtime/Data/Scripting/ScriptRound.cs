@@ -316,7 +316,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private void Commit(RoundRun run, Workspace workspace)
     {
         RoundCommit commit = run.Commit;
-        Request batch = commit.ToRequest(_age);
+        Request batch = commit.ToRequest();
         var sent = new SentCommit(
             commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.IsNested, commit.DependsOnDeadlines, workspace.Keys,
             workspace.Listings.Ranges, commit.Messages);
@@ -325,7 +325,8 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         // Only the queue retries a commit exactly once at another node. A forwarded call must not queue behind its sender's requests.
         bool isHomeLedHere = services.Table.LocalReplica(services.PartitionOf(services.SlotOf(batch.Key))) is { Serves: true };
         bool isQueued = !isHomeLedHere || (!commit.HasEffects && calls.TrueForAll(static call => call.Origin.IsNone));
-        services.Send(batch, _deadlineMicros, (in Reply reply) => OnCommitReply(sent, reply), isQueued);
+        services.Send(
+            batch, _deadlineMicros, (in Reply reply) => OnCommitReply(sent, reply), isQueued, value => commit.WriteOperations(_age, value));
         if (!commit.IsSpread && _conflicts < PromptAttempts)
         {
             // One entry normally takes its place in the log immediately, so the writes that wait can follow it.

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
@@ -90,9 +91,10 @@ internal sealed class ScriptServices
     public PartitionId PartitionOf(Slot slot) => Table.Ranges!.PartitionOf(slot);
 
     /// <summary>See <see cref="ScriptRequests.Add"/>.</summary>
-    public void Send(Request request, long deadlineMicros, ReplyHandler onReply, bool isQueued = false)
+    public void Send(
+        Request request, long deadlineMicros, ReplyHandler onReply, bool isQueued = false, Action<PooledBuffer>? writeValue = null)
     {
         request.TimeoutMs = (uint)Math.Max(1, (Table.Deadlines.Extend(deadlineMicros, Table.Deadlines.Leaderless) - NowMicros) / 1_000);
-        Requests.Add(request, isQueued, onReply);
+        Requests.Add(request, isQueued, onReply, writeValue);
     }
 }

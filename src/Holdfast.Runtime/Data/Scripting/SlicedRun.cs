@@ -13,10 +13,14 @@ internal sealed class SlicedRun : IDisposable
     /// <summary>In estimated nanoseconds.</summary>
     private const long SliceCost = 4_000_000;
 
+    // Copying so many bytes to new memory takes about one step of EngineOptions.SliceSteps.
+    private const int BytesPerStep = 32;
+
     private readonly ScriptServices _services;
     private readonly Coroutine _coroutine;
     private readonly Dictionary<KeyspaceState, KeyspaceLoan> _loans = [];
     private long _pauseCost = SliceCost;
+    private long _copiedBytes;
 
     /// <summary>A run that has not started yet. It owns the workspace.</summary>
     public SlicedRun(ScriptServices services, Workspace workspace, List<ScriptCall> calls)
@@ -39,6 +43,9 @@ internal sealed class SlicedRun : IDisposable
 
     /// <summary>Whether the engine has run since the script started.</summary>
     public bool HasPaused { get; private set; }
+
+    /// <summary>Whether it has paused while building the commit, so that its keys have to be validated again.</summary>
+    public bool HasPausedInCommit { get; private set; }
 
     /// <summary>Whether the copies are gone, because a replica was flushed, replaced or removed, or because the run has ended.</summary>
     public bool IsClosed { get; private set; }
@@ -63,6 +70,19 @@ internal sealed class SlicedRun : IDisposable
         if (cost >= _pauseCost && !IsClosed)
         {
             _pauseCost = cost + SliceCost;
+            Pause();
+        }
+
+        return !IsClosed;
+    }
+
+    /// <summary>The same while the commit is built, with the bytes that were just copied.</summary>
+    public bool MayContinueCommit(int bytes)
+    {
+        _copiedBytes += bytes;
+        if (_copiedBytes >= (long)_services.Options.SliceSteps * BytesPerStep)
+        {
+            (_copiedBytes, HasPausedInCommit) = (0, true);
             Pause();
         }
 
@@ -143,7 +163,7 @@ internal sealed class SlicedRun : IDisposable
             || (key.DeadlineMs != 0 && key.DeadlineMs <= _services.Clock.UnixMs);
     }
 
-    // A script pauses only between commands, so its copies can be freed under it. A job may be inside a command, and must finish first.
+    // A script pauses only between commands, so its copies can be freed under it. A job or a commit is using them, and must finish first.
     private void Close()
     {
         if (IsClosed)
@@ -152,7 +172,7 @@ internal sealed class SlicedRun : IDisposable
         }
 
         IsClosed = true;
-        while (Workspace.RunsJob && _coroutine.IsSuspended)
+        while ((Workspace.RunsJob || HasPausedInCommit) && _coroutine.IsSuspended)
         {
             _coroutine.Resume();
         }

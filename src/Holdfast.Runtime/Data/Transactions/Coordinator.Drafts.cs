@@ -69,9 +69,7 @@ internal sealed partial class Coordinator
             return;
         }
 
-        var changes = new Request { Operation = Operation.Batch, Value = commit.ToOperations(maxOperations) };
-        SpreadBatch operations = SpreadBatch.TrySplit(changes, home, _table.Ranges!, _table.PartitionBy)
-            ?? throw Invariant.Unreachable("a computed operation is about one key");
+        var operations = SpreadBatch.Of(home, commit.ToParts(maxOperations));
         if (job.Scope != TransactionFlags.None)
         {
             operations.ReachAll(_table.Ranges!.Partitions);

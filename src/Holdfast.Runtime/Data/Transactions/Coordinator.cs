@@ -381,8 +381,7 @@ internal sealed partial class Coordinator : IReplySink
             // An immediate reply may cause further steps.
             PooledBuffer steps = _steps;
             (_steps, _spareSteps) = (_spareSteps ?? NewSteps(), null);
-            Session.Submit(steps.Written);
-            steps.Clear();
+            Session.SubmitAndClear(steps);
             _spareSteps = steps;
         }
     }

@@ -38,9 +38,26 @@ internal static class KeyContent
     /// <summary>The call that does what a log says, and sets the key's deadline.</summary>
     public static byte[] Edit(ReadOnlySpan<byte> key, ReadOnlySpan<byte> log, ulong deadlineMs)
     {
+        byte[] body = GC.AllocateUninitializedArray<byte>(SizeOfEdit(key, log));
+        LargeCopies.Prepare(body);
+        WriteEdit(key, log, deadlineMs, body);
+        return body;
+    }
+
+    /// <summary>The length of an <see cref="Edit"/>.</summary>
+    public static int SizeOfEdit(ReadOnlySpan<byte> key, ReadOnlySpan<byte> log) =>
+        CallBody.HeaderBytes + CallBodyWriter.SizeOf(key) + CallBodyWriter.SizeOf(log) + 1 + sizeof(ulong);
+
+    /// <summary>Writes an <see cref="Edit"/> to the start of a span, and returns that part.</summary>
+    public static Span<byte> WriteEdit(scoped ReadOnlySpan<byte> key, scoped ReadOnlySpan<byte> log, ulong deadlineMs, Span<byte> output)
+    {
         Span<byte> deadline = stackalloc byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(deadline, deadlineMs);
-        return Call(Function.Edit, key, log, deadline);
+        scoped var writer = new CallBodyWriter(output, Function.Edit, keys: 1, arguments: 3);
+        writer.Add(key);
+        writer.Add(log);
+        writer.Add(deadline);
+        return output[..writer.Written];
     }
 
     /// <summary>The body of a call whose first argument is its only key.</summary>
@@ -66,7 +83,4 @@ internal static class KeyContent
     }
 
     private static byte[] Call(Function function, ReadOnlySpan<byte> key) => Call(function, [key.ToArray()]);
-
-    private static byte[] Call(Function function, ReadOnlySpan<byte> key, ReadOnlySpan<byte> log, ReadOnlySpan<byte> deadline) =>
-        Call(function, [key.ToArray(), log.ToArray(), deadline.ToArray()]);
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Routing;
@@ -73,6 +74,19 @@ internal sealed class SpreadBatch
         if (spread.Cuts)
         {
             spread.ReachAll(ranges.Partitions);
+        }
+
+        return spread;
+    }
+
+    /// <summary>A batch of operations that are split already. It keeps their memory.</summary>
+    public static SpreadBatch Of(PartitionId home, IEnumerable<(PartitionId Partition, ReadOnlyMemory<byte> Operations)> parts)
+    {
+        var spread = new SpreadBatch();
+        spread.PartOf(home);
+        foreach ((PartitionId partition, ReadOnlyMemory<byte> operations) in parts.Where(static part => !part.Operations.IsEmpty))
+        {
+            spread._count += spread.PartOf(partition).Adopt(operations, firstIndex: spread._count);
         }
 
         return spread;
@@ -164,7 +178,7 @@ internal sealed class SpreadBatch
         {
             BinaryPrimitives.WriteInt32LittleEndian(output.GetSpan(sizeof(int)), part.Items.Length);
             output.Advance(sizeof(int));
-            output.Write(part.Items.Span);
+            output.Append(part.Items.Span);
         }
     }
 
@@ -181,7 +195,7 @@ internal sealed class SpreadBatch
         var merged = new ArrayBufferWriter<byte>(Math.Max(1, items.Sum(item => item.Length)));
         foreach (ReadOnlyMemory<byte> item in items)
         {
-            merged.Write(item.Span);
+            merged.Append(item.Span);
         }
 
         return merged.WrittenMemory;
@@ -203,12 +217,13 @@ internal sealed class SpreadBatch
     internal sealed class Part(PartitionId partition)
     {
         private readonly ArrayBufferWriter<byte> _operations = new();
+        private ReadOnlyMemory<byte> _adopted;
 
         /// <summary>The partition.</summary>
         public PartitionId Partition => partition;
 
         /// <summary>The operations, as requests.</summary>
-        public ReadOnlySpan<byte> Operations => _operations.WrittenSpan;
+        public ReadOnlySpan<byte> Operations => _adopted.IsEmpty ? _operations.WrittenSpan : _adopted.Span;
 
         /// <summary>Where they stand in the batch.</summary>
         public List<int> Indexes { get; } = [];
@@ -225,10 +240,23 @@ internal sealed class SpreadBatch
         /// <summary>Adds the operations of a merged round's member, which keeps their indexes itself.</summary>
         public void Append(Part member) => _operations.Write(member.Operations);
 
+        /// <summary>Takes all of its operations at once, and returns their number.</summary>
+        public int Adopt(ReadOnlyMemory<byte> operations, int firstIndex)
+        {
+            _adopted = operations;
+            ReadOnlySpan<byte> rest = operations.Span;
+            for (; Request.TryRead(rest, out _, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
+            {
+                Indexes.Add(firstIndex + Indexes.Count);
+            }
+
+            return Indexes.Count;
+        }
+
         /// <summary>Adds an operation.</summary>
         public void Add(ReadOnlySpan<byte> operation, int index)
         {
-            _operations.Write(operation);
+            _operations.Append(operation);
             Indexes.Add(index);
         }
     }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
@@ -41,24 +40,27 @@ internal static class StepRequest
     /// <param name="asked">Gives a step its memory claim, and a decision its messages, reply limit, and session number or token.</param>
     /// <param name="output">Where it is written.</param>
     public static void Write(
-        Operation operation, PartitionId partition, ulong id, uint timeoutMs, in TransactionBody body, scoped in Request asked, IBufferWriter<byte> output)
+        Operation operation, PartitionId partition, ulong id, uint timeoutMs, in TransactionBody body, scoped in Request asked,
+        PooledBuffer output)
     {
-        var value = new PooledBuffer(body.EncodedBytes, keptBytes: 0);
-        body.Write(value);
-        new Request
+        var step = new Request
         {
             Operation = operation,
             Partition = partition,
             Id = id,
             TimeoutMs = timeoutMs,
-            Value = value.Written,
             Messages = asked.Messages,
             Argument = asked.Argument,
             Session = asked.Session,
             Token = asked.Token,
             Fingerprint = asked.Fingerprint,
             ReplyLimit = asked.ReplyLimit,
-        }.Write(output);
-        value.Clear();
+        };
+        output.GetSpan(step.EncodedBytes + body.EncodedBytes);
+        Range header = output.SkipHeader(step.EncodedBytes - step.Messages.Length);
+        body.Write(output);
+        step.Value = output.Reopen(header, step.Messages.Length);
+        step.Write(output);
+        output.RequireInPlace(step.Value, step.Messages.Length);
     }
 }

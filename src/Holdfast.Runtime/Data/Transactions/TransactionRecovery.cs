@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
@@ -22,7 +23,7 @@ internal sealed class TransactionRecovery : IReplySink
     private const uint StepTimeoutMs = 1_000;
 
     private readonly Dictionary<ulong, Step> _inFlight = [];
-    private readonly ArrayBufferWriter<byte> _steps = new();
+    private readonly PooledBuffer _steps = new(leastBytes: 256, keptBytes: 64 << 10);
     private readonly PlantedBugs _bugs;
     private readonly RoutingTable _table;
     private readonly ClusterClock _clock;
@@ -148,8 +149,8 @@ internal sealed class TransactionRecovery : IReplySink
 
     private void Submit()
     {
-        Session.Submit(_steps.WrittenSpan);
-        _steps.ResetWrittenCount();
+        Session.Submit(_steps.Written);
+        _steps.Clear();
     }
 
     /// <summary>A resolve, or one of the finishes of a commit. When it is answered, a finish follows in the partition it is for.</summary>

@@ -127,6 +127,42 @@ public sealed class LargeWriteTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("push")]
+    [InlineData("script")]
+    [InlineData("move")]
+    public void No_turn_of_an_engine_stores_more_than_a_small_part_of_a_large_write(string kind)
+    {
+        const int Elements = 100;
+        Form(static options => options with { PieceBytes = Large.Length, SliceSteps = 200 });
+        string elements = string.Join(' ', Enumerable.Repeat(Large, Elements));
+        _commands.Run($"RPush {Distant} {elements}");
+        AssertSettled();
+        _cluster.Nodes.ToList().ForEach(static node => node.TakesOneTurn = true);
+        KeyspaceState[] states = [.. Enumerable.Range(0, 3).Select(node => StateAt((uint)node))];
+
+        BatchSink sink = kind switch
+        {
+            "push" => _commands.Begin(Leader, token: "", $"RPush {Key} {elements}"),
+            "script" => BeginScript(Leader, Elements),
+            _ => _commands.Begin(Leader, token: "", $"Rename {Distant} {Key}"),
+        };
+        long mostBytes = 0;
+        while (sink.Reply is null || states.Any(static state => state.Count == 0))
+        {
+            long[] before = [.. states.Select(StoredBytes)];
+            _cluster.Step();
+            mostBytes = Math.Max(mostBytes, states.Select((state, i) => StoredBytes(state) - before[i]).Max());
+            Assert.Equal(FaultCode.None, sink.Reply?.Fault ?? FaultCode.None);
+        }
+
+        Assert.InRange(mostBytes, 1, Elements * Large.Length / 2);
+        Assert.Equal([$"*{Elements} {elements}"], _commands.Run($"LRange {Key} 0 -1"));
+        AssertSettled();
+
+        static long StoredBytes(KeyspaceState state) => state.MemoryBytes - state.OverheadBytes.History - state.OverheadBytes.Results;
+    }
+
     [Fact]
     public void Pieces_survive_a_snapshot_and_a_restart_between_them()
     {
@@ -240,10 +276,10 @@ public sealed class LargeWriteTests : IDisposable
 
     private KeyspaceState StateAt(uint node) => ReplicaAt(node).Machine.State;
 
-    private BatchSink BeginScript(uint node)
+    private BatchSink BeginScript(uint node, int elements = 1)
     {
         var sink = new BatchSink();
-        Assert.True(_cluster[node].Engine.Open(sink).TryRun(1, new Pushing(), [Bytes(Key)], timeoutMs: 0));
+        Assert.True(_cluster[node].Engine.Open(sink).TryRun(1, new Pushing(elements), [Bytes(Key)], timeoutMs: 0));
         return sink;
     }
 
@@ -264,9 +300,11 @@ public sealed class LargeWriteTests : IDisposable
         Assert.All(Replicas, replica => Assert.Equal(replica.Machine.State.Checksum, replica.Machine.State.RecomputeChecksum()));
     }
 
-    private sealed class Pushing : IKeyProgram
+    private sealed class Pushing(int elements) : IKeyProgram
     {
         public void Run(IKeyCopies copies) =>
-            copies.CarryOut(Fakes.Requests.Call(0, Function.RPush, [Key, Large]), new System.Buffers.ArrayBufferWriter<byte>());
+            copies.CarryOut(
+                Fakes.Requests.Call(0, Function.RPush, [Key, .. Enumerable.Repeat(Large, elements)]),
+                new System.Buffers.ArrayBufferWriter<byte>());
     }
 }

@@ -148,6 +148,32 @@ public sealed class LongScriptTests : IDisposable
         _cluster.Until(() => _cluster[Leader].Engine.Replicas.OfType<PartitionReplica>().Single().Machine.State.UsedBytes == 0);
     }
 
+    [Theory]
+    [InlineData(Operation.Call)]
+    [InlineData(Operation.Flush)]
+    public void A_script_runs_again_if_its_key_changes_while_its_large_commit_is_built(Operation change)
+    {
+        Await(Submit(id => Call(id, Function.RPush, ["list", .. Enumerable.Range(0, 5_000).Select(i => $"{i}")])));
+        byte[] push = Call(0, Function.RPush, ["list", new string('v', 1 << 20)]);
+        var script = new Script(script =>
+        {
+            script.Spend(30);
+            for (int i = 0; i < 20; i++)
+            {
+                script.Send(push);
+            }
+        });
+        ulong id = Begin(script);
+        _cluster.Until(() => script is { Runs: 2, IsRunning: false });
+
+        ulong other = Submit(id => change == Operation.Flush
+            ? Encode(new Request { Id = id, Operation = change })
+            : Call(id, Function.LTrim, ["list", "1", "0"]));
+
+        Assert.Equal((true, true, 3), (Await(other).IsDone, Await(id).IsDone, script.Runs));
+        Assert.Equal(20, Await(Submit(id => Call(id, Function.LLen, ["list"]))).Number);
+    }
+
     [Fact]
     public void An_engine_that_stops_ends_its_paused_script()
     {

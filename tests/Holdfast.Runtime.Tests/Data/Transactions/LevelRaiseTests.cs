@@ -1,5 +1,5 @@
-using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Legacy;
@@ -52,10 +52,10 @@ public sealed class LevelRaiseTests
     {
         byte[] call = KeyContent.Call(Function.XTrim, [1], StreamSettings.Default.ToArgument(), "MAXLEN"u8.ToArray(), "1"u8.ToArray());
         byte[] operation = Fakes.Requests.Encode(new Request { Operation = Operation.Call, Key = [1], Value = call });
-        var step = new ArrayBufferWriter<byte>();
+        var step = new PooledBuffer(leastBytes: 256, keptBytes: 256);
         var body = new TransactionBody { Id = new TransactionId(1, 1), EndMs = 1, Operations = operation };
         StepRequest.Write(Operation.Prepare, default, 1, 1, body, default, step);
-        _ = Request.TryRead(step.WrittenSpan, out Request prepare, out _);
+        _ = Request.TryRead(step.Written, out Request prepare, out _);
 
         Assert.Equal(FeatureLevels.StreamSettings, LevelCheck.Needed(prepare));
     }

@@ -15,6 +15,9 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     /// <summary>How many bytes the writes in flight may copy, which takes some tens of milliseconds. One write may exceed it.</summary>
     private const long MaxCopiedBytes = 32 << 20;
 
+    /// <summary>More than a command's own header, stamp and origin take.</summary>
+    private const int CommandSlackBytes = 512;
+
     private readonly PooledBuffer _command = new(leastBytes: 1024, keptBytes: 64 * 1024);
     private readonly CommandTranslator _translator = new(setup.Options.Bugs);
 
@@ -40,7 +43,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             return false;
         }
 
-        Translate(replica, write.Request, write.Slot, isStamped: CommandTranslator.SpeaksOfTime(write.Request));
+        Translate(replica, write.Request, write.Slot, isStamped: CommandTranslator.SpeaksOfTime(write.Request), _command);
         bool waits = replica.LongWork.Early.MustWait(write.Session, write.Request.Id, _command.Written);
         _command.Clear();
         if (waits)
@@ -51,7 +54,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         return waits;
     }
 
-    /// <summary>Whether pieces of a write are in the log already.</summary>
+    /// <summary>Whether a write is being proposed in pieces already.</summary>
     public bool HasPieces(in LeaderRequest write) => NeedsPieces(write) && write.Replica.LongWork.Large.Has(write.Key);
 
     /// <summary>
@@ -74,8 +77,12 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         LargeWrites large = replica.LongWork.Large;
         if (!large.Has(write.Key))
         {
-            TranslateForLog(replica, write.Request, write.Slot);
-            large.Add(write.Key, _command.Take(), setup.Options.PieceBytes);
+            large.Add(write.Key, write.Encoded.Length + CommandSlackBytes, setup.Options.PieceBytes);
+        }
+        else if (large.BufferToFill(write.Key) is { } buffer)
+        {
+            TranslateForLog(replica, write.Request, write.Slot, buffer);
+            large.Update();
         }
 
         bool waits = large.IsSending(write.Key);
@@ -132,7 +139,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
 
     private ProposeResult Append(PartitionReplica replica, in Request request, Slot slot, out EntryId id)
     {
-        TranslateForLog(replica, request, slot);
+        TranslateForLog(replica, request, slot, _command);
         ProposeResult result = replica.Raft.Propose(_command.Written, out id);
         if (request.Operation is Operation.Prepare or Operation.Finish && result == ProposeResult.Accepted)
         {
@@ -143,20 +150,19 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         return result;
     }
 
-    private void TranslateForLog(PartitionReplica replica, in Request request, Slot slot)
+    private void TranslateForLog(PartitionReplica replica, in Request request, Slot slot, PooledBuffer output)
     {
         bool isStamped = CommandTranslator.SpeaksOfTime(request) || setup.WallClock.IsStampDue(replica.Machine.State.TimeMs)
             || replica.Expiry.MayBeOverdue;
         _translator.AheadMs = replica.AheadMs;
-        Translate(replica, request, slot, isStamped);
+        Translate(replica, request, slot, isStamped, output);
     }
 
-    private void Translate(PartitionReplica replica, in Request request, Slot slot, bool isStamped)
+    private void Translate(PartitionReplica replica, in Request request, Slot slot, bool isStamped, PooledBuffer output)
     {
-        _command.Clear();
         _translator.ReplicaResultLimit = setup.Admission.Buffers.ResultLimitOf(replica);
         ulong stampMs = isStamped ? setup.WallClock.UnixMs : 0;
-        _translator.Translate(request, slot, setup.Table.PartitionBy, stampMs, replica.Machine.State, _command);
+        _translator.Translate(request, slot, setup.Table.PartitionBy, stampMs, replica.Machine.State, output);
     }
 
 #if !SHIPPING

@@ -31,20 +31,23 @@ internal sealed class CollectionLogs : IChangeVisitor
     public bool Contains(byte[] key) => _logs.ContainsKey(key);
 
     /// <summary>The steps of a changed collection, or those that build it if some are missing; null if those exceed a size.</summary>
-    public byte[]? Of(byte[] key, ValueView now, int maxBytes)
+    public ReadOnlyMemory<byte>? Of(byte[] key, ValueView now, int maxBytes)
     {
         KeyLog log = _logs[key];
-        if (!log.IsUntold && log.Steps.WrittenCount <= Limits.MaxSmallBatchBytes)
+        ReadOnlyMemory<byte>? steps = log.IsUntold ? default(ReadOnlyMemory<byte>?) : log.Steps.WrittenMemory;
+
+        // After very many steps, the collection may be smaller than they are.
+        if (steps is { Length: var length } && (length <= Limits.MaxSmallBatchBytes || now.Bytes >= length / 2))
         {
-            return log.Steps.WrittenSpan.ToArray();
+            return steps;
         }
 
-        // After so many steps, the collection may be smaller than they are.
         var whole = new ArrayBufferWriter<byte>();
-        bool isSmaller = log.IsUntold || now.Bytes < log.Steps.WrittenCount / 2;
-        return isSmaller && now.Describe(from: 0, maxBytes, whole) == 0 ? whole.WrittenSpan.ToArray()
-            : log.IsUntold ? null
-            : log.Steps.WrittenSpan.ToArray();
+        int expectedBytes = (int)Math.Min(now.Bytes + (now.Elements * sizeof(ulong)), maxBytes);
+        _workspace.Prefault(whole.Reserve(expectedBytes)[..expectedBytes]);
+        bool fits = now.Describe(from: 0, maxBytes, whole) == 0;
+        _workspace.CountCopied(whole.WrittenCount);
+        return fits ? whole.WrittenMemory : steps;
     }
 
     /// <summary>The calls of SETRANGE that make a changed string what it is; null if it was replaced, or if they exceed a size.</summary>
@@ -112,7 +115,22 @@ internal sealed class CollectionLogs : IChangeVisitor
         }
         else
         {
+            MakeRoom(log, change.Value.Length);
             log.Add(change);
+            _workspace.CountCopied(change.Value.Length);
+        }
+    }
+
+    // A large buffer that grew by itself would be copied to new memory without a pause.
+    private void MakeRoom(KeyLog log, int bytes)
+    {
+        int written = log.Steps.WrittenCount;
+        if (written >= LargeCopies.MinBytes && log.Steps.FreeCapacity < bytes)
+        {
+            var larger = new ArrayBufferWriter<byte>();
+            _workspace.Prefault(larger.Reserve(written + Math.Max(written / 2, bytes))[..written]);
+            larger.Append(log.Steps.WrittenSpan);
+            log.Steps = larger;
         }
     }
 
@@ -120,7 +138,7 @@ internal sealed class CollectionLogs : IChangeVisitor
     {
         private bool _wasRemoved;
 
-        public ArrayBufferWriter<byte> Steps { get; } = new();
+        public ArrayBufferWriter<byte> Steps { get; set; } = new();
 
         /// <summary>A list of <see cref="ChangeCause"/>.</summary>
         public ArrayBufferWriter<byte> Causes { get; } = new(4 * ChangeCause.Size);
@@ -180,7 +198,7 @@ internal sealed class CollectionLogs : IChangeVisitor
 
             _wasRemoved = false;
             HasNewDeadline |= change.Value.Length == 1;
-            Steps.Write(change.Value[1..]);
+            Steps.Append(change.Value[1..]);
         }
     }
 }

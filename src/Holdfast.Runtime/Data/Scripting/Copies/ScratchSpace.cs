@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
@@ -20,7 +20,7 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
 
     private readonly int _maxValueBytes = services.Table.MaxValueBytes;
     private readonly CommandTranslator _translator = new(PlantedBugs.None);
-    private readonly ArrayBufferWriter<byte> _command = new();
+    private readonly PooledBuffer _command = new(leastBytes: 256, keptBytes: int.MaxValue);
 
     private readonly PartitionMachine _machine = new(services.NewScratch(), default, default, services.Self, services.Clock)
     {
@@ -115,8 +115,8 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
             return new Reply { Fault = fault.Code, Outcome = Outcome.NotApplied, Payload = Encoding.UTF8.GetBytes(fault.Detail) };
         }
 
-        _command.ResetWrittenCount();
+        _command.Clear();
         _translator.Translate(request, slot, _machine.PartitionBy, nowMs, State, _command);
-        return _machine.Apply(_command.WrittenSpan, request.Operation, (request.Flags & RequestFlags.ReturnOld) != RequestFlags.None);
+        return _machine.Apply(_command.Written, request.Operation, (request.Flags & RequestFlags.ReturnOld) != RequestFlags.None);
     }
 }

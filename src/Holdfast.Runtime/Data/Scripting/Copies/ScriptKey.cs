@@ -42,6 +42,9 @@ internal sealed class ScriptKey(byte[] name, Slot slot, PartitionId partition)
     /// <summary>How many elements it had when the run started; zero for a string.</summary>
     public long Elements { get; set; }
 
+    /// <summary>The size of its value when the run started, if it was read from a replica.</summary>
+    public long Bytes { get; private set; }
+
     /// <summary>Its revision in its partition; none if it is absent or has expired.</summary>
     public Revision Revision { get; set; }
 
@@ -96,7 +99,7 @@ internal sealed class ScriptKey(byte[] name, Slot slot, PartitionId partition)
     /// <summary>Notes what its replica holds. A hash whose last field has expired by the run's time counts as an expired key.</summary>
     public void Take(in ValueView value, ulong partitionMs, ulong nowMs)
     {
-        (Revision, PartitionMs, Elements) = (value.Revision, partitionMs, value.Elements);
+        (Revision, PartitionMs, Elements, Bytes) = (value.Revision, partitionMs, value.Elements, value.Bytes);
         HasDueFields = value.FirstFieldDeadlineMs is > 0 and var firstMs && firstMs <= nowMs;
         DeadlineMs = value.LastFieldDeadlineMs is > 0 and var lastMs && lastMs <= nowMs ? lastMs : value.DeadlineMs;
     }

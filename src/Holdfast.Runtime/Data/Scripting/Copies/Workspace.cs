@@ -173,6 +173,20 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <inheritdoc/>
     public bool MayContinue(long cost) => !(IsInterrupted |= !(Slices?.MayContinue(cost) ?? cost < MaxScriptCost));
 
+    /// <summary>So many bytes were copied for the commit. A long run may pause here.</summary>
+    public void CountCopied(int bytes) => IsInterrupted |= Slices?.MayContinueCommit(bytes) == false;
+
+    /// <summary>Takes the page faults of unused memory for the commit in slices, if the run has any.</summary>
+    public void Prefault(Span<byte> unused)
+    {
+        const int ChunkBytes = 1 << 20;
+        for (; Slices is not null && unused.Length >= ChunkBytes; unused = unused[ChunkBytes..])
+        {
+            LargeCopies.Prefault(unused[..ChunkBytes]);
+            CountCopied(ChunkBytes);
+        }
+    }
+
     /// <summary>Whether a change in the history of <see cref="State"/> only copied a key.</summary>
     public bool IsCopy(Revision revision) => _realRevisions.ContainsKey(revision);
 

@@ -94,7 +94,7 @@ internal sealed class RemoteDraft : DraftJob
         new Reply
         {
             Flags = commit.DependsOnDeadlines ? ReplyFlags.More : ReplyFlags.None,
-            Payload = commit.ToOperations(int.MaxValue),
+            Payload = commit.ToOperations(),
             Number = commit.OperationCount,
         }.Write(_replies);
         workspace.BeginScript();

@@ -96,7 +96,7 @@ internal sealed class CopiedOperation : SplitOperation
         // A draft of the whole batch reports a limit, and handles a key that has expired by this node's clock but not in its partition.
         var commit = new RoundCommit(_services, workspace);
         return reply.Fault == FaultCode.None && workspace is { LacksKey: false, NeedsCommit: false }
-            && commit.TryAddScript(replyBytes: 0, out _) && TryPlace(commit.ToOperations(int.MaxValue), steps);
+            && commit.TryAddScript(replyBytes: 0, out _) && TryPlace(commit.ToOperations(), steps);
     }
 
     // False if a key needs more than one write.
