@@ -29,7 +29,8 @@ internal sealed partial class Coordinator
     {
         bool isLong = transaction.Round is null && (isLarge || transaction.Request.DeadlineMicros <= _nowMicros);
         long micros = Math.Clamp(isLong ? long.MaxValue : DeadlineOf(transaction) - _nowMicros, 0, Deadlines.MaxExtensionMicros);
-        (transaction.PreparesUntilMicros, transaction.EndMs) = (_nowMicros + micros, _clock.UnixMs + (ulong)(micros / 1_000) + GraceMs);
+        transaction.EndMs = _clock.UnixMs + (ulong)(micros / 1_000) + GraceMs;
+        transaction.PreparesUntilMicros = _nowMicros + (isLong ? micros : 0);
     }
 
     private void BeginAttempt(Transaction transaction)

@@ -277,7 +277,7 @@ internal sealed partial class Coordinator : IReplySink
 
     private bool IsLate(Transaction transaction) => DeadlineOf(transaction) <= _nowMicros;
 
-    // Another attempt would only repeat the work.
+    // Another attempt would only repeat the work. A small one is retried anyway, because its step may be lost or stuck.
     private bool IsSlowedByLargeWork(Transaction transaction) => _nowMicros < transaction.PreparesUntilMicros
         && _table.Deadlines.MayExtend(_nowMicros) && !_table.Deadlines.Leaderless.Intersect(transaction.Partitions).Any();
 

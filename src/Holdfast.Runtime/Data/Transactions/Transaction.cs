@@ -102,7 +102,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>When that ends, in ms since the Unix epoch.</summary>
     public ulong EndMs { get; set; }
 
-    /// <summary>The engine's time until which the attempt may prepare, so that its decision comes before <see cref="EndMs"/>.</summary>
+    /// <summary>The engine's time until which large work may prolong the attempt. It is before <see cref="EndMs"/>.</summary>
     public long PreparesUntilMicros { get; set; }
 
     /// <summary>How many attempts there were.</summary>
