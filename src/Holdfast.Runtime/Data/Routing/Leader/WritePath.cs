@@ -175,11 +175,20 @@ internal sealed class WritePath(
     {
         ProposeResult.Accepted => Disposition.Taken,
 
+        // A retry would propose all pieces again, which may be what has used up the room.
+        ProposeResult.TooMuchUncommitted when write.Request.Operation.Row().IsStep && proposer.HasPieces(write) => WaitForRoom(write),
+
         // Its client's later requests could overtake a retry.
         ProposeResult.TooMuchUncommitted when write.Session.IsForwarder && !write.Request.IsInOrder =>
             Refuse(write, FaultCode.Overloaded, "the partition has too many writes in flight; retry later", 50),
         _ => Defer(write),
     };
+
+    private static Disposition WaitForRoom(in LeaderRequest step)
+    {
+        step.Replica.Locks.WaitForRoom(step.Keep(), client: null);
+        return Disposition.Taken;
+    }
 
     private Disposition StartScript(in LeaderRequest script)
     {
