@@ -4,19 +4,20 @@ using Xunit.Abstractions;
 
 namespace Holdfast.EndToEnd.Input;
 
-/// <summary>Requests, commits and replies that are larger than a log entry or a frame.</summary>
+/// <summary>Requests, commits and replies that are far larger than a log entry or a frame.</summary>
 [Trait("Tier", "Extended")]
 public sealed class LargeCommitTests(ITestOutputHelper output)
 {
-    private const int Elements = 40;
+    private const int Elements = 200;
     private const int ElementBytes = 1_000_000;
     private const string Fill = "for i = 1, ARGV[1] do redis.call('RPUSH', KEYS[1], ARGV[2]) end";
 
     [Fact]
-    public async Task Forty_megabytes_are_committed_moved_and_drained()
+    public async Task Two_hundred_megabytes_are_committed_moved_and_drained_without_an_election()
     {
         await using Cluster cluster = await Cluster.StartAsync(output);
         await cluster.SettledAsync();
+        long terms = await CountTermsAsync(cluster);
         await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(
             $"127.0.0.1:{cluster.PortOf(0)},asyncTimeout=120000");
         IDatabase redis = connection.GetDatabase();
@@ -33,5 +34,9 @@ public sealed class LargeCommitTests(ITestOutputHelper output)
 
         Assert.True(await deleted);
         Assert.Equal(Elements, (await drained).Count(value => element.AsSpan().SequenceEqual((byte[]?)value)));
+        Assert.Equal(terms, await CountTermsAsync(cluster));
     }
+
+    private static async Task<long> CountTermsAsync(Cluster cluster) => (await cluster.Clients[0].JsonAsync("/v1/cluster/partitions"))
+        .GetProperty("partitions").EnumerateArray().Sum(partition => partition.GetProperty("term").GetInt64());
 }
