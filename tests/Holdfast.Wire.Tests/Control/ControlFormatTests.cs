@@ -217,6 +217,7 @@ public class ControlFormatTests
         NodeReport.version=1 String
         NodeReport.watched_ago_ms=12 UInt64
         NodeReport.weight=21 UInt32
+        NodeReport.work_count=90 UInt64
         NodeReport.zone=20 String
         OrderedMove.copies=2 UInt64 repeated
         OrderedMove.ordered_ms=5 Int64
