@@ -129,7 +129,8 @@ build_projects() {
 }
 
 # The extended tier runs the native executable of the x64 packages, because code that Native AOT breaks fails only at run time. The tier
-# starts hundreds of processes, and a native node needs a sixth of the CPU time to start. The default tier covers the JIT compiler.
+# starts hundreds of processes, and a native node needs a sixth of the CPU time to start. So with --all, the default tier's end-to-end
+# tests use it too, and the smoke test and the tests of the other packages cover the JIT compiler.
 build_packages() {
   rm -rf "$packages"
   "tests/$end_to_end/Packages/pack.sh" "$packages" && tar -xzf "$packages"/packages/*.tar.gz -C "$packages" --strip-components=1
@@ -149,7 +150,7 @@ filter_of() {
   case "$tier $1" in
     "all "*) echo '(Tier=Extended|Tier!=Extended)' ;;
     "extended "*) echo 'Tier=Extended' ;;
-    "quick $simulator" | "quick $end_to_end") echo 'Tier=Smoke' ;;
+    "quick $simulator") echo 'Tier=Smoke' ;;
     *) echo 'Tier!=Extended' ;;
   esac
 }
@@ -173,16 +174,17 @@ list_end_to_end_jobs() {
 # Prints "JOB PROJECT NEEDS FILTER" for each job. The jobs that need the packages come last, so that the others run while those are built.
 # Within each part, the longest jobs come first. The size of an assembly is a good enough guess at its time.
 list_jobs() {
-  local project
+  local project native=Tier=Extended
   case "$tier" in
-    quick) echo "$end_to_end $end_to_end - $(filter_of "$end_to_end")" ;;
-    default | all) list_end_to_end_jobs "$end_to_end" - 'Tier!=Extended' Tools,WebConsole,Tls,Users,Packages ;;
+    quick | all) echo "$end_to_end $end_to_end - Tier=Smoke" ;;
+    default) list_end_to_end_jobs "$end_to_end" - 'Tier!=Extended' Tools,WebConsole,Tls,Users,Packages ;;
   esac
   for project in "${projects[@]}"; do
     [[ $project == @("$simulator"|"$end_to_end") ]] ||
       echo "$(stat -c %s "$(assembly_of "$project")" 2>/dev/null || echo 0) $project $project - $(filter_of "$project")"
   done | sort -rn | cut -d' ' -f2-
-  ! includes_extended || list_end_to_end_jobs "$end_to_end.Extended" packages Tier=Extended \
+  [ "$tier" != all ] || native='Tier!=Smoke'
+  ! includes_extended || list_end_to_end_jobs "$end_to_end.Extended" packages "$native" \
     Tools WebConsole Failures,Backups Libraries,RedisCluster Upgrades,Collections Durability Etcd Packages,Tls,Users
 }
 

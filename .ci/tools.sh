@@ -121,7 +121,7 @@ install_default_tools() {
 
 install_extended_tools() {
   local missing=() folder
-  command -v chromium >/dev/null || missing+=(chromium)
+  command -v chromium-headless-shell >/dev/null || missing+=(chromium-headless-shell)
   # Links the native executable.
   command -v gcc >/dev/null || missing+=(gcc libc6-dev)
   command -v ip >/dev/null || missing+=(iproute2)

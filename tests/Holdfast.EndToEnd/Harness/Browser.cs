@@ -5,7 +5,8 @@ namespace Holdfast.EndToEnd.Harness;
 /// <summary>The system's Chromium, without a window, from the first page that a test opens on. Each page has a profile of its own, as another person has.</summary>
 public sealed class Browser : IAsyncLifetime
 {
-    internal const string Program = "chromium";
+    /// <summary>The full browser builds its whole user interface for each profile, even without a window.</summary>
+    internal const string Program = "chromium-headless-shell";
 
     /// <summary>No test uses more. An open page keeps polling the cluster, which slows down all later tests.</summary>
     private const int MaxOpenPages = 2;
