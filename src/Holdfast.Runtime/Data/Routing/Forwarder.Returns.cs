@@ -72,6 +72,11 @@ internal sealed partial class Forwarder
             AnswerLate(forwarded, wasSent: true);
         }
 
+        if (AsideCount > 0 && table.Deadlines.MayExtend(_nowMicros))
+        {
+            RepeatOverdueReads();
+        }
+
         if (_returnedCount == 0)
         {
             return;

@@ -153,6 +153,23 @@ public sealed class DeadlineTests : IDisposable
     }
 
     [Fact]
+    public void A_script_whose_remote_read_is_lost_does_not_wait_for_the_end_of_large_work()
+    {
+        Form(replicas: 1, pieceBytes: 100);
+        int remote = PartitionLedElsewhere();
+        BatchSink large = _commands.Begin(Leader, token: "", $"RPush {Keys[0]}2 {Large}");
+        _cluster.Network.Loses = (_, lane, _) => lane == TransportLane.Requests;
+        BatchSink sink = BeginScript(Leader, $"RPush {Keys[0]} a", $"RPush {Keys[remote]} a");
+        _cluster.Steps(10);
+        _cluster.Network.Loses = (_, _, _) => false;
+
+        Outlast(sink);
+
+        Assert.Null(large.Reply);
+        Assert.Equal(["1"], _commands.Run($"LLen {Keys[remote]}"));
+    }
+
+    [Fact]
     public void A_request_fails_soon_after_its_transfer_has_stopped()
     {
         Form(replicas: 3);
