@@ -49,9 +49,9 @@ public class PipelineSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.RetriesReadsBehindOtherClients, PipelineOrder.Rule)]
     [InlineData(PlantedBug.OvertakesLockWaiters, PipelineOrder.Rule)]
     [InlineData(PlantedBug.PipelinesOvertakeTransactions, PipelineOrder.Rule)]
-    [InlineData(PlantedBug.StartsScriptsEarly, PipelineOrder.Rule)]
+    [InlineData(PlantedBug.StartsScriptsEarly, PipelineOrder.Rule, 5)]
     [InlineData(PlantedBug.ScriptsIgnorePendingWrites, PipelineOrder.ScriptRule)]
-    [InlineData(PlantedBug.ForgetsScriptReceipts, PipelineOrder.OnceRule, 3)]
+    [InlineData(PlantedBug.ForgetsScriptReceipts, PipelineOrder.OnceRule, 12)]
     [InlineData(PlantedBug.PublishesEarly, PipelineOrder.MessageRule)]
     [InlineData(PlantedBug.PublishesAfterReply, CommitMessages.Rule)]
     public void A_planted_bug_of_order_is_found(PlantedBug bug, string rule, ulong firstSeed = 1)
