@@ -70,8 +70,16 @@ internal sealed class PostponedReads(long budgetBytes)
         int blocked = 0;
         while (blocked < _sessions.Count && !WaitForTurn)
         {
-            EngineSession session = _sessions.Dequeue();
-            blocked = TryAnswerFirst(session) ? 0 : blocked + 1;
+            EngineSession session = _sessions.Peek();
+            bool isAnswered = TryAnswerFirst(session);
+            if (!isAnswered && WaitForTurn)
+            {
+                // It keeps its place. Otherwise the same sessions could meet the end of a turn every time.
+                return;
+            }
+
+            _sessions.Dequeue();
+            blocked = isAnswered ? 0 : blocked + 1;
             session.IsInLine = session.Postponed!.Count > 0;
             if (session.IsInLine)
             {

@@ -216,8 +216,8 @@ internal sealed class WritePath(
     }
 
     /// <summary>
-    /// Refusing a forwarded write makes its node resend everything that has no reply yet. That would restart the node's long reads again
-    /// and again, so while there are some the write waits here.
+    /// Refusing a forwarded write makes its node resend everything that has no reply yet. The copies of its reads would queue behind
+    /// the old ones, and get the write refused again. So the write waits here.
     /// </summary>
     private void DeferBehindReads(in LeaderRequest write)
     {
@@ -225,7 +225,7 @@ internal sealed class WritePath(
         Term term = write.Replica.Raft.Term;
         ClientKey? client = ClientKey.Of(write.Session, write.Request);
         bool isInTurn = !write.Request.IsInOrder || OrderOf(write).IsTurnOf(write.Request.Session, term);
-        if (write.Session.LongReads == 0 || !isInTurn || (client is null && !write.IsSpread))
+        if (!isInTurn || (client is null && !write.IsSpread))
         {
             Defer(write);
             return;
