@@ -169,6 +169,22 @@ public sealed class DeadlineTests : IDisposable
     }
 
     [Fact]
+    public void A_forwarded_write_behind_large_reads_does_not_make_them_run_again()
+    {
+        const int Readers = 16;
+        Form(replicas: 3);
+        _client.Put(Keys[0], Large);
+        _cluster.Network.BytesPerStep = 100 * SlowBytesPerStep;
+        _cluster.Network.Sent.Clear();
+        BatchSink[] reads = [.. Enumerable.Range(0, Readers).Select(_ => _client.Begin(Other, Fakes.Requests.Get(1, Keys[0])))];
+        _cluster.Steps(5);
+        BatchSink write = _client.Begin(Other, Fakes.Requests.Put(1, $"{Keys[0]}2", "small"));
+
+        Assert.All(reads.Append(write), sink => Assert.Equal(FaultCode.None, _client.Wait(sink).Fault));
+        Assert.Equal(Readers, _cluster.Network.Sent.Sum(static frame => (long)frame.Length) / Large.Length);
+    }
+
+    [Fact]
     public void A_request_fails_soon_after_its_transfer_has_stopped()
     {
         Form(replicas: 3);
