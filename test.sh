@@ -72,6 +72,8 @@ done
 
 simulator=Holdfast.Simulation.Tests
 end_to_end=Holdfast.EndToEnd
+# These projects only compute, and use no real time.
+background=(Holdfast.Placement.Tests Holdfast.Keyspace.Tests Holdfast.Consensus.Tests "$simulator")
 results=$PWD/.build/test-results/$tier
 packages=$PWD/.build/test-packages
 
@@ -112,12 +114,17 @@ affected_projects() {
 # Builds don't depend on timing, so they get the CPU time that the tests leave over. A compiler or MSBuild process that is already
 # running has normal priority, so these builds start their own, and share it: a compiler takes a minute to warm up.
 lower_build_priority() {
-  renice -n 10 "$BASHPID" >/dev/null
+  renice -n 5 "$BASHPID" >/dev/null
   export SharedCompilationId=holdfast-background-$UID MSBUILDDISABLENODEREUSE=1
 }
 
+# The compilers allocate much and need no short pauses. They also call new methods all the time, which by default postpones the
+# optimization of their hot ones.
+tune_compilers() { export DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 DOTNET_TC_CallCountingDelayMs=0; }
+
 build_projects() {
   local solution=Holdfast.slnx analyze=false list
+  tune_compilers
   ! includes_extended || lower_build_priority
   [ "$build" != analyze ] || analyze=true
   if [ "$tier" = quick ]; then
@@ -142,6 +149,8 @@ use_packages() {
 }
 
 build_releases() { "tests/$end_to_end/Upgrades/released.sh" newest && "tests/$end_to_end/Upgrades/released.sh" first; }
+
+is_in() { [[ " ${*:2} " == *" $1 "* ]]; }
 
 assembly_of() { echo "tests/$1/bin/Release/net10.0/$1.dll"; }
 
@@ -180,7 +189,7 @@ list_jobs() {
     default) list_end_to_end_jobs "$end_to_end" - 'Tier!=Extended' Tools,WebConsole,Tls,Users,Packages ;;
   esac
   for project in "${projects[@]}"; do
-    [[ $project == @("$simulator"|"$end_to_end") ]] ||
+    is_in "$project" "$end_to_end" "${background[@]}" ||
       echo "$(stat -c %s "$(assembly_of "$project")" 2>/dev/null || echo 0) $project $project - $(filter_of "$project")"
   done | sort -rn | cut -d' ' -f2-
   [ "$tier" != all ] || native='Tier!=Smoke'
@@ -231,19 +240,24 @@ run_worker() {
 }
 
 run_builds() {
+  tune_compilers
   lower_build_priority
+  # Built now, while the compiler is warm, and not within a test's timeout. If it fails, the tests that need it say why.
+  run_build releases &
   run_build packages
-  # Built here so that it doesn't count against a test's timeout. If it fails, the tests that need it say why.
-  run_build releases
+  wait
 }
 
-# The simulator doesn't depend on timing either, and no job waits for it, so it has the lowest priority.
-run_simulator() {
+# No job waits for the background projects, so they have the lowest priority, and get the CPU time that waiting tests leave over.
+run_background() {
+  local project
   renice -n 19 "$BASHPID" >/dev/null
-  # Until the workers wait for the packages, it would get no CPU time, and would seem to hang.
+  # Until the workers wait for the packages, they would get no CPU time, and would seem to hang.
   while includes_extended && [ ! -d "$results/claimed/$end_to_end.Extended.Tools" ]; do sleep 1; done
-  optimize_hot_code
-  run_job "$simulator" "$simulator" "$(filter_of "$simulator")" 20min
+  for project in "${background[@]}"; do
+    [ "$project" != "$simulator" ] || optimize_hot_code
+    ! is_in "$project" "${projects[@]}" || run_job "$project" "$project" "$(filter_of "$project")" 20min
+  done
 }
 
 stop_jobs() {
@@ -262,7 +276,7 @@ run_jobs() {
   run_worker 11000 &
   run_worker 16000 &
   ! includes_extended || run_builds &
-  run_simulator &
+  run_background &
   set +m
   wait
   rm -r "$results/claimed"
@@ -272,7 +286,7 @@ run_jobs() {
 count_broken_jobs() {
   local job broken=0
   ! includes_extended || [ -f "$results/packages.ok" ] || broken=1
-  for job in $(cut -d' ' -f1 "$results/jobs") "$simulator"; do
+  for job in $(cut -d' ' -f1 "$results/jobs") $(printf '%s\n' "${projects[@]}" | grep -Fx "$(printf '%s\n' "${background[@]}")"); do
     [ -f "$results/$job.ok" ] || grep -qs '<UnitTestResult .* outcome="Failed"' "$results/$job.trx" || broken=$((broken + 1))
   done
   echo "$broken"

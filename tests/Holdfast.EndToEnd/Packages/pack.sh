@@ -8,5 +8,7 @@ root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/../../.." && pwd)
 quick=(-p:RunAnalyzers=false -p:PublishReadyToRun=false)
 export COMPRESSION=1
 
-RUNTIMES=linux-x64 "$root/pack.sh" "$folder/packages" "${quick[@]}"
-NATIVE=0 "$root/deploy/linux/pack.sh" "$folder/jit-packages" linux-x64 "${quick[@]}"
+# The native executable comes last, because the C# compiler exits while it is idle, and a new one takes minutes to warm up.
+NATIVE=0 RUNTIMES=linux-x64 "$root/pack.sh" "$folder/jit-packages" "${quick[@]}"
+"$root/deploy/linux/pack.sh" "$folder/packages" linux-x64 "${quick[@]}"
+mv "$folder"/jit-packages/*.nupkg "$folder/packages"

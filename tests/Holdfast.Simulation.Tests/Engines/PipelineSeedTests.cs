@@ -7,7 +7,7 @@ namespace Holdfast.Simulation.Tests;
 public class PipelineSeedTests(ITestOutputHelper output)
 {
     private const int Seeds = 4;
-    private const int MaxHunted = 30;
+    private const int MaxHunted = 60;
 
     private static readonly SimulationOptions Options = new SimulationOptions().Pipelining();
 

@@ -124,6 +124,7 @@ public sealed record SimulationOptions
         {
             PlantedBug.ReplacesNeededDisks => MislaidDisk.LastsMicros + VirtualTime.Second,
             >= PlantedBug.TellsEvictionsAsDeletes and <= PlantedBug.EvictsTooMuch => 0,
+            >= PlantedBug.RetriesReadsBehindOtherClients and <= PlantedBug.ScriptsIgnorePendingWrites => 0,
             _ => FaultMicros,
         },
         Faults = bug switch
