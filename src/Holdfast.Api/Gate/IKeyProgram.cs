@@ -8,6 +8,9 @@ namespace Holdfast.Api;
 /// </summary>
 public interface IKeyProgram
 {
+    /// <summary>Identifies its code, if other calls may run the same code.</summary>
+    string? Name => null;
+
     /// <summary>The estimated nanoseconds that its last run took. After expensive runs the engine serves other clients first.</summary>
     long Cost => 0;
 

@@ -9,8 +9,8 @@ namespace Holdfast.Resp.Scripts;
 /// <summary>The way of a script's commands to the copies of its keys: they are answered at once, and given out by <see cref="Deliver"/>.</summary>
 internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSession
 {
-    private ArrayBufferWriter<byte> _replies = new();
-    private ArrayBufferWriter<byte> _delivered = new();
+    private PooledBuffer _replies = NewBuffer();
+    private PooledBuffer _delivered = NewBuffer();
     private IReplySink? _sink;
 
     /// <summary>The copies of the present run; null between runs.</summary>
@@ -70,18 +70,19 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
     /// <summary>Gives out all replies, and those to what is asked meanwhile.</summary>
     public void Deliver()
     {
-        while (_replies.WrittenCount > 0)
+        while (!_replies.Written.IsEmpty)
         {
             (_replies, _delivered) = (_delivered, _replies);
-            _replies.ResetWrittenCount();
-            _sink!.OnReplies(_delivered.WrittenSpan);
-            Scratch.ReleaseIfLarge(ref _delivered);
+            _sink!.OnReplies(_delivered.Written);
+            _delivered.Clear();
         }
     }
 
     /// <summary>Forgets the replies that were not delivered.</summary>
-    public void DropReplies() => (_replies, _delivered) = (new(), new());
+    public void DropReplies() => (_replies, _delivered) = (NewBuffer(), NewBuffer());
 
     /// <inheritdoc/>
     public void Dispose() => _sink = null;
+
+    private static PooledBuffer NewBuffer() => new(leastBytes: 256, Scratch.KeptBytes);
 }

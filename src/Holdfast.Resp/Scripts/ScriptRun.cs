@@ -69,6 +69,9 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     public RepeatedTimes Times { get; } = new();
 
     /// <inheritdoc/>
+    public string Name => script.Name;
+
+    /// <inheritdoc/>
     public long Cost { get; private set; }
 
     /// <inheritdoc/>

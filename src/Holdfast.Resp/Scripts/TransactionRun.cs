@@ -40,6 +40,9 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
     public ReadOnlyMemory<byte> Failure { get; private set; }
 
     /// <inheritdoc/>
+    public string Name => string.Join(' ', scripts.Select(static script => script.Run.Name));
+
+    /// <inheritdoc/>
     public long Cost => _budget?.Cost ?? 0;
 
     /// <inheritdoc/>

@@ -15,6 +15,9 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
 
     private const long MaxLockWaitMicros = 20_000;
 
+    /// <summary>A run on guessed values may never stop finding keys.</summary>
+    private const int MaxDeferrals = 32;
+
     // With whether the value is needed, and not only the revision.
     private readonly Dictionary<byte[], bool> _known = new(BytesComparer.Instance);
     private readonly DraftJob? _job = calls.Count > 0 ? calls[0].Job : null;
@@ -25,6 +28,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     private bool _isRepeated;
     private bool _isPrepared;
     private uint _epoch;
+    private int _deferrals;
 
     // A run on missing keys may never end, so it is cut short. The allowance grows, which keeps the sum of all runs linear.
     private long _requestsAfterMiss = 1_024;
@@ -35,8 +39,8 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// <inheritdoc cref="KeySources.HasConflict"/>
     public bool HasConflict => _sources!.HasConflict;
 
-    /// <inheritdoc cref="KeySources.IsOverLimit"/>
-    public bool IsOverLimit => _sources!.IsOverLimit;
+    /// <inheritdoc cref="KeySources.LacksMemory"/>
+    public bool LacksMemory => _sources!.LacksMemory;
 
     /// <inheritdoc cref="KeySources.AwaitsDraft"/>
     public bool AwaitsDraft => _sources is { AwaitsDraft: true };
@@ -51,7 +55,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         _readiness = new KeyReadiness(services, WaitingAge, deadlineMicros);
         foreach (ScriptCall call in calls)
         {
-            for (int i = 0; i < call.Keys.Count; i++)
+            for (int i = 0; i < call.Keys.Count && call.Declined is null; i++)
             {
                 if (!call.FetchesOnDemand || _sources.ReplicaOf(call.Keys[i], services.SlotOf(call.Keys[i])) is { Serves: true })
                 {
@@ -113,6 +117,9 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         .Select(key => services.PartitionOf(services.SlotOf(key)))
         .Any(partition => partition == _readiness!.Obstacle || _sources!.WaitsFor(partition) || _remote?.WaitsFor(partition) == true);
 
+    /// <inheritdoc cref="KeySources.AreOverLimit"/>
+    public bool AreOverLimit(List<ScriptKey> keys) => _sources!.AreOverLimit(keys);
+
     public Workspace NewWorkspace()
     {
         ulong version = (round << 40) + ((ulong)_epoch << 24) + (ulong)_sources!.FoundCount;
@@ -131,8 +138,20 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
             return false;
         }
 
+        // Runs on large values are expensive. They come last, when it is known how much each script wants.
+        bool defersWhole = _deferrals < MaxDeferrals && workspace.WantedBytes <= services.Limits.FetchedBytes
+            && workspace.Keys.Exists(static key => key is { IsMissed: true, NeedsWhole: false });
         foreach (ScriptKey key in workspace.Keys)
         {
+            if (key.NeedsWhole)
+            {
+                _known[key.Name] = true;
+                if (defersWhole)
+                {
+                    continue;
+                }
+            }
+
             bool isReserved = key is { MayBeChanged: true, Replica: not null }
                 && services.Reservations.IsReservedByOlder(WaitingAge, key.Name);
             if (key.IsMissed || isReserved)
@@ -144,10 +163,12 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
             else if (key.Fetched is { Remote.IsMissed: true } fetched && key.Revision != Revision.None)
             {
                 _known[key.Name] = true;
-                _sources!.SendRequests(fetched);
+                _sources!.FetchReplies(fetched);
             }
         }
 
+        _sources!.SendQueued();
+        _deferrals += defersWhole && workspace.Keys.Exists(static key => key.NeedsWhole) ? 1 : 0;
         _requestsAfterMiss *= workspace.LacksKey && _requestsAfterMiss < int.MaxValue ? 8 : 1;
         return mustRunAgain;
     }
@@ -178,6 +199,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
             Prepare(key, DetailOf(needsContent));
         }
 
+        _sources!.SendQueued();
         _ranges.ForEach(PrepareRange);
         if (!services.Options.Bugs.ScriptsIgnorePendingWrites && (_isRepeated || _readiness!.HasPendingWrite(_known)))
         {

@@ -4,7 +4,7 @@ namespace Holdfast.Runtime.Data.Scripting;
 
 /// <summary>
 /// What one round holds in <see cref="BufferBudget.Scripts"/> while it waits: fetched data, and its commit and results. A round whose data
-/// doesn't fit drops all of it, and reserves the most that it may fetch before its next attempt. So no round waits while it holds data.
+/// doesn't fit drops all of it, and claims twice that size before its next attempt. So no round waits while it holds data.
 /// </summary>
 internal sealed class RoundMemory(ScriptServices services) : IDisposable
 {
@@ -14,7 +14,11 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     private Reservation? _fetched;
     private Reservation? _output;
     private Claim? _claim;
-    private bool _needsClaim;
+    private LinkedListNode<RoundMemory>? _largeClaim;
+    private long _claimBytes;
+
+    /// <summary>Whether the next attempt waits for memory.</summary>
+    public bool IsWaiting => _claim is { IsGranted: false } || (_claim is null && _largeClaim is not null);
 
     /// <summary>Whether scripts may run. They wait while the output of this engine's earlier rounds fills its part of the share.</summary>
     public bool HasRoomForOutput => services.OutputBytes < Share.LimitBytes / services.Options.Engines;
@@ -24,25 +28,32 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     private Reservation Fetched => _fetched ??= new Reservation(Share);
 
     /// <summary>Whether the next attempt may start.</summary>
-    public bool TryReserve() => !_needsClaim || (_claim ??= Fetched.Claim(services.Limits.FetchedBytes, onGranted: null)).IsGranted;
-
-    /// <summary>Counts fetched data, within <see cref="RoundLimits.FetchedBytes"/>. False if the attempt must end.</summary>
-    public bool TryAddFetched(int bytes)
+    public bool TryReserve()
     {
-        if (_claim is not null)
+        // The share grants claims in order. With one large claim per engine in that queue, a small claim never waits long.
+        if (_claimBytes > Share.LimitBytes / 2 && (_largeClaim ??= services.LargeClaims.AddLast(this)).Previous is not null)
         {
-            return true;
+            return false;
         }
 
-        if (Fetched.Bytes + bytes <= SmallBytes)
+        return _claimBytes == 0 || (_claim ??= Fetched.Claim(_claimBytes, onGranted: null)).IsGranted;
+    }
+
+    /// <summary>Reserves memory for this much fetched data in total. False if the attempt must end.</summary>
+    public bool TryHoldFetched(long bytes)
+    {
+        long missingBytes = bytes - Fetched.Bytes;
+        if (missingBytes > 0 && bytes <= SmallBytes)
         {
-            Fetched.Add(bytes);
-            return true;
+            Fetched.Add(missingBytes);
+        }
+        else if (missingBytes > 0 && !Fetched.TryAdd(missingBytes))
+        {
+            _claimBytes = Math.Min(services.Limits.FetchedBytes, Math.Max(2 * bytes, Share.LimitBytes / 8));
+            return false;
         }
 
-        bool fits = Fetched.TryAdd(bytes);
-        _needsClaim |= !fits;
-        return fits;
+        return true;
     }
 
     /// <summary>Counts the commit and the results of a run.</summary>
@@ -59,7 +70,8 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     public void ReleaseFetched()
     {
         _fetched?.Dispose();
-        (_fetched, _claim) = (null, null);
+        _largeClaim?.List!.Remove(_largeClaim);
+        (_fetched, _claim, _largeClaim) = (null, null, null);
     }
 
     /// <summary>The run was committed or discarded.</summary>

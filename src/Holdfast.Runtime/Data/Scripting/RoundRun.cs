@@ -49,9 +49,10 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
 
     private bool TryRun(ScriptCall call)
     {
-        if (call.Program is null)
+        if (call.Program is null || call.Declined is not null)
         {
-            call.Decline(ScriptStatus.NotLoaded);
+            call.Decline(call.Declined ?? ScriptStatus.NotLoaded);
+            return true;
         }
 
         for (IKeyProgram? script = call.Program; script is not null; script = script.Following)
@@ -80,6 +81,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         if (workspace.HasMisses)
         {
             call.HasMissedKeys |= !hadMisses;
+            call.WantedBytes = script == call.Program ? workspace.WantedBytes : call.WantedBytes;
             return hasReturned && !workspace.LacksKey && !workspace.IsGivenUp;
         }
 
@@ -159,11 +161,8 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
             // Its own node may be able to run it: it has no limit on the result, and may hold a replica that this engine lacks.
             call.Decline(ScriptStatus.Declined);
         }
-        else if (Scripts == 1)
-        {
-            Failure = (call, fault, detail);
-        }
 
+        Failure = Scripts == 1 ? (call, fault, detail) : null;
         return false;
     }
 }

@@ -83,6 +83,12 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>Whether a run of it was discarded because it lacked keys that it did not declare.</summary>
     public bool HasMissedKeys { get; set; }
 
+    /// <summary>The size of the large keys that its first script lacked in the last run.</summary>
+    public long WantedBytes { get; set; }
+
+    /// <summary>If set, the next run hands the forwarded call back with this status. That reply may need a receipt.</summary>
+    public ScriptStatus? Declined { get; private set; }
+
     /// <summary>Whether it has its final reply.</summary>
     public bool IsFinished { get; private set; }
 
@@ -98,6 +104,9 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
         Restart(status);
         HasRun = true;
     }
+
+    /// <summary>Sets <see cref="Declined"/>.</summary>
+    public void DeclineLater(ScriptStatus status) => (Declined, WantedBytes) = (status, 0);
 
     /// <summary>Adds a script's result to the reply. False if the sender must run the script itself.</summary>
     public bool TryWriteResult(IKeyProgram script, ArrayBufferWriter<byte> buffer)
@@ -161,7 +170,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
 
     private void Restart(ScriptStatus status)
     {
-        (HasRun, HasWritten, _completed) = (false, false, 0);
+        (HasRun, HasWritten, WantedBytes, _completed) = (false, false, 0, 0);
         if (Forwarded is not null)
         {
             _reply ??= new ArrayBufferWriter<byte>(64);

@@ -22,6 +22,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private const int MaxScripts = 1_024;
     private const int PromptAttempts = 3;
 
+    /// <summary>Finding undeclared keys and fetching the large ones takes two discarded runs, and as many again after a wait.</summary>
+    private const int MaxSharedDiscards = 4;
+
     /// <summary>In estimated nanoseconds. A script that costs more starts again in slices (docs/adr/0060).</summary>
     private const long MaxShortScriptCost = 20_000_000;
 
@@ -36,6 +39,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private long _draftMicros;
     private int _attempts = calls[0].Job?.EarlierAttempts ?? 0;
     private int _conflicts = calls[0].Job?.EarlierAttempts ?? 0;
+    private int _discards;
     private int _spanning;
     private int _maxScripts = calls[0].RunsAlone ? 1 : MaxScripts;
     private bool _hasSplit;
@@ -59,7 +63,8 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     public bool IsDone => _phase == Phase.Done;
 
     /// <summary>Whether the next round of its line should wait, because it would most likely conflict with this one.</summary>
-    public bool HoldsLine => _phase is not (Phase.Confirming or Phase.Done) && !IsSlow && (_long is null || _phase == Phase.Settling);
+    public bool HoldsLine => _phase is not (Phase.Confirming or Phase.Done) && !IsSlow && !_memory.IsWaiting
+        && (_long is null || _phase == Phase.Settling);
 
     private RoundKeys Keys => field ??= new RoundKeys(services, number, _age, calls, _memory);
 
@@ -82,7 +87,11 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             End();
         }
 
-        if (_phase == Phase.Waiting && Keys.HasFailed)
+        if (_phase == Phase.Waiting && Keys.LacksMemory)
+        {
+            AwaitMemory();
+        }
+        else if (_phase == Phase.Waiting && Keys.HasFailed)
         {
             if (Keys.HasConflict)
             {
@@ -106,6 +115,11 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         {
             (_phase, _attemptMicros) = (Phase.Waiting, services.NowMicros);
             Keys.BeginAttempt(++_attempts, _deadlineMicros);
+        }
+
+        if (_memory.IsWaiting && !TryFailOversized())
+        {
+            _long?.Dispose();
         }
 
         if (_phase == Phase.Settling && (IsSlow || _settling!.IsReady()))
@@ -149,15 +163,6 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private bool TryRun()
     {
-        if (Keys.IsOverLimit && !calls[0].FetchesOnDemand)
-        {
-            // A script must fail only for the data that it needs itself.
-            calls.ForEach(static call => (call.FetchesOnDemand, call.RunsAlone) = (true, true));
-            PutBack(static _ => true);
-            End();
-            return true;
-        }
-
         if (!Keys.IsReady())
         {
             ReleaseBystanders();
@@ -237,10 +242,15 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private void Finish(RoundRun run, Workspace workspace)
     {
+        if (workspace.HasMisses && TryFailOversized())
+        {
+            return;
+        }
+
         if (Keys.MustRunAgain(workspace))
         {
             // A script that keeps finding new keys may never settle, so it goes on alone.
-            if (IsSlow && calls.Exists(static call => call.HasMissedKeys))
+            if (++_discards > MaxSharedDiscards && IsSlow && calls.Exists(static call => call.HasMissedKeys))
             {
                 PutBack(static call => !call.HasMissedKeys);
             }
@@ -248,10 +258,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             return;
         }
 
-        if (run.Failure is var (failed, fault, detail))
+        if (run.Failure is var (failed, fault, detail) && TryRemoveFailed(failed, fault, detail, workspace))
         {
-            calls.Remove(failed);
-            failed.Refuse(services.Self, fault, Outcome.NotApplied, detail);
+            return;
         }
 
         PutBack(static call => !call.HasRun);
@@ -276,6 +285,52 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         {
             Commit(run, workspace);
         }
+    }
+
+    // Returns whether the run is discarded. The other calls then run on the data that is here, instead of fetching it again.
+    private bool TryRemoveFailed(ScriptCall failed, FaultCode fault, string detail, Workspace workspace)
+    {
+        bool isOverLimit = detail == services.Limits.FetchError;
+        bool isOversized = isOverLimit && (failed.FetchesOnDemand || Keys.AreOverLimit(workspace.Keys));
+        if (isOversized)
+        {
+            services.Oversized.Add(failed);
+        }
+
+        if (isOverLimit && !isOversized)
+        {
+            // A script must fail only for the data that it needs itself.
+            (failed.FetchesOnDemand, failed.RunsAlone) = (true, true);
+            PutBack(call => call == failed);
+        }
+        else if (isOverLimit || failed.Forwarded is null)
+        {
+            Fail(failed, fault, detail);
+        }
+        else
+        {
+            return false;
+        }
+
+        if (calls.Count == 0)
+        {
+            End();
+        }
+
+        return isOverLimit || calls.Count == 0;
+    }
+
+    // The node that forwarded a call may have the replicas or the memory to run it.
+    private void Fail(ScriptCall call, FaultCode fault, string detail)
+    {
+        if (call.Forwarded is not null)
+        {
+            call.DeclineLater(ScriptStatus.Declined);
+            return;
+        }
+
+        calls.Remove(call);
+        call.Refuse(services.Self, fault, Outcome.NotApplied, detail);
     }
 
     // No key orders these messages, but the next commands of their connections must not overtake them.
@@ -403,6 +458,38 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         _memory.ReleaseOutput();
         bool isPrompt = isAfterConflict && _attempts < PromptAttempts;
         (_phase, _attemptMicros) = (Phase.Resting, services.NowMicros + (isPrompt ? 0 : services.Random.Next(MaxRestMicros)));
+    }
+
+    private void AwaitMemory()
+    {
+        // This is no conflict, so it doesn't count as an attempt.
+        Rest(isAfterConflict: true);
+        _attempts--;
+        bool hasLargeKeys = calls.Exists(static call => call.WantedBytes > 0);
+
+        // Such a call starts its node's session, and that node forwards no other write until it has the reply. It sends the call again.
+        calls.FindAll(static call => call is { NeedsReceipt: true, IsRetry: false, Declined: null })
+            .ForEach(static call => call.DeclineLater(ScriptStatus.NotLoaded));
+        PutBack(call => call.Declined is not null || (hasLargeKeys && call.WantedBytes == 0));
+        if (calls.Count == 0)
+        {
+            End();
+        }
+    }
+
+    // The others start again, so that they don't wait for the keys or the memory of those that fail.
+    private bool TryFailOversized()
+    {
+        List<ScriptCall> oversized = calls.FindAll(services.Oversized.Contains);
+        if (oversized.Count == 0)
+        {
+            return false;
+        }
+
+        oversized.ForEach(call => Fail(call, FaultCode.ValueTooLarge, services.Limits.FetchError));
+        PutBack(static _ => true);
+        End();
+        return true;
     }
 
     // A partition without a leader must not stall the scripts that don't use it.

@@ -55,6 +55,11 @@ internal sealed class ScriptServices
 
     public LongScriptLane Lane { get; } = new();
 
+    /// <summary>The rounds that need most of the scripts' memory, in order. Only the first may claim it.</summary>
+    public LinkedList<RoundMemory> LargeClaims { get; } = new();
+
+    public OversizedScripts Oversized => field ??= new OversizedScripts(this);
+
     public LeaderMemory LeaderMemory => field ??= new LeaderMemory(Options);
 
     public RoundLimits Limits => field ??= new RoundLimits(Options.Budget, FeatureLevel);

@@ -104,6 +104,21 @@ public sealed class RemoteKeyTests : IDisposable
     }
 
     [Fact]
+    public void Scripts_that_each_read_a_whole_large_key_share_one_copy_of_it()
+    {
+        const int KeyBytes = 400_000;
+        Start();
+        _client.Run($"RPush {{a}}list {new string('x', KeyBytes)}");
+        _cluster.Steps(1_000);
+        _cluster.Network.Sent.Clear();
+
+        string[] results = RunAll(_proxy.Engine, [.. Enumerable.Repeat<string[]>(["LIndex {a}list 0"], 20)], "", asBatch: false);
+
+        Assert.All(results, result => Assert.Equal(KeyBytes, result.Length));
+        Assert.InRange(_cluster.Network.Sent.Sum(frame => frame.Length), KeyBytes, 2 * KeyBytes);
+    }
+
+    [Fact]
     public void A_chain_of_dependent_requests_fetches_the_key_once_the_reruns_cost_more()
     {
         Start();

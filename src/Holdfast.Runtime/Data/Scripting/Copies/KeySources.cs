@@ -40,6 +40,12 @@ internal sealed class FetchedKey(byte[] name, PartitionId partition, FetchDetail
     /// <inheritdoc cref="ScriptKey.Elements"/>
     public long Elements { get; set; }
 
+    /// <summary>The size of its content, once that has arrived or is about to be requested.</summary>
+    public long Bytes { get; set; }
+
+    /// <summary>The length of a string whose content was not fetched; otherwise zero.</summary>
+    public long StringLength { get; set; }
+
     /// <summary>None if it is absent, and null before the first reply.</summary>
     public Revision? Revision { get; set; }
 
@@ -70,18 +76,22 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
 {
     private const int MaxInFlight = 2_048;
 
+    /// <summary>At least what the description of a string adds to its length.</summary>
+    private const int DescriptionBytes = 64;
+
     private readonly Dictionary<byte[], FetchedKey> _keys = new(BytesComparer.Instance);
     private readonly Dictionary<byte[], byte[]?> _queries = new(BytesComparer.Instance);
-    private readonly Queue<FetchedKey> _unsent = new();
+    private readonly FetchAllowance _allowance = new(services.Limits.FetchedBytes, services.Options.MaxFetchCost);
+    private readonly Queue<(FetchedKey Key, ArrayBufferWriter<byte>? Draft)> _unsent = new();
     private readonly List<PartitionId> _inFlight = [];
     private ScratchSpace? _contents;
     private int _openQueries;
     private int _openDrafts;
-    private long _fetchedBytes;
+    private bool _hasSentDraft;
     private bool _isDisposed;
 
     /// <summary>Whether replies are outstanding.</summary>
-    public bool IsFetching => _inFlight.Count + _openQueries > 0;
+    public bool IsFetching => _inFlight.Count + _unsent.Count + _openQueries > 0;
 
     /// <summary>Whether a leader is executing the requests for a remote key.</summary>
     public bool AwaitsDraft => _openDrafts > 0 && !_isDisposed;
@@ -92,11 +102,11 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Whether the reason for <see cref="HasFailed"/> is a key that changed.</summary>
     public bool HasConflict { get; private set; }
 
+    /// <summary>Whether the reason for <see cref="HasFailed"/> is that other rounds hold the memory.</summary>
+    public bool LacksMemory { get; private set; }
+
     /// <summary>Whether it has only the keys from <see cref="Supply"/>, and ignores this engine's replicas.</summary>
     public bool IsSupplied { get; init; }
-
-    /// <summary>Whether contents were dropped because of <see cref="RoundLimits.FetchedBytes"/>.</summary>
-    public bool IsOverLimit => _fetchedBytes > services.Limits.FetchedBytes;
 
     /// <summary>How many of the fetched keys exist.</summary>
     public int FoundCount { get; private set; }
@@ -126,13 +136,28 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>A key that was fetched; null if it was not.</summary>
     public FetchedKey? Find(byte[] key) => _keys.GetValueOrDefault(key) is { Revision: not null } fetched ? fetched : null;
 
-    /// <summary>Reads a key at its leader, unless that was done.</summary>
-    public void Fetch(byte[] key, FetchDetail detail)
+    /// <summary>Queues a read of a key at its leader, unless that was done, or the key is known not to fit.</summary>
+    public void Fetch(byte[] name, FetchDetail detail)
     {
-        if (_keys.GetValueOrDefault(key) is not { } known || detail > known.Detail)
+        FetchedKey? known = _keys.GetValueOrDefault(name);
+        if (detail <= known?.Detail)
         {
-            _unsent.Enqueue(Add(key, detail));
-            SendUnsent();
+            return;
+        }
+
+        long bytes = detail == FetchDetail.Whole && known is { StringLength: > 0 } ? known.StringLength + DescriptionBytes : 0;
+        if (bytes > 0 && _allowance.Bytes + bytes > services.Limits.FetchedBytes)
+        {
+            (known!.Bytes, known.Problem) = (bytes, services.Limits.FetchError);
+            return;
+        }
+
+        FetchedKey key = Add(name, detail);
+        _unsent.Enqueue((key, null));
+        if (bytes > 0)
+        {
+            key.Bytes = bytes;
+            _ = TryCount(key, bytes);
         }
     }
 
@@ -144,27 +169,34 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         Take(key, Operation.Deadline, deadline);
     }
 
-    /// <summary>Has the leader of a remote key execute the requests of the last run, or fetches the key if that is cheaper.</summary>
-    public void SendRequests(FetchedKey key)
+    /// <summary>Queues the last run's requests for the leader of a remote key, or fetches the key if that is cheaper.</summary>
+    public void FetchReplies(FetchedKey key)
     {
-        RemoteKey remote = key.Remote!;
-        if (remote.EncodeRequests(services.Limits.CommitBytes) is not { } requests)
+        if (key.Remote!.EncodeRequests(services.Limits.CommitBytes) is not { } requests)
         {
             Fetch(key.Name, FetchDetail.Whole);
             return;
         }
 
-        _openDrafts++;
-        Send(key, new Request
-        {
-            Operation = Operation.Draft,
-            Partition = key.Partition,
-            Key = key.Name,
-            Revision = key.Revision!.Value,
-            Argument = (long)remote.TimeMs,
-            Value = requests.WrittenSpan,
-        });
+        _unsent.Enqueue((key, requests));
     }
+
+    /// <summary>Starts what <see cref="Fetch"/> and <see cref="FetchReplies"/> have queued.</summary>
+    public void SendQueued()
+    {
+        while (!HasFailed && _inFlight.Count < MaxInFlight && _unsent.TryPeek(out var next)
+            && (next.Draft is null ? TrySendRead(next.Key) : TrySendDraft(next.Key, next.Draft)))
+        {
+            _unsent.Dequeue();
+        }
+    }
+
+    /// <summary>Whether these keys alone exceed the limit. Unknown after a draft, which is for all scripts of the round.</summary>
+    public bool AreOverLimit(List<ScriptKey> keys) =>
+        !_hasSentDraft && keys.Sum(static key => key.NeedsContent ? key.Fetched?.Bytes ?? 0 : 0) > services.Limits.FetchedBytes;
+
+    /// <summary>Executes a read on <see cref="Contents"/>, which have neither the keys' revisions nor their deadlines.</summary>
+    public Reply ReadContents(scoped in Request read) => _contents!.Execute(read, nowMs: 0);
 
     /// <summary>Gives the reply to a read without a key. The first call for a request sends it, and returns false.</summary>
     public bool TryQuery(scoped Request request, out Reply reply)
@@ -211,31 +243,73 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     private FetchedKey Add(byte[] key, FetchDetail detail) =>
         _keys[key] = new FetchedKey(key, services.PartitionOf(services.SlotOf(key)), detail);
 
-    private void SendUnsent()
+    private bool TrySendRead(FetchedKey key)
     {
-        while (_inFlight.Count < MaxInFlight && _unsent.TryDequeue(out FetchedKey? key))
+        bool isUnknown = key is { Detail: not FetchDetail.Measure, Bytes: 0 };
+        if (isUnknown && _allowance.IsExceeded)
         {
-            Operation read = key.Detail == FetchDetail.Measure ? Operation.Measure
-                : services.FeatureLevel() < FeatureLevels.Collections ? Operation.Get
-                : Operation.Query;
-            byte[] call = read == Operation.Query ? KeyContent.Ask(key.Name) : [];
-            int maxCost = key.Detail == FetchDetail.Content && HasRemoteKeys ? services.Options.MaxFetchCost : 0;
-            Send(key, new Request { Operation = read, Key = key.Name, Value = call, Argument = maxCost });
-            Send(key, new Request { Operation = Operation.Deadline, Key = key.Name, Argument = AbsenceMark.Argument });
+            (key.Problem, isUnknown) = (services.Limits.FetchError, false);
         }
+
+        if (isUnknown && !_allowance.TryStart(isLarge: key.Detail == FetchDetail.Whole))
+        {
+            return false;
+        }
+
+        Operation read = !key.HasContent ? Operation.Measure
+            : services.FeatureLevel() < FeatureLevels.Collections ? Operation.Get
+            : Operation.Query;
+        byte[] call = read == Operation.Query ? KeyContent.Ask(key.Name) : [];
+        int maxCost = key is { Detail: FetchDetail.Content, HasContent: true } && HasRemoteKeys ? services.Options.MaxFetchCost : 0;
+        Send(key, new Request { Operation = read, Key = key.Name, Value = call, Argument = maxCost }, isUnknown);
+        Send(key, new Request { Operation = Operation.Deadline, Key = key.Name, Argument = AbsenceMark.Argument });
+        return true;
     }
 
-    private void Send(FetchedKey key, in Request read)
+    private bool TrySendDraft(FetchedKey key, ArrayBufferWriter<byte> requests)
+    {
+        _hasSentDraft = true;
+        if (_allowance.IsExceeded)
+        {
+            (key.Problem, key.Remote!.IsAbandoned) = (services.Limits.FetchError, true);
+            return true;
+        }
+
+        if (!_allowance.TryStart(isLarge: true))
+        {
+            return false;
+        }
+
+        var draft = new Request
+        {
+            Operation = Operation.Draft,
+            Partition = key.Partition,
+            Key = key.Name,
+            Revision = key.Revision!.Value,
+            Argument = (long)key.Remote!.TimeMs,
+            Value = requests.WrittenSpan,
+        };
+        _openDrafts++;
+        Send(key, draft, hasUnknownSize: true);
+        return true;
+    }
+
+    private void Send(FetchedKey key, in Request read, bool hasUnknownSize = false)
     {
         Operation operation = read.Operation;
         _inFlight.Add(key.Partition);
         services.Send(read, deadlineMicros, (in Reply reply) =>
         {
             _inFlight.Remove(key.Partition);
+            if (hasUnknownSize)
+            {
+                _allowance.End(isLarge: operation == Operation.Draft || key.Detail == FetchDetail.Whole, reply.Payload.Length);
+            }
+
             if (!_isDisposed && !HasFailed)
             {
                 Take(key, operation, reply);
-                SendUnsent();
+                SendQueued();
             }
         });
     }
@@ -273,11 +347,17 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             key.Measure = Encode(reply with { Flags = reply.Flags & ~ReplyFlags.More });
             key.Elements = reply.Payload.IsEmpty ? 0 : reply.Number;
             long copyCost = Math.Max(services.Options.MaxFetchCost, Math.Max(reply.Number, key.Elements * KeyContent.ElementCost));
+            key.StringLength = reply.Payload.IsEmpty ? reply.Number : 0;
             key.Remote ??= operation == Operation.Query ? new RemoteKey(copyCost) : null;
         }
-        else if (!HasFailed && revision != Revision.None && TryCount(key, reply.Payload.Length))
+        else if (!HasFailed && revision != Revision.None)
         {
-            Store(key, operation, reply.Payload);
+            long addedBytes = Math.Max(0, reply.Payload.Length - key.Bytes);
+            key.Bytes += addedBytes;
+            if (TryCount(key, addedBytes))
+            {
+                Store(key, operation, reply.Payload);
+            }
         }
     }
 
@@ -293,16 +373,17 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         }
     }
 
-    private bool TryCount(FetchedKey key, int bytes)
+    private bool TryCount(FetchedKey key, long bytes)
     {
-        _fetchedBytes += bytes;
-        if (IsOverLimit)
+        _allowance.Bytes += bytes;
+        if (bytes > 0 && _allowance.IsExceeded)
         {
             key.Problem = services.Limits.FetchError;
             return false;
         }
 
-        HasFailed |= !memory.TryAddFetched(bytes);
+        LacksMemory |= bytes > 0 && !memory.TryHoldFetched(_allowance.Bytes);
+        HasFailed |= LacksMemory;
         return !HasFailed;
     }
 

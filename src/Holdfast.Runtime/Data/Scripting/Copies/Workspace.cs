@@ -22,6 +22,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     // Marks the revisions of what the run itself has changed, which no key has outside.
     private const ulong OfRun = 1UL << 63;
     private const int KeyCost = 200;
+    private const int BytesPerCost = 8;
     private const int KeyOverheadBytes = 200;
 
     private readonly ScriptServices _services;
@@ -38,6 +39,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     private long _requestsAfterMiss;
     private long _cost;
     private long _keyBytes;
+    private bool _hasGuessedString;
     private MemoryDemand _demand;
 
     /// <summary>An empty workspace.</summary>
@@ -76,6 +78,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     /// <summary>Whether the run lacked data, so that it is to be discarded.</summary>
     public bool HasMisses { get; set; }
+
+    /// <summary>The least size of the large keys that the running script has needed whole, and lacked.</summary>
+    public long WantedBytes { get; private set; }
 
     /// <summary>Why the running script can't go on, whatever is fetched; null if it can.</summary>
     public string? Problem { get; set; }
@@ -140,6 +145,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         _demand.Rule = FullMemoryRule.RefusesGrowth;
         CheckedMarks.Clear();
         ScriptNumber++;
+        WantedBytes = 0;
         (IsGivenUp, IsSpanning, _firstPartition, ScriptStart) = (false, false, null, State?.Revision ?? Revision.None);
     }
 
@@ -273,6 +279,12 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public void FetchContent(ScriptKey key)
     {
         (key.NeedsContent, key.NeedsWhole) = (true, key.Fetched!.Remote is not null);
+        if (key.NeedsWhole && key.WantedBy != ScriptNumber)
+        {
+            WantedBytes += Math.Max(key.Fetched.StringLength, key.Elements);
+            key.WantedBy = ScriptNumber;
+        }
+
         Problem ??= key.Fetched.Problem;
         Miss(key, key.Fetched.Problem is null);
     }
@@ -347,6 +359,11 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     {
         if (!request.Operation.IsWrite() && _named is [({ MayBeChanged: false } key, _)] && key.Revision != Revision.None)
         {
+            if (request.Operation == Operation.Get && GuessesString(key))
+            {
+                return new Reply { Flags = ReplyFlags.Found, Revision = key.Revision };
+            }
+
             if (key is { Replica: { } replica, HasDueFields: false })
             {
                 return ReadInPlace(replica.Machine, request, key.Slot);
@@ -357,12 +374,33 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             {
                 return known;
             }
+
+            if (request.Operation == Operation.Get && key.Fetched is { HasContent: true })
+            {
+                Reply value = _sources.ReadContents(request);
+                (value.Revision, value.TimeToLiveMs) = (key.Revision, key.DeadlineMs == 0 ? 0 : key.DeadlineMs - _nowMs);
+                AddCost(value.Payload.Length / BytesPerCost);
+                return value;
+            }
         }
 
         CopyNamed(request);
         Reply reply = ExecuteOnCopies(WithCopyRevision(request));
         reply.Revision = RealRevisionOf(reply.Revision);
         return reply;
+    }
+
+    // A large string that has to be fetched reads as empty, so that the run goes on and shows what else it needs. That run is
+    // discarded, so it need not copy the large strings of local replicas either.
+    private bool GuessesString(ScriptKey key)
+    {
+        if (key.Fetched is { StringLength: > 0, Remote: not null })
+        {
+            FetchContent(key);
+            return _hasGuessedString = true;
+        }
+
+        return _hasGuessedString && key.Elements == 0 && key.Bytes > _services.Options.MaxFetchCost;
     }
 
     private Reply ExecuteBatch(scoped in Request batch, bool mayBeRemote)

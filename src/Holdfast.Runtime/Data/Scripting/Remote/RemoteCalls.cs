@@ -95,7 +95,8 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
     private static bool NeedsLeader(ScriptKey key, in Request operation, in Request request)
     {
         bool isKnown = request.Operation == Operation.Measure && key is { MayBeChanged: false, Fetched.Measure: not null };
-        bool needsAll = operation.Operation == Operation.Query && CallBody.FunctionOf(operation.Value) == Function.Describe;
+        bool needsAll = KeyRoles.FunctionOf(operation) == Function.Describe
+            || (operation.Operation == Operation.Get && key.Fetched!.StringLength > 0);
         return !isKnown && !needsAll && !key.Remote!.IsAbandoned && (key.Remote.HasWritten || Workspace.NeedsContent(operation));
     }
 

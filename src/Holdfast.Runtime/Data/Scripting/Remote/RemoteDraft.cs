@@ -4,6 +4,7 @@ using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting.Copies;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting.Remote;
 
@@ -59,6 +60,7 @@ internal sealed class RemoteDraft : DraftJob
         // The sender's commit checks the revision, so this run needs no commit of its own.
         key.IsChecked = true;
         _hasChanged = key.Replica is null || key.Revision != _revision;
+        long maxSharedBytes = (2 * Math.Max(key.Bytes, key.Elements * KeyContent.ElementCost)) + (4L * _requests.Length);
         ReadOnlySpan<byte> rest = _hasChanged ? default : _requests;
         for (long count = 1; Request.TryRead(rest, out Request request, out int consumed) == OperationStatus.Done; count++)
         {
@@ -67,6 +69,12 @@ internal sealed class RemoteDraft : DraftJob
             if (Request.TryRead(rest, out Request next, out _) != OperationStatus.Done || next.Id != request.Id)
             {
                 EndScript(workspace);
+                if (!rest.IsEmpty && _replies.WrittenCount > maxSharedBytes)
+                {
+                    // The sender then fetches the key, once for all its scripts.
+                    workspace.Problem ??= "the replies are larger than the key";
+                    return;
+                }
             }
 
             int limit = _services.Options.ResultLimit;
