@@ -55,7 +55,7 @@ public sealed class KeyspaceState : IDisposable
         _expiry = new ExpirySweep(Store, Scope, sessions, Locks);
 
         Effects = new EffectsRunner(Store, sessions, _reader, _operations);
-        Batches = new BatchRunner(Store, sessions, Scope, _operations, Effects);
+        Batches = new BatchRunner(Store, sessions, Scope, _operations, Effects, new ListingRunner(Store, _reader));
         _transactions = new TransactionParticipant(Store, sessions, _locks, Batches, _deleter);
         _commands = new CommandRunner(Store, sessions, _operations, Effects, Batches, _transactions, _deleter, _expiry, Eviction);
         _retries = new RetryFilter(sessions, Store, _commands);
@@ -241,6 +241,9 @@ public sealed class KeyspaceState : IDisposable
     /// </summary>
     public ScanCursor Scan<TVisitor>(ScanCursor from, ScanCursor end, int count, ref TVisitor visitor)
         where TVisitor : IPairVisitor, allows ref struct => _reader.Scan(from, end, count, ref visitor);
+
+    /// <summary>The position of a key in the order of <see cref="Scan"/>, whether or not the key exists.</summary>
+    public ScanCursor PositionOf(Slot slot, ReadOnlySpan<byte> key) => new(Table.PlaceOf(slot, key).Order >> KeyPlace.CursorShift);
 
     /// <summary>Counts matching keys in key order, up to a limit. One call examines a bounded number of keys.</summary>
     public KeyTally CountRange(ReadOnlySpan<byte> start, bool afterStart, in CountedKeys counted, long limit)

@@ -33,6 +33,9 @@ public static class FeatureLevels
     /// <summary>The first level at which a limit that stops one operation of a batch aborts the whole batch.</summary>
     public const uint AtomicLimits = 18;
 
+    /// <summary>The first level at which DBSIZE, KEYS, SCAN and RANDOMKEY in a transaction are operations of its batch.</summary>
+    public const uint Listings = 18;
+
     /// <summary>The first level at which a forwarded script may have entries in KEYS that are too long to be keys.</summary>
     public const uint DataInKeys = 18;
 

@@ -7,7 +7,8 @@ public class OperationTests
     {
         for (int number = 0; number < 256; number++)
         {
-            bool isOfBatchAlone = (Operation)number is Operation.Check or Operation.Copy or Operation.Rename or Operation.Effects;
+            bool isOfBatchAlone = (Operation)number is Operation.Check or Operation.Copy or Operation.Rename or Operation.Effects
+                or Operation.Listing;
             Assert.Equal(Enum.IsDefined((Operation)number) && !isOfBatchAlone, ((Operation)number).Row().IsRequest);
         }
     }
@@ -20,7 +21,7 @@ public class OperationTests
             Operation.Put, Operation.Append, Operation.Delete, Operation.Increment, Operation.Clear, Operation.Flush, Operation.Expire,
             Operation.Batch, Operation.Copy, Operation.Rename, Operation.Call,
             Operation.Prepare, Operation.Decide, Operation.Finish, Operation.Resolve, Operation.Cut, Operation.RaiseRevision,
-            Operation.Script, Operation.Effects, Operation.MarkAbsent,
+            Operation.Script, Operation.Effects, Operation.MarkAbsent, Operation.Listing,
         ];
         Assert.Equal(writes, Enum.GetValues<Operation>().Where(operation => operation.IsWrite()));
     }

@@ -68,7 +68,7 @@ public static class RequestRights
         Operation.Clear => user.KeysAt(request.Key).AllowsRange(request.Key, request.Value, row.Access),
         Operation.CountRange => CountedKeys.TryRead(request.Value, out CountedKeys counted)
             && user.KeysAt(request.Key).AllowsCount(request.Key, counted),
-        Operation.Flush => user.Keys.AllowsRange(default, default, row.Access),
+        Operation.Flush or Operation.Listing => user.Keys.AllowsRange(default, default, row.Access),
         _ => !row.HasKey || (user.MayUseStoredKey(request.Key, AccessOf(request, row))
             && (row.Keys != KeyUse.Two || user.MayUseStoredKey(request.Value, row.OtherAccess))),
     };

@@ -238,6 +238,12 @@ public enum Operation : byte
     /// <see cref="Request.Argument"/>. Without keys, the holder's reservations end.
     /// </summary>
     Reserve = 52,
+
+    /// <summary>
+    /// In a batch: DBSIZE, KEYS, SCAN or RANDOMKEY on the keys as the earlier operations have left them. <see cref="Request.Value"/> holds
+    /// the query. Such a batch reports no revisions of its changes.
+    /// </summary>
+    Listing = 53,
 }
 
 /// <summary>How an operation is to be done. The numbers are on the wire: never change or reuse one.</summary>

@@ -81,6 +81,10 @@ public static class OperationTable
         },
         OfDrafts("draft"),
         OfDrafts("reserve"),
+        new("listing", OperationPlace.Batch, KeyUse.None)
+        {
+            Command = "list", Access = KeyAccess.Read, IsWrite = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Listings,
+        },
     }];
 
     private static OperationRow OfScripts(string name, OperationPlace place, KeyUse keys) =>

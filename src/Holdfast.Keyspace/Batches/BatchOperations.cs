@@ -13,7 +13,7 @@ internal ref struct BatchOperations(ReadOnlySpan<byte> operations)
     /// <summary>Whether a batch may hold commands of a kind.</summary>
     public static bool MayHold(CommandKind kind) =>
         kind is (>= CommandKind.Put and <= CommandKind.Increment) or CommandKind.Expire or (>= CommandKind.Get and <= CommandKind.Rename)
-            or CommandKind.Call or CommandKind.Effects;
+            or CommandKind.Call or CommandKind.Effects or CommandKind.Listing;
 
     /// <summary>Why a batch can't be carried out, if it can't.</summary>
     public static CommandError Validate(in Command batch)

@@ -5,7 +5,8 @@ using Holdfast.Primitives;
 namespace Holdfast.Keyspace;
 
 /// <summary>Runs the operations of a batch in order, collects their results, and undoes them if the batch fails.</summary>
-internal sealed class BatchRunner(RecordStore store, SessionTable sessions, CallScope scope, OperationRunner runner, EffectsRunner effects)
+internal sealed class BatchRunner(
+    RecordStore store, SessionTable sessions, CallScope scope, OperationRunner runner, EffectsRunner effects, ListingRunner listings)
 {
     /// <summary>
     /// The bytes that a whole merged round may show and copy. It fails beyond that, so that one member can't make another exceed a
@@ -109,16 +110,38 @@ internal sealed class BatchRunner(RecordStore store, SessionTable sessions, Call
         var operations = new BatchOperations(batch.Value);
         bool skipsChecks = use == BatchUse.Flushed;
         Begin(use, store.MaxWorkBytes, otherResultBytes);
+        listings.Begin(scope.MaxReplyBytes);
         for (int i = 0; i < batch.Limit; i++)
         {
             operations.Read(out Command operation);
-            if (!(skipsChecks && IsCheck(operation)) && !TryRun(operation, batch.Mode == BatchMode.Atomic, keepsItems, ref result))
+            if (operation.Kind == CommandKind.Listing)
+            {
+                AddListing(operation, use, keepsItems);
+            }
+            else if (!(skipsChecks && IsCheck(operation)) && !TryRun(operation, batch.Mode == BatchMode.Atomic, keepsItems, ref result))
             {
                 return i;
             }
         }
 
         return -1;
+    }
+
+    // Only the results of a trial are not stored, so that replicas needn't agree on them.
+    private void AddListing(in Command listing, BatchUse use, bool keepsItems)
+    {
+        if (!keepsItems)
+        {
+            return;
+        }
+
+        ApplyResult item = default;
+        if (use == BatchUse.Trial)
+        {
+            Steps += listings.Run(listing.Value, ref item);
+        }
+
+        Results.Add(item, hasPayload: true);
     }
 
     /// <summary>As <see cref="Run"/>, for a step of a merged round: each member has its own mode, and its own id in the history.</summary>

@@ -28,6 +28,9 @@ public ref partial struct Command
     /// <summary>Applies a whole <see cref="Api.ScriptEffects"/>, whose operations are stored like those of a batch.</summary>
     public static Command Effects(ReadOnlySpan<byte> body) => new() { Kind = CommandKind.Effects, Value = body };
 
+    /// <summary>Runs an encoded <see cref="Redis.ListingQuery"/>.</summary>
+    public static Command Listing(ReadOnlySpan<byte> query) => new() { Kind = CommandKind.Listing, Value = query };
+
     /// <summary>Puts a key's value and deadline under another key.</summary>
     public static Command Copy(
         Slot slot, ReadOnlySpan<byte> key, Slot endSlot, ReadOnlySpan<byte> end, CommandFlags flags = CommandFlags.None) => new()

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
 
@@ -240,6 +241,9 @@ public static partial class CommandCodec
             case CommandKind.Effects:
                 command.Value = reader.Bytes((uint)reader.Remaining);
                 return EffectsRunner.Validate(command.Value);
+            case CommandKind.Listing:
+                command.Value = reader.Bytes((uint)reader.Remaining);
+                return ListingQuery.TryRead(command.Value, out _) ? CommandError.None : CommandError.OutOfRange;
             case CommandKind.Call:
                 return DecodeCall(reader.Bytes((uint)reader.Remaining), ref command);
             case >= CommandKind.Prepare and <= CommandKind.Resolve:

@@ -65,6 +65,7 @@ public enum CommandError
 /// copy       slot u16, key u16+bytes, slot u16, destination u16+bytes
 /// rename     slot u16, key u16+bytes, slot u16, destination u16+bytes
 /// effects    body                                            see Api.ScriptEffects; its operations are stored like those of a batch
+/// listing    body                                            see Redis.ListingQuery
 /// </code>
 /// The revision is there when the condition is on one, the expiry when the flags say so: a deadline or a time to live. Blocks 9
 /// and 10 go with block 8 alone, not with each other, and not with an advance; a touch always has block 9, a level, a compare and an evict none. The steps of a
@@ -98,7 +99,7 @@ public static partial class CommandCodec
         CommandKind.Evict => sizeof(uint) + command.Value.Length,
         CommandKind.Batch => sizeof(byte) + StoredBatch.SizeOfCount(command.Limit) + sizeof(uint) + command.Value.Length,
         CommandKind.Call => command.Value.Length + command.Slots.Length,
-        (>= CommandKind.Prepare and <= CommandKind.Resolve) or CommandKind.Effects => command.Value.Length,
+        (>= CommandKind.Prepare and <= CommandKind.Resolve) or CommandKind.Effects or CommandKind.Listing => command.Value.Length,
         CommandKind.Get or CommandKind.Measure or CommandKind.MarkAbsent => sizeof(ushort) + SizeOfKey(command.Key),
         CommandKind.Copy or CommandKind.Rename => (2 * sizeof(ushort)) + SizeOfKey(command.Key) + SizeOfKey(command.End),
         _ => throw Invariant.Unreachable("a command is of a known kind"),
@@ -152,7 +153,7 @@ public static partial class CommandCodec
                 writer.Bytes(command.Value);
                 writer.Bytes(command.Slots);
                 break;
-            case (>= CommandKind.Prepare and <= CommandKind.Resolve) or CommandKind.Effects:
+            case (>= CommandKind.Prepare and <= CommandKind.Resolve) or CommandKind.Effects or CommandKind.Listing:
                 writer.Bytes(command.Value);
                 break;
             default:

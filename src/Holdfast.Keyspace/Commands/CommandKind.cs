@@ -86,6 +86,9 @@ public enum CommandKind : byte
 
     /// <summary>Raises <see cref="KeyspaceState.MaxValueBytes"/>. Never in a batch.</summary>
     ValueLimit = 28,
+
+    /// <summary>Lists or counts keys (<see cref="Redis.ListingQuery"/>), and locks their range. Only in the batch of a prepare.</summary>
+    Listing = 29,
 }
 
 /// <summary>

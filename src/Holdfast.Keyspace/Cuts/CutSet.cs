@@ -6,8 +6,6 @@ namespace Holdfast.Keyspace;
 /// <summary>The cuts of a keyspace: its keys as they were when a transaction ran. They are not part of the replicated state.</summary>
 public sealed class CutSet
 {
-    private const int MaxCountedExpired = 4096;
-
     private readonly KeyspaceArena _arena;
     private readonly TableSet _tables;
     private readonly KeyspaceClock _clock;
@@ -38,7 +36,8 @@ public sealed class CutSet
     {
         if (!_cuts.ContainsKey(id))
         {
-            _cuts.Add(id, new KeyspaceCut(_arena, _clock.Revision, _clock.TimeMs, CountKeys(), _tables.Acquire()));
+            long[] counts = UnexpiredKeys.Count(_tables.Current, _clock);
+            _cuts.Add(id, new KeyspaceCut(_arena, _clock.Revision, _clock.TimeMs, counts, _tables.Acquire()));
         }
     }
 
@@ -209,27 +208,4 @@ public sealed class CutSet
     }
 
     private CutLoss LossOf(TransactionId id) => _lost.ContainsKey(id) ? CutLoss.TooMuchChanged : CutLoss.Unknown;
-
-    // Leaves out the expired keys that wait to be removed, up to a limit.
-    private long[] CountKeys()
-    {
-        long[] counts = [.. Enumerable.Range(0, KeyDatabase.Count).Select(_tables.Current.Databases.KeysIn)];
-        long expired = 0;
-        KeyCursor<TreeCursor> next = KeyView.OfStored(_clock.Revision).Over(_tables.Current.ByDeadline());
-        for (; expired < MaxCountedExpired && next.IsBefore([]); next.MoveNext())
-        {
-            if (next.TryGet(out Record record) && !_clock.IsPast(record))
-            {
-                break;
-            }
-
-            if (!record.IsNone)
-            {
-                expired++;
-                counts[KeyDatabase.Of(record.Key)]--;
-            }
-        }
-
-        return counts;
-    }
 }

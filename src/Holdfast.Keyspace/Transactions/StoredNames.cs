@@ -64,11 +64,21 @@ public static class StoredNames
     internal static void VisitAll<TVisitor>(ReadOnlySpan<byte> stored, ref TVisitor visitor)
         where TVisitor : INameVisitor
     {
+        ListedPrefix listed = default;
         for (var operations = new BatchOperations(stored); !operations.IsAtEnd;)
         {
             operations.Read(out Command operation);
-            VisitOperation(operation, ref visitor);
+            if (operation.Kind == CommandKind.Listing)
+            {
+                listed.Add(operation.Value);
+            }
+            else
+            {
+                VisitOperation(operation, ref visitor);
+            }
         }
+
+        listed.Visit(ref visitor);
     }
 
     private readonly struct Holder(NameLocks locks, TransactionId id, TransactionAge age) : INameVisitor

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 
@@ -31,6 +32,12 @@ internal static class KeyCommands
     public static void RandomKey(RespSession session, in RespCommand command)
     {
         List<int> partitions = session.Covered(Operation.Scan);
+        var query = new ListingQuery(ListingKind.Random, session.Database) { Position = Random.Shared.NextInt64(PartitionCursor.Limit) };
+        if (TryQueue(session, query, partitions))
+        {
+            return;
+        }
+
         var search = new RandomKey(partitions, session.Database, session.Server)
         {
             Number = session.NextNumber,
@@ -47,14 +54,17 @@ internal static class KeyCommands
     public static void Keys(RespSession session, in RespCommand command)
     {
         List<int> partitions = session.Covered(Operation.List);
-        byte[] pattern = command[1].ToArray();
-        (int maxKeys, long maxBytes) =
-            session.FollowsCommit ? (int.MaxValue, long.MaxValue) : (session.Options.MaxKeysReply, session.Options.MaxGatheredBytes);
-        KeyListing listing = new(pattern, session.Database, maxKeys, maxBytes)
+        ListingQuery query = KeysQuery(session, command[1]);
+        if (TryQueue(session, query, partitions))
+        {
+            return;
+        }
+
+        KeyListing listing = new(session.FollowsCommit ? query with { MaxKeys = int.MaxValue, MaxBytes = long.MaxValue } : query)
         {
             Number = session.NextNumber,
             Moment = session.Moment,
-            Added = session.AddedKeys(pattern),
+            Added = session.AddedKeys(query.Pattern),
         };
         if (partitions.Count == 0)
         {
@@ -66,18 +76,14 @@ internal static class KeyCommands
         listing.Start(session, partitions);
     }
 
-    /// <summary>The <see cref="CommandTrial"/> of KEYS.</summary>
-    public static GatheredReply? TryKeys(RespSession session, in RespCommand command, ulong number)
+    /// <summary>The query of KEYS, with the session's limits and permissions.</summary>
+    public static ListingQuery KeysQuery(RespSession session, ReadOnlySpan<byte> pattern) => new(ListingKind.Keys, session.Database)
     {
-        RespOptions options = session.Options;
-        KeyListing trial = new(command[1].ToArray(), session.Database, options.MaxKeysReply, options.MaxGatheredBytes)
-        {
-            Number = number,
-            IsTrial = true,
-        };
-        trial.Start(session, session.Covered(Operation.List));
-        return trial.Outstanding > 0 ? trial : null;
-    }
+        Pattern = pattern.ToArray(),
+        MaxKeys = session.Options.MaxKeysReply,
+        MaxBytes = session.Options.MaxGatheredBytes,
+        Readable = session.Access.ReadablePatterns,
+    };
 
     /// <summary>SCAN cursor [MATCH pattern] [COUNT count] [TYPE type].</summary>
     public static void Scan(RespSession session, in RespCommand command)
@@ -120,7 +126,24 @@ internal static class KeyCommands
         }
 
         int partitions = session.Server.Gate.PartitionCount;
-        ScanPage page = new(pattern, type, (int)Math.Min(count, session.Options.MaxKeysReply), partitions, session.Database)
+        int maxKeys = (int)Math.Min(count, session.Options.MaxKeysReply);
+        int first = cursor > 0 && session.Moment is not { IsEmptied: true }
+            ? PartitionCursor.Partition(cursor, partitions)
+            : session.NextCovered(0, Operation.Scan);
+        if (session.QueuingInto is not null && first >= 0)
+        {
+            ListingQuery query = KeysQuery(session, pattern ?? "*"u8) with
+            {
+                Kind = ListingKind.Scan,
+                Type = type,
+                Position = cursor,
+                MaxKeys = maxKeys,
+            };
+            TryQueue(session, query, [first, .. session.Covered(Operation.Scan).Where(partition => partition > first)]);
+            return;
+        }
+
+        ScanPage page = new(pattern, type, maxKeys, partitions, session.Database)
         {
             Number = session.NextNumber,
             Cursors = cursors,
@@ -128,7 +151,6 @@ internal static class KeyCommands
             Moment = session.Moment,
             Added = type is null or KeyType.String ? session.AddedKeys(pattern) : [],
         };
-        int first = cursor > 0 && session.Moment is not { IsEmptied: true } ? PartitionCursor.Partition(cursor, partitions) : session.NextCovered(0, Operation.Scan);
         if (first < 0)
         {
             page.Write(session.Writer);
@@ -144,6 +166,11 @@ internal static class KeyCommands
     public static void DbSize(RespSession session, in RespCommand command)
     {
         List<int> partitions = session.Covered(Operation.Count);
+        if (TryQueue(session, new ListingQuery(ListingKind.Count, session.Database), partitions))
+        {
+            return;
+        }
+
         var count = new DatabaseSize(partitions, session.DatabaseAsked) { Number = session.NextNumber, Moment = session.Moment };
         if (partitions.Count == 0)
         {
@@ -211,6 +238,19 @@ internal static class KeyCommands
             session.Gather(swap, exclusive: true);
             swap.Start(session);
         }
+    }
+
+    /// <summary>In a transaction, queues a listing and returns true. One that covers no partition has its reply immediately.</summary>
+    private static bool TryQueue(RespSession session, ListingQuery query, List<int> partitions)
+    {
+        if (session.QueuingInto is not { } transaction || partitions.Count == 0)
+        {
+            return false;
+        }
+
+        var reply = new ListingReply(query.Kind, new CursorText(session.Server.FoundingLevel()), query.Position);
+        transaction.Take(reply, (session.IsCluster ? query with { Partitions = partitions } : query).ToRequest(), partitions.Count);
+        return true;
     }
 
     private static void Flush(RespSession session, in RespCommand command, int database)

@@ -1,5 +1,6 @@
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;
@@ -44,7 +45,7 @@ internal static class KeyRows
             Since = "1.0.0",
             Summary = "Find all keys matching the given pattern",
             Limits = "fails if more than 100,000 keys match: use SCAN",
-            Trial = KeyCommands.TryKeys,
+            Trial = KeysTrial.Start,
             Complexity = "O(N) with N being the number of keys that begin with the pattern's literal prefix",
             Tips = ["request_policy:all_shards", "nondeterministic_output_order"],
             OverPartitions = true,

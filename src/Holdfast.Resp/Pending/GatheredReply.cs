@@ -2,8 +2,8 @@ using Holdfast.Access;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Pending;
 

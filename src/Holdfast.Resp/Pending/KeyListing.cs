@@ -1,6 +1,7 @@
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Pending;
@@ -9,15 +10,15 @@ namespace Holdfast.Resp.Pending;
 /// KEYS: every partition that it covers is listed page by page, keys only, within the range of the pattern's literal prefix. The keys that
 /// match are gathered, and refused when they are too many for one reply.
 /// </summary>
-internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long maxBytes) : DatabaseRead
+internal sealed class KeyListing(ListingQuery query) : DatabaseRead
 {
     /// <summary>What is asked for at a time is little: it stands in the way of all that others ask.</summary>
     private const int PageKeys = 250;
     private const int PartitionsAtOnce = 2;
 
-    private readonly byte[] _start = StartOf(pattern, database);
-    private readonly byte[] _end = KeyRange.EndOfPrefix(StartOf(pattern, database));
-    private readonly GlobMatcher _matcher = new(pattern, Limits.MaxKeyBytes);
+    private readonly byte[] _start = query.Prefix;
+    private readonly byte[] _end = KeyRange.EndOfPrefix(query.Prefix);
+    private readonly GlobMatcher _matcher = new(query.Pattern, Limits.MaxKeyBytes);
     private readonly List<HeldReply> _keys = [];
     private readonly Queue<int> _partitions = new();
     private List<int> _covered = [];
@@ -73,7 +74,8 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
         {
             last = item.Key;
             ReadOnlySpan<byte> name = KeyDatabase.NameOf(item.Key);
-            if (KeyDatabase.Of(item.Key) == database && _matcher.Matches(name) && session.MayRead(name) && Moment?.Has(item.Key) != false)
+            if (KeyDatabase.Of(item.Key) == query.Database && _matcher.Matches(name) && session.MayRead(name)
+                && Moment?.Has(item.Key) != false)
             {
                 Keep(session, name);
             }
@@ -105,19 +107,12 @@ internal sealed class KeyListing(byte[] pattern, int database, int maxKeys, long
         }
     }
 
-    // The matcher checks the rest of a long prefix, so the bounds stay within the limit of every feature level.
-    private static byte[] StartOf(byte[] pattern, int database)
-    {
-        byte[] start = [.. KeyDatabase.Prefix(database), .. GlobPattern.LiteralPrefix(pattern)];
-        return start.Length > Limits.MaxShortKeyBytes ? start[..Limits.MaxShortKeyBytes] : start;
-    }
-
     private void Keep(RespSession session, ReadOnlySpan<byte> key)
     {
         _bytes += key.Length;
-        if (_count++ + Added.Count >= maxKeys || _bytes > maxBytes)
+        if (_count++ + Added.Count >= query.MaxKeys || _bytes > query.MaxBytes)
         {
-            FailOverLimit($"ERR too many keys match: a KEYS reply is limited to {maxKeys} keys and {maxBytes} bytes; use SCAN");
+            FailOverLimit($"ERR {query.TooManyKeys}");
         }
         else if (!IsTrial)
         {

@@ -74,7 +74,7 @@ internal sealed class SwapPlan(int one, int other)
                     AddWritten(arguments.Next());
                 }
             }
-            else if (operation.Operation.IsWrite() && operation.Operation is not (Operation.Delete or Operation.Flush))
+            else if (operation.Row() is { IsWrite: true, HasKey: true } && operation.Operation != Operation.Delete)
             {
                 AddWritten(operation.Operation is Operation.Copy or Operation.Rename ? operation.Value : operation.Key);
             }

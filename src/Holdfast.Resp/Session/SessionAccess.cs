@@ -59,6 +59,10 @@ internal sealed class SessionAccess
     /// <summary>Whether the user may read every key.</summary>
     public bool MayReadAll => Login.IsUnchecked || Login.User.Keys.AllowsRange(default, default, KeyAccess.Read);
 
+    /// <summary>The patterns of the keys that the user may read.</summary>
+    public IReadOnlyList<byte[]> ReadablePatterns =>
+        [.. (Login.IsUnchecked ? KeyRights.All : Login.User.Keys).Readable.Select(static pattern => pattern.Bytes.ToArray())];
+
     /// <summary>The error for a command that a call can't use.</summary>
     public static string NeedsConnection(string command) => $"ERR '{command}' requires a Redis protocol connection";
 

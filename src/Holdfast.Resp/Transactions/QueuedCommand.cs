@@ -18,6 +18,9 @@ internal enum ReplyForm : byte
     /// <summary>In the command's shape: of its last operation, or of the first one that failed.</summary>
     Shaped,
 
+    /// <summary>It is the result of a listing.</summary>
+    Listing,
+
     /// <summary>It is what the script gives.</summary>
     Script,
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
+using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts;
@@ -63,7 +64,7 @@ internal sealed class Transaction(BufferBudget budget)
     /// <summary>The operations of its batch.</summary>
     public byte[] Operations => Batch.Count == 0 ? [] : Batch.ToRequest(_key).Value.ToArray();
 
-    /// <summary>Whether a command reads all keys.</summary>
+    /// <summary>Whether a command reads all keys from a <see cref="Moment"/>.</summary>
     public bool ReadsAll { get; private set; }
 
     /// <summary>Whether an operation changes state.</summary>
@@ -157,7 +158,9 @@ internal sealed class Transaction(BufferBudget budget)
     public bool TryToRequest(int database, out Request request)
     {
         BatchBuilder? batch = Batch;
-        ReadOnlySpan<byte> key = _key;
+
+        // Listings conflict with most writes. With the same home, their transactions wait in one queue instead of restarting.
+        ReadOnlySpan<byte> key = Queue!.HasListings ? KeyDatabase.EmptyKey : _key;
         if (ReadsAll)
         {
             Request own = default;
@@ -168,7 +171,7 @@ internal sealed class Transaction(BufferBudget budget)
 
             // Without a key of their own those that concern all keys are decided in one place, where they take turns.
             key = default;
-            Queue!.Moment = new Moment(database);
+            Queue.Moment = new Moment(database);
             batch = Queue.Moment.Extend(own);
         }
 
@@ -247,6 +250,17 @@ internal sealed class Transaction(BufferBudget budget)
         for (int i = 1; i <= keys; i++)
         {
             Add(new Request { Operation = operation, Key = command[i] });
+        }
+    }
+
+    /// <summary>Takes a listing that covers this many partitions.</summary>
+    public void Take(ListingReply reply, in Request listing, int partitions)
+    {
+        if (TryReserve(1, (long)listing.EncodedBytes * partitions))
+        {
+            Queue!.Add(reply, listing.EncodedBytes * (partitions - 1));
+            Batch.Add(listing);
+            IsOverPartitions = true;
         }
     }
 

@@ -2,6 +2,7 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
@@ -16,13 +17,16 @@ namespace Holdfast.Resp.Transactions;
 internal sealed class TransactionExecutor(
     SessionContext context, SessionAccess access, KeyRouter router, ReplyQueue replies, RequestSender requests, ICommandHost host)
 {
-    // A transaction's snapshot follows its changes in only one database.
+    // A Moment follows a transaction's changes in only one database.
     private const string MixedDatabases = "ERR a transaction can't combine SELECT with a command that operates on a whole database";
 
     private User? _userAtMulti;
     private bool _hasSelect;
     private bool _usesAllKeys;
     private bool _hasFlush;
+
+    // Fixed at MULTI, so that an upgrade doesn't give one transaction both listings and a Moment.
+    private bool _queuesListings;
 
     // A committed transaction whose reply still waits for commands that run after the batch, and the batch's results.
     private TransactionQueue? _incomplete;
@@ -55,6 +59,7 @@ internal sealed class TransactionExecutor(
         _userAtMulti = access.Login.User;
         QueuedDatabase = context.Client.Database;
         (_hasSelect, _usesAllKeys, _hasFlush) = (false, false, false);
+        _queuesListings = context.Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.Listings;
         Current.Open();
     }
 
@@ -226,7 +231,7 @@ internal sealed class TransactionExecutor(
 
     private bool MixesDatabases(CommandSpec spec)
     {
-        _usesAllKeys |= spec.InTransaction is TransactionRule.ReadsAll or TransactionRule.ChangesAll;
+        _usesAllKeys |= !_queuesListings && spec.InTransaction is TransactionRule.ReadsAll or TransactionRule.ChangesAll;
         return _usesAllKeys && _hasSelect;
     }
 
@@ -242,7 +247,8 @@ internal sealed class TransactionExecutor(
             context.Server.Scripts.Load(command[2], isKept: true, out _);
         }
 
-        if (spec.InTransaction is TransactionRule.ReadsAll or TransactionRule.Afterwards
+        if (spec.InTransaction == TransactionRule.Afterwards
+            || (spec.InTransaction == TransactionRule.ReadsAll && (!_queuesListings || Current.Queue.IsFlushedLast))
             || (spec.InTransaction == TransactionRule.ChangesAll && router.IsCluster))
         {
             var kept = new KeptCommand(spec, command);
@@ -313,7 +319,7 @@ internal sealed class TransactionExecutor(
 
     private void SendWithScripts(TransactionQueue queue)
     {
-        if (Current.ReadsAll)
+        if (Current.ReadsAll || queue.HasListings)
         {
             replies.Writer.Error("ERR a transaction can't combine scripts with commands that operate on all keys"u8);
             return;

@@ -3,6 +3,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
@@ -19,6 +20,7 @@ internal sealed class TransactionQueue(int checks)
     private readonly List<(int Index, KeptCommand Command)> _late = [];
     private readonly Queue<KeptCommand> _ofAll = new();
     private readonly List<QueuedScript> _scripts = [];
+    private Queue<ListingReply>? _listings;
     private Lookups? _lookups;
     private int _keptBytes;
     private bool _answersLate;
@@ -43,8 +45,11 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Whether some are carried out by themselves when their turn in the reply comes.</summary>
     public bool HasOfAll => _ofAll.Count > 0;
 
-    /// <summary>Whether EXEC has nothing to run besides the operations of its batch.</summary>
-    public bool IsOnlyBatch => _scripts.Count + _late.Count + _ofAll.Count == 0 && Swaps is null;
+    /// <summary>Whether its batch has an <see cref="Operation.Listing"/>.</summary>
+    public bool HasListings => _listings is not null;
+
+    /// <summary>Whether EXEC has nothing to run besides operations on keys.</summary>
+    public bool IsOnlyBatch => _scripts.Count + _late.Count + _ofAll.Count == 0 && Swaps is null && !HasListings;
 
     /// <summary>Whether one of them deletes all keys of the node, once the others are done. Commands on all keys that follow it show what is there then.</summary>
     public bool IsFlushedLast { get; private set; }
@@ -98,6 +103,14 @@ internal sealed class TransactionQueue(int checks)
         IsFlushedLast |= command.Spec.InTransaction == TransactionRule.ChangesAll;
         _commands.Add(new QueuedCommand(ReplyForm.OfAll, default, default, 0));
         _keptBytes += command.Bytes;
+    }
+
+    /// <summary>Appends a listing, with the size of the copies that the partitions get of its operation.</summary>
+    public void Add(ListingReply listing, int copyBytes)
+    {
+        (_listings ??= new()).Enqueue(listing);
+        _commands.Add(new QueuedCommand(ReplyForm.Listing, Operation.Listing, default, 1));
+        _keptBytes += copyBytes;
     }
 
     /// <summary>Appends the lookup of a key that the next command reads. Its item comes before the command's own.</summary>
@@ -221,6 +234,10 @@ internal sealed class TransactionQueue(int checks)
                 break;
             case ReplyForm.Shaped:
                 WriteShaped(writer, command, ref items);
+                break;
+            case ReplyForm.Listing:
+                Reply listed = Next(ref items, command.Operation);
+                _listings!.Dequeue().Write(writer, listed.Number, listed.Payload);
                 break;
             case ReplyForm.Receivers:
                 writer.Integer(command.Length);

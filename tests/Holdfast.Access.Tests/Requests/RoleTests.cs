@@ -91,6 +91,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         linsert: writer admin
         list: reader writer admin
         listeners: reader writer admin
+        listing: reader writer admin
         llen: reader writer admin
         lmove: writer admin
         lmpop: writer admin

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Cluster;
@@ -108,13 +109,19 @@ public sealed class RedirectionTests : IDisposable
         Assert.Equal(":0\r\n", _client.Call("CLUSTER", "COUNTKEYSINSLOT", $"{_shards.SlotOf(Encoding.ASCII.GetBytes(keys[1]))}"));
     }
 
-    [Fact]
-    public void In_a_transaction_they_cover_what_this_node_leads_and_deleting_all_comes_last()
+    [Theory]
+    [InlineData(FeatureLevels.Listings - 1)]
+    [InlineData(FeatureLevels.Listings)]
+    public void In_a_transaction_they_cover_what_this_node_leads_and_deleting_all_comes_last(uint level)
     {
+        _shards.Current = _shards.Current with { FeatureLevel = new FeatureLevelView(level, level, []) };
         foreach (uint partition in (uint[])[0, 1, 2, 3])
         {
             _plain.Call("SET", _shards.KeyIn(partition), "1");
         }
+
+        string listed = $"*2\r\n$2\r\n{_shards.KeyIn(0)}\r\n$2\r\n{_shards.KeyIn(3)}\r\n";
+        Assert.EndsWith($"*2\r\n{listed}*2\r\n$1\r\n0\r\n{listed}", _client.Send("MULTI\r\nKEYS *\r\nSCAN 0\r\nEXEC\r\n"));
 
         string key = _shards.KeyIn(0, "new");
         Assert.EndsWith("*4\r\n:2\r\n+OK\r\n:3\r\n:1\r\n", _client.Send($"MULTI\r\nDBSIZE\r\nSET {key} 1\r\nDBSIZE\r\nDEL {key}\r\nEXEC\r\n"));

@@ -4,7 +4,7 @@ using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Tests.Transactions;
 
-/// <summary>Commands on all keys stand anywhere in a transaction, and show them as they are at their place.</summary>
+/// <summary>Below feature level 18, the commands on all keys in a transaction read a snapshot after the commit.</summary>
 public sealed class AllKeysTests : IDisposable
 {
     private readonly FakeNode _node = new(partitions: 2);

@@ -27,6 +27,13 @@ internal sealed class BatchClient(TestCluster cluster)
         return this;
     }
 
+    /// <summary>Adds an operation to the next batch.</summary>
+    public BatchClient Add(in Request operation)
+    {
+        _batch.Add(operation);
+        return this;
+    }
+
     /// <summary>Sends the batch.</summary>
     public BatchReply Send(uint node, string key, bool sequential = false, RequestFlags flags = RequestFlags.None, string token = "") =>
         Wait(Begin(node, key, sequential, flags, token));

@@ -73,7 +73,10 @@ internal static class LevelCheck
         ReadOnlySpan<byte> operations = request.Value;
         while (Request.TryRead(operations, out Request operation, out int consumed) == OperationStatus.Done)
         {
-            highest = Math.Max(highest, operation.Operation.HasKey() ? LevelOf(operation) : IsOfDatabase(operation) ? FeatureLevels.Collections : FeatureLevels.WholeTransactions);
+            uint level = operation.Operation.HasKey() || operation.Operation == Operation.Listing ? LevelOf(operation)
+                : IsOfDatabase(operation) ? FeatureLevels.Collections
+                : FeatureLevels.WholeTransactions;
+            highest = Math.Max(highest, level);
             operations = operations[consumed..];
         }
 

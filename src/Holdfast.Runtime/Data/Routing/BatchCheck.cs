@@ -53,13 +53,16 @@ internal static class BatchCheck
     private static bool BeginsWithAll(in Request batch) =>
         Request.TryRead(batch.Value, out Request first, out _) == OperationStatus.Done && !first.Operation.HasKey();
 
-    /// <summary>The same, of the operations alone.</summary>
-    public static Fault? RefuseOperations(in Request batch, PartitionId home, SlotRanges ranges, PartitionBy partitionBy, int maxValueBytes, out bool isSpread)
+    /// <summary>The same, of the operations alone. In a prepare, a listing is about one partition's share.</summary>
+    public static Fault? RefuseOperations(
+        in Request batch, PartitionId home, SlotRanges ranges, PartitionBy partitionBy, int maxValueBytes, out bool isSpread,
+        bool isPrepare = false)
     {
         isSpread = false;
         bool isSequential = (batch.Flags & RequestFlags.Sequential) != RequestFlags.None;
         bool afterChecks = false;
         int count = 0;
+        long listingBytes = 0;
         ReadOnlySpan<byte> rest = batch.Value;
         for (; !rest.IsEmpty; count++)
         {
@@ -76,7 +79,14 @@ internal static class BatchCheck
                 return fault;
             }
 
-            isSpread |= KeysPlace.Of(operation, ranges, partitionBy) != home;
+            bool isListing = operation.Operation == Operation.Listing;
+            isSpread |= isListing ? !isPrepare : KeysPlace.Of(operation, ranges, partitionBy) != home;
+
+            // Each partition gets a copy of a listing.
+            if (isListing && !isPrepare && (listingBytes += (long)consumed * ranges.Partitions) > Limits.MaxBatchBytes)
+            {
+                return RequestCheck.Fault(FaultCode.ValueTooLarge, LimitErrors.ChangesTooLarge(Limits.MaxBatchOperations));
+            }
 
             bool isCheck = operation.Row().IsCheck;
             if (isSequential && afterChecks && isCheck)

@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Runtime.Data.PubSub;
 
 namespace Holdfast.Runtime.Data.Routing;
@@ -91,6 +92,11 @@ internal static class RequestCheck
         {
             // The sending node has limited the size of the value.
             return null;
+        }
+
+        if (request.Operation == Operation.Listing)
+        {
+            return ListingQuery.TryRead(request.Value, out _) ? null : Fault(FaultCode.BadRequest, "the query of a listing is malformed");
         }
 
         if (request.Operation == Operation.CountRange)

@@ -27,7 +27,9 @@ internal static class StepCheck
             return null;
         }
 
-        return BatchCheck.RefuseOperations(StepRequest.BatchOf(step), step.Partition, ranges, partitionBy, maxValueBytes, out bool isSpread)
+        bool isPrepare = step.Operation == Operation.Prepare && body.Members.IsEmpty;
+        return BatchCheck.RefuseOperations(
+                StepRequest.BatchOf(step), step.Partition, ranges, partitionBy, maxValueBytes, out bool isSpread, isPrepare)
             ?? (isSpread ? RequestCheck.Fault(FaultCode.BadRequest, "invalid transaction request: it includes keys of another partition") : null);
     }
 

@@ -4,6 +4,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Scripting.Remote;
@@ -20,6 +21,9 @@ internal sealed class ComputedBatch : DraftJob
     // Copying so many bytes takes about as long.
     private const int ElementBytes = 512;
 
+    // Each listing goes through the keys that the batch has used before it, without a pause.
+    private const long MaxListedKeys = 1 << 22;
+
     private readonly EngineOptions _options;
     private readonly byte[] _request;
     private readonly ReplyHandler _onReply;
@@ -27,6 +31,7 @@ internal sealed class ComputedBatch : DraftJob
     private readonly ArrayBufferWriter<byte> _reply = new();
     private readonly BatchBuilder _next = new();
     private int _done;
+    private long _listedKeys;
 
     /// <summary>A job that has not run yet.</summary>
     /// <param name="options">The engine's options.</param>
@@ -47,7 +52,10 @@ internal sealed class ComputedBatch : DraftJob
     /// <summary>The database that <see cref="Scope"/> is about, if it is about one.</summary>
     public byte Database { get; private set; }
 
-    /// <summary>The encoded reply of the last run, without the revisions of its changes, which only the partitions know.</summary>
+    /// <summary>The listings of the last run. The partitions run them before its changes.</summary>
+    public List<ListingMerge> Listings { get; } = [];
+
+    /// <summary>The encoded reply of the last run, without what only the partitions know: new revisions, and listed keys.</summary>
     public ReadOnlyMemory<byte> EncodedReply => _reply.WrittenMemory;
 
     /// <inheritdoc/>
@@ -87,7 +95,8 @@ internal sealed class ComputedBatch : DraftJob
         }
 
         _items.ResetWrittenCount();
-        (_done, Scope, Database) = (0, TransactionFlags.None, 0);
+        Listings.Clear();
+        (_done, _listedKeys, Scope, Database) = (0, 0, TransactionFlags.None, 0);
         Reply reply = Execute(workspace, Batch);
         if (reply is { Fault: FaultCode.ValueTooLarge, Outcome: Outcome.Done } || _items.WrittenCount > workspace.MaxReplyBytes)
         {
@@ -106,6 +115,7 @@ internal sealed class ComputedBatch : DraftJob
         {
             // The commit still checks the keys, since the failure follows from them.
             Scope = TransactionFlags.None;
+            Listings.Clear();
             workspace.GiveUp();
         }
 
@@ -121,7 +131,7 @@ internal sealed class ComputedBatch : DraftJob
         ReadOnlySpan<byte> rest = batch.Value;
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
-            if (operation.Operation is not (Operation.Flush or Operation.Cut))
+            if (operation.Operation is not (Operation.Flush or Operation.Cut or Operation.Listing))
             {
                 // No key has such a revision, and it must not be taken for that of a copy.
                 operation.Revision = Workspace.IsOwn(operation.Revision) ? CopyConditions.Unmet : operation.Revision;
@@ -134,7 +144,19 @@ internal sealed class ComputedBatch : DraftJob
                 return failure;
             }
 
-            if (!TryExecuteOnAll(workspace, operation))
+            if (operation.Operation == Operation.Listing)
+            {
+                if ((_listedKeys += workspace.Keys.Count) > MaxListedKeys)
+                {
+                    return TransactionReplies.ReplyTooLong with
+                    {
+                        Payload = "the transaction has too many DBSIZE, KEYS, SCAN or RANDOMKEY commands for its number of keys"u8,
+                    };
+                }
+
+                AddListing(workspace, ListingQuery.Read(operation.Value));
+            }
+            else if (!TryExecuteOnAll(workspace, operation))
             {
                 ReadOnlySpan<byte> detail = "a transaction can flush either one database or all databases"u8;
                 return new Reply { Fault = FaultCode.BadRequest, Outcome = Outcome.NotApplied, Number = _done, Payload = detail };
@@ -180,6 +202,14 @@ internal sealed class ComputedBatch : DraftJob
         }
 
         _items.Advance(items.Length);
+    }
+
+    private void AddListing(Workspace workspace, ListingQuery query)
+    {
+        bool isFlushed = Scope.HasFlag(TransactionFlags.Flushes)
+            && (!Scope.HasFlag(TransactionFlags.OfDatabase) || Database == query.Database);
+        Listings.Add(new ListingMerge(query, _done, DraftChanges.Of(workspace, query, isFlushed)));
+        default(BatchItem).Write(_items);
     }
 
     private bool TryExecuteOnAll(Workspace workspace, in Request operation)

@@ -69,7 +69,7 @@ internal sealed partial class Coordinator
             return;
         }
 
-        var operations = SpreadBatch.Of(home, commit.ToParts(maxOperations));
+        var operations = SpreadBatch.Of(home, job.Listings, commit.ToParts(maxOperations - job.Listings.Count), _table.Ranges!);
         if (job.Scope != TransactionFlags.None)
         {
             operations.ReachAll(_table.Ranges!.Partitions);

@@ -14,6 +14,9 @@ namespace Holdfast.Runtime.Data.Transactions;
 /// <content>The steps of a transaction up to its commit: prepare and decide.</content>
 internal sealed partial class Coordinator
 {
+    /// <summary>Listing this many keys may take longer than a first attempt.</summary>
+    private const long ManyKeys = 1 << 20;
+
     private void NameAttempt(Transaction transaction)
     {
         transaction.Failure = default;
@@ -125,14 +128,16 @@ internal sealed partial class Coordinator
     {
         transaction.Phase = TransactionPhase.Prepares;
         bool isLarge = transaction.Batch.Parts.Sum(static part => (long)part.Operations.Length) >= WorkProgress.LargeBytes;
-        SetLifetime(transaction, isLarge);
+        bool walksManyKeys = transaction.Batch.WalksKeys
+            && transaction.Home.Machine.State.Count * transaction.Batch.Parts.Count >= ManyKeys;
+        SetLifetime(transaction, isLarge || walksManyKeys);
         if (isLarge)
         {
             _table.Deadlines.Progress.Note();
         }
 
         // A transaction on all keys locks whole partitions, so pacing would only make other clients wait longer.
-        bool mayPace = transaction is { Round: null, Scope: TransactionFlags.None };
+        bool mayPace = transaction is { Round: null, Scope: TransactionFlags.None, Batch.HasListings: false };
         transaction.Pacer = mayPace ? StepPacer.For(transaction.Batch, _options.WaveKeys) : null;
 
         // The later rounds of a plan must lock all keys right behind the aborts (see EndRound).
@@ -272,9 +277,17 @@ internal sealed partial class Coordinator
 
         transaction.WasPrepared = true;
         transaction.Round?.Members.ForEach(static member => member.WasPrepared = true);
-        if (transaction.IsPlanned)
+        if (transaction.Batch.MergeListings(_table.Ranges!) is { } limit)
+        {
+            Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], TransactionReplies.ReplyTooLong with { Payload = limit }));
+        }
+        else if (transaction.IsPlanned)
         {
             EndRound(transaction, transaction.Plan!);
+        }
+        else if (transaction.Batch.HasListings)
+        {
+            DecideWithListings(transaction);
         }
         else if (transaction.Round?.FindOversized() is { } oversized)
         {
@@ -294,6 +307,22 @@ internal sealed partial class Coordinator
         }
     }
 
+    /// <summary>Completes the reply before the decision, so that nothing can fail after the commit.</summary>
+    private void DecideWithListings(Transaction transaction)
+    {
+        ReadOnlyMemory<byte> items = transaction.IsComputed
+            ? transaction.Batch.WithListings(transaction.Computed[Reply.HeaderBytes..])
+            : transaction.Batch.Merge(transaction.Id);
+        if (RefuseReply(transaction, items.Length) is { Fault: not FaultCode.None } refusal)
+        {
+            Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], refusal));
+            return;
+        }
+
+        transaction.Computed = _replies.SuccessOf(transaction, items.Span);
+        Decide(transaction);
+    }
+
     /// <summary>The refusal of a transaction whose reply would be too long; a reply without a fault if it fits.</summary>
     private Reply RefuseReply(Transaction transaction, long replyBytes) =>
         ReplyLimits.Exceeds(replyBytes, transaction.ReplyLimit) ? TransactionReplies.OverBudget(transaction.ReplyLimit)
@@ -306,7 +335,7 @@ internal sealed partial class Coordinator
         TransactionFlags flags = (failure.IsEmpty ? TransactionFlags.None : TransactionFlags.Fails)
             | (transaction.Batch.IsSequential ? TransactionFlags.Sequential : TransactionFlags.None)
             | (transaction.IsComputed ? TransactionFlags.Computed : TransactionFlags.None)
-            | (transaction.IsPlanned ? TransactionFlags.HomePrepared : transaction.Scope);
+            | (transaction.PreparesHome ? TransactionFlags.HomePrepared : transaction.Scope);
         TransactionBody body = transaction.Describe(flags);
         byte[] participants = new byte[transaction.Batch.Parts.Count * sizeof(uint)];
         int written = 0;
@@ -321,7 +350,7 @@ internal sealed partial class Coordinator
         body.Participants = participants.AsSpan(0, written);
         body.Answer = answer.WrittenSpan;
         body.Members = transaction.Round is { } round ? round.Describe(transaction.Batch.Parts[0]) : default;
-        body.Operations = failure.IsEmpty && !transaction.IsPlanned ? transaction.Batch.Parts[0].Operations : default;
+        body.Operations = failure.IsEmpty && !transaction.PreparesHome ? transaction.Batch.Parts[0].Operations : default;
 
         // The home partition's results are known only when it applies the decision, so it checks the size of the whole reply.
         bool checksReply = !body.Operations.IsEmpty && transaction.Level >= FeatureLevels.AtomicLimits;

@@ -54,11 +54,21 @@ internal static class RequestNames
     public static void VisitAll<TVisitor>(scoped ReadOnlySpan<byte> operations, ref TVisitor visitor)
         where TVisitor : INameVisitor
     {
+        ListedPrefix listed = default;
         while (Request.TryRead(operations, out Request operation, out int consumed) == OperationStatus.Done)
         {
             operations = operations[consumed..];
-            VisitOne(operation, ref visitor);
+            if (operation.Operation == Operation.Listing)
+            {
+                listed.Add(operation.Value);
+            }
+            else
+            {
+                VisitOne(operation, ref visitor);
+            }
         }
+
+        listed.Visit(ref visitor);
     }
 
     private static void VisitStep<TVisitor>(in TransactionBody step, ref TVisitor visitor)
@@ -109,7 +119,7 @@ internal static class RequestNames
 
         public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten)
         {
-            // A flush or snapshot names no key.
+            // A flush, snapshot or listing names no key.
         }
     }
 }

@@ -4,6 +4,7 @@ using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Runtime.Data.Routing;
 
 namespace Holdfast.Runtime.Data.Transactions;
@@ -15,6 +16,9 @@ internal sealed class SpreadBatch
 
     private readonly List<Part> _parts = [];
     private readonly List<int> _cuts = [];
+
+    // By the index that the parts know them by.
+    private Dictionary<int, ListingMerge>? _listings;
     private int _count;
 
     private SpreadBatch()
@@ -32,6 +36,12 @@ internal sealed class SpreadBatch
 
     /// <summary>Whether it asks for the moment before it.</summary>
     public bool Cuts => _cuts.Count > 0;
+
+    /// <summary>Whether it has an <see cref="Operation.Listing"/>.</summary>
+    public bool HasListings => _listings is not null;
+
+    /// <summary>Whether the work of a listing grows with the number of keys.</summary>
+    public bool WalksKeys => _listings?.Values.Any(static listing => listing.WalksKeys) == true;
 
     /// <summary>The bytes of the reply without the home partition's results, once the other partitions have prepared.</summary>
     public long OtherResultBytes => (_cuts.Count * (long)MomentBytes) + _parts.Skip(1).Sum(static part => (long)part.Items.Length);
@@ -59,6 +69,10 @@ internal sealed class SpreadBatch
             {
                 spread._cuts.Add(spread._count++);
             }
+            else if (operation.Operation == Operation.Listing)
+            {
+                spread.Add(new ListingMerge(ListingQuery.Read(operation.Value), spread._count, new DraftChanges()), ranges);
+            }
             else if (KeysPlace.Of(operation, ranges, partitionBy) is { } partition)
             {
                 spread.PartOf(partition).Add(rest[..consumed], spread._count++);
@@ -79,11 +93,14 @@ internal sealed class SpreadBatch
         return spread;
     }
 
-    /// <summary>A batch of operations that are split already. It keeps their memory.</summary>
-    public static SpreadBatch Of(PartitionId home, IEnumerable<(PartitionId Partition, ReadOnlyMemory<byte> Operations)> parts)
+    /// <summary>A batch of listings, followed by operations that are split already. It keeps their memory.</summary>
+    public static SpreadBatch Of(
+        PartitionId home, List<ListingMerge> listings, IEnumerable<(PartitionId Partition, ReadOnlyMemory<byte> Operations)> parts,
+        SlotRanges ranges)
     {
         var spread = new SpreadBatch();
         spread.PartOf(home);
+        listings.ForEach(listing => spread.Add(listing, ranges));
         foreach ((PartitionId partition, ReadOnlyMemory<byte> operations) in parts.Where(static part => !part.Operations.IsEmpty))
         {
             spread._count += spread.PartOf(partition).Adopt(operations, firstIndex: spread._count);
@@ -125,6 +142,44 @@ internal sealed class SpreadBatch
         }
     }
 
+    /// <summary>Computes the listings' results, once each part has its items. Returns the error if one exceeds a limit.</summary>
+    public byte[]? MergeListings(SlotRanges ranges)
+    {
+        if (_listings is null)
+        {
+            return null;
+        }
+
+        foreach (ListingMerge listing in _listings.Values)
+        {
+            listing.Shares.Clear();
+        }
+
+        foreach (Part part in _parts.OrderBy(static part => part.Partition.Value))
+        {
+            ReadOnlyMemory<byte> items = part.Items;
+            foreach (int index in part.Indexes)
+            {
+                ReadOnlyMemory<byte> item = TakeItem(ref items);
+                _listings.GetValueOrDefault(index)?.Shares.Add((part.Partition, item));
+            }
+        }
+
+        return _listings.Values.Select(listing => listing.Merge(ranges)).FirstOrDefault(static error => error is not null);
+    }
+
+    /// <summary>The items that a draft has computed, with the results of <see cref="MergeListings"/> in their places.</summary>
+    public ReadOnlyMemory<byte> WithListings(ReadOnlyMemory<byte> drafted)
+    {
+        List<ReadOnlyMemory<byte>> items = [];
+        while (!drafted.IsEmpty)
+        {
+            items.Add(TakeItem(ref drafted));
+        }
+
+        return JoinWithListings([.. items]);
+    }
+
     /// <summary>The items of all operations, in their order, once each part has its own.</summary>
     /// <param name="id">The transaction, which names the moment if one was asked for.</param>
     public ReadOnlyMemory<byte> Merge(TransactionId id)
@@ -138,7 +193,7 @@ internal sealed class SpreadBatch
         }
 
         _parts.ForEach(part => Place(part, part.Items, items));
-        return Join(items);
+        return _listings is null ? Join(items) : JoinWithListings(items);
     }
 
     /// <summary>The items of all operations, in their order, from a kept result.</summary>
@@ -205,12 +260,42 @@ internal sealed class SpreadBatch
     {
         foreach (int index in part.Indexes)
         {
-            ReadOnlySpan<byte> rest = items.Span;
-            bool read = BatchItem.TryRead(ref rest, out _);
-            Invariant.Require(read, "a partition answers each operation that it has carried out");
-            all[index] = items[..^rest.Length];
-            items = items[^rest.Length..];
+            all[index] = TakeItem(ref items);
         }
+    }
+
+    private static ReadOnlyMemory<byte> TakeItem(ref ReadOnlyMemory<byte> items)
+    {
+        ReadOnlySpan<byte> rest = items.Span;
+        bool read = BatchItem.TryRead(ref rest, out _);
+        Invariant.Require(read, "a partition answers each operation that it has carried out");
+        ReadOnlyMemory<byte> item = items[..^rest.Length];
+        items = items[^rest.Length..];
+        return item;
+    }
+
+    private ReadOnlyMemory<byte> JoinWithListings(ReadOnlyMemory<byte>[] items)
+    {
+        foreach (ListingMerge listing in _listings!.Values)
+        {
+            items[listing.Index] = listing.Result;
+        }
+
+        return Join(items);
+    }
+
+    private void Add(ListingMerge listing, SlotRanges ranges)
+    {
+        ReadOnlySpan<byte> step = listing.EncodeStep();
+        for (uint partition = 0; partition < ranges.Partitions; partition++)
+        {
+            if (listing.Needs(new PartitionId(partition), ranges))
+            {
+                PartOf(new PartitionId(partition)).Add(step, _count);
+            }
+        }
+
+        (_listings ??= []).Add(_count++, listing);
     }
 
     /// <summary>The operations of one partition.</summary>
@@ -240,17 +325,18 @@ internal sealed class SpreadBatch
         /// <summary>Adds the operations of a merged round's member, which keeps their indexes itself.</summary>
         public void Append(Part member) => _operations.Write(member.Operations);
 
-        /// <summary>Takes all of its operations at once, and returns their number.</summary>
+        /// <summary>Takes all of its further operations at once, and returns their number.</summary>
         public int Adopt(ReadOnlyMemory<byte> operations, int firstIndex)
         {
-            _adopted = operations;
+            int before = Indexes.Count;
+            _adopted = before == 0 ? operations : (byte[])[.. Operations, .. operations.Span];
             ReadOnlySpan<byte> rest = operations.Span;
             for (; Request.TryRead(rest, out _, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
             {
-                Indexes.Add(firstIndex + Indexes.Count);
+                Indexes.Add(firstIndex + Indexes.Count - before);
             }
 
-            return Indexes.Count;
+            return Indexes.Count - before;
         }
 
         /// <summary>Adds an operation.</summary>

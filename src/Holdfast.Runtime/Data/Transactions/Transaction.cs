@@ -72,6 +72,12 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether its operations are computed from its keys.</summary>
     public bool IsComputed { get; } = batch is null;
 
+    /// <summary>Whether the home partition prepares too, because the coordinator needs all results before the decision.</summary>
+    public bool PreparesHome => IsPlanned || Batch.HasListings;
+
+    /// <summary>Whether its reply is <see cref="Computed"/>, and not made of the results of its commit.</summary>
+    public bool HasComputedReply => IsComputed || Batch.HasListings;
+
     /// <summary>What the present attempt does to all keys, if anything.</summary>
     public TransactionFlags Scope { get; private set; } = batch is { Cuts: true } ? TransactionFlags.Cuts : TransactionFlags.None;
 
@@ -174,10 +180,10 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public IEnumerable<SpreadBatch.Part> Others => Batch.Parts.Skip(1);
 
     /// <summary>The parts of the partitions that prepare in the current attempt.</summary>
-    public IEnumerable<SpreadBatch.Part> Preparing => IsPlanned ? Batch.Parts : Others;
+    public IEnumerable<SpreadBatch.Part> Preparing => PreparesHome ? Batch.Parts : Others;
 
     /// <summary>See <see cref="SpreadBatch.OtherResultBytes"/>. Zero if the reply is computed and not made of these results.</summary>
-    public long OtherResultBytes => IsComputed ? 0 : Batch.OtherResultBytes;
+    public long OtherResultBytes => HasComputedReply ? 0 : Batch.OtherResultBytes;
 
     /// <summary>What its steps need when memory is full.</summary>
     public MemoryClaim Claim { get; } = MemoryClaim.ForSteps(request.Decode(), isComputed: batch is null);

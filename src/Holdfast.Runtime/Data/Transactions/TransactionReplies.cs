@@ -35,7 +35,7 @@ internal sealed class TransactionReplies(NodeId self)
     /// <summary>Writes the answer that the home partition keeps for a retry; nothing if it needn't keep one.</summary>
     public static void WriteKept(Transaction transaction, IBufferWriter<byte> output)
     {
-        if (!transaction.Failure.IsEmpty || (transaction.IsKept && transaction.IsComputed))
+        if (!transaction.Failure.IsEmpty || (transaction.IsKept && transaction.HasComputedReply))
         {
             output.Write([ReplyMark]);
             output.Write((transaction.Failure.IsEmpty ? transaction.Computed : transaction.Failure).Span);
@@ -102,7 +102,7 @@ internal sealed class TransactionReplies(NodeId self)
     /// <summary>Replies to a committed transaction: all its partitions have applied it, or the client needs no revisions.</summary>
     public void SendDone(Transaction transaction)
     {
-        if (transaction.IsComputed || !transaction.Failure.IsEmpty)
+        if (transaction.HasComputedReply || !transaction.Failure.IsEmpty)
         {
             Send(transaction, transaction.Failure.IsEmpty ? transaction.Computed : transaction.Failure);
         }

@@ -206,6 +206,13 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public bool HasChanged(ReadOnlySpan<byte> name) =>
         _byName.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out ScriptKey? key) && HasChanged(key);
 
+    /// <summary>The keys that the run has created, changed or deleted. One that has changed at its leader is fetched.</summary>
+    public IEnumerable<ScriptKey> FindChanged()
+    {
+        _remote?.BeforeListing();
+        return Keys.Where(HasChanged);
+    }
+
     /// <summary>Whether a key with this deadline has expired for the run.</summary>
     public bool IsPast(ulong deadlineMs) => deadlineMs != 0 && deadlineMs <= _nowMs;
 

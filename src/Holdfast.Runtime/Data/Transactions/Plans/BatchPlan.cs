@@ -69,7 +69,8 @@ internal sealed class BatchPlan
         ReadOnlySpan<byte> rest = batch.Value;
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
-            if (operation.Operation == Operation.Cut || KeysPlace.Of(operation, table.Ranges!, table.PartitionBy) is not null)
+            if (operation.Operation is Operation.Cut or Operation.Listing
+                || KeysPlace.Of(operation, table.Ranges!, table.PartitionBy) is not null)
             {
                 plan._operations.Add((rest[..consumed].ToArray(), null, operation.Id));
                 continue;

@@ -3,11 +3,11 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
-namespace Holdfast.Resp.Transactions;
+namespace Holdfast.Resp.Legacy;
 
 /// <summary>
-/// All keys at a place of a transaction, for the commands there that read them: those of the moment before the transaction, which the partitions keep, but for what it
-/// had changed by then. That follows from the answers to its operations, which are read one by one.
+/// Below <see cref="FeatureLevels.Listings"/>, the commands of a transaction that read all keys run after its commit. They read a snapshot
+/// from before the transaction, and this class corrects that by the results of the operations up to their position.
 /// </summary>
 internal sealed class Moment
 {

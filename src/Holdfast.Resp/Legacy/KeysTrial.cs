@@ -1,0 +1,18 @@
+using Holdfast.Api;
+using Holdfast.Resp.Commands;
+using Holdfast.Resp.Pending;
+using Holdfast.Resp.Protocol;
+
+namespace Holdfast.Resp.Legacy;
+
+/// <summary>Below <see cref="FeatureLevels.Listings"/>, KEYS runs after the commit, so its limits are checked before.</summary>
+internal static class KeysTrial
+{
+    /// <summary>The <see cref="CommandTrial"/> of KEYS.</summary>
+    public static GatheredReply? Start(RespSession session, in RespCommand command, ulong number)
+    {
+        KeyListing trial = new(KeyCommands.KeysQuery(session, command[1])) { Number = number, IsTrial = true };
+        trial.Start(session, session.Covered(Operation.List));
+        return trial.Outstanding > 0 ? trial : null;
+    }
+}

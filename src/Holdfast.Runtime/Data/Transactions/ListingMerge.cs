@@ -1,0 +1,157 @@
+using System.Buffers;
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Placement;
+using Holdfast.Primitives;
+using Holdfast.Redis;
+
+namespace Holdfast.Runtime.Data.Transactions;
+
+/// <summary>Combines the partitions' shares of one <see cref="Operation.Listing"/> into its result (docs/adr/0078).</summary>
+/// <param name="query">The listing.</param>
+/// <param name="index">Its index in its batch.</param>
+/// <param name="draft">What a draft has changed before it. Empty if the partitions run the earlier operations themselves.</param>
+internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges draft)
+{
+    public int Index => index;
+
+    /// <summary>Whether its work grows with the number of keys.</summary>
+    public bool WalksKeys => query.Kind == ListingKind.Keys && !draft.IsFlushed;
+
+    /// <summary>The partitions' items in the current attempt, in the order of the partitions.</summary>
+    public List<(PartitionId Partition, ReadOnlyMemory<byte> Item)> Shares { get; } = [];
+
+    /// <summary>The encoded item, after <see cref="Merge"/> has succeeded.</summary>
+    public ReadOnlyMemory<byte> Result { get; private set; }
+
+    /// <summary>Whether a partition has a share.</summary>
+    public bool Needs(PartitionId partition, SlotRanges ranges) => !draft.IsFlushed && query.Covers(partition)
+        && (query.Kind != ListingKind.Scan || (ulong)query.Position < ScanCursor.AfterSlot(ranges.RangeOf(partition).Last).Value);
+
+    /// <summary>The encoded operation for the partitions. Its limits leave room for the names that the draft replaces.</summary>
+    public ReadOnlySpan<byte> EncodeStep()
+    {
+        ListingQuery step = query.Kind == ListingKind.Scan || draft.Replaced.Count == 0 ? query : query with
+        {
+            MaxKeys = (int)Math.Min((long)query.MaxKeys + draft.Replaced.Count, int.MaxValue),
+            MaxBytes = long.CreateSaturating((Int128)query.MaxBytes + draft.Replaced.Sum(static name => (long)name.Length)),
+        };
+        var encoded = new ArrayBufferWriter<byte>();
+        step.ToRequest().Write(encoded);
+        return encoded.WrittenSpan;
+    }
+
+    /// <summary>Computes <see cref="Result"/>. Returns the error if the listing exceeds a limit, and otherwise null.</summary>
+    public byte[]? Merge(SlotRanges ranges)
+    {
+        foreach ((_, ReadOnlyMemory<byte> share) in Shares)
+        {
+            if (ItemOf(share) is { Fault: not FaultCode.None } failed)
+            {
+                return StoredErrors.Explain(failed.Payload).ToArray();
+            }
+        }
+
+        var names = new ListedNames();
+        long number = query.Kind switch
+        {
+            ListingKind.Count => Shares.Sum(static share => ItemOf(share.Item).Number) + draft.Difference,
+            ListingKind.Keys => MergeKeys(names),
+            ListingKind.Scan => MergeScan(names, ranges),
+            _ => MergeRandom(names),
+        };
+        if (query.Kind == ListingKind.Keys && names.Exceeds(query))
+        {
+            return Encoding.UTF8.GetBytes(query.TooManyKeys);
+        }
+
+        var result = new ArrayBufferWriter<byte>(BatchItem.HeaderBytes + names.Payload.Length);
+        new BatchItem { Flags = BatchItemFlags.HasPayload, Number = number, Payload = names.Payload }.Write(result);
+        Result = result.WrittenMemory;
+        return null;
+    }
+
+    private static BatchItem ItemOf(ReadOnlyMemory<byte> share)
+    {
+        ReadOnlySpan<byte> encoded = share.Span;
+        _ = BatchItem.TryRead(ref encoded, out BatchItem item);
+        return item;
+    }
+
+    private void AddStored(ReadOnlySpan<byte> payload, ListedNames names, int maxNames = int.MaxValue)
+    {
+        HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> replaced = draft.Replaced.GetAlternateLookup<ReadOnlySpan<byte>>();
+        while (names.Count < maxNames && ListedNames.TryRead(ref payload, out ReadOnlySpan<byte> name))
+        {
+            if (!replaced.Contains(name))
+            {
+                names.Add(name);
+            }
+        }
+    }
+
+    private long MergeKeys(ListedNames names)
+    {
+        draft.Shown.ForEach(key => names.Add(key.Name));
+        for (int i = 0; i < Shares.Count && !names.Exceeds(query); i++)
+        {
+            AddStored(ItemOf(Shares[i].Item).Payload, names);
+        }
+
+        return names.Count;
+    }
+
+    // A page goes on into the next partitions until it has examined COUNT keys.
+    private long MergeScan(ListedNames names, SlotRanges ranges)
+    {
+        (long next, long examined) = (0, 0);
+        for (int i = 0; i < Shares.Count && next == 0; i++)
+        {
+            BatchItem share = ItemOf(Shares[i].Item);
+            AddStored(share.Payload, names);
+            examined += share.Length;
+            bool endsHere = i + 1 < Shares.Count && (examined >= query.MaxKeys || names.Bytes >= Limits.PageBytes);
+            next = share.Number == 0 && endsHere
+                ? (long)ScanCursor.AtSlot(ranges.RangeOf(Shares[i + 1].Partition).First).Value
+                : share.Number;
+        }
+
+        foreach ((byte[] name, long position) in draft.Shown)
+        {
+            if (position >= query.Position && (next == 0 || position < next))
+            {
+                names.Add(name);
+            }
+        }
+
+        return next;
+    }
+
+    // Draws a partition or the draft by the number of its keys, and goes on to the others if it has no key left.
+    private long MergeRandom(ListedNames names)
+    {
+        var random = new SeededRandom(~(ulong)query.Position);
+        long total = Shares.Sum(static share => ItemOf(share.Item).Number) + draft.Shown.Count;
+        long drawn = (long)(random.NextUInt64() % (ulong)Math.Max(total, 1));
+        int first = 0;
+        while (first < Shares.Count && (drawn -= ItemOf(Shares[first].Item).Number) >= 0)
+        {
+            first++;
+        }
+
+        for (int i = 0; i <= Shares.Count && names.Count == 0; i++)
+        {
+            int source = (first + i) % (Shares.Count + 1);
+            if (source < Shares.Count)
+            {
+                AddStored(ItemOf(Shares[source].Item).Payload, names, maxNames: 1);
+            }
+            else if (draft.Shown.Count > 0)
+            {
+                names.Add(draft.Shown[random.Next(draft.Shown.Count)].Name);
+            }
+        }
+
+        return names.Count;
+    }
+}
