@@ -165,6 +165,17 @@ public sealed class ListingTests : IDisposable
         Assert.Equal(1, Run(_client, "DBSIZE").Number);
     }
 
+    [Theory]
+    [InlineData("SET k 1")]
+    [InlineData("SADD k a")]
+    public void A_collection_that_is_created_after_a_flush_replaces_the_flushed_key(string before)
+    {
+        Run(_client, before);
+
+        Assert.Equal("1 1 OK", string.Join(' ', Flatten(Exec("FLUSHDB", "SADD k a", "DBSIZE"))));
+        Assert.Equal(["a"], Flatten(Run(_client, "SMEMBERS k")));
+    }
+
     [Fact]
     public void A_transaction_with_a_listing_and_a_script_is_refused_as_a_whole()
     {

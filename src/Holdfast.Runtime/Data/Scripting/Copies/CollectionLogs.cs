@@ -107,6 +107,11 @@ internal sealed class CollectionLogs : IChangeVisitor
         if (!byKey.TryGetValue(change.Key, out KeyLog? log))
         {
             byKey[change.Key] = log = new KeyLog();
+            if (_workspace.IsFlushed(change.Key))
+            {
+                // A partition tries the commit before it flushes, so the steps must replace the value that is still there.
+                log.Remove();
+            }
         }
 
         if (_workspace.IsFlush(change.Revision))

@@ -199,6 +199,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Whether a change in the history of <see cref="State"/> stands for <see cref="Flush"/>.</summary>
     public bool IsFlush(Revision revision) => _flushes?.Contains(revision) == true;
 
+    /// <summary>Whether the run has flushed the database of a key.</summary>
+    public bool IsFlushed(ReadOnlySpan<byte> name) => _isFlushed?.Invoke(name.ToArray()) == true;
+
     /// <summary>Whether only a key's leader has its current value.</summary>
     public bool IsRemote(ScriptKey key) => key.Remote is { } remote && (remote.HasWritten || !HasChanged(key));
 
