@@ -13,6 +13,7 @@ namespace Holdfast.Runtime.Data.Scripting;
 internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, long deadlineMicros)
 {
     private readonly List<(byte[] Key, PartitionReplica Replica)> _keys = [];
+    private readonly List<(byte[] Start, byte[] End, PartitionReplica Replica)> _ranges = [];
 
     // With the index that each must have applied.
     private readonly Dictionary<PartitionReplica, LogIndex> _replicas = [];
@@ -33,6 +34,13 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
     {
         _keys.Add((key, replica));
         Add(replica);
+    }
+
+    /// <summary>Waits for the transactions that have prepared a write in a range, at its leader.</summary>
+    public void Add(byte[] start, byte[] end, PartitionReplica leader)
+    {
+        _ranges.Add((start, end, leader));
+        Add(leader);
     }
 
     /// <summary>Waits for a replica.</summary>
@@ -115,6 +123,15 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
                 (_lastBlocked, Obstacle) = (index, replica.Group.Partition);
                 return false;
             }
+        }
+
+        // A range that was free once is not checked again. Its reservation keeps younger transactions out.
+        _ranges.RemoveAll(static range => !IsUsable(range.Replica)
+            || range.Replica.Machine.State.Locks.OldestInTheWay(range.Start, range.End, writes: false) is null);
+        if (_ranges is [var locked, ..])
+        {
+            Obstacle = locked.Replica.Group.Partition;
+            return false;
         }
 
         (Obstacle, Locked) = (null, null);

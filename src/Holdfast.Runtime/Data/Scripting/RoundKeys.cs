@@ -71,7 +71,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
 
         (_isRepeated, _isPrepared) = (attempt > 1, false);
         _remote = _isRepeated && services.FeatureLevel() >= FeatureLevels.RemoteKeys ? new LeaderReservations(services, age) : null;
-        _remote?.Reserve(_known.Keys);
+        _remote?.Reserve(_known.Keys, _ranges);
         TryPrepare();
     }
 
@@ -169,6 +169,8 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
 
         _sources!.SendQueued();
         _deferrals += defersWhole && workspace.Keys.Exists(static key => key.NeedsWhole) ? 1 : 0;
+        // An attempt can fail before its commit, if listed keys change while they are fetched. The next one then reserves their range.
+        _ranges = workspace.Listings.Ranges.Count > _ranges.Count ? workspace.Listings.Ranges : _ranges;
         _requestsAfterMiss *= workspace.LacksKey && _requestsAfterMiss < int.MaxValue ? 8 : 1;
         return mustRunAgain;
     }
@@ -224,14 +226,14 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     private void PrepareRange(ListedRange range)
     {
         PartitionReplica? replica = _sources!.ReplicaOf(range.Partition);
-        if (replica is not null)
-        {
-            _readiness!.Add(replica);
-        }
-
         if (replica is { Serves: true })
         {
+            _readiness!.Add(range.Start, range.End, replica);
             services.Reservations.Reserve(round, age, range.Start, range.End);
+        }
+        else if (replica is not null)
+        {
+            _readiness!.Add(replica);
         }
     }
 }

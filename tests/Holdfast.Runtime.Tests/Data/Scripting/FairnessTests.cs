@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Runtime.Tests.Fakes;
@@ -42,6 +43,24 @@ public sealed class FairnessTests : IDisposable
         }
 
         Assert.Equal(_started + (text.Contains(">{a}", StringComparison.Ordinal) ? 4 : 0), LengthOf("{a}"));
+    }
+
+    [Theory]
+    [InlineData("Append new{0} x")]
+    [InlineData("Append {{a}}{0} x", "Append new{0} x", "Append newer{0} x")]
+    public void Clients_that_keep_creating_keys_do_not_starve_a_script_that_lists_them(params string[] commands)
+    {
+        Func<bool> Create(int client) =>
+            Transaction(client, [.. commands.Select(command => string.Format(CultureInfo.InvariantCulture, command, client))]);
+
+        for (int place = 0; place < 4; place++)
+        {
+            var loader = new CountingLoader();
+            RunBeside(Create, () => Script(place, "*new >{b}", loader));
+            Assert.InRange(loader.Runs, 1, MaxRuns);
+        }
+
+        Assert.Equal(4, LengthOf("{b}"));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Scripting.Copies;
 
 namespace Holdfast.Runtime.Data.Scripting.Remote;
 
@@ -24,24 +25,13 @@ internal sealed class LeaderReservations(ScriptServices services, TransactionAge
     /// <summary>Whether this partition's leader is one of those.</summary>
     public bool WaitsFor(PartitionId partition) => _inFlight.Contains(partition);
 
-    /// <summary>Reserves those of the keys that are not led here.</summary>
-    public void Reserve(IEnumerable<byte[]> keys)
+    /// <summary>Reserves those of the keys and ranges that are not led here.</summary>
+    public void Reserve(IEnumerable<byte[]> keys, List<ListedRange> ranges)
     {
+        ranges.ForEach(range => Add(range.Partition, [], range.Start, range.End));
         foreach (byte[] key in keys)
         {
-            PartitionId partition = services.PartitionOf(services.SlotOf(key));
-            if (services.Table.LocalReplica(partition) is { Serves: true })
-            {
-                continue;
-            }
-
-            ArrayBufferWriter<byte> names = _keys.GetValueOrDefault(partition) ?? (_keys[partition] = BeginRequest());
-            if (names.WrittenCount + key.Length < services.Limits.CommitBytes)
-            {
-                BinaryPrimitives.WriteInt32LittleEndian(names.GetSpan(sizeof(int)), key.Length);
-                names.Advance(sizeof(int));
-                names.Write(key);
-            }
+            Add(services.PartitionOf(services.SlotOf(key)), key);
         }
 
         _inFlight.AddRange(_keys.Keys);
@@ -62,6 +52,27 @@ internal sealed class LeaderReservations(ScriptServices services, TransactionAge
     {
         Send(withKeys: false);
         _keys.Clear();
+    }
+
+    private void Add(PartitionId partition, params ReadOnlySpan<byte[]> fields)
+    {
+        if (services.Table.LocalReplica(partition) is { Serves: true })
+        {
+            return;
+        }
+
+        ArrayBufferWriter<byte> names = _keys.GetValueOrDefault(partition) ?? (_keys[partition] = BeginRequest());
+        if (names.WrittenCount + fields[^1].Length >= services.Limits.CommitBytes)
+        {
+            return;
+        }
+
+        foreach (byte[] field in fields)
+        {
+            BinaryPrimitives.WriteInt32LittleEndian(names.GetSpan(sizeof(int)), field.Length);
+            names.Advance(sizeof(int));
+            names.Write(field);
+        }
     }
 
     private ArrayBufferWriter<byte> BeginRequest()

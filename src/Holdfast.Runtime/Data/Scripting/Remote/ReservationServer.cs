@@ -6,8 +6,9 @@ using Holdfast.Runtime.Data.Requests;
 namespace Holdfast.Runtime.Data.Scripting.Remote;
 
 /// <summary>
-/// Serves <see cref="Operation.Reserve"/>, whose value is the holder's age (two u64) and its keys. A holder on another engine
-/// gets its reply once the earlier writes to its keys are applied. It doesn't wait for other holders, so holders can't deadlock.
+/// Serves <see cref="Operation.Reserve"/>, whose value is the holder's age (two u64) and its keys (u32+bytes each). An empty key
+/// announces the start and end of a range. A holder on another engine gets its reply once the earlier writes to its keys are applied. It
+/// doesn't wait for other holders, so holders can't deadlock.
 /// </summary>
 internal sealed class ReservationServer(ScriptServices services)
 {
@@ -41,8 +42,19 @@ internal sealed class ReservationServer(ScriptServices services)
         while (!names.IsAtEnd && !names.Failed)
         {
             byte[] key = names.Bytes32().ToArray();
-            services.Reservations.Reserve(round, age, key);
-            keys.Add(key, replica);
+            if (key.Length > 0)
+            {
+                services.Reservations.Reserve(round, age, key);
+                keys.Add(key, replica);
+                continue;
+            }
+
+            (byte[] start, byte[] end) = (names.Bytes32().ToArray(), names.Bytes32().ToArray());
+            keys.Add(start, end, replica);
+            if (!isKnown)
+            {
+                services.Reservations.Reserve(round, age, start, end);
+            }
         }
 
         keys.AwaitProposed();
