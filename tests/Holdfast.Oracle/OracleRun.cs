@@ -27,8 +27,8 @@ internal sealed class OracleRun(
     /// <summary>Injects the fault with this number, just as a round's clients start. The task ends when it is repaired.</summary>
     public Func<int, Task>? InjectFault { get; init; }
 
-    /// <summary>Whether leaders move only after a stall, and both databases start empty. KEYS and DBSIZE are compared only then.</summary>
-    public bool ComparesListings { get; init; }
+    /// <summary>Whether both databases start empty. DBSIZE is compared only then.</summary>
+    public bool StartsEmpty { get; init; }
 
     public Summary Run(IEnumerable<int> seeds)
     {
@@ -64,7 +64,7 @@ internal sealed class OracleRun(
         var history = new History(plan.Scope, operations, messages, wasHealthy)
         {
             // A write with an unknown outcome may have created a key after its round.
-            HasExactListings = ComparesListings && wasHealthy && _summary.CountOf(Outcome.Unknown) == 0,
+            HasOnlyOwnKeys = StartsEmpty && wasHealthy && _summary.CountOf(Outcome.Unknown) == 0,
         };
         Verdict verdict = round.Failures.FirstOrDefault(failure => InjectFault is null || RespConnection.IsHang(failure)) is { } broken
             ? new Verdict.Wrong($"A connection failed: {broken.Message}")

@@ -12,7 +12,7 @@ const string Usage = """
       --seconds N             continue from the first seed for this long
       --partitions N          the cluster's number of partitions; 16 by default
       --pipeline-order ORDER  the cluster's setting: partition (the default) or strict
-      --listings yes          compare KEYS and DBSIZE; needs empty databases, and leaders that stay where they are
+      --listings yes          compare DBSIZE too; needs empty databases
       --fault PROGRAM         run now and then with a rising number; it must inject a fault, repair it and exit
 
     Both servers lose keys whose names start like o1: or {o1}:.
@@ -34,7 +34,7 @@ var order = new RequiredOrder(
 IPEndPoint[] addresses = [.. nodes.Split(',').Select(address => IPEndPoint.Parse(address))];
 var run = new OracleRun(addresses, () => RespConnection.Connect(IPEndPoint.Parse(redis)), order, Console.WriteLine)
 {
-    ComparesListings = options.GetValueOrDefault("--listings") == "yes",
+    StartsEmpty = options.GetValueOrDefault("--listings") == "yes",
     InjectFault = options.TryGetValue("--fault", out string? fault) ? number => RunFaultAsync(fault, number) : null,
 };
 Summary summary = run.Run(RoundSeeds.Parse(options.GetValueOrDefault("--seeds", "1-100"), options.GetValueOrDefault("--seconds")));

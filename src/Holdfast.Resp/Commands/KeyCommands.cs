@@ -38,7 +38,7 @@ internal static class KeyCommands
             return;
         }
 
-        var search = new RandomKey(partitions, session.Database, session.Server)
+        var search = new RandomKey(query, partitions, session.Server)
         {
             Number = session.NextNumber,
             Moment = session.Moment,
@@ -166,12 +166,13 @@ internal static class KeyCommands
     public static void DbSize(RespSession session, in RespCommand command)
     {
         List<int> partitions = session.Covered(Operation.Count);
-        if (TryQueue(session, new ListingQuery(ListingKind.Count, session.Database), partitions))
+        var query = new ListingQuery(ListingKind.Count, session.Database);
+        if (TryQueue(session, query, partitions))
         {
             return;
         }
 
-        var count = new DatabaseSize(partitions, session.DatabaseAsked) { Number = session.NextNumber, Moment = session.Moment };
+        var count = new DatabaseSize(query, partitions, session.DatabaseAsked) { Number = session.NextNumber, Moment = session.Moment };
         if (partitions.Count == 0)
         {
             count.Write(session.Writer);

@@ -1,21 +1,29 @@
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
+using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Pending;
 
 /// <summary>
 /// A command that reads a whole database with several requests, and shows one moment of it (docs/adr/0074). It reads without locks, and
-/// then probes each partition for changes. If there were any, it reads again from a snapshot. The part of a request is its partition.
+/// then probes each partition for changes. If there were any, it reads again from a snapshot, and without one it runs as a transaction.
+/// The part of a request is its partition.
 /// </summary>
-internal abstract class DatabaseRead : GatheredReply
+internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
 {
+    // Full disks refuse snapshots and transactions, but they also stop the writers. So a refusal first leads to another plain read.
+    private const int MaxRefusals = 3;
+
     // The revision of each partition when it was first read.
     private readonly SortedDictionary<int, Revision> _revisions = [];
     private Phase _phase;
     private TransactionId _snapshot;
     private int _replies;
+    private int _refusals;
     private bool _mustReadAgain;
+    private (long Number, HeldReply Names)? _listed;
 
     private enum Phase : byte
     {
@@ -24,9 +32,12 @@ internal abstract class DatabaseRead : GatheredReply
         TakingSnapshot,
         ReadingSnapshot,
 
-        /// <summary>The result stands once the outstanding replies have arrived.</summary>
-        Last,
+        /// <summary>It runs as a transaction, which makes writers wait until it has listed the keys.</summary>
+        Locking,
     }
+
+    /// <summary>The command.</summary>
+    protected ListingQuery Query => query;
 
     /// <summary>The snapshot that requests read from; none for the current state.</summary>
     protected TransactionId Cut => Moment?.Id ?? _snapshot;
@@ -37,7 +48,19 @@ internal abstract class DatabaseRead : GatheredReply
     /// <summary>Whether the result needs no validation.</summary>
     protected virtual bool IsCertain => false;
 
-    // Anything that goes wrong with the snapshot leaves an unvalidated result. These commands must still work when the disks are full.
+    /// <inheritdoc/>
+    public sealed override void Release(HeldReplies held)
+    {
+        if (_listed is { } listed)
+        {
+            held.Release(listed.Names);
+        }
+        else
+        {
+            ReleaseRead(held);
+        }
+    }
+
     /// <inheritdoc/>
     protected sealed override bool IsResult(FaultCode fault) => _phase is Phase.TakingSnapshot or Phase.ReadingSnapshot;
 
@@ -51,6 +74,13 @@ internal abstract class DatabaseRead : GatheredReply
         else if (_phase == Phase.TakingSnapshot)
         {
             _snapshot = reply.Fault == FaultCode.None ? TransactionId.Read(reply.Payload) : default;
+        }
+        else if (_phase == Phase.Locking)
+        {
+            ReadOnlySpan<byte> items = reply.Payload;
+            Invariant.Require(BatchItem.TryRead(ref items, out BatchItem item), "a batch that was done has an item for each operation");
+            session.Replies.ReleaseHeldBy(this);
+            _listed = (item.Number, session.Hold(item.Payload));
         }
         else if (reply.Fault != FaultCode.None || _mustReadAgain)
         {
@@ -91,14 +121,39 @@ internal abstract class DatabaseRead : GatheredReply
             case Phase.TakingSnapshot when !_snapshot.IsNone:
                 ReadAgain(session, Phase.ReadingSnapshot);
                 break;
+            case Phase.TakingSnapshot when ++_refusals < MaxRefusals:
+                ReadAgain(session, Phase.Reading);
+                break;
+            case Phase.TakingSnapshot:
             case Phase.ReadingSnapshot when _mustReadAgain:
                 EndSnapshot(session);
-                ReadAgain(session, Phase.Last);
+                SendTransaction(session);
                 break;
             default:
                 EndSnapshot(session);
                 break;
         }
+    }
+
+    /// <inheritdoc/>
+    protected sealed override void WriteResult(RespWriter writer)
+    {
+        if (_listed is { } listed)
+        {
+            new ListingReply(query.Kind).Write(writer, listed.Number, listed.Names.Bytes);
+        }
+        else
+        {
+            WriteRead(writer);
+        }
+    }
+
+    /// <summary>Writes the result of the reads.</summary>
+    protected abstract void WriteRead(RespWriter writer);
+
+    /// <summary>Releases the bytes that the result of the reads holds.</summary>
+    protected virtual void ReleaseRead(HeldReplies held)
+    {
     }
 
     /// <summary>Whether the reply to a partition's <see cref="Probe"/> makes the result doubtful.</summary>
@@ -125,9 +180,18 @@ internal abstract class DatabaseRead : GatheredReply
 
     private void ReadAgain(RespSession session, Phase phase)
     {
-        (_phase, _mustReadAgain) = (phase, false);
+        (_phase, _mustReadAgain, _replies) = (phase, false, 0);
+        _revisions.Clear();
         session.Replies.ReleaseHeldBy(this);
         Restart(session);
+    }
+
+    private void SendTransaction(RespSession session)
+    {
+        (_phase, Outstanding) = (Phase.Locking, 1);
+        var batch = new BatchBuilder();
+        batch.Add(query.ToRequest());
+        session.Send(batch.ToRequest(default) with { Flags = RequestFlags.WithoutRevisions, Id = RequestId.Of(Number, 0) });
     }
 
     private void EndSnapshot(RespSession session)

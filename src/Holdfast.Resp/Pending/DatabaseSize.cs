@@ -1,13 +1,15 @@
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Redis;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Pending;
 
 /// <summary>DBSIZE: the sum of the partitions' counts.</summary>
+/// <param name="query">The command.</param>
 /// <param name="partitions">The partitions that it covers.</param>
 /// <param name="database">The argument of <see cref="Operation.Count"/>.</param>
-internal sealed class DatabaseSize(List<int> partitions, int database) : DatabaseRead
+internal sealed class DatabaseSize(ListingQuery query, List<int> partitions, int database) : DatabaseRead(query)
 {
     private readonly Dictionary<int, long> _counts = [];
 
@@ -37,5 +39,5 @@ internal sealed class DatabaseSize(List<int> partitions, int database) : Databas
     protected override void Restart(RespSession session) => Start(session);
 
     /// <inheritdoc/>
-    protected override void WriteResult(RespWriter writer) => writer.Integer(_counts.Values.Sum() + (Moment?.Difference ?? 0));
+    protected override void WriteRead(RespWriter writer) => writer.Integer(_counts.Values.Sum() + (Moment?.Difference ?? 0));
 }

@@ -10,7 +10,7 @@ namespace Holdfast.Resp.Pending;
 /// KEYS: every partition that it covers is listed page by page, keys only, within the range of the pattern's literal prefix. The keys that
 /// match are gathered, and refused when they are too many for one reply.
 /// </summary>
-internal sealed class KeyListing(ListingQuery query) : DatabaseRead
+internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
 {
     /// <summary>What is asked for at a time is little: it stands in the way of all that others ask.</summary>
     private const int PageKeys = 250;
@@ -46,7 +46,7 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead
     }
 
     /// <inheritdoc/>
-    public override void Release(HeldReplies held)
+    protected override void ReleaseRead(HeldReplies held)
     {
         foreach (HeldReply key in _keys)
         {
@@ -74,7 +74,7 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead
         {
             last = item.Key;
             ReadOnlySpan<byte> name = KeyDatabase.NameOf(item.Key);
-            if (KeyDatabase.Of(item.Key) == query.Database && _matcher.Matches(name) && session.MayRead(name)
+            if (KeyDatabase.Of(item.Key) == Query.Database && _matcher.Matches(name) && session.MayRead(name)
                 && Moment?.Has(item.Key) != false)
             {
                 Keep(session, name);
@@ -93,7 +93,7 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead
     }
 
     /// <inheritdoc/>
-    protected override void WriteResult(RespWriter writer)
+    protected override void WriteRead(RespWriter writer)
     {
         writer.Array(_keys.Count + Added.Count);
         foreach (HeldReply key in _keys)
@@ -110,9 +110,9 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead
     private void Keep(RespSession session, ReadOnlySpan<byte> key)
     {
         _bytes += key.Length;
-        if (_count++ + Added.Count >= query.MaxKeys || _bytes > query.MaxBytes)
+        if (_count++ + Added.Count >= Query.MaxKeys || _bytes > Query.MaxBytes)
         {
-            FailOverLimit($"ERR {query.TooManyKeys}");
+            FailOverLimit($"ERR {Query.TooManyKeys}");
         }
         else if (!IsTrial)
         {

@@ -1,6 +1,7 @@
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Pending;
@@ -9,7 +10,7 @@ namespace Holdfast.Resp.Pending;
 /// RANDOMKEY: one of the keys behind a random place of a partition, which is drawn by how many keys each had lately. Where nothing is behind it,
 /// the search begins at the partition's start, and then goes on to the next partition.
 /// </summary>
-internal sealed class RandomKey(IReadOnlyList<int> partitions, int database, RespServer server) : DatabaseRead
+internal sealed class RandomKey(ListingQuery query, IReadOnlyList<int> partitions, RespServer server) : DatabaseRead(query)
 {
     // Keys are as far apart as their hashes happen to be: one of several evens that out.
     private const int Choice = 16;
@@ -23,7 +24,7 @@ internal sealed class RandomKey(IReadOnlyList<int> partitions, int database, Res
     private HeldReply? _key;
 
     /// <inheritdoc/>
-    protected override Request Probe => DatabaseProbes.ForChanges(KeyDatabase.Prefix(database));
+    protected override Request Probe => DatabaseProbes.ForChanges(KeyDatabase.Prefix(Query.Database));
 
     /// <summary>Finding no key proves nothing, because a key may have moved behind the search.</summary>
     protected override bool IsCertain => _key is not null;
@@ -50,7 +51,7 @@ internal sealed class RandomKey(IReadOnlyList<int> partitions, int database, Res
     }
 
     /// <inheritdoc/>
-    public override void Release(HeldReplies held)
+    protected override void ReleaseRead(HeldReplies held)
     {
         if (_key is { } key)
         {
@@ -73,7 +74,7 @@ internal sealed class RandomKey(IReadOnlyList<int> partitions, int database, Res
         ReadOnlySpan<byte> page = reply.Payload;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
-            if (KeyDatabase.Of(item.Key) == database && Moment?.Has(item.Key) != false && Random.Shared.Next(++count) == 0)
+            if (KeyDatabase.Of(item.Key) == Query.Database && Moment?.Has(item.Key) != false && Random.Shared.Next(++count) == 0)
             {
                 chosen = KeyDatabase.NameOf(item.Key);
             }
@@ -87,7 +88,7 @@ internal sealed class RandomKey(IReadOnlyList<int> partitions, int database, Res
     }
 
     /// <inheritdoc/>
-    protected override void WriteResult(RespWriter writer)
+    protected override void WriteRead(RespWriter writer)
     {
         if (_key is { } key)
         {

@@ -67,7 +67,7 @@ public sealed class OracleTests(ITestOutputHelper output)
         var run = new OracleRun(addresses, redis.Connect, required, output.WriteLine)
         {
             InjectFault = injectFault,
-            ComparesListings = cluster.Count == 1,
+            StartsEmpty = true,
         };
 
         Summary summary = await Task.Run(() => run.Run(seeds));

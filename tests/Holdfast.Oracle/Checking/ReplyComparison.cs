@@ -10,7 +10,6 @@ internal sealed class ReplyComparison(History history)
     public bool Matches(Request request, Reply expected, Reply actual) => request switch
     {
         { IsTransaction: true } => EachMatches(request.Commands, expected, actual),
-        { IsListing: true } when !history.HasExactListings => expected.Type == actual.Type,
         _ => Matches(request.Commands[0], expected, actual),
     };
 
@@ -27,6 +26,7 @@ internal sealed class ReplyComparison(History history)
     private bool Matches(Command command, Reply expected, Reply actual) => expected == actual || command.Name switch
     {
         "SMEMBERS" or "SINTER" or "SUNION" or "SDIFF" or "KEYS" or "GEOSEARCH" => HasSameItems(expected, actual, 1),
+        "DBSIZE" => !history.HasOnlyOwnKeys && expected.Type == actual.Type,
         "HKEYS" => history.Scope.HasLargeValues && HasSameItems(expected, actual, 1),
         "HGETALL" => history.Scope.HasLargeValues && HasSameItems(expected, actual, 2),
         "PUBLISH" => !history.WasHealthy && actual.Type == ':' && int.Parse(actual.Text!) <= RoundScope.Subscribers,

@@ -9,6 +9,6 @@ namespace Holdfast.Oracle.Recording;
 /// <param name="WasHealthy">Whether no node failed or stalled. Only then are all messages delivered, counted and in commit order.</param>
 internal sealed record History(RoundScope Scope, Operation[] Operations, string[][] Messages, bool WasHealthy)
 {
-    /// <summary>Whether KEYS and DBSIZE must be exact, because no leader changed and the database had no other keys.</summary>
-    public bool HasExactListings { get; init; }
+    /// <summary>Whether the database had no keys but those of the round, so that DBSIZE must be exact.</summary>
+    public bool HasOnlyOwnKeys { get; init; }
 }

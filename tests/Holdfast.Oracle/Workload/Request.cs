@@ -34,8 +34,6 @@ internal sealed class Request
 
     public bool IsPublish => !IsTransaction && Commands[0].Name == "PUBLISH";
 
-    public bool IsListing => !IsTransaction && Commands[0].Name is "KEYS" or "DBSIZE";
-
     public static Request Of(Command command) => new([command], isTransaction: false, watch: null);
 
     public static Request Transaction(IEnumerable<Command> commands, Request? watch = null) => new([.. commands], true, watch);

@@ -103,20 +103,22 @@ internal sealed class RoundGenerator
         Kind.Script => Request.Of(_scripts.Next()),
         Kind.Push => Request.Of(_commands.Next(template => template.Contains("PUSH ") || template.StartsWith("ZADD "))),
         Kind.Blocking => Request.Of(_commands.Next(template => template.Contains("$timeout"))),
-        Kind.Listing => Request.Of(Listing()),
+        Kind.Listing => Listing(),
         _ => Publishing(),
     };
 
     private Command SingleKey() => _commands.Next(template => !CommandGenerator.IsMultiKey(template));
 
-    private Command Listing()
+    private Request Listing()
     {
         var keys = new Command(["KEYS", $"{_keys.Prefix}*"], _keys.All);
-        return _random.Next(3) switch
+        var size = new Command(["DBSIZE"], _keys.All);
+        return _random.Next(4) switch
         {
-            0 => keys,
-            1 => new Command(["DBSIZE"], _keys.All),
-            _ => _scripts.Calling(SingleKey(), keys),
+            0 => Request.Of(keys),
+            1 => Request.Of(size),
+            2 => Request.Transaction([_commands.Next(_ => true), keys, _commands.Next(_ => true), size]),
+            _ => Request.Of(_scripts.Calling(SingleKey(), keys)),
         };
     }
 

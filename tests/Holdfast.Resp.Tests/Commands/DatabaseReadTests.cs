@@ -48,28 +48,59 @@ public sealed class DatabaseReadTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_listing_works_if_its_snapshot_is_refused_or_lost(bool isLost)
+    [InlineData("DBSIZE", @"^:1\r\n$")]
+    [InlineData("KEYS k*", @"^\*1\r\n")]
+    [InlineData("RANDOMKEY", @"^\$\d\r\nk")]
+    public void A_key_that_is_renamed_all_the_time_is_seen_exactly_once_if_snapshots_are_refused_or_lost(string command, string reply)
     {
         _client.Send("SET k0 1\r\n");
-        bool hasFailed = false;
-        BeforeEachRead(() => "SET k0 2\r\n", fails: operation =>
+        foreach (bool isLost in (bool[])[false, true])
         {
-            bool fails = !hasFailed && (isLost ? operation == Operation.List && Sent(Operation.Cut) > 0 : operation == Operation.Cut);
-            hasFailed |= fails;
-            return fails;
-        });
+            bool HasSnapshot() => Sent(Operation.EndCut) < 4 * Sent(Operation.Cut);
+            BeforeEachRead(
+                () => $"RENAME k{_renames} k{++_renames}\r\n",
+                fails: operation => isLost ? IsRead(operation) && HasSnapshot() : operation == Operation.Cut);
+            int transactions = 0;
+            for (int i = 0; i < 20; i++)
+            {
+                _node.Gate.Log.Clear();
+                Assert.Matches(reply, _client.Send($"{command}\r\n"));
+                Assert.False(isLost && HasSnapshot());
+                transactions += _node.Gate.Log.Count(static line => line == "Batch: Listing ");
+            }
+
+            // RANDOMKEY needs no validation if it finds the key.
+            Assert.InRange(transactions, command == "RANDOMKEY" ? 0 : 1, 20);
+        }
+    }
+
+    [Fact]
+    public void A_listing_works_when_full_disks_stop_the_writers_and_refuse_snapshots()
+    {
+        _client.Send("SET k0 1\r\n");
+        BeforeEachRead(
+            () => Sent(Operation.Cut) == 0 ? "SET k0 2\r\n" : "", fails: operation => operation is Operation.Cut or Operation.Batch);
 
         Assert.Equal("*1\r\n$2\r\nk0\r\n", _client.Call("KEYS", "*"));
-        Assert.Equal((true, isLost ? 4 : 0), (hasFailed, Sent(Operation.EndCut)));
+        Assert.Equal(1, Sent(Operation.Cut));
     }
+
+    [Fact]
+    public void A_listing_fails_if_nothing_can_validate_it()
+    {
+        _client.Send("SET k0 1\r\n");
+        BeforeEachRead(() => "SET k0 2\r\n", fails: operation => operation is Operation.Cut or Operation.Batch);
+
+        Assert.StartsWith("-ERR ", _client.Call("KEYS", "*"), StringComparison.Ordinal);
+    }
+
+    private static bool IsRead(Operation operation) => operation is Operation.Count or Operation.List or Operation.Scan;
 
     private int Sent(Operation operation) => _node.Gate.Log.Count(line => line.StartsWith($"{operation} ", StringComparison.Ordinal));
 
     private void BeforeEachRead(Func<string> writes, Predicate<Operation>? fails = null) => _node.Gate.Fails = (operation, _) =>
     {
-        if (operation is Operation.Count or Operation.List or Operation.Scan)
+        if (IsRead(operation))
         {
             // A connection would hold its next command back until it has the reply.
             using FakeConnection other = _node.Connect();
