@@ -114,7 +114,8 @@ internal sealed unsafe class BatchUndo
         InPlace.Revert(table);
     }
 
-    private ReadOnlySpan<byte> KeyOf(in Image added) => _addedKeys.WrittenSpan.Slice(added.KeyStart, added.KeyLength);
+    /// <summary>The key of an image without an old record.</summary>
+    public ReadOnlySpan<byte> KeyOf(in Image added) => _addedKeys.WrittenSpan.Slice(added.KeyStart, added.KeyLength);
 
     /// <summary>One key as it was.</summary>
     internal struct Image

@@ -8,13 +8,14 @@ namespace Holdfast.Keyspace;
 /// Computes one partition's share of the listings in a prepare's trial (docs/adr/0078). Only the replica that replies runs them. So a
 /// listing never fails its batch: its item reports a limit, and the coordinator then aborts the transaction.
 /// </summary>
-internal sealed class ListingRunner(RecordStore store, KeyReader reader)
+internal sealed class ListingRunner(RecordStore store, KeyReader reader, CommandLookahead lookahead)
 {
-    /// <summary>The steps (<see cref="WorkMeter"/>) that the listings of one batch may take. The engine can't pause them.</summary>
-    private const long MaxSteps = 1 << 26;
+    /// <summary>The steps (<see cref="WorkMeter"/>) that the listings of one batch may take in slices.</summary>
+    public const long MaxSlicedSteps = 1 << 28;
 
-    private const int StepsPerKey = 3;
-    private const int PrefetchedKeys = 32;
+    /// <summary>The steps that they may take without a pause.</summary>
+    private const long MaxSteps = 1 << 25;
+
     private const int ScannedAtOnce = 256;
     private const int RandomDraws = 16;
 
@@ -40,7 +41,7 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader)
         var names = new ListedNames();
         if (!IsOverLimit(names, steps: 0))
         {
-            Run(ListingQuery.Read(encoded), names, ref item);
+            Run(ListingQuery.Read(encoded), lookahead.FindWalk(encoded, store.Undo.Before), names, ref item);
         }
 
         _room -= names.Payload.Length;
@@ -52,7 +53,7 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader)
         return _steps - before;
     }
 
-    private void Run(ListingQuery query, ListedNames names, ref ApplyResult item)
+    private void Run(ListingQuery query, KeyWalk? walk, ListedNames names, ref ApplyResult item)
     {
         long stored = store.Table.Databases.KeysIn(query.Database);
         if (stored == 0)
@@ -63,14 +64,14 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader)
         if (query.Kind is ListingKind.Count or ListingKind.Random)
         {
             long[] counts = UnexpiredKeys.Count(store.Table, store.Clock);
-            _steps += WorkMeter.KeySteps + (StepsPerKey * (store.Table.VisibleCount - counts.Sum()));
+            _steps += WorkMeter.KeySteps + (KeyWalk.StepsPerKey * (store.Table.VisibleCount - counts.Sum()));
             item.Number = counts[query.Database];
         }
 
         switch (query.Kind)
         {
-            case ListingKind.Keys:
-                List(query, names, skipped: 0, query.MaxKeys + 1L);
+            case ListingKind.Keys when (walk is null ? query.Prefix : TakeWalk(query, walk, names)) is { } start:
+                List(query, names, start, skipped: 0, query.MaxKeys + 1L);
                 break;
             case ListingKind.Scan:
                 Scan(query, names, ref item);
@@ -85,29 +86,64 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader)
 
     private bool IsOverLimit(ListedNames names, long steps) => _steps + steps > MaxSteps || names.Payload.Length > _room;
 
-    // Goes one name beyond the limits of KEYS, so that the coordinator sees that they are exceeded.
-    private void List(ListingQuery query, ListedNames names, long skipped, long maxNames)
+    // Returns where the walk has ended, or null if it has reached the end.
+    private byte[]? TakeWalk(ListingQuery query, KeyWalk walk, ListedNames names)
     {
         var filter = new ListingFilter(query);
-        byte[] prefix = query.Prefix;
-        byte[] end = KeyRange.EndOfPrefix(prefix);
+        var added = new HashSet<byte[]>(BytesComparer.Instance);
+        HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> addedByKey = added.GetAlternateLookup<ReadOnlySpan<byte>>();
+        foreach (ref readonly BatchUndo.Image image in store.Undo.Images)
+        {
+            ReadOnlySpan<byte> key = image.Old.IsNone ? store.Undo.KeyOf(image) : default;
+            if (!key.IsEmpty && (walk.Next is null || key.SequenceCompareTo(walk.Next) < 0) && !IsOverLimit(names, filter.Steps)
+                && filter.MatchesKey(key) && added.Add(key.ToArray()))
+            {
+                AddIfShown(key, names);
+            }
+        }
+
+        for (ReadOnlySpan<byte> rest = walk.Keys.Payload; ListedNames.TryRead(ref rest, out ReadOnlySpan<byte> key);)
+        {
+            if (!addedByKey.Contains(key))
+            {
+                AddIfShown(key, names);
+            }
+        }
+
+        _steps += (walk.Steps / (MaxSlicedSteps / MaxSteps)) + filter.Steps + store.Undo.Images.Length
+            + ((long)walk.Keys.Count * KeyWalk.StepsPerKey);
+        return walk.Next;
+    }
+
+    private void AddIfShown(ReadOnlySpan<byte> key, ListedNames names)
+    {
+        if (KeyView.Shows(store.Table.FindByName(key), store.Clock.ActingMs))
+        {
+            names.Add(KeyDatabase.NameOf(key));
+        }
+    }
+
+    // Goes one name beyond the limits of KEYS, so that the coordinator sees that they are exceeded.
+    private void List(ListingQuery query, ListedNames names, byte[] start, long skipped, long maxNames)
+    {
+        var filter = new ListingFilter(query);
+        byte[] end = KeyRange.EndOfPrefix(query.Prefix);
         long maxBytes = query.Kind == ListingKind.Keys ? query.MaxBytes : long.MaxValue;
-        KeyCursor<TreeCursor> cursor = View.Over(store.Table.Seek(prefix, exclusive: false));
+        KeyCursor<TreeCursor> cursor = View.Over(store.Table.Seek(start, exclusive: false));
         for (long i = 0; names.Count < maxNames && names.Bytes <= maxBytes && cursor.IsBefore(end); i++, cursor.MoveNext())
         {
-            if (i % PrefetchedKeys == 0)
+            if (i % KeyWalk.PrefetchedKeys == 0)
             {
-                cursor.Prefetch(PrefetchedKeys);
+                cursor.Prefetch(KeyWalk.PrefetchedKeys);
             }
 
-            _steps += StepsPerKey;
+            _steps += KeyWalk.StepsPerKey;
             if (IsOverLimit(names, filter.Steps))
             {
                 break;
             }
 
-            if (cursor.TryGet(out Record record) && KeyDatabase.Of(record.Key) == query.Database
-                && filter.Matches(KeyDatabase.NameOf(record.Key)) && skipped-- <= 0)
+            if (cursor.TryGet(out Record record) && filter.MatchesKey(record.Key) && skipped-- <= 0)
             {
                 names.Add(KeyDatabase.NameOf(record.Key));
             }
@@ -152,12 +188,12 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader)
 
         if (names.Count == 0)
         {
-            List(query, names, skipped: random.Next((int)Math.Min(count, MaxPassedOver)), maxNames: 1);
+            List(query, names, query.Prefix, skipped: random.Next((int)Math.Min(count, MaxPassedOver)), maxNames: 1);
         }
 
         if (names.Count == 0 || query.MaxKeys > 1)
         {
-            List(query, names, skipped: 0, names.Count + Math.Min(query.MaxKeys, count));
+            List(query, names, query.Prefix, skipped: 0, names.Count + Math.Min(query.MaxKeys, count));
         }
     }
 

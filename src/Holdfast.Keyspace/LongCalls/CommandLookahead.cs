@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
 
@@ -12,6 +13,8 @@ public sealed class CommandLookahead
     // Each holds its result in memory until the batch is applied.
     private const int MaxCalls = 16;
 
+    private const int MaxWalks = 8;
+
     // Storing so many bytes takes about as long as changing a tree.
     private const int BytesPerElement = 64 * WorkMeter.TreeSteps;
 
@@ -19,11 +22,15 @@ public sealed class CommandLookahead
     private readonly RecordStore _store;
     private readonly SessionTable _sessions;
     private readonly List<LongCall> _calls = [];
+    private readonly List<KeyWalk> _walks = [];
 
     // Bytes that outlive the planned calls, which therefore need no copy of them. Set only while planning.
     private ReadOnlyMemory<byte> _lasting;
 
     internal CommandLookahead(CallScope scope, SessionTable sessions) => (_scope, _store, _sessions) = (scope, scope.Store, sessions);
+
+    /// <summary>Whether it also walks the keys for the KEYS commands of a prepare. Only a leader needs that.</summary>
+    public bool WalksKeys { get; set; }
 
     /// <summary>The steps that its calls have taken.</summary>
     public long Steps => _calls.Sum(static call => call.Frame.Meter.Steps);
@@ -40,7 +47,8 @@ public sealed class CommandLookahead
     /// <summary>Starts on a stored command that is to be applied next. True if <see cref="Step"/> has work to do.</summary>
     /// <param name="stored">The command.</param>
     /// <param name="earlier">What has run the command before. Its results are taken over where they still hold.</param>
-    public bool Begin(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null) => Plan(stored, earlier) && !TryAtOnce();
+    public bool Begin(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null) =>
+        (Plan(stored, earlier) && !TryAtOnce()) | (stored is [_, (byte)CommandKind.Prepare, ..] && PlanWalks(stored));
 
     /// <summary>As <see cref="Begin"/>, for a command whose bytes stay as they are until it is applied. They are not copied.</summary>
     public bool BeginInPlace(ReadOnlyMemory<byte> stored, CommandLookahead? earlier = null)
@@ -117,7 +125,28 @@ public sealed class CommandLookahead
             work += call.Frame.Work + call.Result.Length;
         }
 
-        return true;
+        if (_walks.Find(static walk => !walk.IsDone) is not { } next
+            || _walks.Sum(static walk => walk.Steps) > ListingRunner.MaxSlicedSteps)
+        {
+            return true;
+        }
+
+        next.Step();
+        return false;
+    }
+
+    /// <summary>The walk for an encoded <see cref="ListingQuery"/> of a batch that started at a revision; null if none.</summary>
+    internal KeyWalk? FindWalk(ReadOnlySpan<byte> query, Revision revision)
+    {
+        foreach (KeyWalk walk in _walks)
+        {
+            if (walk.StandsFor(query, revision))
+            {
+                return walk;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Takes the finished call that stands for one which is applied now; null if there is none.</summary>
@@ -138,10 +167,11 @@ public sealed class CommandLookahead
     /// <summary>Discards what was not taken.</summary>
     public void Clear()
     {
-        if (_calls.Count > 0)
+        if (_calls.Count + _walks.Count > 0)
         {
             _calls.ForEach(static call => call.Dispose());
             _calls.Clear();
+            _walks.Clear();
         }
     }
 
@@ -153,6 +183,30 @@ public sealed class CommandLookahead
         CommandKind.Finish => true,
         _ => false,
     };
+
+    // A small partition is listed when the prepare is applied. A merged round has no listings.
+    private bool PlanWalks(ReadOnlySpan<byte> prepare)
+    {
+        if (!WalksKeys || _store.Table.Count <= _store.Options.SliceSteps / WorkMeter.TreeSteps
+            || !StoredNames.TryFindStep(prepare, out _, out TransactionBody step) || !step.Members.IsEmpty
+            || !CommandCodec.TryDecodeOuter(step.Operations, out Command batch))
+        {
+            return false;
+        }
+
+        long maxBytes = (_store.Options.ReadResultLimit is > 0 and int limit ? limit : _store.MaxReplyBytes) / MaxWalks;
+        var operations = new BatchOperations(batch.Value);
+        while (!operations.IsAtEnd && _walks.Count < MaxWalks && operations.TryRead(out Command operation, out _))
+        {
+            if (operation.Kind == CommandKind.Listing && ListingQuery.Read(operation.Value).Kind == ListingKind.Keys
+                && FindWalk(operation.Value, _store.Clock.Revision) is null)
+            {
+                _walks.Add(new KeyWalk(_store, operation.Value, maxBytes));
+            }
+        }
+
+        return _walks.Count > 0;
+    }
 
     // What a transaction has prepared is run with the operations and at the time that are on record.
     private void AddStep(CommandKind kind, scoped TransactionBody step, ulong actingMs, int resultLimit)

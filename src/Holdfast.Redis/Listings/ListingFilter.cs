@@ -43,6 +43,9 @@ public sealed class ListingFilter
         return false;
     }
 
+    /// <summary>Whether a stored key is in the query's database, and its name <see cref="Matches(ReadOnlySpan{byte})"/>.</summary>
+    public bool MatchesKey(ReadOnlySpan<byte> key) => KeyDatabase.Of(key) == _query.Database && Matches(KeyDatabase.NameOf(key));
+
     /// <summary>Whether the query accepts keys of a type.</summary>
     public bool Accepts(KeyType type) => _query.Type is null || _query.Type == type;
 

@@ -148,7 +148,7 @@ public sealed class ListingTests : IDisposable
     {
         Run(_client, $"SET {new string('a', 40_000)} 1");
 
-        RedisReply reply = Exec(["SET mark 1", .. Enumerable.Repeat($"KEYS *{new string('?', 39_000)}*b", 40)]);
+        RedisReply reply = Exec(["SET mark 1", .. Enumerable.Repeat($"KEYS *{new string('?', 39_000)}*b", 20)]);
 
         Assert.Matches($"^ERR KEYS or SCAN would examine too many keys.*{Aborted}$", reply.Text);
         Assert.Equal(0, Run(_client, "EXISTS mark").Number);

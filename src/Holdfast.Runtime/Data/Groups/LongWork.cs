@@ -84,6 +84,7 @@ internal sealed class LongWork(PartitionReplica replica)
     /// </summary>
     public void AfterApply()
     {
+        replica.Machine.State.Lookahead.WalksKeys = replica.IsLeader;
         Large.Update();
         Early.DropIfDeposed();
         if (Early.NeedsSlices)

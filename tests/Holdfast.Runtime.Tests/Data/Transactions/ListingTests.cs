@@ -73,6 +73,40 @@ public sealed class ListingTests : IDisposable
         Assert.All(listings, static listing => Assert.Equal(Keys, listing.Number));
     }
 
+    [Theory]
+    [InlineData(0, 50, null)]
+    [InlineData(30, 200, 80)]
+    [InlineData(60, 50, 50)]
+    [InlineData(60, 49, null)]
+    public void A_walk_in_slices_is_corrected_by_the_earlier_operations(int deleted, int maxKeys, int? listed)
+    {
+        using var cluster = TestCluster.Formed(nodes: 3, partitions: 2, static options => options with { SliceSteps = 40 });
+        var client = new BatchClient(cluster);
+        foreach (int i in Enumerable.Range(0, 100))
+        {
+            client.Add(Operation.Put, $"{{a}}{i:D3}", "1").Add(Operation.Put, $"{{a}}{i:D3}-other", "1");
+        }
+
+        client.Send(0, "{a}000");
+        foreach (int i in Enumerable.Range(0, deleted))
+        {
+            client.Add(Operation.Delete, $"{{a}}{i:D3}");
+        }
+
+        // Ten keys are added, before and behind the point where the walk reaches its limit. One is deleted and added again.
+        client.Add(Operation.Delete, "{a}061").Add(Operation.Put, "{a}061", "2").Add(Operation.Put, "{a}062", "2");
+        foreach (int i in Enumerable.Range(0, 10))
+        {
+            client.Add(Operation.Put, $"{{a}}0{i}x", "1");
+        }
+
+        ListingQuery query = AllKeys with { Pattern = "*[0-9x]"u8.ToArray(), MaxKeys = maxKeys };
+        BatchReply reply = client.Add(query.ToRequest()).Send(0, "{a}000");
+
+        Assert.Equal(listed is null ? FaultCode.ValueTooLarge : FaultCode.None, reply.Fault);
+        Assert.Equal(listed, (int?)reply.Items.LastOrDefault()?.Number);
+    }
+
     [Fact]
     public void A_malformed_listing_is_refused() =>
         Assert.Equal(FaultCode.BadRequest, _client.Add(Operation.Listing, "", "nonsense").Send(0, "").Fault);
