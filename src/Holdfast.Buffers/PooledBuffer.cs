@@ -83,6 +83,21 @@ public sealed class PooledBuffer(int leastBytes, int keptBytes) : IBufferWriter<
         return written;
     }
 
+    /// <summary>
+    /// Returns <see cref="Written"/> for its last use before <see cref="Clear"/>. Huge contents go to <see cref="SharedArrays"/>, so that
+    /// their receiver needs no copy.
+    /// </summary>
+    public ReadOnlySpan<byte> HandOver()
+    {
+        if (_count < SharedArrays.MinBytes)
+        {
+            return Written;
+        }
+
+        SharedArrays.Add(new ArraySegment<byte>(_bytes, 0, _count));
+        return Take().Span;
+    }
+
     private void Reserve(int size)
     {
         if (_bytes.Length - _count < size)

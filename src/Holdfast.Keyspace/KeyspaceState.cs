@@ -271,7 +271,7 @@ public sealed class KeyspaceState : IDisposable
     public bool HasResult(ulong session, ulong sequence) => Sessions.HasResult(session, sequence, TimeMs);
 
     /// <summary>A lookahead for a command that is not in the log yet. Its results are passed to <see cref="Lookahead"/>.</summary>
-    public CommandLookahead NewLookahead() => new(Scope, Sessions);
+    public CommandLookahead NewLookahead() => new(this, _arena);
 
     /// <inheritdoc cref="Borrower.Borrow"/>
     public void Borrow(Slot slot, ReadOnlySpan<byte> key, scoped in ValueView lent, ulong deadlineMs) =>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Api;
@@ -50,6 +51,15 @@ public ref struct BatchItem
     {
         int size = HeaderBytes + Payload.Length;
         Span<byte> span = output.GetSpan(size);
+        WriteHeader(span);
+        Payload.CopyTo(span[HeaderBytes..]);
+        output.Advance(size);
+    }
+
+    /// <summary>Writes only the <see cref="HeaderBytes"/> that go before the payload.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public readonly void WriteHeader(Span<byte> span)
+    {
         span[0] = FormatVersion;
         span[1] = (byte)Fault;
         span[2] = (byte)Flags;
@@ -60,8 +70,6 @@ public ref struct BatchItem
         BinaryPrimitives.WriteInt64LittleEndian(span[24..], Length);
         BinaryPrimitives.WriteUInt64LittleEndian(span[32..], DeadlineMs);
         BinaryPrimitives.WriteUInt64LittleEndian(span[40..], TimeToLiveMs);
-        Payload.CopyTo(span[HeaderBytes..]);
-        output.Advance(size);
     }
 
     /// <summary>Reads the first item and moves on behind it. False at the end, and when what is there is no item of this version.</summary>

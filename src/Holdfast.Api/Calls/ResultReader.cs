@@ -26,6 +26,9 @@ public ref struct ResultReader(ReadOnlySpan<byte> source)
     /// <summary>Whether all was read.</summary>
     public readonly bool IsAtEnd => _rest.IsEmpty;
 
+    /// <summary>How many bytes are not read yet.</summary>
+    public readonly int Remaining => _rest.Length;
+
     /// <summary>The next node; false at the end, and when it is of a kind that this version doesn't know, or cut off.</summary>
     public bool TryRead(out ResultNode node)
     {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Holdfast.Primitives;
 
@@ -66,7 +67,16 @@ public ref struct Reply
     {
         int size = HeaderBytes + Payload.Length;
         Span<byte> span = output.GetSpan(size);
-        BinaryPrimitives.WriteUInt32LittleEndian(span, (uint)(size - sizeof(uint)));
+        WriteHeader(span);
+        Payload.CopyTo(span[HeaderBytes..]);
+        output.Advance(size);
+    }
+
+    /// <summary>Writes only the <see cref="HeaderBytes"/> that go before the payload.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public readonly void WriteHeader(Span<byte> span)
+    {
+        BinaryPrimitives.WriteUInt32LittleEndian(span, (uint)(HeaderBytes + Payload.Length - sizeof(uint)));
         span[4] = FormatVersion;
         span[5] = (byte)Fault;
         span[6] = (byte)Outcome;
@@ -79,8 +89,6 @@ public ref struct Reply
         BinaryPrimitives.WriteUInt32LittleEndian(span[44..], Partition.Value);
         BinaryPrimitives.WriteUInt32LittleEndian(span[48..], StalenessMs ?? RetryAfterMs);
         BinaryPrimitives.WriteUInt32LittleEndian(span[52..], (uint)Payload.Length);
-        Payload.CopyTo(span[HeaderBytes..]);
-        output.Advance(size);
     }
 
     /// <summary>Reads the first reply of <paramref name="input"/>; the statuses are those of <see cref="Request.TryRead"/>.</summary>

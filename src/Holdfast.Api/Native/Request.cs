@@ -131,6 +131,7 @@ public ref struct Request
     /// <param name="timeoutMs">What is left of its time.</param>
     /// <param name="session">Its number in the session; none to write it without.</param>
     /// <param name="output">Where it is written.</param>
+    /// <remarks>Given only the request's header, it writes what goes before the remaining bytes.</remarks>
     public static void Forward(
         ReadOnlySpan<byte> encoded, ulong id, uint timeoutMs, in SessionNumber session, IBufferWriter<byte> output)
     {
@@ -184,7 +185,7 @@ public ref struct Request
         Span<byte> span = output.GetSpan(encoded.Length + room)[..(encoded.Length + room)];
         encoded[..HeaderBytes].CopyTo(span);
         encoded[HeaderBytes..].CopyTo(span[(HeaderBytes + room)..]);
-        BinaryPrimitives.WriteUInt32LittleEndian(span, (uint)(span.Length - sizeof(uint)));
+        BinaryPrimitives.WriteUInt32LittleEndian(span, BinaryPrimitives.ReadUInt32LittleEndian(encoded) + (uint)room);
         BinaryPrimitives.WriteUInt64LittleEndian(span[8..], id);
         BinaryPrimitives.WriteUInt32LittleEndian(span[16..], timeoutMs);
         BinaryPrimitives.WriteUInt16LittleEndian(span[42..], (ushort)(BinaryPrimitives.ReadUInt16LittleEndian(encoded[42..]) + room));

@@ -9,13 +9,14 @@ internal sealed class BatchResultWriter
 {
     private const int MaxItemHeadSize = 2 + (3 * sizeof(ulong)) + (2 * sizeof(uint));
 
-    private ArrayBufferWriter<byte> _items = new();
+    private readonly ResultBuffer _items = new();
     private uint _count;
 
     /// <summary>The bytes that <see cref="WriteTo"/> writes.</summary>
     public int Size => BatchResultFormat.HeaderSize + _items.WrittenCount;
 
-    public void Add(in ApplyResult result, bool hasPayload)
+    /// <summary>Adds an item. If its payload is in <paramref name="callResult"/>, that buffer may lose its contents.</summary>
+    public void Add(in ApplyResult result, bool hasPayload, ResultBuffer callResult)
     {
         long number = result.Number != 0 ? result.Number : result.Deleted;
         StoredItemFlags flags = If(result.Found, StoredItemFlags.Found)
@@ -26,7 +27,7 @@ internal sealed class BatchResultWriter
             | If(result.Length != 0, StoredItemFlags.HasLength)
             | If(result.DeadlineMs != 0, StoredItemFlags.HasDeadline)
             | If(hasPayload, StoredItemFlags.HasPayload);
-        var writer = new ByteWriter(_items.Reserve(MaxItemHeadSize + result.Payload.Length));
+        var writer = new ByteWriter(_items.GetSpan(MaxItemHeadSize));
         writer.Byte((byte)result.Status);
         writer.Byte((byte)flags);
         if (result.Revision != Revision.None)
@@ -51,10 +52,15 @@ internal sealed class BatchResultWriter
 
         if (hasPayload)
         {
-            writer.Bytes32(result.Payload);
+            writer.UInt32((uint)result.Payload.Length);
         }
 
         _items.Advance(writer.Written);
+        if (hasPayload)
+        {
+            _items.Insert(_items.WrittenCount, result.Payload, callResult);
+        }
+
         _count++;
     }
 
@@ -68,12 +74,12 @@ internal sealed class BatchResultWriter
     }
 
     /// <summary>Call it between batches.</summary>
-    public void ReleaseScratch(int keptBytes) => _items = _items.Capacity > keptBytes ? new() : _items;
+    public void ReleaseScratch(int keptBytes) => _items.ReleaseIfLarger(keptBytes);
 
     public void WriteTo(IBufferWriter<byte> output, ApplyStatus status, int failedAt, Revision revision)
     {
         WriteHeader(output, status, failedAt, _count, revision);
-        output.Append(_items.WrittenSpan);
+        _items.MoveTo(output);
     }
 
     public static void WriteHeader(IBufferWriter<byte> output, ApplyStatus status, int failedAt, uint count, Revision revision)

@@ -141,7 +141,7 @@ internal sealed class BatchRunner(
             Steps += listings.Run(listing.Value, ref item);
         }
 
-        Results.Add(item, hasPayload: true);
+        Results.Add(item, hasPayload: true, scope.Frame.Result);
     }
 
     /// <summary>As <see cref="Run"/>, for a step of a merged round: each member has its own mode, and its own id in the history.</summary>
@@ -293,7 +293,7 @@ internal sealed class BatchRunner(
             if (keepsItems && scope.Frame.ResultLimit is > 0 and int limit)
             {
                 var cause = new ApplyResult { Status = ApplyStatus.InvalidArgument, Payload = StoredErrors.ResultOverBudget(limit) };
-                Results.Add(cause, hasPayload: true);
+                Results.Add(cause, hasPayload: true, scope.Frame.Result);
             }
 
             return false;
@@ -301,7 +301,8 @@ internal sealed class BatchRunner(
 
         if (keepsItems)
         {
-            Results.Add(item, operation.Kind == CommandKind.Call || (operation.ReturnsOldValue && item.Found) || !item.Payload.IsEmpty);
+            bool hasPayload = operation.Kind == CommandKind.Call || (operation.ReturnsOldValue && item.Found) || !item.Payload.IsEmpty;
+            Results.Add(item, hasPayload, scope.Frame.Result);
         }
 
         return !fails;

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -23,7 +22,10 @@ internal abstract class CollectionEdit
     // What a long change needed is not kept for the next.
     private const int KeptBytes = 1 << 16;
 
-    private ArrayBufferWriter<byte> _log = new();
+    // More than an item takes in the log besides its name and value.
+    private const int LogItemHeadBytes = 64;
+
+    private readonly ResultBuffer _log = new();
     private byte[] _key = [];
     private int _keyLength;
     private int _maxLogBytes = MostTold;
@@ -202,10 +204,7 @@ internal abstract class CollectionEdit
             Items.Clear();
         }
 
-        if (_log.Capacity > KeptBytes)
-        {
-            _log = new ArrayBufferWriter<byte>();
-        }
+        _log.ReleaseIfLarger(KeptBytes);
     }
 
     /// <summary>The bytes that an item takes in a snapshot.</summary>
@@ -244,13 +243,15 @@ internal abstract class CollectionEdit
     /// <summary>Notes what was done, for watches and backups.</summary>
     protected void Tell(in EditItem item)
     {
-        Meter.Add(1);
+        int bytes = item.Name.Length + item.Value.Length;
+        Meter.Add(1 + (bytes / WorkMeter.BytesPerStep));
         if (_isUntold)
         {
             return;
         }
 
-        _isUntold = _log.WrittenCount + item.Name.Length + item.Value.Length > _maxLogBytes;
+        _isUntold = _log.WrittenCount + bytes > _maxLogBytes;
+        _log.MakeRoom(_isUntold ? 0 : bytes + LogItemHeadBytes, Meter);
         EditLog.Add(_isUntold ? new EditItem { Step = EditStep.Untold } : item, _log);
     }
 

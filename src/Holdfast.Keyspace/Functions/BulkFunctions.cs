@@ -18,8 +18,20 @@ internal static class BulkFunctions
     public static bool Has(Function function) =>
         function is Function.MSet or Function.Absent or Function.MGet or Function.Del or Function.Exists or Function.Touch;
 
+    private static long ResultBytesOfRest(CallContext call)
+    {
+        long bytes = 0;
+        while (call.KeysLeft > 0)
+        {
+            bytes += ResultWriter.HeadBytes + call.Peek(call.NextKey(), out _).Length;
+        }
+
+        return bytes;
+    }
+
     private static ApplyStatus MGet(ref CallContext call)
     {
+        bool hasRoomForAll = false;
         call.Result.Array(call.KeysLeft);
         while (call.KeysLeft > 0)
         {
@@ -29,6 +41,14 @@ internal static class BulkFunctions
             if (call.ExceedsResultLimit(value))
             {
                 return call.RefuseLength();
+            }
+
+            if (!hasRoomForAll && call.Output.WrittenCount + value.Length >= LargeCopies.MinBytes)
+            {
+                // Doubling the result would copy it to new memory twice.
+                hasRoomForAll = true;
+                long bytes = Math.Min(ResultWriter.HeadBytes + value.Length + ResultBytesOfRest(call), call.MaxReplyBytes);
+                call.Output.MakeRoom((int)bytes, meter: null);
             }
 
             if (found && (!value.IsEmpty || call.TypeOf(key) == KeyType.String))

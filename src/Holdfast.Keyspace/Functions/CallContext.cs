@@ -19,12 +19,18 @@ internal readonly ref struct CallKey(Slot slot, ReadOnlySpan<byte> key)
 /// </summary>
 internal ref struct CallContext
 {
+    // From this length on, the bytes of a result count as steps.
+    private const int LargeResultBytes = 4 << 20;
+
+    // Room for the numbers and headers between two elements, so that only an element makes a large result grow.
+    private const int BytesBetweenElements = 4096;
+
     private readonly CallScope _scope;
-    private ArrayBufferWriter<byte> _result;
+    private ResultBuffer _result;
     private ReadOnlySpan<byte> _slots;
     private ArgumentReader _arguments;
 
-    public CallContext(CallScope scope, in CallBody body, ReadOnlySpan<byte> slots, ArrayBufferWriter<byte> result)
+    public CallContext(CallScope scope, in CallBody body, ReadOnlySpan<byte> slots, ResultBuffer result)
     {
         _scope = scope;
         _result = result;
@@ -78,10 +84,10 @@ internal ref struct CallContext
     public readonly ResultWriter Result => new(_result);
 
     /// <summary>The buffer of the result, for a function with its own encoding.</summary>
-    public readonly ArrayBufferWriter<byte> Output => _result;
+    public readonly ResultBuffer Output => _result;
 
     /// <summary>The same call, whose result goes elsewhere.</summary>
-    public readonly CallContext WithResult(ArrayBufferWriter<byte> result)
+    public readonly CallContext WithResult(ResultBuffer result)
     {
         CallContext call = this;
         call._result = result;
@@ -245,6 +251,12 @@ internal ref struct CallContext
     {
         bool isTooLong = ExceedsResultLimit(element);
         _scope.Frame.HasOmittedElement |= isTooLong;
+        if (!isTooLong && _result.WrittenCount + element.Length >= LargeResultBytes)
+        {
+            Meter.AddCopy(element.Length);
+            _result.MakeRoom(element.Length + BytesBetweenElements, Meter);
+        }
+
         return !isTooLong;
     }
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -42,13 +41,18 @@ public sealed class CallRunner
         }
     }
 
-    /// <summary>As <see cref="Query"/>, but gives up after two slices of work. Then use <see cref="BeginQuery"/>.</summary>
+    /// <summary>As <see cref="Query"/>, but gives up after so many steps, or two slices. Then use <see cref="BeginQuery"/>.</summary>
     public bool TryQuery(
-        ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, ulong nowMs, out ApplyStatus status, out ReadOnlySpan<byte> result)
+        ReadOnlySpan<byte> body,
+        ReadOnlySpan<byte> slots,
+        ulong nowMs,
+        out ApplyStatus status,
+        out ReadOnlySpan<byte> result,
+        long? maxSteps = null)
     {
         try
         {
-            _scope.Meter.Allow(2L * _store.Options.SliceSteps);
+            _scope.Meter.Allow(maxSteps ?? 2L * _store.Options.SliceSteps);
             status = Query(body, slots, out result, nowMs);
             return true;
         }
@@ -71,6 +75,9 @@ public sealed class CallRunner
         call.Frame.QueryMs = nowMs;
         return call;
     }
+
+    /// <summary>Hands over the array that holds the result of the last call.</summary>
+    public ArraySegment<byte> TakeResult() => _scope.Frame.Result.Take();
 
     /// <summary>
     /// In a scratch keyspace: the keys that hold only a part of their collection, each with the size of the whole. Null if there are none.
@@ -138,7 +145,7 @@ public sealed class CallRunner
         ApplyStatus status = !body.HasRequiredArguments ? call.Refuse("wrong number of arguments"u8)
             : !_store.HasStrings(body, command.Slots) && !call.ChecksTypeItself(body.Function) ? ApplyStatus.WrongType
             : !_store.ValuesFit(body, command.Slots) ? call.Refuse(StoredErrors.ValuesTooLarge)
-            : _lookahead.Take(command, _store.Clock.ActingMs, frame.ResultLimit) is { } done ? Adopt(done)
+            : !frame.IsQuery && _lookahead.Take(command, _store.Clock.ActingMs, frame.ResultLimit) is { } done ? Adopt(done)
             : FunctionBodies.Of(body.Function).Run(ref call);
         _collections.EndEdits(frame.Edits, status);
         return status;
@@ -147,7 +154,7 @@ public sealed class CallRunner
     // Takes over the result and the edits of a call that ran ahead.
     private ApplyStatus Adopt(LongCall done)
     {
-        _scope.Frame.Result.Append(done.Result);
+        done.Frame.Result.MoveTo(_scope.Frame.Result);
         _scope.Frame.Work = done.Frame.Work;
         _scope.Meter.Add(done.Frame.Meter.Steps);
         foreach (CollectionEdit edit in done.Frame.Edits.Open)

@@ -40,7 +40,11 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
 
     private BlockHeap Blocks => (Frame.Owner?.Table ?? store.Table).Records.Blocks;
 
-    public void DropBuffers() => (Frame.Result, _buffer) = (new(), []);
+    public void DropBuffers()
+    {
+        Frame.Result.Take();
+        _buffer = [];
+    }
 
     /// <summary>A buffer for a new value, with undefined content. Valid until the call ends.</summary>
     public Span<byte> Buffer(int length)
@@ -62,12 +66,12 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
     }
 
     /// <summary>Sets the clock and the result limit for a read.</summary>
-    public void BeginQuery(ulong nowMs) => (Frame.QueryMs, Frame.ResultLimit) = (nowMs, store.ReadResultLimit);
+    public void BeginQuery(ulong nowMs) => (Frame.IsQuery, Frame.QueryMs, Frame.ResultLimit) = (true, nowMs, store.ReadResultLimit);
 
     /// <summary>Cleans up after a read, even one that threw, so that the next write sees nothing of it.</summary>
     public void EndQuery()
     {
-        (Frame.QueryMs, Frame.ResultLimit) = (0, 0);
+        (Frame.IsQuery, Frame.QueryMs, Frame.ResultLimit) = (false, 0, 0);
         EndEdits(ApplyStatus.InvalidArgument);
     }
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
@@ -80,7 +79,7 @@ internal static class CollectionScan
 
         WorkMeter meter = call.Meter;
         GlobMatcher? matcher = pattern is [(byte)'*'] ? null : new GlobMatcher(pattern, progress: steps => meter.Add(steps / 16));
-        var found = new ArrayBufferWriter<byte>();
+        var found = new ResultBuffer();
         CallContext output = call.WithResult(found);
         int members = 0;
         uint next = 0;

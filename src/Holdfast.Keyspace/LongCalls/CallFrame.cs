@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace Holdfast.Keyspace;
 
 /// <summary>
@@ -14,7 +12,7 @@ internal sealed class CallFrame(LongCall? owner = null)
 
     public WorkMeter Meter { get; } = new();
 
-    public ArrayBufferWriter<byte> Result { get; set; } = new();
+    public ResultBuffer Result { get; } = new();
 
     /// <summary>See <see cref="CallRunner.Work"/>.</summary>
     public long Work { get; set; }
@@ -24,6 +22,9 @@ internal sealed class CallFrame(LongCall? owner = null)
 
     /// <summary>Whether an element was left out of the result, because it alone exceeds <see cref="ResultLimit"/>.</summary>
     public bool HasOmittedElement { get; set; }
+
+    /// <summary>Whether the call is no part of a command from the log.</summary>
+    public bool IsQuery { get; set; }
 
     /// <summary>The clock of a query; zero for a write.</summary>
     public ulong QueryMs { get; set; }

@@ -7,6 +7,7 @@ namespace Holdfast.Keyspace;
 /// <summary>
 /// Runs the long calls of the next command ahead of it, in slices, so that applying it takes only a moment. It changes no key: a command
 /// has the same effect with and without it. A call whose keys an earlier operation of its batch changes is run again when it is applied.
+/// It also prefaults the memory for the large records that the command will store.
 /// </summary>
 public sealed class CommandLookahead
 {
@@ -18,22 +19,29 @@ public sealed class CommandLookahead
     // Storing so many bytes takes about as long as changing a tree.
     private const int BytesPerElement = 64 * WorkMeter.TreeSteps;
 
+    private readonly KeyspaceState _state;
     private readonly CallScope _scope;
     private readonly RecordStore _store;
     private readonly SessionTable _sessions;
     private readonly List<LongCall> _calls = [];
     private readonly List<KeyWalk> _walks = [];
+    private readonly PrefaultedMemory _memory;
+    private bool _isPlanned;
+    private bool _keepsResults;
 
     // Bytes that outlive the planned calls, which therefore need no copy of them. Set only while planning.
     private ReadOnlyMemory<byte> _lasting;
 
-    internal CommandLookahead(CallScope scope, SessionTable sessions) => (_scope, _store, _sessions) = (scope, scope.Store, sessions);
+    internal CommandLookahead(KeyspaceState state, KeyspaceArena arena) =>
+        (_state, _scope, _store, _sessions, _memory) = (state, state.Scope, state.Store, state.Sessions, new PrefaultedMemory(arena));
 
     /// <summary>Whether it also walks the keys for the KEYS commands of a prepare. Only a leader needs that.</summary>
     public bool WalksKeys { get; set; }
 
     /// <summary>The steps that its calls have taken.</summary>
     public long Steps => _calls.Sum(static call => call.Frame.Meter.Steps);
+
+    private long LargeKeyBytes => 2L * _store.Options.SliceSteps * WorkMeter.BytesPerStep;
 
     /// <summary>Whether a function's work grows with the size of its keys or of a payload, not only with its arguments.</summary>
     /// <remarks>XADD doesn't count. It is frequent, and trims much only once after its threshold was lowered.</remarks>
@@ -62,6 +70,21 @@ public sealed class CommandLookahead
     /// <summary>As <see cref="Begin"/>, but runs nothing. True if some call may take long, by its estimate.</summary>
     public bool Plan(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null) => MayHoldLongCalls(stored) && PlanCalls(stored, earlier);
 
+    /// <summary>As <see cref="Plan"/>, for a command whose bytes stay as they are.</summary>
+    public bool PlanInPlace(ReadOnlyMemory<byte> stored)
+    {
+        _lasting = stored;
+        bool hasWork = Plan(stored.Span);
+        _lasting = default;
+        return hasWork;
+    }
+
+    /// <summary>Whether a query shows elements of its first key, and that is a collection too large to copy in a slice or two.</summary>
+    public bool MayShowMuch(ReadOnlySpan<byte> body, Slot slot, ReadOnlySpan<byte> key) =>
+        _store.Table.LogicalBytes >= LargeKeyBytes && CallBody.FunctionOf(body) is var function
+        && FunctionBodies.Find(function) is not null && function.Row() is { IsWrite: false, ShowsValues: true }
+        && _store.TryGet(slot, key, out ValueView value) && value.Type != KeyType.String && value.Bytes >= LargeKeyBytes;
+
     private bool PlanCalls(ReadOnlySpan<byte> stored, CommandLookahead? earlier)
     {
         if (!CommandCodec.TryDecodeOuter(stored, out Command command))
@@ -77,8 +100,15 @@ public sealed class CommandLookahead
         }
 
         Clear();
+        _isPlanned = true;
+        _keepsResults = !command.Origin.IsNone;
+        if (earlier is not null)
+        {
+            _memory.TakeOver(earlier._memory);
+        }
+
         ulong actingMs = Math.Max(_store.Clock.TimeMs, command.StampMs);
-        if (command.Kind == CommandKind.Call)
+        if (command.Kind is CommandKind.Call or CommandKind.Put)
         {
             Add(command, actingMs, command.ResultLimit, earlier);
         }
@@ -88,10 +118,11 @@ public sealed class CommandLookahead
         }
         else if (TransactionBody.TryRead(command.Value, out TransactionBody step))
         {
-            AddStep(command.Kind, step, actingMs, command.ResultLimit);
+            AddStep(command.Kind, step, actingMs, command.ResultLimit, earlier);
+            _memory.Expect(command.Kind == CommandKind.Prepare ? command.Value.Length : 0);
         }
 
-        return _calls.Count > 0;
+        return _calls.Count > 0 || !_memory.IsReady;
     }
 
     /// <summary>Gives each planned call one slice on the caller's stack. False as soon as one needs more.</summary>
@@ -106,7 +137,8 @@ public sealed class CommandLookahead
             }
         }
 
-        return true;
+        ExpectKeptResults();
+        return _memory.IsReady;
     }
 
     /// <summary>Runs one slice; true once nothing is left.</summary>
@@ -128,7 +160,8 @@ public sealed class CommandLookahead
         if (_walks.Find(static walk => !walk.IsDone) is not { } next
             || _walks.Sum(static walk => walk.Steps) > ListingRunner.MaxSlicedSteps)
         {
-            return true;
+            ExpectKeptResults();
+            return _memory.Step();
         }
 
         next.Step();
@@ -167,11 +200,22 @@ public sealed class CommandLookahead
     /// <summary>Discards what was not taken.</summary>
     public void Clear()
     {
-        if (_calls.Count + _walks.Count > 0)
+        if (_isPlanned)
         {
+            _isPlanned = _keepsResults = false;
             _calls.ForEach(static call => call.Dispose());
             _calls.Clear();
             _walks.Clear();
+            _memory.Clear();
+        }
+    }
+
+    private void ExpectKeptResults()
+    {
+        if (_keepsResults)
+        {
+            _keepsResults = false;
+            _memory.Expect(_calls.Sum(static call => (long)call.Result.Length));
         }
     }
 
@@ -181,6 +225,7 @@ public sealed class CommandLookahead
         CommandKind.Call or CommandKind.Batch or CommandKind.Prepare or CommandKind.Decide =>
             _store.Table.Collections > 0 || stored.Length > _store.Options.SliceSteps / WorkMeter.TreeSteps,
         CommandKind.Finish => true,
+        CommandKind.Put => !_lasting.IsEmpty,
         _ => false,
     };
 
@@ -201,6 +246,7 @@ public sealed class CommandLookahead
             if (operation.Kind == CommandKind.Listing && ListingQuery.Read(operation.Value).Kind == ListingKind.Keys
                 && FindWalk(operation.Value, _store.Clock.Revision) is null)
             {
+                _isPlanned = true;
                 _walks.Add(new KeyWalk(_store, operation.Value, maxBytes));
             }
         }
@@ -209,11 +255,13 @@ public sealed class CommandLookahead
     }
 
     // What a transaction has prepared is run with the operations and at the time that are on record.
-    private void AddStep(CommandKind kind, scoped TransactionBody step, ulong actingMs, int resultLimit)
+    private void AddStep(CommandKind kind, scoped TransactionBody step, ulong actingMs, int resultLimit, CommandLookahead? earlier)
     {
         if (_sessions.TryFind(step.Id, out TransactionNote note))
         {
-            if (note.Kind != TransactionNoteKind.Intent || (kind == CommandKind.Finish && !step.Is(TransactionFlags.Commits)))
+            // The note could be removed during a run that isn't for the next command.
+            if (this != _state.Lookahead || note.Kind != TransactionNoteKind.Intent
+                || (kind == CommandKind.Finish && !step.Is(TransactionFlags.Commits)))
             {
                 return;
             }
@@ -227,7 +275,7 @@ public sealed class CommandLookahead
 
         if (!step.Operations.IsEmpty && CommandCodec.TryDecodeOuter(step.Operations, out Command batch))
         {
-            AddAll(batch.Value, actingMs, resultLimit, earlier: null);
+            AddAll(batch.Value, actingMs, resultLimit, earlier);
         }
 
         _lasting = default;
@@ -252,17 +300,42 @@ public sealed class CommandLookahead
 
     private void Add(in Command operation, ulong actingMs, int resultLimit, CommandLookahead? earlier)
     {
-        if (operation.Kind == CommandKind.Call
-            && WriteEffort.Of(CallBody.FunctionOf(operation.Value), operation.Value.Length, _store.Options.SliceSteps) is { } estimate
-            && MayTakeLong(operation, estimate))
+        if (operation.Kind == CommandKind.Put && !_lasting.IsEmpty)
         {
-            LongCall? finished = earlier?.Take(operation, actingMs, resultLimit);
-            _calls.Add(finished ?? new LongCall(_scope, Keep(operation.Value), operation.Slots, actingMs, resultLimit));
+            _memory.Expect(operation.Key.Length + operation.Value.Length);
+        }
+        else if (operation.Kind == CommandKind.Call && earlier?.Take(operation, actingMs, resultLimit) is { } finished)
+        {
+            // Comparing a call with itself takes no time when it is applied.
+            finished.Body = _lasting.IsEmpty ? finished.Body : Keep(operation.Value);
+            _calls.Add(finished);
+        }
+        else if (operation.Kind == CommandKind.Call && MayTakeLong(operation))
+        {
+            _calls.Add(new LongCall(_scope, Keep(operation.Value), operation.Slots, actingMs, resultLimit));
         }
     }
 
     private ReadOnlyMemory<byte> Keep(ReadOnlySpan<byte> body) =>
         _lasting.Span.Overlaps(body, out int offset) ? _lasting.Slice(offset, body.Length) : body.ToArray();
+
+    private bool MayTakeLong(in Command call) =>
+        WriteEffort.Of(CallBody.FunctionOf(call.Value), call.Value.Length, _store.Options.SliceSteps) is { } estimate
+            ? MayTakeLong(call, estimate)
+            : IsLongQuery(call);
+
+    // A query of a batch that shows elements of a large collection is tried, because most show only a few.
+    private bool IsLongQuery(in Command query)
+    {
+        if (_store.Table.LogicalBytes < LargeKeyBytes || !CallBody.TryRead(query.Value, out CallBody body) || body.KeyCount == 0)
+        {
+            return false;
+        }
+
+        CallKey key = new CallContext(_scope, body, query.Slots, _scope.Frame.Result).NextKey();
+        return MayShowMuch(query.Value, key.Slot, key.Key)
+            && !_state.Calls.TryQuery(query.Value, query.Slots, nowMs: 0, out _, out _, maxSteps: _store.Options.SliceSteps / 8);
+    }
 
     // Whether a write is valid and, by its estimate, may take more than a slice.
     private bool MayTakeLong(in Command write, WriteEffort.Estimate estimate)

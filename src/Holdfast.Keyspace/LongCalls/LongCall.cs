@@ -12,7 +12,6 @@ namespace Holdfast.Keyspace;
 public sealed class LongCall : IDisposable
 {
     private readonly CallScope _scope;
-    private readonly ReadOnlyMemory<byte> _body;
     private readonly byte[] _slots;
     private readonly Dictionary<byte[], Input> _inputs = new(BytesComparer.Instance);
     private readonly Coroutine _coroutine;
@@ -26,7 +25,7 @@ public sealed class LongCall : IDisposable
         (_scope, Table, ActingMs) = (scope, scope.Store.Tables.Acquire(), actingMs);
         scope.LongCalls.Add(this);
         (_featureLevel, _maxValueBytes) = (scope.Store.FeatureLevel, scope.Store.MaxValueBytes);
-        _body = body;
+        Body = body;
         _slots = slots.ToArray();
         _coroutine = new Coroutine(Run);
         Frame = new CallFrame(this) { ResultLimit = resultLimit };
@@ -46,6 +45,9 @@ public sealed class LongCall : IDisposable
 
     /// <summary>The result, or why there is none.</summary>
     public ReadOnlySpan<byte> Result => Frame.Result.WrittenSpan;
+
+    /// <summary>The call. It may be replaced by the same bytes in another place.</summary>
+    internal ReadOnlyMemory<byte> Body { get; set; }
 
     internal CallFrame Frame { get; }
 
@@ -75,6 +77,9 @@ public sealed class LongCall : IDisposable
 
         return IsDone;
     }
+
+    /// <summary>Hands over the array that holds the result.</summary>
+    public ArraySegment<byte> TakeResult() => Frame.Result.Take();
 
     /// <summary>Aborts the call if it is not done, and frees what it holds.</summary>
     public void Dispose()
@@ -118,7 +123,7 @@ public sealed class LongCall : IDisposable
 
     /// <summary>Whether running a call on a table at a group time would give exactly what this one gave.</summary>
     internal bool StandsFor(in Command call, RecordTable table, ulong actingMs) =>
-        IsDone && !NeedsKeyspace && table == Table && (!UsesTime || actingMs == ActingMs) && call.Value.SequenceEqual(_body.Span)
+        IsDone && !NeedsKeyspace && table == Table && (!UsesTime || actingMs == ActingMs) && call.Value.SequenceEqual(Body.Span)
         && _featureLevel == _scope.Store.FeatureLevel && _maxValueBytes == _scope.Store.MaxValueBytes
         && _inputs.All(input => !input.Value.IsRead
             || RevisionOf(FindLive(new CallKey(input.Value.Slot, input.Key), actingMs)) == RevisionOf(input.Value.Copy));
@@ -146,7 +151,7 @@ public sealed class LongCall : IDisposable
         {
             Frame.Result.ResetWrittenCount();
             Frame.Work = 0;
-            _ = CallBody.TryRead(_body.Span, out CallBody body);
+            _ = CallBody.TryRead(Body.Span, out CallBody body);
             var call = new CallContext(_scope, body, _slots, Frame.Result);
             Status = FunctionBodies.Of(body.Function).Run(ref call);
             IsDone = true;

@@ -13,6 +13,9 @@ internal sealed class WorkMeter
     /// <summary>The steps of writing a key, which changes two indexes and the history.</summary>
     public const int KeySteps = 2 * TreeSteps;
 
+    /// <summary>How many bytes a step copies to new memory.</summary>
+    public const int BytesPerStep = 32;
+
     private long _limit = long.MaxValue;
 
     /// <summary>The steps so far.</summary>
@@ -35,6 +38,9 @@ internal sealed class WorkMeter
             ReachLimit();
         }
     }
+
+    /// <summary>Adds the steps of copying so many bytes.</summary>
+    public void AddCopy(int bytes) => Add(bytes / BytesPerStep);
 
     private void ReachLimit() => (AtLimit ?? throw new CallAbortedException()).Invoke();
 }

@@ -61,7 +61,20 @@ internal sealed record WriteEffort(WriteEffort.Estimate Elements, bool GrowsWith
             last = call.Next();
         }
 
-        return DecimalInteger.TryParse(last, out long count) ? Math.Min(count, SizeOfKeys(ref keys)) : 1;
+        if (!DecimalInteger.TryParse(last, out long count))
+        {
+            return 1;
+        }
+
+        // Copying long elements to the result takes longer than removing them.
+        (long elements, long bytes) = (0, 0);
+        while (keys.KeysLeft > 0)
+        {
+            CallKey key = keys.NextKey();
+            (elements, bytes) = (elements + keys.ItemsOf(key), bytes + keys.MemoryOf(key));
+        }
+
+        return Math.Clamp(count, 0, elements) * (1 + (bytes / Math.Max(elements, 1) / (WorkMeter.BytesPerStep * WorkMeter.TreeSteps)));
     }
 
     private static long Trimmed(CallContext call)

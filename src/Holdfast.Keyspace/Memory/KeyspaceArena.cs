@@ -22,6 +22,9 @@ public sealed unsafe class KeyspaceArena : IDisposable
     /// </summary>
     internal bool IsRestoring => _memory.IsRestoring;
 
+    /// <summary>The memory that is ready for the command that is applied next.</summary>
+    internal PrefaultedMemory? Prefaulted { get; set; }
+
     /// <summary>An arena in which a thread builds keyspaces for another one, until <see cref="Join"/>. Their keys count as last used when the node started.</summary>
     public static KeyspaceArena Branch() => new() { _memory = new ArenaMemory { IsRestoring = true } };
 
@@ -51,7 +54,11 @@ public sealed unsafe class KeyspaceArena : IDisposable
 
     internal void ReturnPage(Page* page) => _memory.ReturnPage(page);
 
-    internal byte* TakeLarge(nuint size) => _memory.TakeLarge(size);
+    internal byte* TakeLarge(nuint size)
+    {
+        byte* prefaulted = Prefaulted is null ? null : Prefaulted.TryTake(size);
+        return prefaulted != null ? prefaulted : _memory.TakeLarge(size);
+    }
 
     internal byte* ResizeLarge(byte* memory, nuint from, nuint to) => _memory.ResizeLarge(memory, from, to);
 

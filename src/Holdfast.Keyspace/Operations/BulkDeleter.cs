@@ -124,7 +124,7 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter)
 
     private void Delete(KeyPlace place, Record record, Revision revision, ref ApplyResult result)
     {
-        meter.Add(WorkMeter.TreeSteps);
+        meter.Add(WorkMeter.KeySteps);
         result.Deleted += _clock.IsPast(record) ? 0 : 1;
         store.Remove(place, record, ChangeKind.Delete, revision);
     }

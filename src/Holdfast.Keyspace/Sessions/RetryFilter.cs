@@ -10,7 +10,7 @@ internal sealed class RetryFilter(SessionTable sessions, RecordStore store, Comm
     private readonly KeyspaceClock _clock = store.Clock;
 
     /// <summary>Holds the results of the last batch, which are stored even if the caller doesn't want them.</summary>
-    public ArrayBufferWriter<byte> Buffer { get; set; } = new();
+    public ResultBuffer Buffer { get; set; } = new();
 
     /// <summary>Executes a command that has an origin. Not inlined, so that other commands don't pay for it.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -47,7 +47,7 @@ internal sealed class RetryFilter(SessionTable sessions, RecordStore store, Comm
         else
         {
             result.Status = sessions.Admit(call, !isTouch, PayloadBoundOf(command));
-            if (result.Status == ApplyStatus.Applied && TryExecute(command, ref result, batchResults))
+            if (result.Status == ApplyStatus.Applied && TryExecute(command, ref result))
             {
                 if (isTouch)
                 {
@@ -56,6 +56,7 @@ internal sealed class RetryFilter(SessionTable sessions, RecordStore store, Comm
                 else
                 {
                     sessions.Keep(call, _clock.TimeMs, result, Buffer.WrittenSpan);
+                    PassResults(batchResults);
                 }
             }
         }
@@ -78,24 +79,27 @@ internal sealed class RetryFilter(SessionTable sessions, RecordStore store, Comm
         {
             result.Status = ApplyStatus.SessionsFull;
         }
-        else if (TryExecute(command, ref result, batchResults))
+        else if (TryExecute(command, ref result))
         {
             sessions.Keep(call, command.Origin.Fingerprint, _clock.TimeMs, result, Buffer.WrittenSpan);
+            PassResults(batchResults);
         }
     }
 
     // False if nothing was done, because the results of a batch don't fit into the session table, or its transaction is over.
-    private bool TryExecute(in Command command, ref ApplyResult result, IBufferWriter<byte>? batchResults)
+    private bool TryExecute(in Command command, ref ApplyResult result)
     {
         Buffer.ResetWrittenCount();
         commands.Execute(command, ref result, Buffer);
-        if (result.Status is ApplyStatus.SessionsFull or ApplyStatus.TransactionOver)
-        {
-            return false;
-        }
+        return result.Status is not (ApplyStatus.SessionsFull or ApplyStatus.TransactionOver);
+    }
 
-        batchResults?.Append(Buffer.WrittenSpan);
-        return true;
+    private void PassResults(IBufferWriter<byte>? batchResults)
+    {
+        if (batchResults is not null)
+        {
+            Buffer.MoveTo(batchResults);
+        }
     }
 
     private static void Repeat(ReadOnlySpan<byte> kept, ref ApplyResult result, IBufferWriter<byte>? batchResults)

@@ -1,10 +1,9 @@
-using System.Buffers;
 using Holdfast.Api;
 
 namespace Holdfast.Keyspace;
 
 /// <summary>Writes the result of a call on a space, which <see cref="SpaceCall{TResult}"/> decodes.</summary>
-internal readonly struct SpaceOutput(ArrayBufferWriter<byte> buffer, WorkMeter meter, int resultLimit)
+internal readonly struct SpaceOutput(ResultBuffer buffer, WorkMeter meter, int resultLimit)
 {
     /// <summary>Leaves room for the fixed fields of all results of a transaction, which are written without a check.</summary>
     private const int MaxBytes = Limits.MaxSmallReplyBytes - (SpaceLimits.MaxOperations * 32);

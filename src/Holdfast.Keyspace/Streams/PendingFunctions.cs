@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Api;
 
 namespace Holdfast.Keyspace;
@@ -132,7 +131,7 @@ internal static class PendingFunctions
 
         StreamView view = stream.View;
         ItemRange range = call.ArgumentsLeft > 0 ? view.OwnedBy(group, call.Next(), first, last) : view.PendingOf(group, first, last);
-        var found = new ArrayBufferWriter<byte>();
+        var found = new ResultBuffer();
         CallContext listing = call.WithResult(found);
         int shown = 0;
         for (StreamCursor items = view.In(range); shown < count && !listing.HasLongResult && items.MoveNext();)

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using Holdfast.Api;
 
@@ -50,7 +49,7 @@ internal static class ReadFunctions
         }
 
         // The number of streams comes first, and is known last.
-        var found = new ArrayBufferWriter<byte>();
+        var found = new ResultBuffer();
         int streams = 0;
         while (keys.KeysLeft > 0)
         {

@@ -60,7 +60,10 @@ internal struct InputBuffer
         bool isEnough = wanted > Length ? _start + wanted <= capacity : free >= MinReadBytes;
         if (free == 0 || (free < MinReadBytes && !isEnough))
         {
-            Grow((int)Math.Clamp(wanted, Length * 2L, Math.Max(Length * (long)GrowthFactor, MinBytes)));
+            int size = (int)Math.Clamp(wanted, Length * 2L, Math.Max(Length * (long)GrowthFactor, MinBytes));
+
+            // The last step copies the most, so it starts from the smallest size that allows it.
+            Grow(size < wanted ? Math.Min(size, (wanted / GrowthFactor) + (2 * MinReadBytes)) : size);
         }
 
         return _array.AsMemory(_start + Length);
@@ -68,6 +71,19 @@ internal struct InputBuffer
 
     /// <summary>Adds bytes that were put into <see cref="Room"/>.</summary>
     internal void Commit(int count) => Length += count;
+
+    /// <summary>Returns the bytes for their last use before <see cref="Release"/>. Huge ones go to <see cref="SharedArrays"/>.</summary>
+    internal ReadOnlySpan<byte> HandOver()
+    {
+        ReadOnlySpan<byte> bytes = Bytes;
+        if (Length >= SharedArrays.MinBytes)
+        {
+            SharedArrays.Add(new ArraySegment<byte>(_array!, _start, Length));
+            this = default;
+        }
+
+        return bytes;
+    }
 
     internal void Release()
     {

@@ -9,6 +9,8 @@ namespace Holdfast.Net.Loop;
 /// </summary>
 public sealed partial class LoopConnection
 {
+    private const int MaxBulkReadBytes = 4 << 20;
+
     private InputBuffer _input;
     private int _awaited;
     private long _receivedBytes;
@@ -18,6 +20,12 @@ public sealed partial class LoopConnection
     private bool _isInputEnded;
     private bool _isEndTold;
     private bool _isRedeliveryQueued;
+
+    /// <summary>
+    /// Set while the handler only collects the pieces of something large. Each iteration then reads several. Otherwise they would fill the
+    /// kernel's buffers while iterations are long, and the small frames between them would wait.
+    /// </summary>
+    internal bool IsReceivingBulk { get; set; }
 
     /// <summary>Gives the handler what it left, after a pause or after high output has drained.</summary>
     internal void Redeliver()
@@ -68,6 +76,18 @@ public sealed partial class LoopConnection
     private int ReadBytes => Math.Min(Loop.Options.ReadBytes, _budget?.MaxReadBytes ?? int.MaxValue);
 
     private void Receive()
+    {
+        long start = _receivedBytes;
+        long before;
+        do
+        {
+            before = _receivedBytes;
+            ReceiveOnce();
+        }
+        while (IsReceivingBulk && _receivedBytes > before && _receivedBytes - start < MaxBulkReadBytes && WantsDelivery);
+    }
+
+    private void ReceiveOnce()
     {
         if (_input.Length >= _handler.InputLimit)
         {

@@ -26,7 +26,7 @@ public sealed partial class LoopConnection
     }
 
     /// <summary>All bytes that were written so far, sent or not.</summary>
-    public long WrittenOutput => _output.Sent + _output.Pending;
+    public long WrittenOutput => _output.Written;
 
     /// <summary>Its socket, while bytes can be given to that as they are; else null.</summary>
     internal int? DirectDescriptor => _state == State.Open && _channel is null && !_isWaitingToWrite ? _fd : null;

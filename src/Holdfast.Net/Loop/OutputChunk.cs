@@ -20,6 +20,9 @@ internal sealed unsafe class OutputChunk
         Address = (byte*)Unsafe.AsPointer(ref MemoryMarshal.GetArrayDataReference(Bytes));
     }
 
+    /// <summary>The output that this chunk stands for, if it has no bytes of its own.</summary>
+    internal DeferredOutput? Deferred { get; init; }
+
     internal int Free => Bytes.Length - Written;
 
     internal int Pending => Written - Sent;

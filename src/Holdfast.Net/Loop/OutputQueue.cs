@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Buffers;
 using Holdfast.Net.Linux;
 using Holdfast.Primitives;
 
@@ -21,8 +22,28 @@ internal sealed unsafe class OutputQueue(LoopConnection owner) : IDirectWriter
     /// <summary>The bytes that the kernel has taken so far.</summary>
     internal long Sent { get; private set; }
 
+    /// <summary>The bytes that were written so far. Deferred output counts with the memory that it holds, until it is sent.</summary>
+    internal long Written => Sent + Pending - (_first?.Deferred?.Sent ?? 0);
+
+    public void WriteLater(IEnumerable<ReadOnlyMemory<byte>> parts, int heldBytes)
+    {
+        var deferred = new DeferredOutput(parts.GetEnumerator(), heldBytes);
+        if (!_isClosed && deferred.FetchMore())
+        {
+            Append(new OutputChunk(size: 0) { Deferred = deferred });
+            Pending += heldBytes;
+            owner.OnOutputWritten();
+        }
+    }
+
     public void WriteLong(ReadOnlySpan<byte> bytes)
     {
+        if (SharedArrays.TryFind(bytes, out ArraySegment<byte> shared))
+        {
+            WriteLater([shared], shared.Count);
+            return;
+        }
+
         // An error stays, so the next flush meets it.
         if (bytes.Length >= LeastDirectBytes && owner.DirectDescriptor is { } fd && Send(fd, channel: null, OutputChunk.StandardBytes, out _) >= 0 && Pending == 0)
         {
@@ -70,8 +91,10 @@ internal sealed unsafe class OutputQueue(LoopConnection owner) : IDirectWriter
         isBlocked = false;
         while (Pending > 0 && total < maxBytes && !isBlocked)
         {
-            int sent = channel is not null ? SendThrough(channel, fd, _first!, out int offered)
-                : _first == _last ? SendOne(fd, _first!, out offered)
+            DeferredOutput? deferred = _first!.Deferred;
+            int sent = deferred is not null ? deferred.Send(fd, channel, out int offered)
+                : channel is not null ? SendThrough(channel, fd, _first, out offered)
+                : _first == _last ? SendOne(fd, _first, out offered)
                 : SendMany(fd, maxBytes - total, out offered);
             if (sent < 0)
             {
@@ -81,9 +104,18 @@ internal sealed unsafe class OutputQueue(LoopConnection owner) : IDirectWriter
 
             isBlocked = sent < offered;
             total += sent;
-            Pending -= sent;
             Sent += sent;
-            Drop(sent);
+            if (deferred is null)
+            {
+                Pending -= sent;
+                Drop(sent);
+            }
+            else if (!deferred.FetchMore())
+            {
+                Pending -= deferred.HeldBytes;
+                _first = _first.Next;
+                Drop(sent: 0);
+            }
         }
 
         return total;
@@ -116,7 +148,11 @@ internal sealed unsafe class OutputQueue(LoopConnection owner) : IDirectWriter
             return _last = new OutputChunk(Math.Max(sizeHint, OutputChunk.StandardBytes));
         }
 
-        OutputChunk chunk = owner.Loop.Chunks.Rent(sizeHint);
+        return Append(owner.Loop.Chunks.Rent(sizeHint));
+    }
+
+    private OutputChunk Append(OutputChunk chunk)
+    {
         if (_last is null)
         {
             _first = chunk;
@@ -146,7 +182,7 @@ internal sealed unsafe class OutputQueue(LoopConnection owner) : IDirectWriter
         Libc.IoVector* vectors = stackalloc Libc.IoVector[MaxVectors];
         int count = 0;
         offered = 0;
-        for (OutputChunk? chunk = _first; chunk is not null && count < MaxVectors && offered < maxBytes; chunk = chunk.Next)
+        for (OutputChunk? chunk = _first; chunk is { Deferred: null } && count < MaxVectors && offered < maxBytes; chunk = chunk.Next)
         {
             vectors[count++] = new Libc.IoVector { Base = chunk.Address + chunk.Sent, Length = chunk.Pending };
             offered += chunk.Pending;
@@ -157,7 +193,7 @@ internal sealed unsafe class OutputQueue(LoopConnection owner) : IDirectWriter
 
     private void Drop(int sent)
     {
-        while (_first is { } chunk && sent >= chunk.Pending)
+        while (_first is { Deferred: null } chunk && sent >= chunk.Pending)
         {
             sent -= chunk.Pending;
             _first = chunk.Next;

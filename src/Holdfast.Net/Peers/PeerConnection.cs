@@ -94,7 +94,7 @@ internal sealed class PeerConnection(PeerDialer dialer, PeerHandle peer, PeerAdd
         return true;
     }
 
-    internal bool SendInPieces(ReadOnlyMemory<byte> frame)
+    internal bool SendInPieces(ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> rest)
     {
         if (!_isUp || _connection is not { IsOpen: true } connection)
         {
@@ -108,7 +108,7 @@ internal sealed class PeerConnection(PeerDialer dialer, PeerHandle peer, PeerAdd
             return false;
         }
 
-        _pieces.Add(frame);
+        _pieces.Add(head, rest);
         _pieces.Feed(connection);
         return true;
     }

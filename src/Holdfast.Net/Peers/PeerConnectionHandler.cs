@@ -123,7 +123,7 @@ public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret
 
                 _peer = _receiver.OnFrame(frame);
             }
-            else if (!TryTakePiece(frame))
+            else if (!TryTakePiece(connection, frame))
             {
                 return Refuse(connection, data, RefusalReason.MalformedFrame);
             }
@@ -134,7 +134,7 @@ public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret
         return consumed;
     }
 
-    private bool TryTakePiece(ReadOnlySpan<byte> piece)
+    private bool TryTakePiece(LoopConnection connection, ReadOnlySpan<byte> piece)
     {
         _pieces ??= new PieceReceiver(MaxAssembledBytes);
         if (!_pieces.TryAdd(piece))
@@ -142,7 +142,9 @@ public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret
             return false;
         }
 
-        if (_pieces.Completed is { IsEmpty: false } frame)
+        ReadOnlySpan<byte> frame = _pieces.TakeCompleted();
+        connection.IsReceivingBulk = frame.IsEmpty;
+        if (!frame.IsEmpty)
         {
             _peer = _receiver.OnFrame(frame);
             _pieces.Release();

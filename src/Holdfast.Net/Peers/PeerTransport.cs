@@ -68,8 +68,8 @@ public sealed class PeerTransport : ITransport, IDisposable
         _peers[peer.Value] is { } connections ? connections[ConnectionOfLane[(int)lane]].Unsent : long.MaxValue;
 
     /// <inheritdoc/>
-    public bool SendInPieces(PeerHandle peer, ReadOnlyMemory<byte> frame) =>
-        _peers[peer.Value] is { } connections && connections[ConnectionOfLane[(int)TransportLane.Requests]].SendInPieces(frame);
+    public bool SendInPieces(PeerHandle peer, ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> rest) =>
+        _peers[peer.Value] is { } connections && connections[ConnectionOfLane[(int)TransportLane.Requests]].SendInPieces(head, rest);
 
     /// <inheritdoc/>
     public long UnsentPieces(PeerHandle peer) => _peers[peer.Value]?[ConnectionOfLane[(int)TransportLane.Requests]].UnsentPieces ?? 0;

@@ -14,8 +14,8 @@ internal sealed class PieceReceiver(long maxFrameBytes)
     private int _frameBytes;
     private int _missingBytes;
 
-    /// <summary>The frame that the last piece has completed, until <see cref="Release"/>; otherwise empty.</summary>
-    public ReadOnlySpan<byte> Completed => _missingBytes == 0 ? _buffer.Bytes : default;
+    /// <summary>The frame that the last piece has completed, valid until <see cref="Release"/>; otherwise empty.</summary>
+    public ReadOnlySpan<byte> TakeCompleted() => _missingBytes == 0 ? _buffer.HandOver() : default;
 
     /// <summary>Takes the next piece. False if it is malformed, or doesn't continue the current frame.</summary>
     public bool TryAdd(ReadOnlySpan<byte> piece)

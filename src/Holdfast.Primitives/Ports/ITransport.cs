@@ -34,7 +34,11 @@ public interface ITransport
     /// Queues a frame of any size behind those on <see cref="TransportLane.Requests"/>, and takes over its memory. It travels in pieces,
     /// and later frames from <see cref="Send"/> may pass it. Only from <see cref="FeatureLevels.Pieces"/> on.
     /// </summary>
-    bool SendInPieces(PeerHandle peer, ReadOnlyMemory<byte> frame) => Send(peer, TransportLane.Requests, frame.Span);
+    /// <param name="peer">The receiver.</param>
+    /// <param name="head">The start of the frame.</param>
+    /// <param name="rest">The bytes that follow, which may be in another array.</param>
+    bool SendInPieces(PeerHandle peer, ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> rest) =>
+        Send(peer, TransportLane.Requests, (byte[])[.. head.Span, .. rest.Span]);
 
     /// <summary>The bytes from <see cref="SendInPieces"/> that other frames can still pass.</summary>
     long UnsentPieces(PeerHandle peer) => 0;

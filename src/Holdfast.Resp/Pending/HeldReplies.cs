@@ -17,6 +17,9 @@ internal sealed class HeldChunk
     /// <summary>The memory, from the pool.</summary>
     public byte[] Bytes = [];
 
+    /// <summary>Whether the memory is one of the <see cref="SharedArrays"/> instead, and holds a single reply.</summary>
+    public bool IsShared;
+
     /// <summary>The bytes in use, from the first.</summary>
     public int Used;
 
@@ -59,6 +62,13 @@ internal sealed class HeldReplies : IBufferWriter<byte>
         return new HeldReply(_current, _start, _current.Used - _start);
     }
 
+    /// <summary>Keeps shared bytes where they are, until they are released.</summary>
+    public HeldReply Keep(ArraySegment<byte> shared)
+    {
+        RentedBytes += shared.Count;
+        return new HeldReply(new HeldChunk { Bytes = shared.Array!, IsShared = true, Live = 1 }, shared.Offset, shared.Count);
+    }
+
     /// <summary>Gives back the memory of a reply that went out.</summary>
     public void Release(HeldReply reply)
     {
@@ -75,7 +85,12 @@ internal sealed class HeldReplies : IBufferWriter<byte>
             return;
         }
 
-        if (chunk == _current)
+        if (chunk.IsShared)
+        {
+            RentedBytes -= reply.Length;
+            chunk.Bytes = [];
+        }
+        else if (chunk == _current)
         {
             chunk.Used = 0;
         }

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
@@ -107,19 +108,60 @@ internal sealed class MultiKeyValues(KeyGroups groups, long maxBytes) : MultiKey
     {
         ReadOnlySpan<byte> payload = _payload.Bytes;
         writer.Array(groups.OfKeys.Length);
+        if (payload.Length >= SharedArrays.MinBytes && writer.TryWriteLater(payload, EncodeInParts))
+        {
+            return;
+        }
+
         foreach (ushort group in groups.OfKeys)
         {
-            ResultNode value = FirstNodeOf(payload[_positions[group]..]);
-            if (value.Kind == ResultKind.Bytes)
+            WriteValue(writer, TakeValue(payload, group));
+        }
+    }
+
+    private static void WriteValue(RespWriter writer, scoped in ResultNode value)
+    {
+        if (value.Kind == ResultKind.Bytes)
+        {
+            writer.Bulk(value.Bytes);
+        }
+        else
+        {
+            writer.Null();
+        }
+    }
+
+    private ResultNode TakeValue(ReadOnlySpan<byte> payload, ushort group)
+    {
+        ResultNode value = FirstNodeOf(payload[_positions[group]..]);
+        _positions[group] += value.Kind == ResultKind.Bytes ? ResultWriter.HeadBytes + value.Bytes.Length : sizeof(ResultKind);
+        return value;
+    }
+
+    private IEnumerable<ReadOnlyMemory<byte>> EncodeInParts(ReadOnlyMemory<byte> payload, ReplyParts parts)
+    {
+        for (int i = 0; i < groups.OfKeys.Length; i++)
+        {
+            ushort group = groups.OfKeys[i];
+            ResultNode value = TakeValue(payload.Span, group);
+            int longBytes = value.Bytes.Length >= ReplyParts.PartBytes ? value.Bytes.Length : 0;
+            if (longBytes == 0)
             {
-                writer.Bulk(value.Bytes);
-                _positions[group] += ResultWriter.HeadBytes + value.Bytes.Length;
+                WriteValue(parts.Writer, value);
             }
-            else
+
+            if (longBytes > 0 || parts.IsFull)
             {
-                writer.Null();
-                _positions[group] += sizeof(ResultKind);
+                foreach (ReadOnlyMemory<byte> part in parts.End(payload.Slice(_positions[group] - longBytes, longBytes)))
+                {
+                    yield return part;
+                }
             }
+        }
+
+        foreach (ReadOnlyMemory<byte> part in parts.End(longString: default))
+        {
+            yield return part;
         }
     }
 }

@@ -19,6 +19,11 @@ internal static class ResultText
             return;
         }
 
+        if (!beginsWithKey && writer.TryWriteLater(result, EncodeInParts))
+        {
+            return;
+        }
+
         var reader = new ResultReader(result);
         while (reader.TryRead(out ResultNode node))
         {
@@ -90,6 +95,57 @@ internal static class ResultText
                 Write(writer, node, ref reader);
             }
         }
+    }
+
+    private static IEnumerable<ReadOnlyMemory<byte>> EncodeInParts(ReadOnlyMemory<byte> result, ReplyParts parts)
+    {
+        long pairedNodes = 0;
+        ReadOnlyMemory<byte> longString;
+        do
+        {
+            longString = FillPart(parts, ref result, ref pairedNodes);
+            foreach (ReadOnlyMemory<byte> part in parts.End(longString))
+            {
+                yield return part;
+            }
+        }
+        while (!result.IsEmpty || !longString.IsEmpty);
+    }
+
+    /// <summary>Writes nodes until the part is full, or up to a long string, which it returns.</summary>
+    /// <param name="parts">Takes the nodes.</param>
+    /// <param name="rest">The nodes that are not written yet.</param>
+    /// <param name="pairedNodes">How many of them belong to pairs that have begun.</param>
+    private static ReadOnlyMemory<byte> FillPart(ReplyParts parts, ref ReadOnlyMemory<byte> rest, ref long pairedNodes)
+    {
+        var reader = new ResultReader(rest.Span);
+        int longBytes = 0;
+        while (longBytes == 0 && !parts.IsFull && reader.TryRead(out ResultNode node))
+        {
+            bool isPaired = pairedNodes > 0;
+            if (isPaired && pairedNodes-- % 2 == 0)
+            {
+                parts.Writer.Pair();
+            }
+
+            if (node.Kind == ResultKind.Pairs && !isPaired)
+            {
+                parts.Writer.Pairs((int)node.Number);
+                pairedNodes = 2 * node.Number;
+            }
+            else if (node.Kind == ResultKind.Bytes && node.Bytes.Length >= ReplyParts.PartBytes)
+            {
+                longBytes = node.Bytes.Length;
+            }
+            else
+            {
+                Write(parts.Writer, node, ref reader);
+            }
+        }
+
+        ReadOnlyMemory<byte> read = rest[..^reader.Remaining];
+        rest = rest[read.Length..];
+        return read[^longBytes..];
     }
 
     private static bool IsNested(ResultKind kind) => kind is ResultKind.Array or ResultKind.Map or ResultKind.Set or ResultKind.Pairs;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 
@@ -12,6 +13,28 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool resp3, Erro
     // Payloads above this length are written piece by piece, so that the output need not find room for them at once.
     private const int WholeBytes = 16 * 1024;
     private const int NumberBytes = 24;
+
+    /// <summary>
+    /// Lets the connection encode a huge reply part by part as it drains, if the reply's source is shared. False if the caller has to
+    /// write it now.
+    /// </summary>
+    /// <param name="source">What the reply is made from.</param>
+    /// <param name="encode">Makes the parts from the source.</param>
+    public bool TryWriteLater(
+        ReadOnlySpan<byte> source, Func<ReadOnlyMemory<byte>, ReplyParts, IEnumerable<ReadOnlyMemory<byte>>> encode)
+    {
+        if (source.Length < SharedArrays.MinBytes || output is not IDirectWriter direct
+            || !SharedArrays.TryFind(source, out ArraySegment<byte> shared))
+        {
+            return false;
+        }
+
+        direct.WriteLater(encode(shared, new ReplyParts(resp3)), shared.Count);
+        return true;
+    }
+
+    /// <summary>Begins a bulk string, whose bytes and line end the caller adds.</summary>
+    public void BeginBulk(int length) => Number((byte)'$', length);
 
     /// <summary>Writes <c>+OK</c>.</summary>
     public void Ok()

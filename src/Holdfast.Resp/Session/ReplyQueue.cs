@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
@@ -218,9 +219,14 @@ internal sealed class ReplyQueue(SessionContext context)
     /// <summary>Makes later commands wait until the command with this number is complete.</summary>
     public void HoldBackUntil(ulong number) => _exclusive = number;
 
-    /// <summary>Keeps a copy of bytes for a gathered reply.</summary>
+    /// <summary>Keeps bytes for a gathered reply.</summary>
     public HeldReply Hold(ReadOnlySpan<byte> bytes)
     {
+        if (SharedArrays.TryFind(bytes, out ArraySegment<byte> shared))
+        {
+            return _held.Keep(shared);
+        }
+
         _held.Begin(bytes.Length);
         _held.Write(bytes);
         return _held.End();

@@ -99,7 +99,7 @@ internal sealed class RequestSender(IRequestSession gate)
         _packer?.WriteNext(_buffer);
         if (_buffer.Written.Length > 0)
         {
-            Gate.Submit(_buffer.Written);
+            Gate.Submit(_buffer.HandOver());
             _buffer.Clear();
         }
     }

@@ -52,9 +52,10 @@ internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, Transp
     public static bool NeedsPieces(int itemBytes) => itemBytes > ITransport.MaxFrameBytes - PeerFrame.HeaderBytes;
 
     /// <summary>Ends an item that began after a <see cref="Flush"/>, and sends it with <see cref="ITransport.SendInPieces"/>.</summary>
-    public void EndItemInPieces()
+    /// <param name="rest">The end of the item, which must never change and is not copied.</param>
+    public void EndItemInPieces(ReadOnlyMemory<byte> rest)
     {
-        bool isTaken = transport.SendInPieces(peer, _frame.Take());
+        bool isTaken = transport.SendInPieces(peer, _frame.Take(), rest);
         ulong frame = Frame++;
         if (!isTaken)
         {

@@ -1,5 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
+using Holdfast.Keyspace;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Peers;
@@ -58,8 +60,11 @@ internal sealed class PeerReplySink(Peer peer) : IReplySink
 
         peer.Replies.Flush();
         IBufferWriter<byte> frame = peer.Replies.BeginItem();
-        reply.CopyTo(frame.GetSpan(reply.Length));
-        frame.Advance(reply.Length);
-        peer.Replies.EndItemInPieces();
+        if (!SharedArrays.TryFind(reply, out ArraySegment<byte> shared))
+        {
+            frame.Append(reply);
+        }
+
+        peer.Replies.EndItemInPieces(shared);
     }
 }

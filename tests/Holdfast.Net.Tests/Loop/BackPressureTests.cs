@@ -68,6 +68,57 @@ public sealed class BackPressureTests
     }
 
     [Fact]
+    public void Deferred_output_keeps_its_place_and_counts_in_full_until_its_last_part_is_sent()
+    {
+        const int Parts = 64;
+        const int PartBytes = 1 << 20;
+        using var test = new TestLoop();
+        LoopConnection? served = null;
+        int fetched = 0;
+        var handler = new TestHandler
+        {
+            Data = (connection, data) =>
+            {
+                served = connection;
+                connection.Output.Write("<"u8);
+                connection.Output.WriteLater(Produce(), Parts * PartBytes);
+                connection.Output.WriteLater(["="u8.ToArray()], heldBytes: 1);
+                connection.Output.Write(">"u8);
+                return data.Length;
+            },
+        };
+        using PortListener listener = test.Listen(handler);
+        using Socket client = TestClient.Connect(listener);
+        client.Send("*"u8);
+
+        Assert.Equal("<"u8.ToArray(), client.ReceiveExactly(1));
+        for (int i = 0; i < Parts; i++)
+        {
+            Assert.False(client.ReceiveExactly(PartBytes).AsSpan().ContainsAnyExcept((byte)i));
+            if (i == 0)
+            {
+                (int Fetched, long Pending) early = default;
+                test.OnLoop(() => { early = (fetched, served!.PendingOutput); });
+                Assert.InRange(early.Fetched, 1, Parts - 1);
+                Assert.Equal((Parts * PartBytes) + 2, early.Pending);
+            }
+        }
+
+        Assert.Equal("=>"u8.ToArray(), client.ReceiveExactly(2));
+        Eventually.True(() => handler.DrainedCalls > 0, "the handler learns that its output has drained");
+
+        IEnumerable<ReadOnlyMemory<byte>> Produce()
+        {
+            byte[] part = new byte[PartBytes];
+            while (fetched < Parts)
+            {
+                part.AsSpan().Fill((byte)fetched++);
+                yield return part;
+            }
+        }
+    }
+
+    [Fact]
     public void A_client_that_does_not_read_its_replies_is_not_read_from()
     {
         const int requests = 1000;

@@ -57,8 +57,8 @@ public sealed class PeerTransportTests
         here.Test.OnLoop(() =>
         {
             Assert.True(here.Transport.Send(peer, TransportLane.Requests, Frame(1)));
-            Assert.True(here.Transport.SendInPieces(peer, large));
-            Assert.True(here.Transport.SendInPieces(peer, Frame(2)));
+            Assert.True(here.Transport.SendInPieces(peer, large.AsMemory(..1000), large.AsMemory(1000)));
+            Assert.True(here.Transport.SendInPieces(peer, Frame(2), default));
             Assert.True(here.Transport.Send(peer, TransportLane.Entries, Frame(3)));
             Assert.True(here.Transport.Send(peer, TransportLane.Requests, Frame(4)));
             Assert.InRange(here.Transport.UnsentPieces(peer), large.Length / 2, large.Length);
@@ -79,8 +79,8 @@ public sealed class PeerTransportTests
         byte[] large = Frame(PeerEnd.MaxAssembledBytes + 1);
         here.Test.OnLoop(() =>
         {
-            Assert.True(here.Transport.SendInPieces(peer, large));
-            Assert.True(here.Transport.SendInPieces(peer, Frame(2)));
+            Assert.True(here.Transport.SendInPieces(peer, large, default));
+            Assert.True(here.Transport.SendInPieces(peer, Frame(2), default));
         });
 
         Eventually.True(() => there.Received.Count == 2, "the next frame arrives");

@@ -24,8 +24,9 @@ internal abstract class TestMachine(TestNetwork network, string address) : ITran
     public bool Send(PeerHandle peer, TransportLane lane, ReadOnlySpan<byte> frame) =>
         _opened[peer.Value] is { } to && network.Send(this, to, lane, frame);
 
-    public bool SendInPieces(PeerHandle peer, ReadOnlyMemory<byte> frame) =>
-        _opened[peer.Value] is { } to && network.Send(this, to, TransportLane.Requests, frame.Span, isInPieces: true);
+    public bool SendInPieces(PeerHandle peer, ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> rest) =>
+        _opened[peer.Value] is { } to
+        && network.Send(this, to, TransportLane.Requests, (byte[])[.. head.Span, .. rest.Span], isInPieces: true);
 
     public long Unsent(PeerHandle peer, TransportLane lane) =>
         _opened[peer.Value] is { } to && !network.IsConnecting(this, lane) ? network.Unsent(this, to) : long.MaxValue;

@@ -37,7 +37,9 @@ internal sealed class EarlyRuns(PartitionReplica replica)
     public static bool IsNotice(ReadOnlySpan<byte> command) => command.SequenceEqual(Notice);
 
     /// <summary>A quick check that spares most writes from <see cref="MustWait"/>.</summary>
-    public static bool MayBeLong(in Request request)
+    /// <param name="request">The write.</param>
+    /// <param name="replica">Has the keys that the queries of a batch show; null to leave those out.</param>
+    public static bool MayBeLong(in Request request, PartitionReplica? replica)
     {
         if (request.Operation != Operation.Batch)
         {
@@ -47,7 +49,8 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         ReadOnlySpan<byte> rest = request.Value;
         while (Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done)
         {
-            if (operation.Operation == Operation.Call && MayBeLong(operation))
+            if ((operation.Operation == Operation.Call && CommandLookahead.MayBeLong(operation.Value))
+                || (operation.Operation == Operation.Query && replica is not null && ShowsLargeKey(operation, replica)))
             {
                 return true;
             }
@@ -75,11 +78,32 @@ internal sealed class EarlyRuns(PartitionReplica replica)
             return false;
         }
 
-        _term = replica.Raft.Term;
-        _runs.Add(new Run(session, id, command.ToArray()));
-        replica.LongWork.Scheduler.Add(replica.LongWork);
+        Add(new Run(session, id, command.ToArray()));
         return true;
     }
+
+    /// <summary>As <see cref="MustWait"/>, for a command that was proposed in pieces. Its bytes must stay, and are not copied.</summary>
+    public bool MustWaitInPlace(EngineSession session, ulong id, ReadOnlyMemory<byte> command)
+    {
+        DropIfDeposed();
+        if (Find(session, id) is { } known)
+        {
+            return !known.IsDone;
+        }
+
+        CommandLookahead trial = replica.Machine.State.NewLookahead();
+        bool isLong = trial.PlanInPlace(command);
+        trial.Clear();
+        if (isLong)
+        {
+            Add(new Run(session, id, command));
+        }
+
+        return isLong;
+    }
+
+    /// <summary>Whether a write has a run that is not finished.</summary>
+    public bool IsRunning(EngineSession session, ulong id) => Find(session, id) is { IsDone: false };
 
     /// <summary>A write was proposed. If it has a result, that is kept for its entry.</summary>
     public void Proposed(EngineSession session, ulong id, EntryId entry)
@@ -126,7 +150,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         if (run.Calls is null)
         {
             run.Calls = replica.Machine.State.NewLookahead();
-            run.IsDone = !run.Calls.Begin(run.Command);
+            run.IsDone = !run.Calls.BeginInPlace(run.Command);
         }
         else
         {
@@ -170,6 +194,16 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         }
     }
 
+    private static bool ShowsLargeKey(in Request query, PartitionReplica replica) =>
+        replica.Machine.State.Lookahead.MayShowMuch(query.Value, replica.SlotOf(query), query.Key);
+
+    private void Add(Run run)
+    {
+        _term = replica.Raft.Term;
+        _runs.Add(run);
+        replica.LongWork.Scheduler.Add(replica.LongWork);
+    }
+
     private static byte[] EncodeNotice()
     {
         var output = new ArrayBufferWriter<byte>();
@@ -206,13 +240,13 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         return null;
     }
 
-    private sealed class Run(EngineSession session, ulong id, byte[] command)
+    private sealed class Run(EngineSession session, ulong id, ReadOnlyMemory<byte> command)
     {
         public EngineSession Session => session;
 
         public ulong Id => id;
 
-        public byte[] Command => command;
+        public ReadOnlyMemory<byte> Command => command;
 
         /// <summary>The entry that must be applied before it starts; null until it is the oldest unfinished run.</summary>
         public LogIndex? After { get; set; }

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 
@@ -37,6 +38,7 @@ internal static class GuardedRead
             }
 
             PartitionMachine.SetResult(query.Status, query.Result, ref reply);
+            SharedArrays.Add(query.TakeResult());
         }
         catch (Exception failure) when (CanContain(failure, incidents))
         {

@@ -46,6 +46,13 @@ internal sealed class LargeWrites(PartitionReplica replica)
     /// <summary>Whether a write has to wait for further slices.</summary>
     public bool IsSending(WriteKey key) => Find(key) is { NeedsSlices: true };
 
+    /// <summary>
+    /// Whether a write has to wait for its pieces, or afterwards for its long calls. Running those at its entry would make all other
+    /// requests of the partition wait.
+    /// </summary>
+    public bool MustWait(WriteKey key) =>
+        Find(key) is { } write && (write.NeedsSlices || replica.LongWork.Early.MustWaitInPlace(key.Session, key.Id, write.Command));
+
     /// <summary>Starts to prepare the memory for a command of about this size.</summary>
     public void Add(WriteKey key, int commandBytes, int pieceBytes)
     {
@@ -55,8 +62,16 @@ internal sealed class LargeWrites(PartitionReplica replica)
         replica.LongWork.Scheduler.Add(replica.LongWork);
     }
 
-    /// <summary>A write's buffer, if it is prepared and empty. The caller encodes the command, and calls <see cref="Update"/>.</summary>
+    /// <summary>A write's buffer, if it is prepared and empty. The caller encodes the command, and calls <see cref="Filled"/>.</summary>
     public PooledBuffer? BufferToFill(WriteKey key) => Find(key) is { NeedsSlices: false, IsEncoded: false } write ? write.Buffer : null;
+
+    /// <summary>Starts to propose the command in a write's buffer.</summary>
+    public void Filled(WriteKey key)
+    {
+        Write write = Find(key)!;
+        write.Command = write.Buffer.Take();
+        Update();
+    }
 
     /// <summary>Proposes the entry that applies a write whose pieces are all proposed.</summary>
     public ProposeResult Complete(WriteKey key, out EntryId entry)
@@ -67,8 +82,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
         if (result == ProposeResult.Accepted)
         {
             _writes.Remove(write!);
-            replica.Locks.Proposed(write!.Command);
-            write.Buffer.Clear();
+            replica.Locks.Proposed(write!.Command.Span);
         }
 
         return result;
@@ -123,6 +137,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
     {
         foreach (Write write in _writes)
         {
+            write.LastSliceMicros = replica.LongWork.Early.IsRunning(write.Key.Session, write.Key.Id) ? nowMicros : write.LastSliceMicros;
             write.IsAbandoned |= write.Key.DeadlineMicros <= cutoffMicros
                 || (!write.NeedsSlices && nowMicros - write.LastSliceMicros >= KeepMicros);
         }
@@ -163,7 +178,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
             Number = write.Number,
             CommandBytes = write.Command.Length,
             Offset = write.SentBytes,
-            Bytes = write.Command.Slice(write.SentBytes, length),
+            Bytes = write.Command.Span.Slice(write.SentBytes, length),
         }.Write(_entry);
         ProposeResult result = replica.Raft.ProposePiece(_entry.Written, out entry);
         _entry.Clear();
@@ -193,7 +208,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
         public PooledBuffer Buffer { get; } = new(leastBytes: 0, keptBytes: 0);
 
-        public ReadOnlySpan<byte> Command => Buffer.Written;
+        public ReadOnlyMemory<byte> Command { get; set; }
 
         public bool IsEncoded => !Command.IsEmpty;
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
@@ -12,7 +11,7 @@ internal sealed class PartitionBatchReader(PartitionMachine machine)
     private readonly CommandTranslator _translator = new(PlantedBugs.None);
 
     /// <summary>The reply that the batch would get from the log. It is valid until the machine's next command or read.</summary>
-    public Reply Read(scoped in Request request, ulong nowMs, ArrayBufferWriter<byte> results)
+    public Reply Read(scoped in Request request, ulong nowMs, ResultBuffer results)
     {
         Command batch = _translator.Gather(request, machine.PartitionBy);
         results.ResetWrittenCount();

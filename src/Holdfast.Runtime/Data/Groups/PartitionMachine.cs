@@ -18,6 +18,8 @@ internal sealed partial class PartitionMachine(
 {
     private ArrayBufferWriter<byte> _page = new();
     private ArrayBufferWriter<byte> _results = new();
+    private readonly ResultBuffer _batchResults = new();
+    private readonly ResultBuffer _batchItems = new();
     private readonly KeySlots _slots = new();
     private readonly byte[] _time = new byte[sizeof(ulong)];
     private PartitionBatchReader? _batchReader;
@@ -68,14 +70,14 @@ internal sealed partial class PartitionMachine(
         var result = default(ApplyResult);
         if (operation is Operation.Batch || operation.Row().IsStep)
         {
-            _results.ResetWrittenCount();
-            State.Apply(command, ref result, _results);
+            _batchResults.ResetWrittenCount();
+            State.Apply(command, ref result, _batchResults);
             WasRepeated = result.Repeated;
             return operation == Operation.Decide ? ReplyOfDecision(result) : ReplyOfBatch(result);
         }
 
         State.Apply(command, ref result);
-        State.ReleaseScratch(Scratch.KeptBytes);
+        ReleaseScratchOf(result.Payload);
         WasRepeated = result.Repeated;
         FaultCode fault = FaultOf(result.Status);
         return new Reply
@@ -103,22 +105,45 @@ internal sealed partial class PartitionMachine(
     {
         // An absent source of a copy or rename is what fails a batch; on its own nothing fails for being absent.
         FaultCode fault = result.Status == ApplyStatus.NotFound ? FaultCode.NotFound : FaultOf(result.Status);
-        _page.ResetWrittenCount();
+        _batchItems.ResetWrittenCount();
         Revision revision = result.Revision;
         ReadOnlySpan<byte> cause = default;
-        if (BatchResults.TryOpen(_results.WrittenSpan, out BatchResults results))
+        if (BatchResults.TryOpen(_batchResults.WrittenSpan, out BatchResults results))
         {
-            _page.Reserve(_results.WrittenCount);
+            // The other items are put around a huge payload, so that it needs no copy.
+            ReadOnlySpan<byte> huge = fault == FaultCode.None ? FindHugePayload(results) : default;
+            int hugeAt = 0;
+            _batchItems.Reserve(_batchResults.WrittenCount - huge.Length);
             while (results.TryReadNext(out StoredItem item))
             {
                 revision = fault == FaultCode.None ? revision : item.Revision;
                 cause = fault == FaultCode.None ? default : CauseOf(item);
-                Write(item);
+                if (huge.IsEmpty || item.Payload != huge)
+                {
+                    ItemOf(item).Write(_batchItems);
+                    continue;
+                }
+
+                ItemOf(item).WriteHeader(_batchItems.GetSpan(BatchItem.HeaderBytes));
+                _batchItems.Advance(BatchItem.HeaderBytes);
+                hugeAt = _batchItems.WrittenCount;
+            }
+
+            if (!huge.IsEmpty)
+            {
+                _batchItems.Insert(hugeAt, huge, _batchResults);
             }
         }
 
-        ReadOnlySpan<byte> items = _page.WrittenSpan;
-        ReleaseScratch();
+        ReadOnlySpan<byte> items = _batchItems.WrittenSpan;
+        if (items.Length >= SharedArrays.MinBytes)
+        {
+            SharedArrays.Add(_batchItems.Take());
+        }
+
+        _batchResults.ReleaseIfLarger(Scratch.KeptBytes);
+        _batchItems.ReleaseIfLarger(Scratch.KeptBytes);
+        State.ReleaseScratch(Scratch.KeptBytes);
         if (result.Status == ApplyStatus.LimitExceeded && cause.IsEmpty)
         {
             return TransactionReplies.ReplyTooLong with { ServedBy = self, Partition = partition };
@@ -188,7 +213,21 @@ internal sealed partial class PartitionMachine(
         _ => default,
     };
 
-    private void Write(in StoredItem item) => new BatchItem
+    // The payload that makes up most of huge results; empty if there is none.
+    private ReadOnlySpan<byte> FindHugePayload(BatchResults results)
+    {
+        while (_batchResults.WrittenCount >= SharedArrays.MinBytes && results.TryReadNext(out StoredItem item))
+        {
+            if (item.Status == ApplyStatus.Applied && item.Payload.Length > _batchResults.WrittenCount / 2)
+            {
+                return item.Payload;
+            }
+        }
+
+        return default;
+    }
+
+    private BatchItem ItemOf(StoredItem item) => new()
     {
         Fault = FaultOf(item.Status),
         Flags = (item.Found ? BatchItemFlags.Found : BatchItemFlags.None)
@@ -206,7 +245,7 @@ internal sealed partial class PartitionMachine(
             ApplyStatus.ValueTooLarge => default,
             _ => item.Payload,
         },
-    }.Write(_page);
+    };
 
     /// <summary>Answers a read from the state as it is.</summary>
     public Reply Read(scoped in Request request, Slot slot)
@@ -224,7 +263,7 @@ internal sealed partial class PartitionMachine(
                 Query(request, slot, ref reply);
                 break;
             case Operation.ReadBatch:
-                return (_batchReader ??= new PartitionBatchReader(this)).Read(request, clock.UnixMs, _results);
+                return (_batchReader ??= new PartitionBatchReader(this)).Read(request, clock.UnixMs, _batchResults);
             case Operation.Count:
                 Count(request, ref reply);
                 break;
@@ -279,7 +318,7 @@ internal sealed partial class PartitionMachine(
             RefuseLength(ref reply);
         }
 
-        State.ReleaseScratch(Scratch.KeptBytes);
+        ReleaseScratchOf(result);
         return reply;
     }
 
@@ -289,6 +328,17 @@ internal sealed partial class PartitionMachine(
         reply.Fault = FaultOf(status);
         reply.Outcome = reply.Fault == FaultCode.None ? Outcome.Done : Outcome.NotApplied;
         reply.Payload = reply.Fault is FaultCode.None or FaultCode.InvalidArgument ? result : Detail(reply.Fault);
+    }
+
+    // A huge result of a call is shared, so that its reply needs no copy.
+    private void ReleaseScratchOf(ReadOnlySpan<byte> result)
+    {
+        if (result.Length >= SharedArrays.MinBytes)
+        {
+            SharedArrays.Add(State.Calls.TakeResult());
+        }
+
+        State.ReleaseScratch(Scratch.KeptBytes);
     }
 
     private void ReleaseScratch()

@@ -19,7 +19,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     // Each may end in the longest reply, whether or not the caller takes it.
     private const int MaxLongReads = 2;
 
-    private Queue<PooledBuffer>? _whole;
+    private Queue<(PooledBuffer? Buffer, ReadOnlyMemory<byte> Shared)>? _whole;
     private PooledBuffer _replies = NewPiece();
     private PooledBuffer? _spare;
     private bool _hasReplies;
@@ -123,17 +123,8 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>Submits the requests in a buffer. A huge one that has to wait keeps the buffer's array instead of a copy.</summary>
     public void SubmitAndClear(PooledBuffer requests)
     {
-        if (requests.Written.Length < RequestBuffers.HugeBytes)
-        {
-            Submit(requests.Written);
-            requests.Clear();
-            return;
-        }
-
-        ReadOnlyMemory<byte> shared = requests.Take();
-        ReadOnlyMemory<byte> outer = Buffers.Share(shared);
-        Submit(shared.Span);
-        Buffers.Share(outer);
+        Submit(requests.HandOver());
+        requests.Clear();
     }
 
     /// <inheritdoc/>
@@ -259,9 +250,18 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
             router.AnsweredNode(this, handover, reply);
         }
 
-        if (!IsClosed && _order?.TryTake(reply) != true)
+        if (IsClosed || _order?.TryTake(reply) == true)
+        {
+            return;
+        }
+
+        if (reply.Payload.Length < SharedArrays.MinBytes)
         {
             reply.Write(RoomFor(Api.Reply.HeaderBytes + reply.Payload.Length));
+        }
+        else
+        {
+            Pass(Replies.Encode(reply).Span);
         }
     }
 
@@ -283,8 +283,19 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         }
     }
 
-    /// <summary>Adds replies that a stand-in got.</summary>
-    public void Pass(ReadOnlySpan<byte> replies) => RoomFor(replies.Length).Write(replies);
+    /// <summary>Adds encoded replies.</summary>
+    public void Pass(ReadOnlySpan<byte> replies)
+    {
+        PooledBuffer room = RoomFor(replies.Length);
+        if (replies.Length < SharedArrays.MinBytes)
+        {
+            room.Write(replies);
+        }
+        else
+        {
+            (_whole ??= new()).Enqueue((null, SharedArrays.Keep(replies)));
+        }
+    }
 
     /// <summary>
     /// Adds the reply to a write that was carried out. Where that is done and names a time, the client gets it so much later; another node passes that on to
@@ -341,8 +352,11 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
                 return false;
             }
 
-            budget -= _whole.Peek().Written.Length;
-            Deliver(_whole.Dequeue());
+            (PooledBuffer? buffer, ReadOnlyMemory<byte> shared) = _whole.Dequeue();
+            ReadOnlySpan<byte> replies = buffer is null ? shared.Span : buffer.Written;
+            budget -= replies.Length;
+            Deliver(replies);
+            buffer?.Clear();
         }
 
         // The sink may submit requests that are answered at once: those replies gather in another buffer, for the next delivery.
@@ -351,7 +365,8 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         _spare = null;
         _hasReplies = false;
         budget -= delivered.Written.Length;
-        Deliver(delivered);
+        Deliver(delivered.Written);
+        delivered.Clear();
         _slow?.Clear();
         _spare = delivered;
         return true;
@@ -368,7 +383,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         }
         else if (_replies.Written.Length > 0 && _replies.Written.Length + size > PieceBytes)
         {
-            (_whole ??= new()).Enqueue(_replies);
+            (_whole ??= new()).Enqueue((_replies, default));
             _replies = NewPiece();
         }
 
@@ -377,22 +392,20 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         return _replies;
     }
 
-    private void Deliver(PooledBuffer replies)
+    private void Deliver(ReadOnlySpan<byte> replies)
     {
-        router.Postponed.UndeliveredBytes -= replies.Written.Length;
-        if (replies.Written.Length > 0 && !IsClosed)
+        router.Postponed.UndeliveredBytes -= replies.Length;
+        if (replies.Length > 0 && !IsClosed)
         {
             if (_pacer is { } pacer)
             {
-                pacer.Deliver(replies.Written);
+                pacer.Deliver(replies);
             }
             else
             {
-                sink.OnReplies(replies.Written);
+                sink.OnReplies(replies);
             }
         }
-
-        replies.Clear();
     }
 }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Requests;
@@ -43,14 +44,12 @@ internal readonly struct PendingRequest
     /// <summary>The encoded request.</summary>
     public Span<byte> Bytes => _bytes.AsSpan(_offset, _length);
 
-    /// <summary>The encoded request, if it is huge and can therefore be shared; otherwise empty.</summary>
-    public ReadOnlyMemory<byte> Shareable => _length >= RequestBuffers.HugeBytes ? _bytes.AsMemory(_offset, _length) : default;
-
-    /// <summary>Keeps a copy of an encoded request.</summary>
+    /// <summary>Keeps an encoded request: a copy, unless it is shared.</summary>
     public static PendingRequest Keep(EngineSession session, ReadOnlySpan<byte> encoded, in Request request, long deadlineMicros)
     {
-        if (encoded.Length >= RequestBuffers.HugeBytes && session.Buffers.TryFindShared(encoded, out ArraySegment<byte> shared))
+        if (encoded.Length >= SharedArrays.MinBytes)
         {
+            ArraySegment<byte> shared = SharedArrays.Keep(encoded);
             return new PendingRequest(session, shared.Array!, shared.Offset, shared.Count, request, deadlineMicros);
         }
 
@@ -78,7 +77,7 @@ internal readonly struct PendingRequest
     /// <summary>Gives the array back. Once.</summary>
     public void Release()
     {
-        if (_length < RequestBuffers.HugeBytes)
+        if (_length < SharedArrays.MinBytes)
         {
             Session.Buffers.Return(_bytes);
         }

@@ -1,13 +1,30 @@
 using System.Globalization;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Requests;
 
-/// <summary>The refusals that the engine gives, in one place so that their words stay alike.</summary>
+/// <summary>Encodes replies, and words the refusals that the engine gives, in one place so that they stay alike.</summary>
 internal static class Replies
 {
+    /// <summary>Encodes a reply that has to be kept. A shared payload stays where it is, if there is room for the header.</summary>
+    public static ReadOnlyMemory<byte> Encode(in Reply reply)
+    {
+        if (!SharedArrays.TryClaimHeader(reply.Payload, Reply.HeaderBytes, out ArraySegment<byte> encoded))
+        {
+            encoded = GC.AllocateUninitializedArray<byte>(Reply.HeaderBytes + reply.Payload.Length);
+            LargeCopies.Prepare(encoded);
+            reply.Payload.CopyTo(encoded[Reply.HeaderBytes..]);
+            SharedArrays.Add(encoded);
+        }
+
+        reply.WriteHeader(encoded);
+        return encoded;
+    }
+
     /// <summary>Refuses a request; of a write, says whether it may have been applied.</summary>
     public static void Refuse(
         this EngineSession session, NodeId self, ulong id, FaultCode fault, Outcome outcome, string detail, uint retryAfterMs = 0) =>

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Api;
 
 namespace Holdfast.Runtime.Data.Requests;
@@ -19,7 +18,7 @@ internal sealed class ReplyOrder(EngineSession session)
             _byClient.Add(TagOf(id), places = []);
         }
 
-        places.Add(new Place(id, null));
+        places.Add(new Place(id, default));
     }
 
     /// <summary>Takes a reply if its client has a reserved place, and passes on all that are due; false if it can be sent as usual.</summary>
@@ -31,9 +30,8 @@ internal sealed class ReplyOrder(EngineSession session)
             return false;
         }
 
-        var encoded = new ArrayBufferWriter<byte>(Reply.HeaderBytes + reply.Payload.Length);
-        reply.Write(encoded);
-        int reserved = places[0].Id == id ? 0 : places.FindIndex(place => place.Id == id && place.Reply is null);
+        ReadOnlyMemory<byte> encoded = Replies.Encode(reply);
+        int reserved = places[0].Id == id ? 0 : places.FindIndex(place => place.Id == id && place.Reply.IsEmpty);
         if (reserved < 0)
         {
             places.Add(new Place(id, encoded));
@@ -42,9 +40,9 @@ internal sealed class ReplyOrder(EngineSession session)
 
         places[reserved] = new Place(id, encoded);
         int due = 0;
-        for (; due < places.Count && places[due].Reply is { } next; due++)
+        for (; due < places.Count && places[due].Reply is { IsEmpty: false } next; due++)
         {
-            session.Pass(next.WrittenSpan);
+            session.Pass(next.Span);
         }
 
         places.RemoveRange(0, due);
@@ -58,5 +56,5 @@ internal sealed class ReplyOrder(EngineSession session)
 
     private static ushort TagOf(ulong id) => (ushort)(id >> ClientKey.TagShift);
 
-    private readonly record struct Place(ulong Id, ArrayBufferWriter<byte>? Reply);
+    private readonly record struct Place(ulong Id, ReadOnlyMemory<byte> Reply);
 }

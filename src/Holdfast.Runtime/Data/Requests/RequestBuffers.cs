@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Numerics;
-using System.Runtime.InteropServices;
-using Holdfast.Api;
 using Holdfast.Buffers;
 
 namespace Holdfast.Runtime.Data.Requests;
@@ -12,9 +10,6 @@ namespace Holdfast.Runtime.Data.Requests;
 /// </summary>
 internal sealed class RequestBuffers
 {
-    /// <summary>A request of this size never returns its array to a pool, so that it can share the array while it is routed.</summary>
-    public const int HugeBytes = Limits.MaxSmallBatchBytes;
-
     private const int MinBytesLog2 = 6;
     private const int MaxBytesLog2 = 12;
     private const int MaxBytes = 1 << MaxBytesLog2;
@@ -22,23 +17,6 @@ internal sealed class RequestBuffers
 
     private readonly Stack<FreeArray>[] _free =
         [.. Enumerable.Range(0, MaxBytesLog2 - MinBytesLog2 + 1).Select(static _ => new Stack<FreeArray>())];
-
-    private ReadOnlyMemory<byte> _shared;
-
-    /// <summary>Offers the bytes that are about to be routed, which nobody reuses. Returns the earlier offer, to be restored.</summary>
-    public ReadOnlyMemory<byte> Share(ReadOnlyMemory<byte> bytes)
-    {
-        (bytes, _shared) = (_shared, bytes);
-        return bytes;
-    }
-
-    /// <summary>Finds a request within the bytes from <see cref="Share"/>.</summary>
-    public bool TryFindShared(ReadOnlySpan<byte> request, out ArraySegment<byte> shared)
-    {
-        shared = default;
-        return _shared.Span.Overlaps(request, out int offset)
-            && MemoryMarshal.TryGetArray(_shared.Slice(offset, request.Length), out shared);
-    }
 
     /// <summary>An array of at least this length, with arbitrary contents.</summary>
     public byte[] Rent(int length)

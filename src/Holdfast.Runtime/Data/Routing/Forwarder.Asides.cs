@@ -49,7 +49,7 @@ internal sealed partial class Forwarder
             if (read.IsInFlight && peers.Find(read.To) is { TakesRequests: true } peer)
             {
                 read.Retry++;
-                Encode(read, read.AttemptId, peer.Requests.BeginItem());
+                Encode(read, read.AttemptId, peer.Requests.BeginItem(), mayShare: false);
                 peer.Requests.EndItem();
             }
         }

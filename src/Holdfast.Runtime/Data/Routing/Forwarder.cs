@@ -100,6 +100,12 @@ internal sealed partial class Forwarder(
             {
                 ForwardLane lane = forwarded.Lane;
                 Left(forwarded);
+                if (consumed >= SharedArrays.MinBytes)
+                {
+                    // The client's reply can then get its header in the same place.
+                    SharedArrays.ReleaseHeader(reply.Payload, Reply.HeaderBytes);
+                }
+
                 Receive(forwarded, ref reply);
                 List(lane);
             }
@@ -343,7 +349,7 @@ internal sealed partial class Forwarder(
         {
             _inFlight.Add(number, forwarded);
             _own.ResetWrittenCount();
-            Encode(forwarded, number, _own);
+            Encode(forwarded, number, _own, mayShare: false);
             OwnSession.Submit(_own.WrittenSpan);
             Scratch.ReleaseIfLarge(ref _own);
             return true;
@@ -356,10 +362,10 @@ internal sealed partial class Forwarder(
 
         forwarded.Frame = peer.Requests.Frame;
         _inFlight.Add(number, forwarded);
-        Encode(forwarded, number, peer.Requests.BeginItem());
+        ReadOnlyMemory<byte> rest = Encode(forwarded, number, peer.Requests.BeginItem(), mayShare: isInPieces);
         if (isInPieces)
         {
-            peer.Requests.EndItemInPieces();
+            peer.Requests.EndItemInPieces(rest);
         }
         else
         {
@@ -370,7 +376,8 @@ internal sealed partial class Forwarder(
     }
 
     // The lowest open number is that of this moment: what the answers that came meanwhile closed can be forgotten.
-    private void Encode(Forwarded forwarded, ulong number, IBufferWriter<byte> output)
+    // Returns the shared bytes that it has left out at the end.
+    private ReadOnlyMemory<byte> Encode(Forwarded forwarded, ulong number, IBufferWriter<byte> output, bool mayShare)
     {
         PendingRequest request = forwarded.Request;
         uint timeoutMs = (uint)Math.Max(1, (DeadlineOf(forwarded) - _nowMicros) / 1000);
@@ -378,7 +385,7 @@ internal sealed partial class Forwarder(
             && table.WitnessFor(forwarded.Lane.Partition, forwarded.To) is { } witness)
         {
             witness.Forward(request.Bytes, number, timeoutMs, output);
-            return;
+            return default;
         }
 
         SessionNumber session = forwarded.Kind == ForwardKind.InSession
@@ -397,10 +404,17 @@ internal sealed partial class Forwarder(
         if (_limitsReplies && ReplyLimits.Of(options, request) is > 0 and int limit)
         {
             EncodeWithLimit(request, number, timeoutMs, session, limit, output);
-            return;
+            return default;
+        }
+
+        if (mayShare && SharedArrays.TryFind(request.Bytes, out ArraySegment<byte> shared))
+        {
+            Request.Forward(request.Bytes[..Request.HeaderBytes], number, timeoutMs, session, output);
+            return shared[Request.HeaderBytes..];
         }
 
         Request.Forward(request.Bytes, number, timeoutMs, session, output);
+        return default;
     }
 
     private static void EncodeWithLimit(

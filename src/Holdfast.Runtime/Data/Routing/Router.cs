@@ -288,9 +288,7 @@ internal sealed class Router : IRequestRouter
     /// <summary>Routes a request again that another node, or a former leader here, did not carry out, or that waited.</summary>
     private void Again(PendingRequest pending)
     {
-        ReadOnlyMemory<byte> outer = Buffers.Share(pending.Shareable);
         RouteOne(pending.Session, pending.Bytes, pending.Decode(), pending.DeadlineMicros);
-        Buffers.Share(outer);
         pending.Release();
     }
 

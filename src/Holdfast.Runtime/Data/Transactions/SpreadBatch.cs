@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
@@ -63,6 +64,7 @@ internal sealed class SpreadBatch
         var spread = new SpreadBatch { IsSequential = (batch.Flags & RequestFlags.Sequential) != RequestFlags.None };
         spread.PartOf(home);
         ReadOnlySpan<byte> rest = batch.Value;
+        bool isShared = SharedArrays.TryFind(rest, out ArraySegment<byte> shared);
         while (Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done)
         {
             if (operation.Operation == Operation.Cut)
@@ -75,7 +77,8 @@ internal sealed class SpreadBatch
             }
             else if (KeysPlace.Of(operation, ranges, partitionBy) is { } partition)
             {
-                spread.PartOf(partition).Add(rest[..consumed], spread._count++);
+                ReadOnlyMemory<byte> lasting = isShared ? shared.AsMemory(shared.Count - rest.Length, consumed) : default;
+                spread.PartOf(partition).Add(rest[..consumed], spread._count++, lasting);
             }
             else
             {
@@ -247,13 +250,16 @@ internal sealed class SpreadBatch
 
     private static ReadOnlyMemory<byte> Join(ReadOnlyMemory<byte>[] items)
     {
-        var merged = new ArrayBufferWriter<byte>(Math.Max(1, items.Sum(item => item.Length)));
+        var merged = new ResultBuffer();
+        merged.GetSpan(items.Sum(static item => item.Length));
         foreach (ReadOnlyMemory<byte> item in items)
         {
             merged.Append(item.Span);
         }
 
-        return merged.WrittenMemory;
+        ArraySegment<byte> joined = merged.Take();
+        SharedArrays.Add(joined);
+        return joined;
     }
 
     private static void Place(Part part, ReadOnlyMemory<byte> items, ReadOnlyMemory<byte>[] all)
@@ -340,9 +346,22 @@ internal sealed class SpreadBatch
         }
 
         /// <summary>Adds an operation.</summary>
-        public void Add(ReadOnlySpan<byte> operation, int index)
+        /// <param name="operation">The operation.</param>
+        /// <param name="index">Its place in the batch.</param>
+        /// <param name="lasting">The same bytes if they never change. A part's only operation then needs no copy.</param>
+        public void Add(ReadOnlySpan<byte> operation, int index, ReadOnlyMemory<byte> lasting = default)
         {
-            _operations.Append(operation);
+            if (Indexes.Count == 0 && !lasting.IsEmpty)
+            {
+                _adopted = lasting;
+            }
+            else
+            {
+                _operations.Append(_adopted.Span);
+                _operations.Append(operation);
+                _adopted = default;
+            }
+
             Indexes.Add(index);
         }
     }

@@ -17,6 +17,9 @@ internal sealed class StepPacer
     /// <summary>The longest pacing of one step. The keys are locked meanwhile, and requests for them must not time out.</summary>
     private const long MaxPacingMicros = 3_000_000;
 
+    /// <summary>Storing so many bytes of values counts as one more key.</summary>
+    private const int BytesPerKey = 1024;
+
     private readonly Dictionary<SpreadBatch.Part, int> _keyCounts;
     private readonly int _waveKeys;
     private readonly Queue<SpreadBatch.Part> _unsent = new();
@@ -94,7 +97,7 @@ internal sealed class StepPacer
     {
         KeyCounter counter = default;
         RequestNames.VisitAll(part.Operations, ref counter);
-        return counter.Count;
+        return counter.Count + (part.Operations.Length / BytesPerKey);
     }
 
     private struct KeyCounter : INameVisitor

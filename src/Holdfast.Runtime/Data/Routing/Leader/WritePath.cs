@@ -164,7 +164,7 @@ internal sealed class WritePath(
         : null;
 
     private Disposition? Precompute(in LeaderRequest write) =>
-        EarlyRuns.MayBeLong(write.Request) && proposer.TryPrecompute(write) ? Disposition.Taken : null;
+        EarlyRuns.MayBeLong(write.Request, write.Replica) && proposer.TryPrecompute(write) ? Disposition.Taken : null;
 
     private Disposition? ProposePieces(in LeaderRequest write) => !proposer.NeedsPieces(write) ? null
         : proposer.LacksRoomForPieces(write) ? Defer(write)

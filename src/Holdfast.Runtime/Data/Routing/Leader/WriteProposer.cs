@@ -38,7 +38,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     public bool TryPrecompute(in LeaderRequest write)
     {
         PartitionReplica replica = write.Replica;
-        if (write.Session.IsOfTransactions || replica.Machine.State.FeatureLevel < FeatureLevels.EarlyRuns || HasPieces(write))
+        if (write.Session.IsOfTransactions || replica.Machine.State.FeatureLevel < FeatureLevels.EarlyRuns || NeedsPieces(write))
         {
             return false;
         }
@@ -70,7 +70,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     public bool NeedsPieces(in LeaderRequest write) =>
         write.Request.Value.Length > setup.Options.MaxEntryBytes && write.Replica.Machine.State.FeatureLevel >= FeatureLevels.Pieces;
 
-    /// <summary>Queues a large write while its pieces are proposed (docs/adr/0076).</summary>
+    /// <summary>Queues a large write while its pieces are proposed, and its long calls run (docs/adr/0076).</summary>
     public bool TryQueueForPieces(in LeaderRequest write)
     {
         PartitionReplica replica = write.Replica;
@@ -82,10 +82,10 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         else if (large.BufferToFill(write.Key) is { } buffer)
         {
             TranslateForLog(replica, write.Request, write.Slot, buffer);
-            large.Update();
+            large.Filled(write.Key);
         }
 
-        bool waits = large.IsSending(write.Key);
+        bool waits = large.MustWait(write.Key);
         if (waits)
         {
             replica.Wait(write.Keep(), LockClaim.Shared);

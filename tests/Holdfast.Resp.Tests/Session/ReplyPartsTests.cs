@@ -1,0 +1,68 @@
+using System.Buffers;
+using Holdfast.Api;
+using Holdfast.Buffers;
+using Holdfast.Primitives;
+using Holdfast.Resp.Pending;
+using Holdfast.Resp.Protocol;
+
+namespace Holdfast.Resp.Tests.Session;
+
+public sealed class ReplyPartsTests
+{
+    [Theory]
+    [InlineData(true, 1_000)]
+    [InlineData(false, 1_000)]
+    [InlineData(true, ReplyParts.PartBytes)]
+    public void A_huge_result_has_the_same_text_when_it_is_encoded_in_parts(bool resp3, int valueBytes)
+    {
+        var encoded = new ArrayBufferWriter<byte>();
+        var result = new ResultWriter(encoded);
+        int pairs = SharedArrays.MinBytes / valueBytes;
+        byte[] value = new byte[valueBytes];
+        result.Array(3);
+        result.Pairs(pairs);
+        for (int i = 0; i < pairs; i++)
+        {
+            value[0] = (byte)i;
+            result.Bytes(value);
+            result.Double(i + 0.5);
+        }
+
+        result.Null();
+        result.Bytes(value);
+        byte[] shared = encoded.WrittenSpan.ToArray();
+        SharedArrays.Add(shared);
+        (Output atOnce, Output inParts) = (new(), new());
+
+        ResultText.Write(new RespWriter(atOnce, resp3), encoded.WrittenSpan);
+        ResultText.Write(new RespWriter(inParts, resp3), shared);
+
+        Assert.Equal(0, atOnce.LongestPart);
+        Assert.InRange(inParts.LongestPart, 1, 2 * ReplyParts.PartBytes);
+        Assert.True(atOnce.Bytes.WrittenSpan.SequenceEqual(inParts.Bytes.WrittenSpan));
+    }
+
+    private sealed class Output : IDirectWriter
+    {
+        public ArrayBufferWriter<byte> Bytes { get; } = new(2 * SharedArrays.MinBytes);
+
+        public int LongestPart { get; private set; }
+
+        public void Advance(int count) => Bytes.Advance(count);
+
+        public Memory<byte> GetMemory(int sizeHint = 0) => Bytes.GetMemory(sizeHint);
+
+        public Span<byte> GetSpan(int sizeHint = 0) => Bytes.GetSpan(sizeHint);
+
+        public void WriteLong(ReadOnlySpan<byte> bytes) => Bytes.Write(bytes);
+
+        public void WriteLater(IEnumerable<ReadOnlyMemory<byte>> parts, int heldBytes)
+        {
+            foreach (ReadOnlyMemory<byte> part in parts)
+            {
+                LongestPart = Math.Max(LongestPart, part.Length);
+                Bytes.Write(part.Span);
+            }
+        }
+    }
+}
