@@ -34,6 +34,29 @@ public class ScrubTests
         world.Check();
     }
 
+    [Fact]
+    public void A_long_value_is_hashed_in_slices_and_may_be_replaced_meanwhile()
+    {
+        using var arena = new KeyspaceArena();
+        using var keyspace = new KeyspaceState(arena, Collect.Options with { MaxValueBytes = 2 * ValueScrub.MinBytes });
+        byte[] value = new byte[ValueScrub.MinBytes + 100];
+        new Random(1).NextBytes(value);
+        ApplyResult result = default;
+        keyspace.Apply(Command.Put(default, "k"u8, value), ref result);
+        Assert.False(keyspace.Scrub(maxBytes: 1 << 20));
+
+        keyspace.Apply(Command.Put(default, "k"u8, value.AsSpan(1)), ref result);
+        ulong sound = keyspace.Checksum;
+        ScrubAll(keyspace);
+        Assert.InRange(ScrubAll(keyspace), value.Length / 4_000, value.Length / 2_000);
+        Assert.Equal(sound, keyspace.Checksum);
+
+        Flip(keyspace, default, "k"u8.ToArray());
+        ScrubAll(keyspace);
+        Assert.NotEqual(sound, keyspace.Checksum);
+        Assert.Equal(keyspace.RecomputeChecksum(), keyspace.Checksum);
+    }
+
     private static void Flip(KeyspaceState keyspace, Slot slot, byte[] key)
     {
         Assert.True(keyspace.TryGet(slot, key, out ValueView value));

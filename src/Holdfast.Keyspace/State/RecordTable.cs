@@ -22,6 +22,7 @@ internal sealed class RecordTable
 
     // Records in orders below it were looked at, but for the items of these.
     private readonly Queue<(KeyPlace Place, Slot Slot, byte[] Key, TreeScrub Items)> _scrubbedTrees = new();
+    private readonly Queue<ValueScrub> _scrubbedValues = new();
     private ulong _scrubbed;
 
     /// <summary>An empty state, of keys or of what a <see cref="SessionTable"/> holds.</summary>
@@ -315,7 +316,7 @@ internal sealed class RecordTable
     public bool Scrub(HashRun run, ElementHasher hasher, bool isMemoryShort, ref long budget)
     {
         run.Seek(Hashes, _scrubbed);
-        while (ScrubTrees(isMemoryShort, ref budget) && budget > 0)
+        while (ScrubValues(ref budget) && ScrubTrees(isMemoryShort, ref budget) && budget > 0)
         {
             if (!run.TryNext(out PlacedRecord placed))
             {
@@ -328,6 +329,12 @@ internal sealed class RecordTable
             do
             {
                 Record record = placed.Record;
+                if (!record.IsTree && record.ValueLength >= ValueScrub.MinBytes)
+                {
+                    _scrubbedValues.Enqueue(new ValueScrub(PlaceOf(record), record));
+                    continue;
+                }
+
                 Adjust(record, logicalBytes: 0, SumOf(PlaceOf(record), record) - record.Sum);
                 budget -= CostOfLooking + record.Size;
                 if (record.IsTree)
@@ -339,6 +346,17 @@ internal sealed class RecordTable
         }
 
         return false;
+    }
+
+    /// <summary>Continues with long values; true when none is left.</summary>
+    private bool ScrubValues(ref long budget)
+    {
+        while (_scrubbedValues.TryPeek(out ValueScrub? value) && value.Continue(this, ref budget))
+        {
+            _scrubbedValues.Dequeue();
+        }
+
+        return _scrubbedValues.Count == 0;
     }
 
     /// <summary>Goes on with the items of large collections; true when none is left. What doesn't add up counts in the collection's sum from then on.</summary>
