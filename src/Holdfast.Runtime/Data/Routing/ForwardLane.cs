@@ -31,6 +31,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     private long _inFlightBytes; // Only of what was sent since the target is what it is: a node that stands still must not hold back what another takes.
     private int _turn;
     private Peer? _piecesTo;
+    private bool _wasOpening;
 
     private enum Wait : byte
     {
@@ -149,6 +150,11 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         _piecesTo = forwarded.NeedsPieces ? to : _piecesTo is { UnsentPieces: > 0 } ? _piecesTo : null;
         return _piecesTo == to;
     }
+
+    /// <summary>
+    /// Whether a long write needs a short one before it that opens the session. If that has just failed, the long one goes first.
+    /// </summary>
+    public bool TryOpenSession() => _wasOpening = !_wasOpening;
 
     /// <summary>A request that is not a poll is sent to <see cref="Forwarded.To"/>.</summary>
     public void Enter(Forwarded forwarded)
@@ -299,6 +305,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
             if (forwarded.Session == Session.Id)
             {
                 Session.Renew();
+                _wasOpening = false;
             }
 
             RemoveWriteAfterRead(forwarded);

@@ -46,6 +46,7 @@ internal sealed class Router : IRequestRouter
     private readonly WritePath _writes;
     private readonly WriteProposer _proposer;
     private Action<PendingRequest>? _routeAgain;
+    private SessionOpener? _sessionOpener;
     private long _nowMicros;
     private long _toDeliver;
     private bool _wasUsed;
@@ -427,6 +428,11 @@ internal sealed class Router : IRequestRouter
         ForwardKind kind = !request.Operation.IsWrite() ? ForwardKind.Read
             : _options.ForwardsInSessions && request.Session.IsNone && request.Token.IsEmpty ? ForwardKind.InSession
             : ForwardKind.Plain;
+        if (kind == ForwardKind.InSession && Forwarder.LaneOf(partition) is { Session.Last: 0 } lane)
+        {
+            (_sessionOpener ??= new SessionOpener(this, _table)).OpenIfLong(pending, request, isSpread, lane, leader);
+        }
+
         if (!Forwarder.TryForward(leader, partition, pending, kind, pending.Session.IsOrdered && !isSpread && ClientKey.IsOrdered(request)))
         {
             _held.Add(partition, pending);

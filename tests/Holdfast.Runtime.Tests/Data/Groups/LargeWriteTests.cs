@@ -53,6 +53,80 @@ public sealed class LargeWriteTests : IDisposable
     }
 
     [Fact]
+    public void Other_clients_of_a_node_do_not_wait_for_its_first_write_to_a_partition_if_that_is_long()
+    {
+        Form(static options => options with { PieceBytes = 10 });
+        uint follower = Follower;
+        _commands.Wait(_commands.Begin(Leader, token: "", $"RPush {Distant} {Large}"));
+        BatchSink move = _commands.Begin(follower, token: "", $"LLen {Key}", $"Rename {Distant} {Key}");
+        _cluster.Until(() => StateAt(Leader).Pieces.Bytes > 0);
+
+        _client.Put(Neighbor, "small", follower);
+
+        Assert.Null(move.Reply);
+        Assert.Equal(FaultCode.None, _commands.Wait(move).Reply!.Fault);
+    }
+
+    [Theory]
+    [InlineData("push")]
+    [InlineData("script")]
+    [InlineData("move")]
+    public void The_leader_does_the_long_work_before_it_proposes_the_entry_that_applies_it(string kind)
+    {
+        const int Elements = 100;
+        Form(static options => options with { PieceBytes = Large.Length, SliceSteps = 200 });
+        string elements = string.Join(' ', Enumerable.Repeat(Large, Elements));
+        _commands.Run($"RPush {Distant} {elements}");
+        AssertSettled();
+        _cluster.Nodes.ToList().ForEach(static node => node.TakesOneTurn = true);
+        PartitionReplica leader = ReplicaAt(Leader);
+
+        BatchSink sink = kind switch
+        {
+            "push" => _commands.Begin(Leader, token: "", $"RPush {Key} {elements}"),
+            "script" => BeginScript(Leader, Elements),
+            _ => _commands.Begin(Leader, token: "", $"LLen {Key}", $"Rename {Distant} {Key}"),
+        };
+        long stepsAtEntry = 0;
+        _cluster.Until(() =>
+        {
+            stepsAtEntry = Math.Max(stepsAtEntry, leader.Machine.State.Lookahead.Steps);
+            return sink.Reply is not null;
+        });
+
+        Assert.Equal((FaultCode.None, 0), (sink.Reply!.Fault, stepsAtEntry));
+        AssertSettled();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_huge_result_reaches_its_client_between_the_other_results_of_its_transaction(bool crashes)
+    {
+        const int Elements = 34;
+        Form(static options => options with { MaxEntryBytes = Limits.MaxSmallBatchBytes }, partitions: 1);
+        (uint leader, uint follower) = (Leader, Follower);
+        string element = new('v', 1 << 20);
+        for (int i = 0; i < Elements; i++)
+        {
+            _commands.Run($"RPush {Key} {element}");
+        }
+
+        bool isLost = false;
+        _cluster.Network.Loses = (_, _, frame) => crashes && !isLost && (isLost = frame.Length > Elements << 20);
+        BatchSink sink = _commands.Begin(follower, token: "", $"LLen {Key}", $"LRange {Key} 0 -1", $"RPush {Key} x");
+        if (crashes)
+        {
+            _cluster.Until(() => isLost);
+            _cluster.Crash(leader);
+        }
+
+        Assert.Equal(FaultCode.None, _commands.Wait(sink).Reply!.Fault);
+        string[] expected = [$"{Elements}", $"*{Elements} {string.Join(' ', Enumerable.Repeat(element, Elements))}", $"{Elements + 1}"];
+        Assert.True(expected.SequenceEqual(CommandClient.Results(sink)));
+    }
+
+    [Fact]
     public void Large_writes_to_all_partitions_stay_within_the_budget_of_every_node()
     {
         const int BudgetBytes = 32 << 10;

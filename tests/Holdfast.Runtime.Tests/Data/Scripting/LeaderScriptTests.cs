@@ -37,7 +37,8 @@ public sealed class LeaderScriptTests : IDisposable
             Assert.Equal(2 * ++count, Call(node, "!{a}1 +{a}1 +{a}undeclared"));
         }
 
-        Assert.Equal((4, 4, 4), (Runs, _loaders[LeaderOf("a")].Runs, Batches() - before));
+        // Each of the three other senders opens its session with an entry first.
+        Assert.Equal((4, 4, 4 + 3), (Runs, _loaders[LeaderOf("a")].Runs, Batches() - before));
     }
 
     [Fact]
@@ -107,7 +108,8 @@ public sealed class LeaderScriptTests : IDisposable
         CountingScript first = Begin(Proxy, [.. Enumerable.Repeat("!a +a", 50)]);
         AllAnswered();
 
-        Assert.Equal((50, 50, entries + 1, 50UL), (_sink.Replies[0].Number, Runs, Batches(), state.Revision.Value));
+        // The other entry opens the proxy's session.
+        Assert.Equal((50, 50, entries + 2, 50UL), (_sink.Replies[0].Number, Runs, Batches(), state.Revision.Value));
         Assert.Equal((1, 2), (first.Result, ((CountingScript)first.Following!).Result));
     }
 

@@ -1,0 +1,49 @@
+using System.Globalization;
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Placement;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Requests;
+
+namespace Holdfast.Runtime.Data.Routing;
+
+/// <summary>
+/// Nothing is forwarded to a partition while the first write of a session has no reply (docs/adr/0009). So a write that may take seconds
+/// doesn't go first: a batch that changes nothing does.
+/// </summary>
+internal sealed class SessionOpener(Router router, RoutingTable table) : IReplySink
+{
+    private ulong _lastId;
+
+    private EngineSession Session => field ??= new EngineSession(router, this, isForwarder: false) { IsCounted = false };
+
+    /// <summary>Called before a write is forwarded in a session that the partition doesn't know yet.</summary>
+    public void OpenIfLong(in PendingRequest pending, in Request write, bool isSpread, ForwardLane lane, NodeId leader)
+    {
+        bool mayBeLong = isSpread || write.Operation == Operation.Script || write.Value.Length > Limits.MaxSmallValueBytes
+            || (EarlyRuns.MayBeLong(write, replica: null) && !GuardedPop.IsGuarded(write));
+        if (mayBeLong && lane.TryOpenSession())
+        {
+            byte[] key = KeyIn(lane.Partition);
+            BatchBuilder batch = new();
+            batch.Add(new Request { Operation = Operation.Measure, Key = key });
+            Request opening = batch.ToRequest(key);
+            opening.Id = ++_lastId;
+            var request = PendingRequest.Of(Session, opening, pending.DeadlineMicros);
+            if (!router.Forwarder.TryForward(leader, lane.Partition, request, ForwardKind.InSession, isOrdered: false))
+            {
+                request.Release();
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public void OnReplies(ReadOnlySpan<byte> replies)
+    {
+    }
+
+    private byte[] KeyIn(PartitionId partition) => Enumerable.Range(0, int.MaxValue)
+        .Select(static number => Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture)))
+        .First(key => table.Ranges!.PartitionOf(SlotHash.Of(key, table.PartitionBy)) == partition);
+}
