@@ -7,13 +7,14 @@ namespace Holdfast.Api;
 /// <summary>The elements that SORT puts in order, and the values that it does so by. Nothing in it depends on the processor or its language.</summary>
 public sealed class SortedElements
 {
-    /// <summary>The most elements, so that sorting never takes long.</summary>
+    /// <summary>The most elements that a partition sorts by itself, because that memory is outside any budget.</summary>
     public const int MaxCount = 200_000;
 
     /// <summary>What is said of more.</summary>
     public const string TooMany = "the key has more than 200000 elements, which are too many to sort";
 
     private const int Missing = -1;
+    private const int StepElements = 4_096;
 
     private readonly ArrayBufferWriter<byte> _bytes = new();
     private readonly List<(int At, int Length)> _elements = [];
@@ -34,7 +35,8 @@ public sealed class SortedElements
     /// <summary>The places of the elements that are shown, in their new order; null when one is not sorted by a number though it has to be.</summary>
     /// <param name="options">What was asked for.</param>
     /// <param name="isSet">Whether their order means nothing.</param>
-    public int[]? Sort(SortOptions options, bool isSet)
+    /// <param name="onStep">Called after each short step, with about how many comparisons that took.</param>
+    public int[]? Sort(SortOptions options, bool isSet, Action<int>? onStep = null)
     {
         // What is stored must not depend on how a set is kept.
         bool sortsSet = options.KeepsOrder && isSet && options.Destination is not null;
@@ -51,7 +53,7 @@ public sealed class SortedElements
 
         double[] numbers = [];
         bool isAlphabetic = options.IsAlphabetic || sortsSet;
-        if (!isAlphabetic && !TryReadNumbers(out numbers))
+        if (!isAlphabetic && !TryReadNumbers(onStep, out numbers))
         {
             return null;
         }
@@ -60,8 +62,45 @@ public sealed class SortedElements
             : _weights.Count > 0 ? (x, y) => CompareWeights(_weights[x], _weights[y])
             : (x, y) => this[x].SequenceCompareTo(this[y]);
         int sign = options.IsReversed ? -1 : 1;
-        Array.Sort(order, (x, y) => comparison(x, y) is var compared && compared != 0 ? sign * Math.Sign(compared) : x.CompareTo(y));
-        return Limit(order, options);
+        int Compare(int x, int y) => comparison(x, y) is var compared && compared != 0 ? sign * Math.Sign(compared) : x.CompareTo(y);
+        return Limit(MergeSort(order, Compare, onStep), options);
+    }
+
+    private static int[] MergeSort(int[] order, Comparison<int> compare, Action<int>? onStep)
+    {
+        for (int start = 0; start < order.Length; start += StepElements)
+        {
+            Span<int> run = order.AsSpan(start, Math.Min(StepElements, order.Length - start));
+            run.Sort(compare);
+            onStep?.Invoke(run.Length * int.Log2(run.Length));
+        }
+
+        int[] merged = new int[order.Length > StepElements ? order.Length : 0];
+        for (int width = StepElements; width < order.Length; width *= 2)
+        {
+            for (int start = 0; start < order.Length; start += 2 * width)
+            {
+                (int middle, int end) = (Math.Min(start + width, order.Length), Math.Min(start + (2 * width), order.Length));
+                for (int i = start, left = start, right = middle; i < end; i++)
+                {
+                    bool takesLeft = right == end || (left < middle && compare(order[left], order[right]) < 0);
+                    merged[i] = order[takesLeft ? left++ : right++];
+                    CountStep(i, onStep);
+                }
+            }
+
+            (order, merged) = (merged, order);
+        }
+
+        return order;
+    }
+
+    private static void CountStep(int index, Action<int>? onStep)
+    {
+        if ((index + 1) % StepElements == 0)
+        {
+            onStep?.Invoke(StepElements);
+        }
     }
 
     private static int[] Limit(int[] order, SortOptions options)
@@ -71,7 +110,7 @@ public sealed class SortedElements
         return order[first..(first + count)];
     }
 
-    private bool TryReadNumbers(out double[] numbers)
+    private bool TryReadNumbers(Action<int>? onStep, out double[] numbers)
     {
         numbers = new double[Count];
         List<(int At, int Length)> texts = _weights.Count > 0 ? _weights : _elements;
@@ -81,6 +120,8 @@ public sealed class SortedElements
             {
                 return false;
             }
+
+            CountStep(i, onStep);
         }
 
         return true;

@@ -6,13 +6,13 @@ using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Commands;
 
-/// <summary>SORT and SORT_RO. What is about one key the store does by itself; values of other keys are looked up first.</summary>
+/// <summary>SORT and SORT_RO. A partition sorts one key by itself. With values of other keys, the command is a program.</summary>
 internal static class SortCommands
 {
     private const int FirstOption = 2;
 
-    // Each multiplies the result. Those with a wildcard are limited by the number of lookups.
-    private const int MaxGetsWithoutWildcard = 100;
+    // Each multiplies the result, and only a program has a limit on its memory.
+    private const int MaxDirectGets = 100;
 
     /// <summary>SORT key [BY pattern] [LIMIT offset count] [GET pattern]... [ASC|DESC] [ALPHA] [STORE destination].</summary>
     public static void Sort(RespSession session, in RespCommand command) => Sort(session, command, mayStore: true);
@@ -34,14 +34,8 @@ internal static class SortCommands
             return;
         }
 
-        if (options.Gets.Count(static pattern => !pattern.Contains((byte)'*')) > MaxGetsWithoutWildcard)
-        {
-            session.RefuseOverLimit($"ERR SORT takes at most {MaxGetsWithoutWildcard} GET options without a wildcard");
-            return;
-        }
-
         byte[] key = command[1].ToArray();
-        if (!options.HasPatterns)
+        if (!options.HasPatterns && options.Gets.Count <= MaxDirectGets)
         {
             if (options.Destination is { } destination)
             {
@@ -56,11 +50,11 @@ internal static class SortCommands
         }
 
         string option = options is { By: not null, KeepsOrder: false } ? "BY" : "GET";
-        if (session.IsCluster)
+        if (options.HasPatterns && session.IsCluster)
         {
             session.Writer.Error($"ERR {option} option of SORT denied in Cluster mode.");
         }
-        else if (!session.Access.MayReadAll)
+        else if (options.HasPatterns && !session.Access.MayReadAll)
         {
             session.Writer.Error($"ERR {option} option of SORT denied due to insufficient ACL permissions.");
         }
@@ -70,10 +64,29 @@ internal static class SortCommands
         }
         else
         {
-            SortReply reply = new(key, options, session.Database) { Number = session.NextNumber, IsWrite = options.Destination is not null };
-            session.Gather(reply, exclusive: true);
-            reply.Start(session);
+            Run(session, key, options);
         }
+    }
+
+    private static void Run(RespSession session, byte[] key, SortOptions options)
+    {
+        var program = new SortProgram(session.Server, key, options, session.Database);
+        if (session.Server.Gate is CopiesGate script)
+        {
+            program.Run(script.Copies!, script.Budget!);
+            program.WriteResult(session.Writer);
+            return;
+        }
+
+        ulong number = session.NextNumber;
+        if (options.Destination is { } destination && session.Tracking is { } tracking && tracking.Tracks(KeyDatabase.NameOf(destination)))
+        {
+            tracking.Writes.OnScriptWrite(number, destination);
+        }
+
+        SortReply reply = new(program) { Number = number, IsWrite = options.Destination is not null, Outstanding = 1 };
+        session.Gather(reply, exclusive: true);
+        session.Scripts.Run(number, program, [key]);
     }
 
     // The keys to look up depend on the transaction's earlier commands, and only a script can find its keys while it runs.

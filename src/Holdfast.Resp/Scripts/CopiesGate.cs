@@ -16,6 +16,9 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
     /// <summary>The copies of the present run; null between runs.</summary>
     public IKeyCopies? Copies { get; set; }
 
+    /// <summary>The budget of the present run; null between runs.</summary>
+    public ScriptBudget? Budget { get; set; }
+
     /// <inheritdoc/>
     public int PartitionCount => 1;
 

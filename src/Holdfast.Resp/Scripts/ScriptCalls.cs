@@ -71,7 +71,7 @@ internal sealed class ScriptCalls : IRespOutput
         session.Client.Resp3 = resp3;
         IKeyCopies copies = _gate.Copies!;
         (long cost, long memoryBytes) = (copies.Cost, copies.MemoryBytes);
-        (_gate.MessageBytes, _gate.IsResultUsed) = (0, isResultUsed);
+        (_gate.MessageBytes, _gate.IsResultUsed, _gate.Budget) = (0, isResultUsed, budget);
         session.Context.HasExceededLimit = false;
         _isInCommand = true;
         session.Dispatch(command);
@@ -100,7 +100,7 @@ internal sealed class ScriptCalls : IRespOutput
     /// <summary>Ends a run.</summary>
     public void End()
     {
-        (_gate.Copies, _gate.Messages, _gate.Misses) = (null, null, null);
+        (_gate.Copies, _gate.Budget, _gate.Messages, _gate.Misses) = (null, null, null, null);
         _reply.Clear();
         if (_isInCommand)
         {

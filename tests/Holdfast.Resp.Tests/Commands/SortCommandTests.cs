@@ -1,8 +1,10 @@
+using Holdfast.Api;
+using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;
 
-/// <summary>SORT that looks up other keys, while others change them. What it answers is compared with Redis.</summary>
+/// <summary>SORT that looks up other keys. The conformance tests compare its replies with those of Redis.</summary>
 public sealed class SortCommandTests
 {
     private readonly FakeNode _node = new(partitions: 4);
@@ -18,28 +20,9 @@ public sealed class SortCommandTests
 
     [Theory]
     [InlineData(100, ":200\r\n")]
-    [InlineData(101, "-ERR SORT takes at most 100 GET options without a wildcard\r\n")]
-    public void Options_that_only_multiply_the_result_are_limited(int gets, string reply) =>
+    [InlineData(101, ":202\r\n")]
+    public void Any_number_of_options_may_multiply_the_result(int gets, string reply) =>
         Assert.Equal(reply, _client.Send($"SORT l ALPHA{string.Concat(Enumerable.Repeat(" GET #", gets))} STORE l\r\n"));
-
-    [Fact]
-    public void Elements_that_change_meanwhile_are_read_anew()
-    {
-        _client.Feed("SORT l BY w_*\r\n");
-        _other.Feed("RPUSH l c\r\n");
-        Assert.Equal("*3\r\n$1\r\nc\r\n$1\r\na\r\n$1\r\nb\r\n", _client.Send(""));
-    }
-
-    [Fact]
-    public void Nothing_is_stored_that_was_not_there_at_one_moment()
-    {
-        _client.Feed("SORT l BY w_* STORE d\r\n");
-        _node.Gate.Deliver(1);
-        _other.Feed("SET w_a 3\r\n");
-        Assert.Equal(":2\r\n", _client.Send(""));
-        Assert.Equal("*2\r\n$1\r\nb\r\n$1\r\na\r\n", _client.Call("LRANGE", "d", "0", "-1"));
-        Assert.Equal(2, _node.Gate.Log.Count(request => request.Contains("Call d", StringComparison.Ordinal)));
-    }
 
     [Fact]
     public void Other_keys_are_those_of_the_same_database()
@@ -56,19 +39,6 @@ public sealed class SortCommandTests
     }
 
     [Fact]
-    public void A_key_that_never_rests_is_given_up()
-    {
-        _client.Feed("SORT l BY w_*\r\n");
-        for (int i = 0; i < 400; i++)
-        {
-            _other.Feed("RPUSH l c\r\n");
-            _node.Gate.Deliver(1);
-        }
-
-        Assert.Equal("-TRYAGAIN not-applied: the data changed during every attempt to sort it\r\n", _client.Take());
-    }
-
-    [Fact]
     public void Later_commands_wait_for_it() =>
         Assert.Equal("+OK\r\n*2\r\n$1\r\nb\r\n$1\r\na\r\n+OK\r\n", _client.Send("SET w_a 5\r\nSORT l BY w_*\r\nSET w_a 1\r\n"));
 
@@ -76,27 +46,39 @@ public sealed class SortCommandTests
     public void In_a_transaction_it_sees_the_earlier_commands_and_not_the_later_ones() => Assert.EndsWith(
         "*3\r\n+OK\r\n*2\r\n$1\r\nb\r\n$1\r\na\r\n+OK\r\n", _client.Send("MULTI\r\nSET w_a 5\r\nSORT l BY w_*\r\nSET w_a 1\r\nEXEC\r\n"));
 
-    [Fact]
-    public void Many_values_are_looked_up_in_parts_and_are_still_of_one_moment()
+    [Theory]
+    [InlineData("RPUSH")]
+    [InlineData("SADD")]
+    [InlineData("ZADD")]
+    public void A_key_of_several_pages_is_sorted_whole(string add)
     {
-        string[] elements = [.. Enumerable.Range(0, 10_000).Select(i => $"{i:D5}")];
-        _client.Call(["RPUSH", "many", .. elements]);
-        _client.Feed("SORT many BY w_* ALPHA LIMIT 9999 1\r\n");
-        _node.Gate.Deliver(2);
-        _other.Feed("SET w_00000 last\r\n");
-        Assert.Equal("*1\r\n$5\r\n00000\r\n", _client.Send(""));
+        string[] elements = [.. Enumerable.Range(0, 9_000).Select(static i => $"{i * 7_919 % 9_000}")];
+        _client.Call([add, "many", .. add == "ZADD" ? elements.SelectMany(static element => new[] { "0", element }) : elements]);
+
+        Assert.Equal(":9000\r\n", _client.Call("SORT", "many", "BY", "absent_*", "ALPHA", "STORE", "d"));
+        Assert.Equal(":18000\r\n", _client.Call("SORT", "many", "DESC", "GET", "#", "GET", "w_*", "STORE", "d"));
+
+        string[] expected = [.. Enumerable.Range(0, 9_000).Reverse().Select(static i => $"${$"{i}".Length}\r\n{i}\r\n$0\r\n\r\n")];
+        Assert.Equal($"*18000\r\n{string.Concat(expected)}", _client.Call("LRANGE", "d", "0", "-1"));
     }
 
     [Fact]
-    public void A_value_that_is_created_and_deleted_between_the_parts_gives_no_result_that_never_existed()
+    public void The_number_of_elements_is_not_limited_with_patterns()
     {
-        _client.Call(["RPUSH", "many", .. Enumerable.Range(0, 10_000).Select(i => $"{i:D5}")]);
-        _client.Feed("SORT many BY w_* ALPHA DESC LIMIT 0 1\r\n");
-        _node.Gate.Deliver(1);
-        _other.Feed("SET w_00000 y\r\nSET w_09999 x\r\n");
-        _node.Gate.Deliver(2);
-        _other.Feed("SET w_new z\r\nRPUSH many new\r\nDEL w_00000\r\n");
-        Assert.Equal("*1\r\n$3\r\nnew\r\n", _client.Send(""));
+        foreach (string[] elements in Enumerable.Repeat("b", SortedElements.MaxCount).Append("a").Chunk(50_000))
+        {
+            _client.Call(["RPUSH", "many", .. elements]);
+        }
+
+        Assert.Equal("*1\r\n$1\r\na\r\n", _client.Call("SORT", "many", "BY", "w_*", "LIMIT", "0", "1"));
+    }
+
+    [Fact]
+    public void A_script_gets_the_same_replies()
+    {
+        Assert.Equal(
+            "*2\r\n$1\r\n2\r\n$1\r\n1\r\n", _client.Call("EVAL", "return redis.call('SORT','l','BY','w_*','DESC','GET','w_*')", "0"));
+        Assert.StartsWith("-WRONGTYPE", _client.Call("EVAL", "return redis.pcall('SORT','w_a','BY','w_*')", "0"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -106,13 +88,18 @@ public sealed class SortCommandTests
         Assert.Equal(":4\r\n", _client.Call("SORT", "l", "BY", "w_*", "GET", "w_*->f", "GET", "w_*", "STORE", "d"));
     }
 
-    [Fact]
-    public void More_keys_than_sort_can_look_up_are_refused()
+    [Theory]
+    [InlineData("SORT many BY w_* STORE d")]
+    [InlineData("EVAL \"redis.call('SET','d',1) redis.pcall('SORT','many','BY','w_*')\" 0")]
+    public void Above_the_memory_limit_of_scripts_it_fails_without_effect(string command)
     {
-        _client.Call(["RPUSH", "many", .. Enumerable.Range(0, 10_000).Select(i => $"{i}")]);
-        Assert.Equal(":10000\r\n", _client.Call("SORT", "many", "BY", "w_*", "STORE", "d"));
-        Assert.StartsWith("*5\r\n", _client.Call("SORT", "many", "LIMIT", "0", "5", "GET", "w_*"), StringComparison.Ordinal);
-        Assert.StartsWith("-ERR SORT can look up at most 100000 values", _client.Send($"SORT many{string.Concat(Enumerable.Repeat(" GET w_*", 11))}\r\n"), StringComparison.Ordinal);
+        var node = new FakeNode(scriptLimits: new ScriptLimits { MemoryBytes = 200_000 });
+        using FakeConnection client = node.Connect();
+        client.Call(["RPUSH", "many", .. Enumerable.Range(0, 2_000).Select(static i => $"{i}")]);
+
+        Assert.Contains("exceeded its memory limit of 200000 bytes", client.Send(command + "\r\n"), StringComparison.Ordinal);
+        Assert.Equal(":0\r\n", client.Call("EXISTS", "d"));
+        Assert.Equal(0, node.Server.Budget.Scripts.UsedBytes);
     }
 
     [Theory]

@@ -18,6 +18,11 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
     /// <summary>Executes the operations of a batch one by one.</summary>
     public Reply ExecuteBatch(scoped in Request batch)
     {
+        if (IsNamedEdit(batch.Value, out Request edit))
+        {
+            return Execute(edit, batch);
+        }
+
         var items = new ArrayBufferWriter<byte>();
         bool hasChanged = false;
         ReadOnlySpan<byte> rest = batch.Value;
@@ -50,7 +55,7 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
         return new Reply { Number = -1, Payload = items.WrittenSpan };
     }
 
-    /// <summary>Executes an operation. The request is either the operation itself, or a batch that holds only the operation.</summary>
+    /// <summary>Executes an operation. The request is either the operation itself, or a batch with only its effect.</summary>
     public Reply Execute(scoped in Request operation, scoped in Request request)
     {
         ScriptKey[] keys = workspace.KeysOf(operation);
@@ -91,6 +96,16 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
 
     /// <summary>A listing must show which keys the run has deleted, and only the leader knows that of a remote key.</summary>
     public void BeforeListing() => Keys.ForEach(key => FetchWholeIf(key, key.Remote is { HasWritten: true }));
+
+    // The name of an edit's event holds only within its batch, so the two stay together.
+    private static bool IsNamedEdit(ReadOnlySpan<byte> operations, out Request edit)
+    {
+        edit = default;
+        return Request.TryRead(operations, out Request notify, out int first) == OperationStatus.Done
+            && KeyRoles.FunctionOf(notify) == Function.Notify
+            && Request.TryRead(operations[first..], out edit, out int second) == OperationStatus.Done
+            && first + second == operations.Length && KeyRoles.FunctionOf(edit) == Function.Edit && edit.Key.SequenceEqual(notify.Key);
+    }
 
     private static bool NeedsLeader(ScriptKey key, in Request operation, in Request request)
     {
