@@ -72,6 +72,34 @@ public sealed class RemoteKeyTests : IDisposable
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Reads_of_several_streams_have_the_same_results_without_copying_them(bool asBatch)
+    {
+        const int Entries = 2_000;
+        Start();
+        foreach (string key in new[] { "{a}here", "{b}here", "{a}away", "{b}away" })
+        {
+            _client.Run($"XAdd {key} 1-1 f a", $"XAdd {key} 2-1 f b", $"XGroupCreate {key} g 0");
+            _client.Run([.. Enumerable.Range(3, Entries).Select(i => $"XAdd {key} {i}-1 f {new string('x', 100)}")]);
+        }
+
+        string[][] scripts =
+        [
+            ["XRead {a}# {b}# {c}# 1 \0 0 1-1 0", "XRead {a}# {b}# 1 \0 $ 9999-1", "XRead {a}# {b}# 1 \0 0 bad"],
+            ["XReadGroup {a}# {c}# g c 1 \0 > >", "XReadGroup {a}# {b}# g c 1 \0 > >", "XReadGroup {b}# {a}# g c 1 \0 > 0"],
+        ];
+        string[] local = RunAll(_cluster[0].Engine, scripts, "here", asBatch);
+        _cluster.Steps(1_000);
+        _cluster.Network.Sent.Clear();
+
+        Assert.Equal(local, RunAll(_proxy.Engine, scripts, "away", asBatch));
+
+        Assert.Equal("*2 *2 {b}# *1 *2 2-1 *2 f b *2 {a}# *1 *2 1-1 *2 f a", local[^1]);
+        Assert.InRange(_cluster.Network.Sent.Sum(frame => frame.Length), 1, Entries * 100 / 2);
+    }
+
+    [Theory]
     [InlineData("ZInter {a}large {b}medium {c}small WITHSCORES")]
     [InlineData("ZInterStore {d}out {a}large {b}medium {c}small;ZRange {d}out 0 -1 WITHSCORES")]
     [InlineData("ZUnionStore {d}out {a}large {b}medium {c}small;ZRange {d}out 0 0 WITHSCORES")]

@@ -75,7 +75,9 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
         {
             demand.Add(operation, addedBytes: 0);
             workspace.Demand = demand;
-            return request.Operation == Operation.Batch ? AsBatchReply(split, request.Flags.HasFlag(RequestFlags.Sequential)) : split;
+            return request.Operation == Operation.Batch
+                ? AsBatchReply(split, request.Flags.HasFlag(RequestFlags.Sequential), operation.Operation.IsWrite())
+                : split;
         }
 
         List<ScriptKey> projected = Projection.Begin(workspace, operation, keys, out byte[]? call, out Dictionary<byte[], long>? counts);
@@ -128,7 +130,7 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
         return batch.ToRequest(request.Key, request.Flags.HasFlag(RequestFlags.Sequential));
     }
 
-    private static Reply AsBatchReply(Reply reply, bool isSequential)
+    private static Reply AsBatchReply(Reply reply, bool isSequential, bool isWrite)
     {
         if (LimitErrors.IsLimit(reply.Fault, reply.Payload))
         {
@@ -150,7 +152,8 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
         new BatchItem
         {
             Fault = reply.Fault,
-            Flags = BatchItemFlags.HasPayload | (hasResult ? BatchItemFlags.Found | BatchItemFlags.Changed : BatchItemFlags.None),
+            Flags = BatchItemFlags.HasPayload | (hasResult ? BatchItemFlags.Found : BatchItemFlags.None)
+                | (hasResult && isWrite ? BatchItemFlags.Changed : BatchItemFlags.None),
             Payload = reply.Fault is FaultCode.None or FaultCode.InvalidArgument ? reply.Payload : default,
         }.Write(item);
         return new Reply { Number = -1, Payload = item.WrittenSpan };

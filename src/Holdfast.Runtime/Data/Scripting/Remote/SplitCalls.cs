@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Runtime.Data.Scripting.Copies;
@@ -5,15 +6,18 @@ using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting.Remote;
 
-/// <summary>Executes moves and pops as requests on single keys. Nothing can be undone, so the types are checked first.</summary>
+/// <summary>
+/// Executes moves, pops and reads of streams as requests on single keys. Nothing can be undone, so the keys are checked first.
+/// </summary>
 internal static class SplitCalls
 {
-    /// <summary>False if the operation is no move or pop.</summary>
+    /// <summary>False if the operation is none of those.</summary>
     public static bool TryExecute(Workspace workspace, scoped in Request operation, out Reply reply)
     {
         reply = default;
-        Function function = operation.Operation == Operation.Call ? CallBody.FunctionOf(operation.Value) : Function.None;
-        if (function is not (Function.LMove or Function.SMove or Function.LMPop or Function.ZMPop))
+        Function function = KeyRoles.FunctionOf(operation);
+        if (function is not (Function.LMove or Function.SMove or Function.LMPop or Function.ZMPop
+            or Function.XRead or Function.XReadGroup))
         {
             return false;
         }
@@ -29,6 +33,9 @@ internal static class SplitCalls
                 return true;
             case (Function.LMPop or Function.ZMPop, _, _):
                 reply = workspace.Call(function, [Array.Find(keys, key => workspace.Measure(key).Type is not null) ?? keys[0], .. others]);
+                return true;
+            case (Function.XRead or Function.XReadGroup, _, _) when others.Length == keys.Length + (function == Function.XRead ? 2 : 4):
+                reply = ReadStreams(workspace, function, keys, options: others[..^keys.Length], ids: others[^keys.Length..]);
                 return true;
             default:
                 return false;
@@ -78,9 +85,67 @@ internal static class SplitCalls
         return removal;
     }
 
-    // Half a move must never be committed.
+    private static Reply ReadStreams(Workspace workspace, Function function, byte[][] keys, byte[][] options, byte[][] ids)
+    {
+        // The peeks, and reads without a group, go on after an error. It may be a guess, and one run should record them all.
+        bool hasGroup = function == Function.XReadGroup;
+        byte[]? error = null;
+        FaultCode fault = FaultCode.None;
+        for (int i = 0; i < keys.Length && hasGroup; i++)
+        {
+            NoteError(workspace.Call(Function.XPeek, keys[i], ids[i], options[0]));
+        }
+
+        var streams = new ArrayBufferWriter<byte>();
+        int count = 0;
+        for (int i = 0; i < keys.Length && (error is null || !hasGroup); i++)
+        {
+            Reply read = workspace.Call(function, [keys[i], .. options, ids[i]]);
+            NoteError(read);
+            if (hasGroup && i > 0)
+            {
+                Complete(workspace, read);
+            }
+
+            if (ResultOf(read).Kind == ResultKind.Array)
+            {
+                streams.Write(read.Payload[ResultWriter.HeadBytes..]);
+                count++;
+            }
+        }
+
+        if (error is not null)
+        {
+            return new Reply { Fault = fault, Outcome = Outcome.NotApplied, Payload = error };
+        }
+
+        var result = new ArrayBufferWriter<byte>();
+        if (count == 0)
+        {
+            new ResultWriter(result).NullArray();
+        }
+        else
+        {
+            new ResultWriter(result).Array(count);
+            result.Write(streams.WrittenSpan);
+        }
+
+        return new Reply { Payload = result.WrittenSpan };
+
+        void NoteError(in Reply reply)
+        {
+            if (error is null && reply.Fault != FaultCode.None)
+            {
+                (fault, error) = (reply.Fault, reply.Payload.ToArray());
+            }
+        }
+    }
+
+    // Half an operation must never be committed.
     private static void Complete(Workspace workspace, in Reply addition) =>
-        workspace.Problem ??= addition.Fault == FaultCode.None ? null : Encoding.UTF8.GetString(addition.Payload);
+        workspace.Problem ??= addition.Fault == FaultCode.None || workspace.HasMisses
+            ? null
+            : Encoding.UTF8.GetString(addition.Payload);
 
     private static ResultNode ResultOf(Reply reply) =>
         reply.Fault == FaultCode.None && new ResultReader(reply.Payload).TryRead(out ResultNode node) ? node : default;
