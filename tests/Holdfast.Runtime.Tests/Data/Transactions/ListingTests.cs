@@ -1,7 +1,6 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
-using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
