@@ -7,7 +7,6 @@ using Holdfast.Buffers;
 using Holdfast.Lua;
 using Holdfast.Primitives;
 using Holdfast.Redis;
-using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts.Functions;
@@ -242,7 +241,7 @@ internal sealed class ScriptHost
         return spec is null ? "ERR Unknown Redis command called from script"u8
             : !spec.TakesCount(command.Count) ? "ERR Wrong number of args calling Redis command from script"u8
             : (spec.Traits & CommandTraits.NoScript) != CommandTraits.None ? "ERR This Redis command is not allowed from script"u8
-            : _run!.IsReadOnly && ClientPause.MayWrite(spec) ? "ERR Write commands are not allowed from read-only scripts."u8
+            : spec.IsWrite && _run!.IsReadOnly ? "ERR Write commands are not allowed from read-only scripts."u8
             : spec is { OverPartitions: true, Keys.First: 0, Name: not ("keys" or "scan") }
                 ? "ERR scripts can't use commands that operate on all keys"u8
             : default;

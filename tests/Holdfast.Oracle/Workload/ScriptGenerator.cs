@@ -68,7 +68,9 @@ internal sealed class ScriptGenerator(Random random, RoundKeys keys, CommandGene
         }
 
         Command script = Calling([.. Enumerable.Range(0, random.Next(1, 5)).Select(_ => commands.Next(_ => true))]);
-        bool isRead = script.Calls.All(call => call.IsRead);
+
+        // Only Redis refuses PFCOUNT in a read-only script, as the guarantees say.
+        bool isRead = script.Calls.All(call => call.IsRead && call.Name != "PFCOUNT");
         return isRead ? script with { Words = ["EVAL_RO", .. script.Words[1..]] } : script;
     }
 
