@@ -96,7 +96,14 @@ internal sealed partial class Forwarder
 
     private long DeadlineOf(Forwarded forwarded) => table.Deadlines.Extend(forwarded.Request.DeadlineMicros, forwarded.Lane.Partition);
 
-    private bool IsLate(Forwarded forwarded) => DeadlineOf(forwarded) <= _nowMicros;
+    private bool IsLate(Forwarded forwarded) =>
+        (IsLostForGood(forwarded) ? forwarded.Request.DeadlineMicros : DeadlineOf(forwarded)) <= _nowMicros;
+
+    // The leader replies to a client in order, so the next request is retried if the reply to this one is lost. A plain write can't be
+    // retried, and its client's other requests would wait for as long as large work postpones its timeout.
+    private static bool IsLostForGood(Forwarded forwarded) =>
+        forwarded is { Kind: ForwardKind.Plain, IsInFlight: true, Request.Bytes.Length: < LargeBytes }
+        && forwarded.Later?.Retry > forwarded.Retry;
 
     // A copy that is still on its way may be applied after this: that is what an unknown outcome means.
     private void AnswerLate(Forwarded forwarded, bool wasSent)

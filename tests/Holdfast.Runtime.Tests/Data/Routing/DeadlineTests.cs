@@ -169,6 +169,27 @@ public sealed class DeadlineTests : IDisposable
     }
 
     [Fact]
+    public void A_lost_write_with_a_token_does_not_hold_up_its_connection_while_large_work_postpones_timeouts()
+    {
+        Form(replicas: 1, pieceBytes: 100);
+        byte[] key = Encoding.UTF8.GetBytes(Keys[PartitionLedElsewhere()]);
+        BatchSink large = _commands.Begin(Leader, token: "", $"RPush {Keys[0]}2 {Large}");
+        var sink = new RecordingSink();
+        IRequestSession session = _cluster[Leader].Engine.Open(sink);
+        _cluster.Network.Loses = (_, lane, _) => lane == TransportLane.Requests;
+        session.Submit(Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.Put, Key = key, Value = "1"u8, Token = "t"u8 }));
+        _cluster.Steps(10);
+        _cluster.Network.Loses = (_, _, _) => false;
+        session.Submit(Fakes.Requests.Encode(new Request { Id = 2, Operation = Operation.Get, Key = key }));
+
+        _cluster.Steps((Limits.DefaultTimeoutMs + 1_000) / StepMs);
+
+        Assert.Equal(Outcome.Unknown, sink.Find(1)?.Outcome);
+        Assert.Equal(FaultCode.None, sink.Find(2)?.Fault);
+        Outlast(large);
+    }
+
+    [Fact]
     public void A_forwarded_write_behind_large_reads_does_not_make_them_run_again()
     {
         const int Readers = 16;
