@@ -190,6 +190,8 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
 
         if (record.Type != KeyType.String)
         {
+            // Fields that have expired are left out, although the key's revision is still the same.
+            Frame.Owner?.UsesTime |= record.HasFieldDeadlines;
             return CollectionItems.Describe(record, store.Clock.ActingMs, maxBytes, output, Meter);
         }
 

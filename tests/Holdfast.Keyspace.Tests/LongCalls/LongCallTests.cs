@@ -101,6 +101,31 @@ public sealed class LongCallTests : IDisposable
     }
 
     [Fact]
+    public void A_dump_that_ran_early_is_not_used_once_a_field_has_expired()
+    {
+        string value = new('v', 200);
+        ApplyToBoth(Stored(Call(Function.HSet, 1, ["h", .. Enumerable.Range(0, 5000).SelectMany(field => new object[] { field, value })])));
+        Command expire = Call(Function.HPExpireAt, 1, "h", 2000, "FIELDS", 1, 7);
+        expire.StampMs = 1000;
+        ApplyToBoth(Stored(expire));
+        var batch = new StoredBatch(BatchMode.Sequential);
+        batch.Add(Command.Put(default, "k"u8, "v"u8));
+        batch.Add(Call(Function.Describe, 1, "h"));
+        Command dump = batch.ToCommand();
+        var early = _sliced.NewLookahead();
+        Assert.True(early.Begin(Stored(dump)));
+        while (!early.Step())
+        {
+        }
+
+        dump.StampMs = 3000;
+        byte[] command = Stored(dump);
+        _sliced.Lookahead.Begin(command, early);
+        early.Clear();
+        ApplyToBoth(command);
+    }
+
+    [Fact]
     public void A_long_query_shows_the_moment_at_which_it_began_whatever_is_written_or_flushed_meanwhile()
     {
         var script = new BulkScript(3);
