@@ -29,7 +29,8 @@ internal sealed class DeferredOutput(IEnumerator<ReadOnlyMemory<byte>> parts, in
     /// <summary>Sends some of the current part. Returns the bytes sent, or a negated error number.</summary>
     public int Send(int fd, IByteChannel? channel, out int offered)
     {
-        offered = Math.Min(_unsent.Length, MaxSendBytes);
+        // TLS takes only a part of a long offer, which would count as a full socket and end the flush.
+        offered = Math.Min(_unsent.Length, channel is null ? MaxSendBytes : OutputChunk.StandardBytes);
         int sent = channel?.Send(fd, _unsent[..offered]) ?? TcpSocket.Send(fd, _unsent.Span[..offered]);
         if (sent > 0)
         {
