@@ -21,6 +21,16 @@ public class LimitSeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_decision_does_not_wait_behind_a_write_that_waits_for_its_transaction()
+    {
+        var options = new SimulationOptions { World = new WorldOptions { SpareNodes = 2, HasCollections = true } };
+
+        SeedResult result = SeedRunner.Run(1, options.WithSmallLimits(), new EngineFactory());
+
+        Assert.True(result.Violation is null, result.Report);
+    }
+
+    [Fact]
     public void Pipelines_keep_their_order_while_reads_and_writes_wait_for_the_budget()
     {
         var options = new SimulationOptions { World = new WorldOptions { Proxies = 1, MostEngines = 2 } };

@@ -267,6 +267,8 @@ internal sealed class Router : IRequestRouter
 
         if (_held.Count > 0 && replica.Serves && _proposer.HasRoomForLocal(replica))
         {
+            // Steps of transactions wait for room at the replica, and get it first.
+            Waiters.Resume(replica);
             Release(replica.Group.Partition);
         }
     }

@@ -247,6 +247,12 @@ internal sealed class WritePath(
 
     private Disposition Defer(in LeaderRequest write)
     {
+        // The node's deferred requests may be waiting for a write that needs the keys of this step's transaction.
+        if (write.Request.Operation.Row().IsStep && !write.Session.IsForwarder)
+        {
+            return WaitForRoom(write);
+        }
+
         deferrals.Defer(write.Session, write.Encoded, write.Request, write.Partition, write.DeadlineMicros);
         return Disposition.Deferred;
     }
