@@ -32,13 +32,26 @@ internal static class CommandRights
         KeyArguments named = spec.Keys.In(command);
         for (int i = 0; i < named.Count; i++)
         {
-            if (!keys.Allows(command[named[i]], i == 0 ? spec.Keys.Needs : spec.Keys.OtherNeeds))
+            if (!keys.Allows(command[named[i]], i == 0 ? spec.Keys.Needs : spec.Keys.OtherNeeds)
+                && !(IsSetWithoutRead(spec, command) && keys.Allows(command[named[i]], KeyAccess.Write)))
             {
                 return Encoding.UTF8.GetString(command[named[i]]);
             }
         }
 
         return null;
+    }
+
+    // As in Redis, SET needs read access only with an option that returns the old value or compares it (IFEQ and its relatives).
+    private static bool IsSetWithoutRead(CommandSpec spec, in RespCommand command)
+    {
+        bool isPlain = spec.FullName == "set";
+        for (int i = 3; isPlain && i < command.Count; i++)
+        {
+            isPlain = !Ascii.EqualsIgnoreCase(command[i], "get"u8) && command[i] is not [(byte)'i' or (byte)'I', ..];
+        }
+
+        return isPlain;
     }
 
     /// <summary>A channel of a command that a user may not use so, for people; null when there is none.</summary>

@@ -75,6 +75,18 @@ public sealed class LoginTests : IDisposable
     }
 
     [Fact]
+    public void A_write_only_user_may_set_a_key_but_not_learn_its_old_value()
+    {
+        LogIn("on %W~written/* +@all");
+
+        Assert.Equal("+OK\r\n", _client.Call("set", "written/a", "1"));
+        Assert.Equal("+OK\r\n", _client.Call("set", "written/a", "get", "xx", "ex", "100"));
+        Assert.StartsWith("-NOPERM", _client.Call("set", "other", "1"), StringComparison.Ordinal);
+        Assert.StartsWith("-NOPERM", _client.Call("set", "written/a", "2", "ex", "100", "GET"), StringComparison.Ordinal);
+        Assert.StartsWith("-NOPERM", _client.Call("set", "written/a", "2", "ifeq", "1"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_change_of_a_user_reaches_its_open_connections()
     {
         LogIn("on ~* +@all");
