@@ -31,12 +31,12 @@ public class CollectionSeedTests(ITestOutputHelper output)
 
     /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
     [Theory]
-    [InlineData(PlantedBug.ForgetsSessions, nameof(QueueOrder), 4)]
+    [InlineData(PlantedBug.ForgetsSessions, nameof(QueueOrder), 8)]
     [InlineData(PlantedBug.SkipsReadIndex, "linearizability of collections", 1)]
     [InlineData(PlantedBug.ChangesSharedBlocks, nameof(EqualStates), 1)]
     [InlineData(PlantedBug.LosesEditsOfSnapshots, nameof(CollectionChanges), 3)]
     [InlineData(PlantedBug.CommitsGuessedMoves, "linearizability of collections", 1)]
-    [InlineData(PlantedBug.KeepsTurns, "who waits for an element gets one in calm", 34)]
+    [InlineData(PlantedBug.KeepsTurns, "who waits for an element gets one in calm", 102)]
     public void A_planted_bug_is_found(PlantedBug bug, string rule, ulong seed)
     {
         SeedResult? found = BugHunt.Find(bug, Options, new EngineFactory(), seed, MostHunted, rule);

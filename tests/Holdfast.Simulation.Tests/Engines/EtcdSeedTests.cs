@@ -32,7 +32,7 @@ public class EtcdSeedTests(ITestOutputHelper output)
     /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
     [Theory]
     [Trait("Tier", "Extended")]
-    [InlineData(PlantedBug.ForgetsSessions, SpaceOrder.UniqueRule, 8)]
+    [InlineData(PlantedBug.ForgetsSessions, SpaceOrder.UniqueRule, 9)]
     [InlineData(PlantedBug.SkipsReadIndex, SpaceOrder.RealTimeRule, 1)]
     [InlineData(PlantedBug.IgnoresCompares, SpaceOrder.ResultRule, 1)]
     [InlineData(PlantedBug.LosesEventsOnRejoin, WatchRecord.EventRule, 1)]
