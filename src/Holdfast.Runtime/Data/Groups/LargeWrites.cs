@@ -19,7 +19,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
     private const int MaxUncommittedPieces = 3;
     private const int PrefaultedPiecesPerSlice = 4;
 
-    // The pieces are kept so long for a request that waits for a lock or for room. It may also have been refused.
+    // The pieces are kept so long for a request that waits for a lock or for room. It may also have been returned to its sender.
     private const long KeepMicros = 10_000_000;
 
     private readonly List<Write> _writes = [];
@@ -128,6 +128,13 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
         write.SentBytes += length;
         return write.IsSent;
+    }
+
+    /// <summary>Abandons a write, if it was added.</summary>
+    public void Abandon(WriteKey key)
+    {
+        Find(key)?.IsAbandoned = true;
+        Update();
     }
 
     /// <summary>Abandons the writes that were not completed in time.</summary>

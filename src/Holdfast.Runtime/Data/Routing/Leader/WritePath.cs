@@ -176,7 +176,7 @@ internal sealed class WritePath(
         ProposeResult.Accepted => Disposition.Taken,
 
         // A retry would propose all pieces again, which may be what has used up the room.
-        ProposeResult.TooMuchUncommitted when write.Request.Operation.Row().IsStep && proposer.HasPieces(write) => WaitForRoom(write),
+        ProposeResult.TooMuchUncommitted when proposer.HasPieces(write) => WaitForRoom(write),
 
         // Its client's later requests could overtake a retry.
         ProposeResult.TooMuchUncommitted when write.Session.IsForwarder && !write.Request.IsInOrder =>
@@ -184,9 +184,9 @@ internal sealed class WritePath(
         _ => Defer(write),
     };
 
-    private static Disposition WaitForRoom(in LeaderRequest step)
+    private static Disposition WaitForRoom(in LeaderRequest write)
     {
-        step.Replica.Locks.WaitForRoom(step.Keep(), client: null);
+        write.Replica.Locks.WaitForRoom(write.Keep(), ClientKey.Of(write.Session, write.Request));
         return Disposition.Taken;
     }
 
@@ -259,6 +259,7 @@ internal sealed class WritePath(
 
     private Disposition Refuse(in LeaderRequest write, FaultCode code, string detail, uint retryAfterMs = 0)
     {
+        proposer.AbandonPieces(write);
         write.Session.Refuse(_options.Self, write.Request.Id, code, Outcome.NotApplied, detail, retryAfterMs);
         return Disposition.Taken;
     }
