@@ -23,7 +23,6 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
 
     private readonly SortedDictionary<ulong, Forwarded> _returned = [];
     private readonly Dictionary<ulong, Forwarded> _writesAfterReads = [];
-    private long _returnedSinceMicros;
     private long? _leaderChangedMicros;
     private Wait _wait;
     private bool _mayGoAtOnce;
@@ -61,6 +60,9 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
 
     /// <summary>How many requests came back and wait to be sent again.</summary>
     public int ReturnedCount => _returned.Count;
+
+    /// <summary>When the first of those requests came back.</summary>
+    public long ReturnedSinceMicros { get; private set; }
 
     /// <summary>How many rounds of retries were sent.</summary>
     public int Retries { get; set; }
@@ -122,14 +124,14 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
 
         // A former leader that handed over is about to reply, and only it can answer a read that a write has followed.
         bool hasLeftTarget = leader != Target && (!HasWritesAfterReads || nowMicros - _leaderChangedMicros >= DrainMicros);
-        return InFlight > 0 && (hasLeftTarget || (_returned.Count > 0 && nowMicros - _returnedSinceMicros >= DrainMicros));
+        return InFlight > 0 && (hasLeftTarget || (_returned.Count > 0 && nowMicros - ReturnedSinceMicros >= DrainMicros));
     }
 
     /// <summary>
     /// Whether a retry waits for the reply to a later write of its client. If that write is refused too, both can be retried in order.
     /// </summary>
     public bool WaitsForLaterWrites(long nowMicros) =>
-        nowMicros - _returnedSinceMicros < DrainMicros && _returned.Values.Any(static request => request.HasLaterWriteInFlight);
+        nowMicros - ReturnedSinceMicros < DrainMicros && _returned.Values.Any(static request => request.HasLaterWriteInFlight);
 
     /// <summary>Notes a write in the lane's session that directly follows a read of its client.</summary>
     public void AddWriteAfterRead(Forwarded write) => _writesAfterReads[write.Sequence] = write;
@@ -223,7 +225,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     /// <summary>A request is to be sent again: at once when nothing is in flight any more, or with the next look for a leader.</summary>
     public void Return(Forwarded forwarded, bool atOnce, long nowMicros)
     {
-        _returnedSinceMicros = _returned.Count == 0 ? nowMicros : _returnedSinceMicros;
+        ReturnedSinceMicros = _returned.Count == 0 ? nowMicros : ReturnedSinceMicros;
         _returned.Add(forwarded.Order, forwarded);
         _mayGoAtOnce |= atOnce;
     }

@@ -22,7 +22,7 @@ internal sealed partial class Forwarder
         if (leader is { } other)
         {
             RefuseAsidesElsewhere(lane, other);
-            if (lane.IsToBeRecalled(other, _nowMicros))
+            if (lane.IsToBeRecalled(other, _nowMicros) && (other != lane.Target || IsRepeatDue(lane)))
             {
                 Recall(lane);
             }
@@ -150,6 +150,21 @@ internal sealed partial class Forwarder
                 return;
             }
         }
+    }
+
+    // The leader may only be slow, and each copy of a write makes it slower. So the time between repeats doubles.
+    private bool IsRepeatDue(ForwardLane lane)
+    {
+        long firstSentMicros = lane.ReturnedSinceMicros;
+        foreach (Forwarded sent in _inFlight.Values)
+        {
+            if (sent.Lane == lane && sent is { Kind: ForwardKind.InSession, MayBeApplied: true })
+            {
+                firstSentMicros = Math.Min(firstSentMicros, sent.SentMicros);
+            }
+        }
+
+        return _nowMicros - lane.ReturnedSinceMicros >= lane.ReturnedSinceMicros - firstSentMicros;
     }
 
     private void Recall(ForwardLane lane)
