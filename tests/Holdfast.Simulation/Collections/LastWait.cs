@@ -12,10 +12,13 @@ internal sealed class LastWait(int client, string queue) : IWorkload
     private bool _isTurn;
     private bool _isOver;
 
+    /// <summary>Whether the client disappears when its turn comes, without taking the element.</summary>
+    public bool SkipsItsTurn { get; init; }
+
     public ClientOperation? Next(long moment, long now)
     {
         var asked = new ClientOperation { Invoked = moment, InvokedAt = now, Client = client, Key = queue, Operation = Operation.Await };
-        return _isOver ? null
+        return _isOver || (_hasWaited && SkipsItsTurn) ? null
             : _isTurn ? QueueWorkload.Take(asked, queue)
             : QueueWorkload.Await(asked, queue, WaitMs, new ElementWait(KeyType.List, _hasWaited, _ticket));
     }
@@ -26,6 +29,18 @@ internal sealed class LastWait(int client, string queue) : IWorkload
         _isTurn = finished.Operation == Operation.Await && finished.Found;
         _hasWaited = true;
     }
+}
+
+/// <summary>Pops from a queue until it is empty.</summary>
+internal sealed class DrainQueue(int client, string queue) : IWorkload
+{
+    private bool _isOver;
+
+    public ClientOperation? Next(long moment, long now) => _isOver ? null
+        : QueueWorkload.Take(new() { Invoked = moment, InvokedAt = now, Client = client, Key = queue, Operation = Operation.Call }, queue);
+
+    public void Saw(ClientOperation finished) =>
+        _isOver = finished.Outcome != OperationOutcome.Done || finished.Read == CollectionModel.Nothing;
 }
 
 /// <summary>Adds so many elements to a queue at once.</summary>

@@ -203,10 +203,15 @@ public sealed class SeedRunner : IDisposable
         }
 
         string queue = CollectionKeys.Queues[0];
+        int last = _options.Clients + MostWaiting + 1;
+        SimClient drain = new(_world, _history, last + 2, new DrainQueue(last + 2, queue), _world.Random.Fork());
+        Add(drain);
+        _world.RunUntil(() => drain.IsIdle, _world.Now + (20 * VirtualTime.Second));
+        Add(new SimClient(_world, _history, last + 1, new LastWait(last + 1, queue) { SkipsItsTurn = true }, _world.Random.Fork()));
+        _world.Run(_world.Now + (100 * VirtualTime.Millisecond));
         SimClient[] waiting = [.. Enumerable.Range(_options.Clients + 1, MostWaiting).Select(i => new SimClient(_world, _history, i, new LastWait(i, queue), _world.Random.Fork()))];
         Array.ForEach(waiting, Add);
         _world.Run(_world.Now + (200 * VirtualTime.Millisecond));
-        int last = _options.Clients + MostWaiting + 1;
         Add(new SimClient(_world, _history, last, new AddLast(last, queue, MostWaiting), _world.Random.Fork()));
         Expect(
             "who waits for an element gets one in calm",
