@@ -19,7 +19,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
     private const int MaxUncommittedPieces = 3;
     private const int PrefaultedPiecesPerSlice = 4;
 
-    // The pieces are kept so long for a request that waits for a lock or for room. It may also have been returned to its sender.
+    // The pieces are kept so long for a request that waits for a lock or for room.
     private const long KeepMicros = 10_000_000;
 
     private readonly List<Write> _writes = [];

@@ -32,6 +32,18 @@ internal sealed class WritePath(
 
     public void Execute(in LeaderRequest write, long nowMicros)
     {
+        int waiting = write.Replica.Locks.Waiting;
+        ExecuteInTurn(write, nowMicros);
+
+        // A write that is no longer queued here was refused or sent back. Its pieces would take the room of other large writes.
+        if (proposer.NeedsPieces(write) && write.Replica.Locks.Waiting == waiting)
+        {
+            write.Replica.LongWork.Large.Abandon(write.Key);
+        }
+    }
+
+    private void ExecuteInTurn(in LeaderRequest write, long nowMicros)
+    {
         (EngineSession session, Term term) = (write.Session, write.Replica.Raft.Term);
         if (session.IsForwarder && PostponedReads.Has(session, write.Replica))
         {
@@ -247,8 +259,8 @@ internal sealed class WritePath(
 
     private Disposition Defer(in LeaderRequest write)
     {
-        // The node's deferred requests may be waiting for a write that needs the keys of this step's transaction.
-        if (write.Request.Operation.Row().IsStep && !write.Session.IsForwarder)
+        // The node's deferred requests may be waiting for a write that needs the keys of a step's transaction, or the room of pieces.
+        if (!write.Session.IsForwarder && (write.Request.Operation.Row().IsStep || proposer.HasPieces(write)))
         {
             return WaitForRoom(write);
         }
@@ -259,7 +271,6 @@ internal sealed class WritePath(
 
     private Disposition Refuse(in LeaderRequest write, FaultCode code, string detail, uint retryAfterMs = 0)
     {
-        proposer.AbandonPieces(write);
         write.Session.Refuse(_options.Self, write.Request.Id, code, Outcome.NotApplied, detail, retryAfterMs);
         return Disposition.Taken;
     }

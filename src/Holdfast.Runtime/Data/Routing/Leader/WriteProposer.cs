@@ -57,15 +57,6 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     /// <summary>Whether a write is being proposed in pieces already.</summary>
     public bool HasPieces(in LeaderRequest write) => NeedsPieces(write) && write.Replica.LongWork.Large.Has(write.Key);
 
-    /// <summary>Frees the room that the pieces of a refused write take, if it has any.</summary>
-    public void AbandonPieces(in LeaderRequest write)
-    {
-        if (NeedsPieces(write))
-        {
-            write.Replica.LongWork.Large.Abandon(write.Key);
-        }
-    }
-
     /// <summary>
     /// Whether a forwarded write must wait at its sender, because this engine holds too many large writes. The senders' budgets don't
     /// bound their sum.
