@@ -363,7 +363,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
             }
         }
 
-        _parts.LogMemory.Trim(_release ??= router.Release);
+        _parts.LogMemory.Trim(_release ??= router.OfferRoom);
         _requests.Load.EndTurn();
         if (!IsLightlyLoaded)
         {

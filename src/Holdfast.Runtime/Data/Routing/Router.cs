@@ -267,10 +267,19 @@ internal sealed class Router : IRequestRouter
 
         if (_held.Count > 0 && replica.Serves && _proposer.HasRoomForLocal(replica))
         {
-            // Steps of transactions wait for room at the replica, and get it first.
-            Waiters.Resume(replica);
-            Release(replica.Group.Partition);
+            OfferRoom(replica.Group.Partition);
         }
+    }
+
+    /// <summary>Routes the writes again that wait for room in a log. Steps and pieces wait at the replica, and go first.</summary>
+    public void OfferRoom(PartitionId partition)
+    {
+        if (_table.LocalReplica(partition) is { Serves: true } replica)
+        {
+            Waiters.Resume(replica);
+        }
+
+        Release(partition);
     }
 
     /// <summary>Routes again all that waits for any leader: a hint may have changed.</summary>
