@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.TestKit;
@@ -7,18 +8,18 @@ internal sealed class CrashableContent
 {
     private const int SectorBytes = 512;
     private readonly List<(long Offset, byte[]? Data)> _unsynced = [];
-    private byte[] _visible;
-    private byte[] _durable;
+    private readonly List<byte> _durable;
+    private List<byte> _visible;
 
     public CrashableContent(ReadOnlySpan<byte> bytes)
     {
-        _visible = bytes.ToArray();
-        _durable = bytes.ToArray();
+        _visible = [.. bytes];
+        _durable = [.. bytes];
     }
 
-    public long Length => _visible.Length;
+    public long Length => _visible.Count;
 
-    public ReadOnlySpan<byte> Visible => _visible;
+    public ReadOnlySpan<byte> Visible => CollectionsMarshal.AsSpan(_visible);
 
     public void Write(long offset, ReadOnlySpan<byte> data) => Change(offset, data.ToArray());
 
@@ -28,7 +29,7 @@ internal sealed class CrashableContent
     {
         foreach ((long offset, byte[]? data) in _unsynced)
         {
-            Apply(ref _durable, offset, data);
+            Apply(_durable, offset, data);
         }
 
         _unsynced.Clear();
@@ -39,8 +40,8 @@ internal sealed class CrashableContent
 
     public void Corrupt(long offset, byte mask)
     {
-        _visible[offset] ^= mask;
-        _durable[offset] ^= mask;
+        _visible[(int)offset] ^= mask;
+        _durable[(int)offset] ^= mask;
     }
 
     /// <summary>Of what was not synced, each change survives whole, not at all, up to some byte, or in some of its sectors.</summary>
@@ -53,10 +54,10 @@ internal sealed class CrashableContent
                 case 0:
                     break;
                 case 1:
-                    Apply(ref _durable, offset, data);
+                    Apply(_durable, offset, data);
                     break;
                 case 2 when data is not null:
-                    Apply(ref _durable, offset, data[..random.Next(data.Length + 1)]);
+                    Apply(_durable, offset, data[..random.Next(data.Length + 1)]);
                     break;
                 default:
                     ApplySomeSectors(offset, data, random);
@@ -74,30 +75,24 @@ internal sealed class CrashableContent
         {
             if (random.Chance(0.5))
             {
-                Apply(ref _durable, offset + at, data[at..Math.Min(data.Length, at + SectorBytes)]);
+                Apply(_durable, offset + at, data[at..Math.Min(data.Length, at + SectorBytes)]);
             }
         }
     }
 
     private void Change(long offset, byte[]? data)
     {
-        Apply(ref _visible, offset, data);
+        Apply(_visible, offset, data);
         _unsynced.Add((offset, data));
     }
 
-    private static void Apply(ref byte[] bytes, long offset, byte[]? data)
+    private static void Apply(List<byte> bytes, long offset, byte[]? data)
     {
-        if (data is null)
-        {
-            Array.Resize(ref bytes, checked((int)offset));
-            return;
-        }
-
-        if (offset + data.Length > bytes.Length)
-        {
-            Array.Resize(ref bytes, checked((int)(offset + data.Length)));
-        }
-
-        data.CopyTo(bytes, offset);
+        int oldLength = bytes.Count;
+        int length = checked((int)(data is null ? offset : Math.Max(oldLength, offset + data.Length)));
+        CollectionsMarshal.SetCount(bytes, length);
+        Span<byte> content = CollectionsMarshal.AsSpan(bytes);
+        content[Math.Min(oldLength, length)..].Clear();
+        data.AsSpan().CopyTo(content[(int)offset..]);
     }
 }
