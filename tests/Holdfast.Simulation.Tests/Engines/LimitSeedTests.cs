@@ -8,7 +8,7 @@ public class LimitSeedTests(ITestOutputHelper output)
 {
     [Theory]
     [InlineData(1, false)]
-    [InlineData(8, true)]
+    [InlineData(2, true)]
     [InlineData(3, true)]
     public void A_request_that_exceeds_a_limit_changes_nothing(ulong seed, bool hasCollections)
     {
