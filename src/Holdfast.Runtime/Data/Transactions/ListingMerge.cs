@@ -101,7 +101,7 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
         return names.Count;
     }
 
-    // A page goes on into the next partitions until it has examined COUNT keys.
+    // A page continues into the next partitions until it has examined COUNT keys.
     private long MergeScan(ListedNames names, SlotRanges ranges)
     {
         (long next, long examined) = (0, 0);
@@ -127,7 +127,7 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
         return next;
     }
 
-    // Draws a partition or the draft by the number of its keys, and goes on to the others if it has no key left.
+    // Draws a partition or the draft by the number of its keys, and tries the others if it has no key left.
     private long MergeRandom(ListedNames names)
     {
         var random = new SeededRandom(~(ulong)query.Position);

@@ -400,7 +400,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         return reply;
     }
 
-    // A large string that has to be fetched reads as empty, so that the run goes on and shows what else it needs. That run is
+    // A large string that has to be fetched reads as empty, so that the run continues and shows what else it needs. That run is
     // discarded, so it need not copy the large strings of local replicas either.
     private bool GuessesString(ScriptKey key)
     {

@@ -87,7 +87,7 @@ internal static class SplitCalls
 
     private static Reply ReadStreams(Workspace workspace, Function function, byte[][] keys, byte[][] options, byte[][] ids)
     {
-        // The peeks, and reads without a group, go on after an error. It may be a guess, and one run should record them all.
+        // The peeks, and reads without a group, continue after errors. It may be a guess, and one run should record them all.
         bool hasGroup = function == Function.XReadGroup;
         byte[]? error = null;
         FaultCode fault = FaultCode.None;
