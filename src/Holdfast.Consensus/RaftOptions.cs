@@ -41,13 +41,11 @@ public sealed record RaftOptions
     /// </summary>
     public long MaxLogBytes { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>
-    /// The same while a learner answers: the log must reach back to the snapshot that it is sent, or it would need another one for ever while others write.
-    /// </summary>
-    public long MaxLogBytesForLearners { get; init; } = 256 * 1024 * 1024;
+    /// <summary>The same while a learner or an outrun voter copies the state. It needs the whole log after its snapshot.</summary>
+    public long MaxLogBytesForCopies { get; init; } = 256 * 1024 * 1024;
 
-    /// <summary>For how long a learner may be silent before the log is no longer kept for it: its copy would begin again for each hitch.</summary>
-    public int LearnerSilenceTicks { get; init; } = 500;
+    /// <summary>How long such a replica may be silent before that log is dropped. A short pause must not restart its copy.</summary>
+    public int CopySilenceTicks { get; init; } = 500;
 
     /// <summary>How much of the log is kept in memory though all replicas hold it, in bytes; less is not worth forgetting.</summary>
     public long MinLogBytes { get; init; } = 512 * 1024;

@@ -66,7 +66,7 @@ internal static class KnownSentences
         # replicas moved to other nodes
         Replica moves were paused
         Replica moves were resumed
-        Writes to partition # are throttled so that its new replica can catch up
+        Writes to partition # are throttled so that one of its replicas can catch up
         # requests are waiting in partition #, where # transactions have locked keys
         In the last ten minutes, node # rebuilt its copy of * which differed from the other replicas
         The replicas of * hold different data, and no majority agrees

@@ -198,9 +198,9 @@ internal sealed class RaftLog
 
     /// <summary>
     /// Up to where to forget what is applied: so that no more than <paramref name="maxBytes"/> are left, of what
-    /// all replicas hold no more than <paramref name="minBytes"/>, and of what learners lack, if there are some, <paramref name="maxBytesForLearners"/>.
+    /// all replicas hold no more than <paramref name="minBytes"/>, and of what copies lack, if there are some, <paramref name="maxBytesForCopies"/>.
     /// </summary>
-    public LogIndex IndexToForget(LogIndex heldByAll, long minBytes, long maxBytes, LogIndex? heldByLearners = null, long maxBytesForLearners = 0)
+    public LogIndex IndexToForget(LogIndex heldByAll, long minBytes, long maxBytes, LogIndex? heldByCopies = null, long maxBytesForCopies = 0)
     {
         LogIndex upTo = Base.Index;
         for (long bytes = Bytes; upTo < Applied && bytes > MostFrom(upTo); upTo = upTo.Next)
@@ -212,7 +212,7 @@ internal sealed class RaftLog
 
         long MostFrom(LogIndex index) =>
             index < heldByAll ? Math.Min(minBytes, maxBytes)
-            : index >= heldByLearners ? Math.Max(maxBytes, maxBytesForLearners)
+            : index >= heldByCopies ? Math.Max(maxBytes, maxBytesForCopies)
             : maxBytes;
     }
 

@@ -66,10 +66,20 @@ public sealed class RaftNode
     public LogIndex Durable => _replica.Writes.Durable;
 
     /// <summary>The last entry that is applied here, and that all replicas are known to have stored.</summary>
-    public LogIndex HeldByAll => LogIndex.Min(_replica.HeldByAll, UnneededByLearners);
+    public LogIndex HeldByAll => LogIndex.Min(_replica.HeldByAll, UnneededByCopies);
 
-    /// <summary>The last entry that is applied here, and that no learner needs to finish its copy.</summary>
-    public LogIndex UnneededByLearners => LogIndex.Min(_replica.HeldByLearners ?? Applied, Applied);
+    /// <summary>The last entry that is applied here, and that no learner or served outrun voter needs to finish its copy.</summary>
+    public LogIndex UnneededByCopies => LogIndex.Min(_replica.HeldByCopies ?? Applied, Applied);
+
+    /// <summary>Whether this is the leader of a voter that replies, and needs one snapshot after another.</summary>
+    public bool HasOutrunVoter => _replica.Role is Leader { HasOutrunVoter: true };
+
+    /// <summary>Whether the log is kept for such voters as for learners. Otherwise they wait, and get no snapshot.</summary>
+    public bool ServesOutrunVoters
+    {
+        get => _replica.ServesOutrunVoters;
+        set => _replica.ServesOutrunVoters = value;
+    }
 
     /// <summary>How much the entries in memory count for, in bytes.</summary>
     public long LogBytes => _replica.Log.Bytes;
@@ -206,7 +216,7 @@ public sealed class RaftNode
 
     /// <summary>The state machine is at <paramref name="index"/>.</summary>
     /// <param name="index">The last entry that was applied.</param>
-    /// <param name="maxBytesForVoters">Raises <see cref="RaftOptions.MaxLogBytes"/>, unless the log is kept for a learner.</param>
+    /// <param name="maxBytesForVoters">Raises <see cref="RaftOptions.MaxLogBytes"/>, unless the log is kept for a copy.</param>
     public void AppliedTo(LogIndex index, long maxBytesForVoters = 0) => _replica.AppliedTo(index, maxBytesForVoters);
 
     /// <summary>

@@ -73,10 +73,11 @@ internal sealed class RaftReplica
     /// </summary>
     public LogIndex HeldByAll { get; set; }
 
-    /// <summary>
-    /// Where this replica leads and learners answer it: up to where none of them needs the log, since it holds that, or gets it with its snapshot.
-    /// </summary>
-    public LogIndex? HeldByLearners { get; set; }
+    /// <summary>On a leader, the last entry that no copy needs: no learner, and no outrun voter that is served. Null without copies.</summary>
+    public LogIndex? HeldByCopies { get; set; }
+
+    /// <summary>See <see cref="RaftNode.ServesOutrunVoters"/>.</summary>
+    public bool ServesOutrunVoters { get; set; } = true;
 
     /// <summary>What was last said that can't be; null while nothing was.</summary>
     public Contradiction? Contradiction { get; private set; }
@@ -278,9 +279,9 @@ internal sealed class RaftReplica
     {
         Log.AppliedTo(index);
 
-        // The size of the log decides whether writers are throttled for a learner, so a voter that is down must not add to it then.
-        long maxBytes = Math.Max(Options.MaxLogBytes, HeldByLearners is null ? maxBytesForVoters : 0);
-        Compact(Log.IndexToForget(HeldByAll, Options.MinLogBytes, maxBytes, HeldByLearners, Options.MaxLogBytesForLearners));
+        // The size of the log decides whether writers are throttled for a copy, so a voter that is down must not add to it then.
+        long maxBytes = Math.Max(Options.MaxLogBytes, HeldByCopies is null ? maxBytesForVoters : 0);
+        Compact(Log.IndexToForget(HeldByAll, Options.MinLogBytes, maxBytes, HeldByCopies, Options.MaxLogBytesForCopies));
     }
 
     /// <summary>Forgets entries in memory.</summary>

@@ -8,11 +8,15 @@ namespace Holdfast.Consensus;
 /// </summary>
 internal sealed class PeerProgress
 {
+    /// <summary>The first snapshot may have become outdated while the replica was down, so only the second failure counts.</summary>
+    private const int OutrunAttempts = 3;
+
     private readonly InflightWindow _inflight;
     private LogIndex _sentCommit;
     private bool _mustSend;
     private bool _answered;
     private bool _probedInVain;
+    private int _snapshotAttempts;
 
     /// <summary>A replica of which nothing is known; it is probed at <paramref name="next"/>.</summary>
     public PeerProgress(ReplicaId id, LogIndex next, RaftOptions options, RaftClock clock)
@@ -54,6 +58,9 @@ internal sealed class PeerProgress
 
     /// <summary>Whether it has a vote in the configuration in force.</summary>
     public bool IsVoter { get; set; }
+
+    /// <summary>Whether it is a voter that needs one snapshot after another, because the log moves on during each.</summary>
+    public bool IsOutrun => IsVoter && _snapshotAttempts >= OutrunAttempts;
 
     /// <summary>Whether it is sent to at once (<see cref="PromptPeers"/>).</summary>
     public bool IsPrompt { get; set; }
@@ -117,14 +124,24 @@ internal sealed class PeerProgress
             BecomeReplicate();
         }
 
-        if (State == ProgressState.Snapshot)
+        // The log may have been dropped beyond the snapshot while the replica installed it. Then it needs another.
+        if (State == ProgressState.Snapshot && Snapshot!.Overtaken(Match))
         {
-            // The log may have been forgotten beyond the snapshot while it was under way: then it takes another.
-            Snapshot?.Overtaken(Match);
+            CountSnapshotAttempt();
         }
 
         return progressed;
     }
+
+    /// <summary>The log after its snapshot was dropped, so it needs a newer one.</summary>
+    public void RestartSnapshot(long now)
+    {
+        Snapshot!.OnUnavailable(now);
+        CountSnapshotAttempt();
+    }
+
+    /// <summary>It has been sent the whole log.</summary>
+    public void CaughtUp() => _snapshotAttempts = 0;
 
     /// <summary>
     /// It refused an append after <paramref name="refused"/>; the logs could meet at <paramref name="meeting"/>. Late answers to
@@ -157,6 +174,7 @@ internal sealed class PeerProgress
     {
         State = ProgressState.Snapshot;
         Snapshot = new SnapshotSend(Id, chunkBytes, retryTicks);
+        CountSnapshotAttempt();
         Forget();
     }
 
@@ -204,6 +222,8 @@ internal sealed class PeerProgress
         _mustSend |= _inflight.IsEmpty;
         return _mustSend;
     }
+
+    private void CountSnapshotAttempt() => _snapshotAttempts = Math.Min(_snapshotAttempts + 1, OutrunAttempts);
 
     private void BecomeProbe(LogIndex next)
     {

@@ -66,13 +66,27 @@ internal sealed class ProgressTable
         return lowest;
     }
 
-    /// <summary>Up to where no learner that was heard from after a tick needs the log; null when there is none.</summary>
-    public LogIndex? HeldByLearners(long heardAfter)
+    /// <summary>Whether an outrun voter was heard from after a tick.</summary>
+    public bool HasOutrunVoter(long heardAfter)
+    {
+        foreach (PeerProgress peer in _peers)
+        {
+            if (peer.IsOutrun && peer.HeardAt > heardAfter)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>The last entry that no learner, and optionally no outrun voter, needs. Null if none was heard from after a tick.</summary>
+    public LogIndex? HeldByCopies(long heardAfter, bool countsOutrunVoters)
     {
         LogIndex? lowest = null;
         foreach (PeerProgress peer in _peers)
         {
-            if (!peer.IsVoter && peer.HeardAt > heardAfter)
+            if ((!peer.IsVoter || (countsOutrunVoters && peer.IsOutrun)) && peer.HeardAt > heardAfter)
             {
                 lowest = LogIndex.Min(lowest ?? peer.NeedsLogAfter, peer.NeedsLogAfter);
             }

@@ -25,6 +25,7 @@ public enum ProgressState : byte
 /// <param name="IsVoter">Whether it has a vote.</param>
 /// <param name="RecentlyActive">Whether it was heard from within the longest election timeout.</param>
 /// <param name="SnapshotOffset">While it gets a snapshot: how many bytes of it are there.</param>
+/// <param name="IsOutrun">Whether it is a voter that needs one snapshot after another, because the log moves on during each.</param>
 public readonly record struct ReplicaProgress(
     ReplicaId Replica,
     ProgressState State,
@@ -34,7 +35,8 @@ public readonly record struct ReplicaProgress(
     int InflightBytes,
     bool IsVoter,
     bool RecentlyActive,
-    ulong SnapshotOffset)
+    ulong SnapshotOffset,
+    bool IsOutrun = false)
 {
     /// <summary>One line: <c>2 Replicate match=7 next=8 commit=6 inflight=0</c>, then what is out of the ordinary.</summary>
     public override string ToString() =>

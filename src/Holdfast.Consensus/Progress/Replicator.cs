@@ -30,7 +30,22 @@ internal sealed class Replicator(RaftReplica replica)
             peer.Sent(previous + (ulong)entries.Length, bytes, log.Commit);
         }
 
-        if (peer.Snapshot?.TakeRequest() is { } request)
+        if (peer.State == ProgressState.Replicate && peer.Next > LastFor(peer))
+        {
+            peer.CaughtUp();
+        }
+
+        if (peer.Snapshot?.TakeRequest() is not { } request)
+        {
+            return;
+        }
+
+        if (peer is { IsOutrun: true, State: ProgressState.Snapshot } && !replica.ServesOutrunVoters)
+        {
+            // Without the log after it, this snapshot would be sent in vain too.
+            peer.Snapshot.OnUnavailable(replica.Now);
+        }
+        else
         {
             ready.SnapshotReadList.Add(request);
         }

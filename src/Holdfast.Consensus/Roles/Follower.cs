@@ -52,7 +52,7 @@ internal sealed class Follower(RaftReplica replica) : Role(replica)
         }
 
         Replica.HeldByAll = message.HeldByAll;
-        Replica.HeldByLearners = null;
+        Replica.HeldByCopies = null;
         ReadOnlySpan<Entry> entries = message.Entries.Span;
         EntryId previous = message.LogPosition;
         LogIndex match = previous.Index + (ulong)entries.Length;

@@ -87,5 +87,9 @@ internal sealed partial class Leader
         peer.InflightBytes,
         peer.IsVoter,
         IsActive(peer),
-        peer.Snapshot?.Offset ?? 0))];
+        peer.Snapshot?.Offset ?? 0,
+        peer.IsOutrun))];
+
+    /// <summary>Whether a voter that replies is outrun.</summary>
+    public bool HasOutrunVoter => Peers.HasOutrunVoter(heardAfter: Replica.Now - Replica.Options.CopySilenceTicks);
 }

@@ -153,10 +153,9 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica)
             return;
         }
 
-        if (!peer.IsVoter && peer.State == ProgressState.Snapshot && snapshot.Meta?.Id.Index < Replica.Log.Base.Index)
+        if (peer.State == ProgressState.Snapshot && snapshot.Meta?.Id.Index < Replica.Log.Base.Index)
         {
-            // The log after it was let go, so a new replica could do nothing with it.
-            snapshot.OnUnavailable(Replica.Now);
+            peer.RestartSnapshot(Replica.Now);
         }
         else
         {
@@ -213,7 +212,7 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica)
     private void NoteHeldByAll()
     {
         Replica.HeldByAll = Peers.LowestMatch(heardAfter: Replica.Now - Replica.ElectionTicksMax);
-        Replica.HeldByLearners = Peers.HeldByLearners(heardAfter: Replica.Now - Replica.Options.LearnerSilenceTicks);
+        Replica.HeldByCopies = Peers.HeldByCopies(Replica.Now - Replica.Options.CopySilenceTicks, Replica.ServesOutrunVoters);
     }
 
     /// <summary>All leaders that share a clock beat at the same ticks, whenever each was elected: so their heartbeats share frames.</summary>

@@ -75,15 +75,18 @@ internal sealed class SnapshotSend(ReplicaId to, int chunkBytes, int retryTicks,
         Offset = 0;
     }
 
-    /// <summary>The follower is at <paramref name="match"/>, so a snapshot that reaches no further is of no use: the latest is.</summary>
-    public void Overtaken(LogIndex match)
+    /// <summary>Starts over with the latest snapshot, and returns true, if this one doesn't reach beyond the follower's log.</summary>
+    public bool Overtaken(LogIndex match)
     {
-        if (Meta is not null && Meta.Id.Index <= match)
+        if (Meta is null || Meta.Id.Index > match)
         {
-            _phase = Phase.Wanted;
-            Meta = null;
-            Offset = 0;
+            return false;
         }
+
+        _phase = Phase.Wanted;
+        Meta = null;
+        Offset = 0;
+        return true;
     }
 
     /// <summary>

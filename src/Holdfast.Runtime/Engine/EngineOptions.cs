@@ -220,8 +220,8 @@ public sealed record EngineOptions
     /// <summary>The longest reply at a feature level.</summary>
     internal int MaxReplyBytesAt(uint level) => Math.Min(MaxReplyBytes, Limits.MaxReplyBytesAt(level));
 
-    /// <summary>How much log a partition may keep for a new replica that is copying it.</summary>
-    internal long MaxLogBytesForLearners => Math.Min(MaxLogBytes, LogBudgetOf(groups: 4) / 2);
+    /// <summary>How much log a partition may keep for a replica that is copying it.</summary>
+    internal long MaxLogBytesForCopies => Math.Min(MaxLogBytes, LogBudgetOf(groups: 4) / 2);
 
     /// <summary>One engine's share of the budget for log entries. Each of its groups needs at least two blocks.</summary>
     internal long LogBudgetOf(int groups) => Math.Max(ReplicationBytes, groups * 2L * LogBlockBytes);
@@ -241,7 +241,7 @@ public sealed record EngineOptions
 #endif
             MaxLogBytes = Math.Min(Raft.MaxLogBytes, MaxLogBytes / groups),
             MinLogBytes = Math.Min(Raft.MinLogBytes, LogBudgetOf((int)groups) / 4 / groups),
-            MaxLogBytesForLearners = MaxLogBytesForLearners,
+            MaxLogBytesForCopies = MaxLogBytesForCopies,
             LeaseReads = ReadsByLease,
             LeaseMarginTicks = Raft.ElectionTicksMin - lease,
         };

@@ -121,13 +121,13 @@ public sealed class RaftLogTests
     [InlineData(3, 3)]
     [InlineData(4, 4)]
     [InlineData(5, 4)]
-    public void What_learners_lack_is_kept_up_to_a_bound_of_its_own(ulong heldByLearners, ulong forgotten)
+    public void What_learners_lack_is_kept_up_to_a_bound_of_its_own(ulong heldByCopies, ulong forgotten)
     {
         RaftLog log = Filled(1, 1, 1, 1, 1);
         log.CommitTo(new(5));
         Apply(log);
         int size = log[new(1)].Size;
-        Assert.Equal(new LogIndex(forgotten), log.IndexToForget(LogIndex.Zero, 0, size, new(heldByLearners), 4 * size));
+        Assert.Equal(new LogIndex(forgotten), log.IndexToForget(LogIndex.Zero, 0, size, new(heldByCopies), 4 * size));
     }
 
     /// <summary>The twin walks back entry by entry.</summary>

@@ -124,9 +124,9 @@ const TELL: Readonly<Record<string, Tell>> = {
     acts: [['Show the partitions', '#/partitions']],
   }),
   'writes-slowed': () => ({
-    title: 'Writes to a partition are throttled so that its new replica can catch up',
+    title: 'Writes to a partition are throttled so that one of its replicas can catch up',
     standsAlone: true,
-    itself: 'Throttling ends when the replica has been moved. Reads and other partitions are not affected.',
+    itself: 'Throttling ends when the replica has caught up. Reads and other partitions are not affected.',
   }),
   'keys-locked': () => ({
     level: 'bad',

@@ -6,11 +6,11 @@ using Holdfast.Runtime.Durability.Snapshots;
 namespace Holdfast.Runtime.Control.Membership;
 
 /// <summary>
-/// Slows the writers of a partition that outrun the copy of a new replica: the log from its snapshot on is kept in memory for it, up to a limit, and once that
-/// was exceeded the copy would begin again, perhaps for ever. Writes are done at once, but their clients get the answers later (docs/adr/0031).
+/// Throttles the writers of a partition that outrun a replica's copy of it. The log after the copy's snapshot is kept only up to a limit,
+/// and beyond that the copy would restart, perhaps forever. Writes are applied at once, but their replies are delayed (docs/adr/0031).
 /// </summary>
 /// <param name="clock">The time.</param>
-/// <param name="maxLogBytes">How much of the log is kept for new replicas at most.</param>
+/// <param name="maxLogBytes">The most log that is kept for copies.</param>
 internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
 {
     /// <summary>Above so many seconds of writes whose answers are held back, others are not taken yet. Most requests have a deadline of five.</summary>
@@ -31,30 +31,36 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     /// <summary>Whether so many answers are held back that writes have to wait before they are proposed.</summary>
     public bool IsFull => _bytesPerSecond is { } rate && OwedBytes(rate) > rate * MostOwedSeconds;
 
+    /// <summary>Whether the copy of an outrun voter advanced at the last look.</summary>
+    public bool HasAdvancingVoter { get; private set; }
+
     /// <summary>Looks how far the copies are. Several times a second.</summary>
     public void Look(PartitionReplica replica, SnapshotTaker taker)
     {
-        if (!replica.IsLeader || replica.Raft.Configuration.Learners.Count == 0)
+        bool servesVoters = replica.Raft is { ServesOutrunVoters: true, HasOutrunVoter: true };
+        HasAdvancingVoter = false;
+        if (!replica.IsLeader || (replica.Raft.Configuration.Learners.Count == 0 && !servesVoters))
         {
             End();
             return;
         }
 
         double? least = null;
-        foreach (ReplicaProgress learner in replica.Raft.Progress)
+        foreach (ReplicaProgress follower in replica.Raft.Progress)
         {
-            if (learner.IsVoter)
+            if (follower.IsVoter && !(servesVoters && follower.IsOutrun))
             {
-                _speeds.Remove(learner.Replica);
+                _speeds.Remove(follower.Replica);
                 continue;
             }
 
-            if (!_speeds.TryGetValue(learner.Replica, out CopySpeed? speed))
+            if (!_speeds.TryGetValue(follower.Replica, out CopySpeed? speed))
             {
-                _speeds.Add(learner.Replica, speed = new CopySpeed());
+                _speeds.Add(follower.Replica, speed = new CopySpeed());
             }
 
-            speed.See(CopyStep.Of(replica, learner, taker), clock.Micros);
+            speed.See(CopyStep.Of(replica, follower, taker), clock.Micros);
+            HasAdvancingVoter |= follower.IsVoter && speed.IsAdvancing(clock.Micros);
             double? left = speed.LeftToWriters(maxLogBytes, _bytesPerSecond is not null, clock.Micros);
             least = least < left ? least : left ?? least;
         }

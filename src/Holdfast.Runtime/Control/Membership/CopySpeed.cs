@@ -1,6 +1,6 @@
 namespace Holdfast.Runtime.Control.Membership;
 
-/// <summary>How fast a new replica copies its partition, and how much may be written meanwhile.</summary>
+/// <summary>How fast a replica copies its partition, and how much may be written meanwhile.</summary>
 internal sealed class CopySpeed
 {
     /// <summary>A copy that has stood still for so long is not waited for.</summary>
@@ -43,17 +43,17 @@ internal sealed class CopySpeed
         }
     }
 
+    /// <summary>Whether the copy has started, and is worth waiting for.</summary>
+    public bool IsAdvancing(long nowMicros) =>
+        _last is { } step && _setbacks <= MostSetbacks && nowMicros - _movedMicros <= StillMicros && SecondsLeft(step) <= LongestSeconds;
+
     /// <summary>How many bytes a second may be written, so that the copy ends; null while the writers need not care.</summary>
     /// <param name="maxLogBytes">How much of the log is kept for it at most.</param>
     /// <param name="isLimited">Whether writers are limited already: then they are until it has caught up.</param>
     /// <param name="nowMicros">The time.</param>
     public double? LeftToWriters(long maxLogBytes, bool isLimited, long nowMicros)
     {
-        if (_last is not { HasCaughtUp: false } step
-            || (!isLimited && step.KeptBytes < maxLogBytes / 4)
-            || _setbacks > MostSetbacks
-            || nowMicros - _movedMicros > StillMicros
-            || SecondsLeft(step) > LongestSeconds)
+        if (_last is not { HasCaughtUp: false } step || (!isLimited && step.KeptBytes < maxLogBytes / 4) || !IsAdvancing(nowMicros))
         {
             return null;
         }

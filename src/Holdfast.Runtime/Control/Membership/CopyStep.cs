@@ -5,7 +5,7 @@ using Holdfast.Runtime.Durability.Snapshots;
 
 namespace Holdfast.Runtime.Control.Membership;
 
-/// <summary>What happens to the copy of a new replica.</summary>
+/// <summary>What happens to a replica's copy of its partition.</summary>
 internal enum CopyStage
 {
     /// <summary>Its leader writes the snapshot that it will get.</summary>
@@ -18,7 +18,7 @@ internal enum CopyStage
     Following,
 }
 
-/// <summary>How far the copy of a new replica is, as its leader sees it.</summary>
+/// <summary>How far a replica's copy of its partition is, as its leader sees it.</summary>
 /// <param name="Stage">What happens.</param>
 /// <param name="Done">How much of that is done, in units that only grow while it goes on.</param>
 /// <param name="UnitBytes">How many bytes such a unit is.</param>
@@ -27,25 +27,26 @@ internal enum CopyStage
 /// <param name="HasCaughtUp">Whether it is as far as it has to be.</param>
 internal readonly record struct CopyStep(CopyStage Stage, long Done, double UnitBytes, long LeftBytes, long KeptBytes, bool HasCaughtUp = false)
 {
-    /// <summary>How far a learner is; null while its copy waits to begin, and needs no log.</summary>
-    public static CopyStep? Of(PartitionReplica replica, in ReplicaProgress learner, SnapshotTaker taker)
+    /// <summary>How far a follower is; null while its copy waits to begin, and needs no log.</summary>
+    public static CopyStep? Of(PartitionReplica replica, in ReplicaProgress follower, SnapshotTaker taker)
     {
         RaftNode raft = replica.Raft;
-        if (learner.State != ProgressState.Snapshot)
+        if (follower.State != ProgressState.Snapshot)
         {
-            if (learner.Match == LogIndex.Zero)
+            if (follower.Match == LogIndex.Zero)
             {
                 return null;
             }
 
             double entryBytes = (double)raft.LogBytes / Math.Max(1, raft.LastIndex.Next - raft.FirstIndex);
-            ulong behind = raft.Commit > learner.Match ? raft.Commit - learner.Match : 0;
+            ulong behind = raft.Commit > follower.Match ? raft.Commit - follower.Match : 0;
             return new CopyStep(
-                CopyStage.Following, (long)learner.Match.Value, entryBytes, (long)(behind * entryBytes), raft.LogBytes, MemberPlan.HasCaughtUp(learner, raft.Commit));
+                CopyStage.Following, (long)follower.Match.Value, entryBytes, (long)(behind * entryBytes), raft.LogBytes,
+                MemberPlan.HasCaughtUp(follower, raft.Commit));
         }
 
-        long left = Math.Max(0, replica.SnapshotBytes - (long)learner.SnapshotOffset);
-        return learner.SnapshotOffset > 0 ? new CopyStep(CopyStage.Sending, (long)learner.SnapshotOffset, 1, left, raft.LogBytes)
+        long left = Math.Max(0, replica.SnapshotBytes - (long)follower.SnapshotOffset);
+        return follower.SnapshotOffset > 0 ? new CopyStep(CopyStage.Sending, (long)follower.SnapshotOffset, 1, left, raft.LogBytes)
             : taker.FindProgress(replica) is var (written, logged) ? new CopyStep(CopyStage.Taking, written, 1, left + Math.Max(0, left - written), logged)
             : null;
     }

@@ -34,7 +34,7 @@ internal sealed class GroupProblems(NodeId self, GroupSet groups, StateGuard gua
         .Select(replica => new NodeProblem
         {
             Code = "writes-slowed",
-            What = $"writes to partition {replica.Group.Partition} are throttled so that its new replica can catch up",
-            Remedy = "wait for the move to finish; 'holdfast partition moves' shows the progress",
+            What = $"writes to partition {replica.Group.Partition} are throttled so that one of its replicas can catch up",
+            Remedy = "wait until the replica has caught up; for a move, 'holdfast partition moves' shows the progress",
         });
 }

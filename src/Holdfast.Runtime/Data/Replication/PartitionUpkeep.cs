@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Durability.Snapshots;
 
@@ -14,6 +15,7 @@ internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, SnapshotT
     private const long DrainMicros = 500_000;
 
     private readonly ArrayBufferWriter<byte> _command = new(32);
+    private readonly CatchUpTurns _turns = new(groups, clock);
 
     /// <summary>Records which groups have a leader now.</summary>
     public void NoteLeaders()
@@ -65,9 +67,10 @@ internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, SnapshotT
         }
     }
 
-    /// <summary>Slows the writers of partitions whose new replica can't keep up (docs/adr/0031).</summary>
+    /// <summary>Slows the writers of partitions whose copy to a replica can't keep up (docs/adr/0031).</summary>
     public void PaceWriters()
     {
+        _turns.Update();
         foreach (PartitionReplica replica in groups.Partitions)
         {
             replica.Pace.Look(replica, snapshots);

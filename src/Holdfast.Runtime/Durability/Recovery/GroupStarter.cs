@@ -53,7 +53,7 @@ internal sealed class GroupStarter(
         {
             PartitionBy = table.PartitionBy,
             SpaceMemory = { IsCompactionOff = options.SpaceHistoryMs == 0, Quotas = options.SpaceQuotas },
-            Pace = new CopyPace(clock, options.MaxLogBytesForLearners),
+            Pace = new CopyPace(clock, options.MaxLogBytesForCopies),
             Machine = { Bugs = options.Bugs, MaxReadBytes = options.Budget.Replies.MaxClientBytes },
             HasRoomForPieces = HasRoomForPieces,
             Cuts = { MaxBytes = options.MaxCutBytesOf(table.Ranges!.Partitions) },

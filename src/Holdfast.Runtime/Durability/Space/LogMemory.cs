@@ -113,7 +113,7 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
     /// <summary>The last entry that none of the leader's followers needs, of those that <paramref name="counts"/> selects.</summary>
     private static LogIndex UnneededBy(PartitionReplica replica, Func<ReplicaProgress, bool> counts) => replica.Raft.Progress
         .Where(follower => follower.Replica != replica.Raft.Id && counts(follower))
-        .Aggregate(replica.Raft.UnneededByLearners, static (index, follower) => LogIndex.Min(index, follower.Match));
+        .Aggregate(replica.Raft.UnneededByCopies, static (index, follower) => LogIndex.Min(index, follower.Match));
 
     private static bool IsCatchingUp(ReplicaProgress follower) =>
         follower is { IsVoter: true, RecentlyActive: true } and ({ State: not ProgressState.Snapshot } or { SnapshotOffset: > 0 });
@@ -133,7 +133,7 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
         _fullSinceMicros = UsedBytes >= limit ? _fullSinceMicros ?? clock.Micros : null;
         if (clock.Micros - _fullSinceMicros >= FollowerTimeoutMicros)
         {
-            DropLargest(limit / 2, static replica => replica.Raft.UnneededByLearners);
+            DropLargest(limit / 2, static replica => replica.Raft.UnneededByCopies);
             _fullSinceMicros = null;
         }
     }
