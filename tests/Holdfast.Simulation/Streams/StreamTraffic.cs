@@ -37,6 +37,8 @@ internal sealed class StreamTraffic(World world, IReadOnlyList<Repetition> repet
         _clients.Stop(rule);
         _clients.Await(rule, 20 * VirtualTime.Second, _clients.Play(TakeAll));
 
+        _clients.Play(WaitAndLeave);
+        world.Run(world.Now + (100 * VirtualTime.Millisecond));
         SimClient[] waiting = [.. Enumerable.Range(0, 2 * Waiting).Select(i => _clients.Play(script => WaitForOne(script, i < Waiting ? StreamAsks.Groups[0] : null)))];
         world.Run(world.Now + (200 * VirtualTime.Millisecond));
         _clients.Await(rule, 10 * VirtualTime.Second, _clients.Play(AddLast));
@@ -123,6 +125,10 @@ internal sealed class StreamTraffic(World world, IReadOnlyList<Repetition> repet
             while (StreamCall.Of(script.Last).Single() is not { IsDone: true, ReachesEnd: true });
         }
     }
+
+    /// <summary>Gets a turn and doesn't use it, so the last of the other clients is woken only if that turn expires.</summary>
+    private static IEnumerable<Ask> WaitAndLeave(Script script) =>
+        [moment => StreamAsks.Await(moment, StreamAsks.Kept, WaitMs, StreamAsks.WaitOf(moment, StreamAsks.Groups[0], default, count: 1))];
 
     private IEnumerable<Ask> WaitForOne(Script script, string? group)
     {
