@@ -73,7 +73,7 @@ internal sealed class RaftReplica
     /// </summary>
     public LogIndex HeldByAll { get; set; }
 
-    /// <summary>On a leader, the last entry that no copy needs: no learner, and no outrun voter that is served. Null without copies.</summary>
+    /// <summary>On a leader, the last entry that no learner or served outrun voter needs. Null if there is none of them.</summary>
     public LogIndex? HeldByCopies { get; set; }
 
     /// <summary>See <see cref="RaftNode.ServesOutrunVoters"/>.</summary>

@@ -80,7 +80,7 @@ public class EngineSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.StampsByOwnClock, "linearizability", 27)]
     [InlineData(PlantedBug.ForgetsSessions, nameof(ListOrder), 19)]
     [InlineData(PlantedBug.ForgetsSessions, nameof(CounterOrder), 10)]
-    [InlineData(PlantedBug.ForgetsTokensOfOthers, null, 27)]
+    [InlineData(PlantedBug.ForgetsTokensOfOthers, null, 31)]
     [InlineData(PlantedBug.SplitsBatches, nameof(BankOrder), 1)]
     [InlineData(PlantedBug.LosesSessionsInSnapshots, null, 1)]
     [InlineData(PlantedBug.SkipsChangesOfSnapshots, nameof(WatchCompleteness), 4)]

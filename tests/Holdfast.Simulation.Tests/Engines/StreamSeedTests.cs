@@ -31,7 +31,7 @@ public class StreamSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.ForgetsLastStreamId, "IDs only rise", 2)]
     [InlineData(PlantedBug.SkipsReadIndex, "a read shows the entries that there are", 1)]
     [InlineData(PlantedBug.DeliversAgain, "an entry goes to one consumer", 1)]
-    [InlineData(PlantedBug.KeepsTurns, "who waits for an entry is woken in calm", 58)]
+    [InlineData(PlantedBug.KeepsTurns, "who waits for an entry is woken in calm", 1)]
     [InlineData(PlantedBug.TellsLastChangeAlone, "watches are told each entry", 4)]
     public void A_planted_bug_is_found(PlantedBug bug, string rule, ulong seed)
     {

@@ -125,6 +125,11 @@ public sealed record SimulationOptions
             PlantedBug.ReplacesNeededDisks => MislaidDisk.LastsMicros + VirtualTime.Second,
             >= PlantedBug.TellsEvictionsAsDeletes and <= PlantedBug.EvictsTooMuch => 0,
             >= PlantedBug.RetriesReadsBehindOtherClients and <= PlantedBug.ScriptsIgnorePendingWrites => 0,
+            PlantedBug.SkipsLeaseGrace => FaultMicros,
+            >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => 0,
+            PlantedBug.IgnoresAbsenceMarks or PlantedBug.ContinuesAfterLimits or PlantedBug.SplitsBatches => 0,
+            PlantedBug.KeepsTurns or PlantedBug.CommitsGuessedMoves or PlantedBug.DeliversAgain or PlantedBug.ForgetsLastStreamId => 0,
+            PlantedBug.SkipsReadIndex or PlantedBug.LeaksFailedMembers or PlantedBug.SkipsReadValidation => 3 * VirtualTime.Second,
             _ => FaultMicros,
         },
         Faults = bug switch
@@ -152,6 +157,9 @@ public sealed record SimulationOptions
             >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => [],
             PlantedBug.IgnoresAbsenceMarks => [],
             PlantedBug.ContinuesAfterLimits => [],
+            PlantedBug.ForgetsSessions or PlantedBug.ForgetsTokensOfOthers when !World.HasEtcd =>
+                [FaultKind.ConnectionBreak, FaultKind.LeadershipTransfer],
+            PlantedBug.TellsLastChangeAlone => [FaultKind.Clog, FaultKind.FrameLoss],
             PlantedBug.PreparedTooSoon => [FaultKind.Upgrade],
             PlantedBug.LosesLocksInSnapshots or PlantedBug.TakesOpenForCommitted or PlantedBug.TakesOpenForAborted => [FaultKind.CrashInTransaction, FaultKind.ForcedSnapshot],
             _ => Faults,
