@@ -51,7 +51,7 @@ public sealed class KeyspaceState : IDisposable
         Lookahead = NewLookahead();
         Calls = new CallRunner(Scope, collections, Lookahead);
         _operations = new OperationRunner(Store, Scope.Editor, collections, Calls, Uses, Scope.Meter);
-        _deleter = new BulkDeleter(Store, Scope.Meter);
+        _deleter = new BulkDeleter(Store, Scope.Meter, new PendingFlush(sessions, Locks));
         _expiry = new ExpirySweep(Store, Scope, sessions, Locks);
 
         Effects = new EffectsRunner(Store, sessions, _reader, _operations);
@@ -94,6 +94,9 @@ public sealed class KeyspaceState : IDisposable
 
     /// <summary>Where recent flushes and deletions by prefix started, for the restore points of backups.</summary>
     public RecentDeletions Deletions => _deleter.Recent;
+
+    /// <summary>Whether a flush has keys left to delete. They stay locked until advances have deleted them all.</summary>
+    public bool IsFlushing => _deleter.IsFlushing;
 
     /// <summary>Counts what has expired since this object was created.</summary>
     public ExpiryCounter Expired => Store.Expired;

@@ -15,6 +15,9 @@ public static class FeatureLevels
     /// <summary>The first level at which the flush of one database locks only that database.</summary>
     public const uint DatabaseLocks = 18;
 
+    /// <summary>The first level at which a flush of many keys leaves their deletion to later entries.</summary>
+    public const uint PendingFlushes = 18;
+
     /// <summary>The first level at which partitions store marks for the absent keys that clients watch.</summary>
     public const uint AbsenceMarks = 18;
 

@@ -99,7 +99,8 @@ public sealed class RecordStoreTests : IDisposable
         PutHidden("aa"u8);
         ApplyResult result = default;
 
-        new BulkDeleter(Store, new WorkMeter()).Clear(Command.Clear([], [], limit: 2), ref result);
+        var deleter = new BulkDeleter(Store, new WorkMeter(), new PendingFlush(_keys.Sessions, new NameLocks()));
+        deleter.Clear(Command.Clear([], [], limit: 2), ref result);
 
         Assert.Equal((1L, true, "b=2", 1L), (result.Deleted, result.More, _keys.List(), Store.Table.Hidden));
     }

@@ -108,6 +108,10 @@ public static partial class CommandCodec
     /// <summary>Whether a stored command is a <see cref="CommandKind.Compare"/>.</summary>
     public static bool IsCompare(ReadOnlySpan<byte> command) => command.Length == HeaderSize && command[1] == (byte)CommandKind.Compare;
 
+    /// <summary>Whether a stored command is a flush outside a transaction.</summary>
+    public static bool IsFlush(ReadOnlySpan<byte> command) =>
+        command is [_, (byte)CommandKind.Flush or (byte)CommandKind.FlushDatabase, ..];
+
     /// <summary>Writes a command.</summary>
     public static void Encode(in Command command, IBufferWriter<byte> output) =>
         output.Advance(Encode(command, output.GetSpan(SizeOf(command))));

@@ -24,7 +24,7 @@ public enum CommandKind : byte
     /// <summary>Sets or takes away the deadline of a key that exists.</summary>
     Expire = 7,
 
-    /// <summary>Moves group time and removes a bounded number of keys whose deadlines have passed.</summary>
+    /// <summary>Moves group time and removes a bounded number of keys that have expired, or that a flush has left.</summary>
     Advance = 8,
 
     /// <summary>Carries out operations on several keys, see <see cref="BatchMode"/>. Those below are for batches alone.</summary>

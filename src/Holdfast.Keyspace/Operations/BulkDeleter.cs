@@ -6,8 +6,17 @@ using Holdfast.Primitives;
 namespace Holdfast.Keyspace;
 
 /// <summary>Deletes ranges of keys, numbered databases, or all keys. Hidden keys stay.</summary>
-internal sealed class BulkDeleter(RecordStore store, WorkMeter meter)
+internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlush pending)
 {
+    /// <summary>
+    /// From <see cref="FeatureLevels.PendingFlushes"/> on, the entry of a flush deletes so many keys, and later advances delete the rest.
+    /// Part of what the log means: never changes.
+    /// </summary>
+    public const int MaxFlushedAtOnce = 1024;
+
+    // Freeing so many bytes counts as one more key of a flush. Part of what the log means: never changes.
+    private const int BytesPerKey = 16 << 10;
+
     private const int ClearBatch = 128;
     private const int FlushBatch = 64;
 
@@ -15,6 +24,9 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter)
 
     /// <inheritdoc cref="KeyspaceState.Deletions"/>
     public RecentDeletions Recent { get; } = new();
+
+    /// <inheritdoc cref="KeyspaceState.IsFlushing"/>
+    public bool IsFlushing => pending.Position is not null;
 
     /// <summary>Applies <see cref="CommandKind.Clear"/>. Its limit counts all keys that are examined, even those that stay.</summary>
     public void Clear(in Command command, ref ApplyResult result)
@@ -43,7 +55,7 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter)
             foreach (Record record in batch[..count])
             {
                 Revision revision = revisionPerKey || _clock.Revision == before ? _clock.NextRevision() : _clock.Revision;
-                Delete(store.Table.PlaceOf(record), record, revision, ref result);
+                result.Deleted += Delete(store.Table.PlaceOf(record), record, revision);
             }
         }
 
@@ -57,13 +69,16 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter)
         }
     }
 
-    /// <summary>Deletes the keys of one database, or of all if it is null.</summary>
-    public void Flush(int? database, TransactionId transaction, ref ApplyResult result)
+    /// <summary>Deletes the keys of one database, or of all if it is null. It may leave some of them to <see cref="Continue"/>.</summary>
+    /// <param name="database">The database.</param>
+    /// <param name="step">The transaction, whose operations follow the flush; default if there is none.</param>
+    /// <param name="result">Gets the number of keys, including those that are left.</param>
+    public void Flush(int? database, scoped TransactionBody step, ref ApplyResult result)
     {
         (Revision before, long keys) = (_clock.Revision, store.Table.VisibleCount);
 
         // The table can be replaced in one step if no record has to stay.
-        if ((database is null ? keys : store.Table.Databases.KeysIn(database.Value)) == store.Table.Count)
+        if (KeysIn(database) == store.Table.Count)
         {
             result.Deleted = keys;
             if (keys > 0)
@@ -73,35 +88,75 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter)
         }
         else
         {
-            for (int number = database ?? 0; number <= (database ?? KeyDatabase.Count - 1); number++)
+            long budget = store.FeatureLevel >= FeatureLevels.PendingFlushes ? MaxFlushedAtOnce : long.MaxValue;
+            var start = new FlushPosition(database ?? 0, IsOfAll: database is null, before, step.Id, NextKey: []);
+            long deleted = 0;
+            if (DeleteKeys(start, budget, ref deleted) is { } rest)
             {
-                DeleteDatabase(number, ref result);
+                deleted += KeysIn(database);
+                pending.MoveTo(rest);
+                var named = new NamedKeyDeleter(this, database);
+                StoredNames.Visit(step, ref named);
             }
+
+            result.Deleted = deleted;
         }
 
         result.Revision = _clock.Revision;
         byte[] scope = Encoding.ASCII.GetBytes(database?.ToString(CultureInfo.InvariantCulture) ?? "");
-        AddRecent(database is null ? BulkDeletionKind.FlushAll : BulkDeletionKind.FlushDatabase, scope, before, keys, transaction);
+        AddRecent(database is null ? BulkDeletionKind.FlushAll : BulkDeletionKind.FlushDatabase, scope, before, keys, step.Id);
     }
 
-    // In key order, each key with its own revision.
-    private void DeleteDatabase(int database, ref ApplyResult result)
+    /// <summary>Deletes up to so many more keys of the pending flush, if there is one.</summary>
+    public void Continue(uint limit)
+    {
+        if (pending.Position is { } position)
+        {
+            long deleted = 0;
+            store.History.BeginTransaction(position.Transaction);
+            pending.MoveTo(DeleteKeys(position, limit, ref deleted));
+            store.History.EndTransaction(isWhole: false);
+        }
+    }
+
+    private long KeysIn(int? database) => database is { } one ? store.Table.Databases.KeysIn(one) : store.Table.VisibleCount;
+
+    // By database and in key order, each key with its own revision. Returns where to continue; null at the end.
+    private FlushPosition? DeleteKeys(FlushPosition position, long budget, ref long deleted)
+    {
+        for (int database = position.Database; database <= position.LastDatabase; database++)
+        {
+            foreach ((byte[] start, byte[] end) in KeysIn(database) > 0 ? DatabaseRanges.Of(database) : [])
+            {
+                bool hasBegun = database == position.Database && position.NextKey.AsSpan().SequenceCompareTo(start) > 0;
+                if (DeleteRange(hasBegun ? position.NextKey : start, end, position.Bound, ref budget, ref deleted) is { } next)
+                {
+                    return position with { Database = database, NextKey = next };
+                }
+            }
+        }
+
+        return null;
+    }
+
+    // Returns the key at which the budget was used up; null at the end.
+    private byte[]? DeleteRange(byte[] start, byte[] end, Revision bound, ref long budget, ref long deleted)
     {
         RecordTable table = store.Table;
         Span<Record> batch = stackalloc Record[FlushBatch];
         Span<KeyPlace> places = stackalloc KeyPlace[FlushBatch];
         ReadOnlySpan<byte> lastSpared = default;
-        for (long left = table.Databases.KeysIn(database); left > 0; left -= FlushBatch)
+        KeyCursor<TreeCursor> cursor = Seek(start, lastSpared, bound);
+        for (; budget > 0 && cursor.IsBefore(end); cursor = Seek(start, lastSpared, bound))
         {
-            KeyCursor<TreeCursor> cursor = Seek(KeyDatabase.Prefix(database), lastSpared, _clock.Revision);
-            int count = (int)Math.Min(left, FlushBatch);
-            for (int i = 0; i < count; cursor.MoveNext())
+            int count = 0;
+            for (; budget > 0 && count < FlushBatch && cursor.IsBefore(end); cursor.MoveNext())
             {
-                Invariant.Require(cursor.IsBefore([]), "a database has as many keys as were counted");
-                if (cursor.TryGet(out Record record) && KeyDatabase.Of(record.Key) == database)
+                if (cursor.TryGet(out Record record))
                 {
-                    (batch[i], places[i]) = (record, table.PlaceOf(record));
-                    i++;
+                    (batch[count], places[count]) = (record, table.PlaceOf(record));
+                    count++;
+                    budget -= 1 + (record.PayloadBytes / BytesPerKey);
                 }
                 else
                 {
@@ -113,8 +168,18 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter)
             table.Hashes.Prefetch(places[..count], forWrites: true);
             for (int i = 0; i < count; i++)
             {
-                Delete(places[i], batch[i], _clock.NextRevision(), ref result);
+                deleted += Delete(places[i], batch[i], _clock.NextRevision());
             }
+        }
+
+        return cursor.IsBefore(end) ? cursor.Position.ToArray() : null;
+    }
+
+    private void DeleteIfStored(ReadOnlySpan<byte> key)
+    {
+        if (store.Table.FindByName(key) is var record && KeyView.IsVisible(record))
+        {
+            Delete(store.Table.PlaceOf(record), record, _clock.NextRevision());
         }
     }
 
@@ -122,11 +187,13 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter)
     private KeyCursor<TreeCursor> Seek(ReadOnlySpan<byte> start, ReadOnlySpan<byte> lastSpared, Revision through) =>
         KeyView.OfStored(through).Over(store.Table.Seek(lastSpared.IsEmpty ? start : lastSpared, exclusive: !lastSpared.IsEmpty));
 
-    private void Delete(KeyPlace place, Record record, Revision revision, ref ApplyResult result)
+    // Returns 1, or 0 if the key had expired.
+    private int Delete(KeyPlace place, Record record, Revision revision)
     {
         meter.Add(WorkMeter.KeySteps);
-        result.Deleted += _clock.IsPast(record) ? 0 : 1;
+        int deleted = _clock.IsPast(record) ? 0 : 1;
         store.Remove(place, record, ChangeKind.Delete, revision);
+        return deleted;
     }
 
     private void AddRecent(BulkDeletionKind kind, ReadOnlySpan<byte> scope, Revision before, long keys, TransactionId transaction)
@@ -134,5 +201,22 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter)
         byte[] start = scope[..Math.Min(scope.Length, BulkDeletion.MaxScopeBytes)].ToArray();
         bool hasDeleted = _clock.Revision != before;
         Recent.Add(new BulkDeletion(kind, start, before.Value, _clock.TimeMs, keys, transaction) { HasDeleted = hasDeleted });
+    }
+
+    // The operations that follow a flush in its transaction must not find their keys.
+    private readonly struct NamedKeyDeleter(BulkDeleter deleter, int? database) : INameVisitor
+    {
+        public void Visit(ReadOnlySpan<byte> name, bool isWritten)
+        {
+            if (database is null || database == KeyDatabase.Of(name))
+            {
+                deleter.DeleteIfStored(name);
+            }
+        }
+
+        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten)
+        {
+            // Listings run only in the trial, before the flush.
+        }
     }
 }

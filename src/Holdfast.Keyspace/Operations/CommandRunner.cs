@@ -26,13 +26,14 @@ internal sealed class CommandRunner(
                 deleter.Clear(command, ref result);
                 break;
             case CommandKind.Flush:
-                deleter.Flush(database: null, transaction: default, ref result);
+                deleter.Flush(database: null, step: default, ref result);
                 break;
             case CommandKind.FlushDatabase:
-                deleter.Flush((int)command.Limit - 1, transaction: default, ref result);
+                deleter.Flush((int)command.Limit - 1, step: default, ref result);
                 break;
             case CommandKind.Advance:
                 expiry.Advance(command.Limit, ref result);
+                deleter.Continue(command.Limit);
                 break;
             case CommandKind.Evict:
                 evictor.Evict(command, ref result);

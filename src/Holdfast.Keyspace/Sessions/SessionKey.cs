@@ -15,6 +15,7 @@ namespace Holdfast.Keyspace;
 /// absence mark  4 u8, hash of the absent key u64 big-endian
 /// piece    5 u8, number of the command u32 big-endian, offset u32 big-endian
 /// value limit  6 u8
+/// pending flush  7 u8
 /// </code>
 /// </summary>
 internal static class SessionKey
@@ -30,6 +31,7 @@ internal static class SessionKey
     private const byte AbsenceMark = 4;
     private const byte PieceMark = 5;
     private const byte ValueLimitMark = 6;
+    private const byte FlushMark = 7;
 
     public const int AbsenceSize = 1 + sizeof(ulong);
     public const int TransactionSize = 1 + TransactionId.Size;
@@ -40,6 +42,9 @@ internal static class SessionKey
 
     /// <summary>The key of the limit for values, once that was raised.</summary>
     public static ReadOnlySpan<byte> ValueLimit => [ValueLimitMark];
+
+    /// <summary>The key of the <see cref="FlushPosition"/>, while a flush is pending.</summary>
+    public static ReadOnlySpan<byte> Flush => [FlushMark];
 
     /// <summary>Writes the key of a result of its own, which begins with its block's and that with its session's.</summary>
     public static void WriteResult(Span<byte> key, ulong id, ulong sequence)

@@ -58,9 +58,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     /// <summary>The raised limit for values; 0 if there is none.</summary>
     public int ValueLimit
     {
-        get => State.Find(State.PlaceOf(Slot, SessionKey.ValueLimit), Slot, SessionKey.ValueLimit) is { IsNone: false } record
-            ? BinaryPrimitives.ReadInt32LittleEndian(record.Value)
-            : 0;
+        get => Find(SessionKey.ValueLimit) is { IsNone: false } record ? BinaryPrimitives.ReadInt32LittleEndian(record.Value) : 0;
         set
         {
             Span<byte> bytes = stackalloc byte[sizeof(int)];
@@ -150,6 +148,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
                 : SessionKey.IsAbsence(key) ? record.HasDeadline && record.ValueLength == sizeof(ulong)
                 : SessionKey.IsPiece(key) ? !record.HasDeadline && record.ValueLength > 0
                 : key.SequenceEqual(SessionKey.ValueLimit) ? !record.HasDeadline && record.ValueLength == sizeof(int)
+                : key.SequenceEqual(SessionKey.Flush) ? !record.HasDeadline && FlushPosition.IsWellFormed(record.Value)
                 : SessionKey.IsToken(key) && record.HasDeadline && record.Value.Length >= FingerprintSize
                     && KeptResult.TryRead(record.Value[FingerprintSize..], ref result, out _));
     }
@@ -191,6 +190,9 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
             Replace(State.PlaceOf(record), old, record);
         }
     }
+
+    /// <summary>The record with a key, if there is one.</summary>
+    public Record Find(ReadOnlySpan<byte> key) => State.Find(Slot, key);
 
     /// <summary>Stores a record without a deadline, in place of any other with its key.</summary>
     public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)

@@ -86,6 +86,20 @@ public sealed class NameLocks
     /// <summary>Whether somebody holds a range of names.</summary>
     public bool HoldsRange => _ranges.Count > 0;
 
+    /// <summary>Whether a transaction holds a range of names in order to write it, as a flush does.</summary>
+    public bool WritesRange(TransactionId id)
+    {
+        foreach ((_, _, Claim claim) in _ranges)
+        {
+            if (claim.Holder == id && claim.IsWritten)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Whether somebody holds a name by itself, and one of them to write it.</summary>
     public bool IsHeld(ReadOnlySpan<byte> name, out bool isWritten)
     {

@@ -149,7 +149,7 @@ public sealed record EngineOptions
     /// <summary>The steps, about 20 ns each, after which a long command lets other work run (docs/adr/0052).</summary>
     public int SliceSteps { get; init; } = Keyspace.KeyspaceOptions.DefaultSliceSteps;
 
-    /// <summary>A transaction with more keys is sent to its partitions in waves of about this many keys (docs/adr/0052).</summary>
+    /// <summary>A transaction or a flush with more keys is carried out in waves of about this many keys (docs/adr/0052).</summary>
     public int WaveKeys { get; init; } = 16_384;
 
     /// <summary>A key without a local replica stays at its leader if copying it costs more than this many bytes (docs/adr/0073).</summary>

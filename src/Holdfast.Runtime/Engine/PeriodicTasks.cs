@@ -26,7 +26,8 @@ internal sealed class PeriodicTasks(
     private readonly KeyExpirer _expirer = new(
         parts.Groups,
         parts.WallClock,
-        new SpaceUpkeep(parts.Groups, parts.WallClock, clock, parts.Memory.Budget, parts.Options.SpaceHistoryMs));
+        new SpaceUpkeep(parts.Groups, parts.WallClock, clock, parts.Memory.Budget, parts.Options.SpaceHistoryMs),
+        parts.Options.WaveKeys);
 
     private readonly PartitionUpkeep _upkeep = new(parts.Node, parts.Groups, parts.Storage.Snapshots, parts.Clock);
     private long _previousTick;

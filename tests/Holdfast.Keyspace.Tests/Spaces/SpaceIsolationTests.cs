@@ -107,6 +107,24 @@ public sealed class SpaceIsolationTests : IDisposable
     }
 
     [Fact]
+    public void A_flush_of_all_databases_beside_a_space_locks_them_all_and_continues_in_later_entries()
+    {
+        Apply(Command.Level(FeatureLevels.PendingFlushes));
+        for (int i = 0; i < 1500; i++)
+        {
+            State.Put(default, KeyDatabase.KeyOf(i % KeyDatabase.Count, BitConverter.GetBytes(i)), "v"u8);
+        }
+
+        long keys = State.Count;
+        Apply(Command.Flush());
+        Assert.Equal((keys - 1024, false), (State.Count, State.IsReadable("any"u8)));
+
+        Apply(Command.Advance(stampMs: 0, limit: 300));
+        Apply(Command.Advance(stampMs: 0, limit: 300));
+        Assert.Equal((0, true), (State.Count, State.IsReadable("any"u8)));
+    }
+
+    [Fact]
     public void Eviction_neither_chooses_nor_removes_a_space()
     {
         var random = new SeededRandom(1);

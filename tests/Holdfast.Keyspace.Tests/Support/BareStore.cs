@@ -14,11 +14,14 @@ internal sealed class BareStore : IDisposable
         KeyspaceOptions options = Collect.Options;
         var history = new ChangeHistory(_arena, options);
         _sessions = new RecordTable(_arena, options.Hasher, ofSessions: true);
-        var marks = new AbsenceMarks(new SessionTable(_sessions, Revision.None), options);
+        Sessions = new SessionTable(_sessions, Revision.None);
+        var marks = new AbsenceMarks(Sessions, options);
         Store = new RecordStore(_arena, options, new RecordTable(_arena, options.Hasher, history.Chains), history, marks, timeMs: 100);
     }
 
     public RecordStore Store { get; }
+
+    public SessionTable Sessions { get; }
 
     public void Put(string key, string value, ulong deadlineMs = 0) =>
         Store.Put(Store.Locate(default, Encoding.ASCII.GetBytes(key)), Encoding.ASCII.GetBytes(value), deadlineMs);

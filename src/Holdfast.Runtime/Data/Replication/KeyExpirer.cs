@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.Groups;
@@ -7,12 +8,15 @@ namespace Holdfast.Runtime.Data.Replication;
 
 /// <summary>
 /// Expires keys in the partitions that are led here, by proposing entries that advance group time: at most one per tick, and one
-/// at a time. A partition without due deadlines writes nothing.
+/// at a time. The same entries delete the keys that a flush has left. A partition with nothing to remove writes nothing.
 /// </summary>
-internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkeep spaces)
+internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkeep spaces, int waveKeys)
 {
     /// <summary>Limits the work of one entry, so that it doesn't delay the entries behind it.</summary>
     private const uint MaxKeysPerEntry = 1_000;
+
+    /// <summary>A flush deletes one wave of keys in so many ticks. That leaves the engine time for other requests.</summary>
+    private const int TicksPerWave = 4;
 
     private const ulong MaxSleepMs = EngineClock.MaxSleepTicks * EngineOptions.TickMicros / 1_000;
 
@@ -30,6 +34,7 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkee
         ulong nowMs = clock.UnixMs;
         IsDueSoon = false;
         _earliestMs = ulong.MaxValue;
+        uint? flushShare = null;
         foreach (PartitionReplica replica in groups.Partitions)
         {
             if (!replica.IsSound)
@@ -45,6 +50,13 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkee
             }
 
             ulong deadlineMs = clock.IsSettled && replica.IsLeader ? replica.Machine.State.NextDeadlineMs : 0;
+            if (replica.IsLeader && replica.Machine.State.IsFlushing)
+            {
+                (_earliestMs, IsDueSoon) = (Math.Min(_earliestMs, nowMs), true);
+                ContinueFlush(replica, stampMs: deadlineMs > 0 && deadlineMs <= nowMs ? nowMs : 0, flushShare ??= ShareOfTick());
+                continue;
+            }
+
             if (deadlineMs == 0)
             {
                 continue;
@@ -54,10 +66,30 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkee
             IsDueSoon |= deadlineMs <= nowMs + MaxSleepMs;
             if (deadlineMs <= nowMs)
             {
-                _command.ResetWrittenCount();
-                CommandCodec.Encode(Command.Advance(nowMs, MaxKeysPerEntry), _command);
-                replica.LastAdvance = groups.ProposeOnce(replica, replica.LastAdvance, _command.WrittenSpan);
+                Advance(replica, nowMs, MaxKeysPerEntry);
             }
         }
+    }
+
+    // The engine applies the entries of the partitions that it follows too, so all of them share the keys of a tick.
+    private uint ShareOfTick() =>
+        (uint)Math.Max(1, waveKeys / TicksPerWave / groups.Partitions.Count(static replica => replica.Machine.State.IsFlushing));
+
+    private void ContinueFlush(PartitionReplica replica, ulong stampMs, uint keys)
+    {
+        EntryId previous = replica.LastAdvance;
+        Advance(replica, stampMs, keys);
+        if (replica.LastAdvance != previous)
+        {
+            // Requests for the flushed keys must not time out meanwhile.
+            groups.LongWork.Progress.Note();
+        }
+    }
+
+    private void Advance(PartitionReplica replica, ulong stampMs, uint keys)
+    {
+        _command.ResetWrittenCount();
+        CommandCodec.Encode(Command.Advance(stampMs, keys), _command);
+        replica.LastAdvance = groups.ProposeOnce(replica, replica.LastAdvance, _command.WrittenSpan);
     }
 }

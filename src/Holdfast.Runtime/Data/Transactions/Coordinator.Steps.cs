@@ -434,12 +434,6 @@ internal sealed partial class Coordinator
             client.NextMicros = client.IsPack ? client.Request.DeadlineMicros : long.MaxValue;
         }
 
-        // A flush deletes key by key if other databases have keys. The home partition shows how many to expect.
-        if (transaction.LocksOnlyDatabase && transaction.Home.Machine.State.Count > 0)
-        {
-            transaction.Pacer = StepPacer.ForFlush(transaction.Batch, (int)Math.Min(transaction.Removed, 1 << 28), _options.WaveKeys);
-        }
-
         SendFinishes(transaction, BeginStep(transaction, transaction.Others, HalfwayToDeadline(transaction, _nowMicros)));
         EndIfCarriedOut(transaction);
     }

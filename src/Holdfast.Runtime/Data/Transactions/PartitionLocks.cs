@@ -60,8 +60,10 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     private Term _term;
 
     // An earlier leader's command in pieces may be a prepare. Its names are unknown until it is applied, so all names count as held.
+    // So they do behind a flush outside a transaction, which may lock its keys when it is applied.
     private LogIndex? _unknownUntil;
     private ulong _lastWaiter;
+    private bool _waitsForFlush;
 
     /// <summary>How many requests wait.</summary>
     public int Waiting => _waiters.Count;
@@ -138,6 +140,13 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     public void Wait(in PendingRequest request, ulong unixMs, LockClaim claim)
     {
         Request decoded = request.Decode();
+        if (replica.Machine.State.IsFlushing)
+        {
+            // A read of a range, such as DBSIZE, waits until the flush ends. Writes to other databases must not wait behind it.
+            claim = decoded.Operation.IsWrite() ? claim : LockClaim.None;
+            _waitsForFlush = true;
+        }
+
         var id = new TransactionId(0, ++_lastWaiter);
 
         // A write that meets a reservation is younger than its holder, even within the same millisecond.
@@ -176,19 +185,21 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     /// <summary>Something other than a lock that a request waited for has happened.</summary>
     public void Wake() => HasFreed = _waiters.Count > 0;
 
-    /// <summary>A step was proposed: one that prepares holds its names from here on, and one that finishes is in nobody's way any more.</summary>
+    /// <summary>
+    /// A step or a flush was proposed. A prepare holds its names from here on, and a finish frees them for later entries. A flush holds
+    /// them until it is applied, because it may then keep them locked (<see cref="KeyspaceState.IsFlushing"/>).
+    /// </summary>
     public void Proposed(ReadOnlySpan<byte> command)
     {
         if (!StoredNames.TryFindStep(command, out CommandKind kind, out TransactionBody body))
         {
-            return;
+            _unknownUntil = CommandCodec.IsFlush(command) ? replica.Raft.LastIndex : _unknownUntil;
         }
-
-        if (kind == CommandKind.Prepare)
+        else if (kind == CommandKind.Prepare || (kind == CommandKind.Decide && body.Is(TransactionFlags.Flushes)))
         {
             StoredNames.Hold(_proposed, body);
         }
-        else if (kind == CommandKind.Finish)
+        else if (kind == CommandKind.Finish && !_proposed.WritesRange(body.Id) && !replica.Machine.State.Locks.WritesRange(body.Id))
         {
             _ending.Add(body.Id);
             HasFreed = _waiters.Count > 0;
@@ -214,6 +225,16 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         if (_unknownUntil is { } until && index >= until)
         {
             _unknownUntil = null;
+            Wake();
+        }
+    }
+
+    /// <summary>Wakes the waiting requests if a flush has ended. Called after entries were applied.</summary>
+    public void WakeAfterFlush()
+    {
+        if (_waitsForFlush && !replica.Machine.State.IsFlushing)
+        {
+            _waitsForFlush = false;
             Wake();
         }
     }

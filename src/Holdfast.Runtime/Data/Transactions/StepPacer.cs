@@ -49,11 +49,6 @@ internal sealed class StepPacer
         return keyCounts.Values.Sum() > waveKeys ? new StepPacer(keyCounts, waveKeys) : null;
     }
 
-    /// <summary>The same for a flush that deletes about so many keys in each partition.</summary>
-    public static StepPacer? ForFlush(SpreadBatch batch, int keysEach, int waveKeys) => (long)keysEach * batch.Parts.Count > waveKeys
-        ? new StepPacer(batch.Parts.ToDictionary(static part => part, _ => keysEach), waveKeys)
-        : null;
-
     /// <summary>Begins a step. At <paramref name="untilMicros"/>, pacing ends and the remaining partitions get the step together.</summary>
     public void Begin(IEnumerable<SpreadBatch.Part> parts, long nowMicros, long untilMicros)
     {

@@ -45,28 +45,6 @@ public sealed class LargeTransactionTests : IDisposable
     }
 
     [Fact]
-    public void A_flush_of_one_database_finishes_one_partition_at_a_time_and_leaves_the_others_available()
-    {
-        _client.Wait(BeginWritingAll());
-        byte[] InDatabaseOne(int partition) => KeyDatabase.KeyOf(1, Encoding.UTF8.GetBytes($"{{{SpreadScene.KeyIn(partition)}}}"));
-        FaultCode PutInDatabaseOne(int partition) => _client.Exchange(
-            0, Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.Put, Key = InDatabaseOne(partition) })).Fault;
-        Assert.All(Enumerable.Range(0, Partitions), partition => Assert.Equal(FaultCode.None, PutInDatabaseOne(partition)));
-
-        BatchSink flush = _client.Add(Operation.Flush, "", argument: 1).Begin(0, "");
-        _cluster.Until(() => LockedPartitions == Partitions - 1);
-        _cluster.Until(() => LockedPartitions < Partitions - 1);
-        int locked = Enumerable.Range(0, Partitions).Last(IsLocked);
-        Assert.Equal(FaultCode.None, PutInDatabaseOne(locked));
-        Assert.InRange(LockedPartitions, Partitions / 2, Partitions - 2);
-
-        Assert.Empty(_client.Get(0, SpreadScene.KeyIn(locked)));
-        Assert.False(IsLocked(locked));
-        Assert.Equal(FaultCode.None, _client.Wait(flush).Fault);
-        _cluster.Until(() => _cluster.Nodes.SelectMany(ReplicasOf).All(replica => replica.Machine.State.Count == 1));
-    }
-
-    [Fact]
     public void A_reply_at_the_commit_waits_until_all_finishes_are_sent()
     {
         _client.Wait(BeginWritingAll(flags: RequestFlags.WithoutRevisions));

@@ -141,7 +141,8 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     {
         TranslateForLog(replica, request, slot, _command);
         ProposeResult result = replica.Raft.Propose(_command.Written, out id);
-        if (request.Operation is Operation.Prepare or Operation.Finish && result == ProposeResult.Accepted)
+        if (request.Operation is Operation.Prepare or Operation.Decide or Operation.Finish or Operation.Flush
+            && result == ProposeResult.Accepted)
         {
             replica.Locks.Proposed(_command.Written);
         }
