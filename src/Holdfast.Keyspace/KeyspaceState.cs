@@ -165,10 +165,10 @@ public sealed class KeyspaceState : IDisposable
     public ulong OldestChangeMs => Store.History.OldestMs;
 
     /// <summary>The steps of all commands and queries so far, without long calls (<see cref="KeyspaceOptions.SliceSteps"/>).</summary>
-    public long Steps => Scope.Meter.Steps + Batches.Steps;
+    public long Steps => Scope.Meter.Steps + Batches.Steps + (Store.StoredBytes / WorkMeter.BytesPerStep);
 
     /// <summary>A lower bound of the nanoseconds that commands have taken. It limits scripts, and is not replicated.</summary>
-    public long Cost => (Scope.Meter.Steps * 8) + (Store.TouchedBytes / 8);
+    public long Cost => (Scope.Meter.Steps * 8) + ((Store.TouchedBytes + Store.StoredBytes) / 8);
 
     /// <summary>A sum of hashes over the keys, sessions, group time and feature level. Equal states have equal sums.</summary>
     public ulong Checksum => _checksum.Value;

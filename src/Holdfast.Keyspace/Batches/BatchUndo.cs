@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using Holdfast.Api;
 using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
@@ -88,12 +89,13 @@ internal sealed unsafe class BatchUndo
             ReadOnlySpan<byte> key = old.IsNone ? KeyOf(images[i]) : old.Key;
             KeyPlace place = table.PlaceOf(slot, key);
             Record current = table.Find(place, slot, key);
+            bool hasSum = !old.IsNone && old.IsPlain(KeyType.String);
             if (current.IsNone)
             {
                 // A key that the batch added may be gone again.
                 if (!old.IsNone)
                 {
-                    table.Add(place, old);
+                    table.Add(place, old, hasSum);
                 }
 
                 continue;
@@ -105,7 +107,7 @@ internal sealed unsafe class BatchUndo
             }
             else
             {
-                table.Replace(place, current, old);
+                table.Replace(place, current, old, hasSum);
             }
 
             table.Records.Free(current);

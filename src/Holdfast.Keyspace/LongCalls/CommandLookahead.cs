@@ -7,7 +7,7 @@ namespace Holdfast.Keyspace;
 /// <summary>
 /// Runs the long calls of the next command ahead of it, in slices, so that applying it takes only a moment. It changes no key: a command
 /// has the same effect with and without it. A call whose keys an earlier operation of its batch changes is run again when it is applied.
-/// It also prefaults the memory for the large records that the command will store.
+/// It also stages the command's long strings and its prepared transaction, and prefaults the memory for its stored result.
 /// </summary>
 public sealed class CommandLookahead
 {
@@ -26,14 +26,19 @@ public sealed class CommandLookahead
     private readonly List<LongCall> _calls = [];
     private readonly List<KeyWalk> _walks = [];
     private readonly PrefaultedMemory _memory;
+    private readonly KeyspaceArena _arena;
+    private StagedRecords? _staged;
     private bool _isPlanned;
     private bool _keepsResults;
 
     // Bytes that outlive the planned calls, which therefore need no copy of them. Set only while planning.
     private ReadOnlyMemory<byte> _lasting;
 
-    internal CommandLookahead(KeyspaceState state, KeyspaceArena arena) =>
-        (_state, _scope, _store, _sessions, _memory) = (state, state.Scope, state.Store, state.Sessions, new PrefaultedMemory(arena));
+    internal CommandLookahead(KeyspaceState state, KeyspaceArena arena)
+    {
+        (_state, _scope, _store, _sessions) = (state, state.Scope, state.Store, state.Sessions);
+        (_arena, _memory) = (arena, new PrefaultedMemory(arena));
+    }
 
     /// <summary>Whether it also walks the keys for the KEYS commands of a prepare. Only a leader needs that.</summary>
     public bool WalksKeys { get; set; }
@@ -42,6 +47,8 @@ public sealed class CommandLookahead
     public long Steps => _calls.Sum(static call => call.Frame.Meter.Steps);
 
     private long LargeKeyBytes => 2L * _store.Options.SliceSteps * WorkMeter.BytesPerStep;
+
+    private bool AreRecordsReady => _staged is not { IsReady: false } && _memory.IsReady;
 
     /// <summary>Whether a function's work grows with the size of its keys or of a payload, not only with its arguments.</summary>
     /// <remarks>XADD doesn't count. It is frequent, and trims much only once after its threshold was lowered.</remarks>
@@ -118,11 +125,22 @@ public sealed class CommandLookahead
         }
         else if (TransactionBody.TryRead(command.Value, out TransactionBody step))
         {
+            if (command.Kind == CommandKind.Prepare && IsWorthStaging(command.Value) && !_sessions.TryFind(step.Id, out _))
+            {
+                byte[] key = new byte[SessionKey.TransactionSize];
+                SessionKey.WriteTransaction(key, step.Id);
+                Stage(slot: default, key, command.Value, TransactionNote.HeadSize);
+            }
+
             AddStep(command.Kind, step, actingMs, command.ResultLimit, earlier);
-            _memory.Expect(command.Kind == CommandKind.Prepare ? command.Value.Length : 0);
         }
 
-        return _calls.Count > 0 || !_memory.IsReady;
+        if (earlier?._staged is { } filled)
+        {
+            _staged?.TakeOver(filled);
+        }
+
+        return _calls.Count > 0 || !AreRecordsReady;
     }
 
     /// <summary>Gives each planned call one slice on the caller's stack. False as soon as one needs more.</summary>
@@ -138,7 +156,7 @@ public sealed class CommandLookahead
         }
 
         ExpectKeptResults();
-        return _memory.IsReady;
+        return AreRecordsReady;
     }
 
     /// <summary>Runs one slice; true once nothing is left.</summary>
@@ -161,7 +179,7 @@ public sealed class CommandLookahead
             || _walks.Sum(static walk => walk.Steps) > ListingRunner.MaxSlicedSteps)
         {
             ExpectKeptResults();
-            return _memory.Step();
+            return _staged is { IsReady: false } ? _staged.Step() && _memory.IsReady : _memory.Step();
         }
 
         next.Step();
@@ -207,6 +225,7 @@ public sealed class CommandLookahead
             _calls.Clear();
             _walks.Clear();
             _memory.Clear();
+            _staged?.Clear();
         }
     }
 
@@ -300,9 +319,9 @@ public sealed class CommandLookahead
 
     private void Add(in Command operation, ulong actingMs, int resultLimit, CommandLookahead? earlier)
     {
-        if (operation.Kind == CommandKind.Put && !_lasting.IsEmpty)
+        if (operation.Kind == CommandKind.Put && IsWorthStaging(operation.Value))
         {
-            _memory.Expect(operation.Key.Length + operation.Value.Length);
+            Stage(operation.Slot, Keep(operation.Key), operation.Value, headBytes: 0);
         }
         else if (operation.Kind == CommandKind.Call && earlier?.Take(operation, actingMs, resultLimit) is { } finished)
         {
@@ -315,6 +334,12 @@ public sealed class CommandLookahead
             _calls.Add(new LongCall(_scope, Keep(operation.Value), operation.Slots, actingMs, resultLimit));
         }
     }
+
+    // A command of a few slices is applied at once, and the turn then ends early.
+    private bool IsWorthStaging(ReadOnlySpan<byte> value) => _lasting.Length >= LargeKeyBytes && ValueChain.IsLong(value.Length);
+
+    private void Stage(Slot slot, ReadOnlyMemory<byte> key, ReadOnlySpan<byte> bytes, int headBytes) =>
+        (_staged ??= new StagedRecords(_arena, _store)).Add(_lasting, slot, key, bytes, headBytes);
 
     private ReadOnlyMemory<byte> Keep(ReadOnlySpan<byte> body) =>
         _lasting.Span.Overlaps(body, out int offset) ? _lasting.Slice(offset, body.Length) : body.ToArray();

@@ -1,7 +1,7 @@
 namespace Holdfast.Keyspace;
 
 /// <summary>
-/// Memory for the large records that one command is about to store. The first touch of new memory can cost ten times as much as a copy,
+/// Memory for the large result that one command is about to store. The first touch of new memory can cost ten times as much as a copy,
 /// so it is done in slices beforehand. A wrong expectation only costs time.
 /// </summary>
 internal sealed unsafe class PrefaultedMemory(KeyspaceArena arena)

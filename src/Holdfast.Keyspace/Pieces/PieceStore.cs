@@ -33,6 +33,10 @@ public sealed class PieceStore
             return;
         }
 
+        // Removed pieces are freed faster than new ones arrive.
+        long budget = 2L * piece.Bytes.Length;
+        _sessions.State.FreeAbandoned(ref budget);
+
         Span<byte> key = stackalloc byte[SessionKey.PieceSize];
         SessionKey.WritePiece(key, piece.Number, piece.Offset);
         _sessions.Put(key, piece.Bytes);
@@ -96,9 +100,12 @@ public sealed class PieceStore
 
     private void RemoveWithPrefix(ReadOnlySpan<byte> prefix)
     {
+        // Returning hundreds of megabytes to the system takes too long for one entry.
+        var removed = new RecordQueue(_sessions.State.Heap);
+        _sessions.State.Abandoned.Enqueue(removed);
         while (_sessions.FirstWithPrefix(prefix) is { IsNone: false } record)
         {
-            _sessions.Remove(record);
+            _sessions.Remove(record, removed);
         }
     }
 }

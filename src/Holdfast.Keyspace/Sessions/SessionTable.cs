@@ -211,7 +211,8 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
         return !first.IsNone && first.Key.StartsWith(prefix) ? first : Record.None;
     }
 
-    public void Remove(Record record)
+    /// <summary>Removes a record. Its memory is freed now, or else left in a queue.</summary>
+    public void Remove(Record record, RecordQueue? freedLater = null)
     {
         AbsenceCount -= SessionKey.IsAbsence(record.Key) ? 1 : 0;
         KeyPlace place = State.PlaceOf(record);
@@ -219,7 +220,11 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
         _recent.Forget(record);
         Count(record, sign: -1);
         State.Remove(place, record);
-        if (!held)
+        if (!held && freedLater is not null)
+        {
+            freedLater.Enqueue(record);
+        }
+        else if (!held)
         {
             State.Records.Free(record);
         }
@@ -250,17 +255,17 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
         AddOrReplace(place, stored, record);
     }
 
-    private void AddOrReplace(KeyPlace place, Record old, Record record)
+    private void AddOrReplace(KeyPlace place, Record old, Record record, bool hasSum = false)
     {
         Count(record, sign: 1);
         if (old.IsNone)
         {
-            State.Add(place, record);
+            State.Add(place, record, hasSum);
         }
         else
         {
             Count(old, sign: -1);
-            Replace(place, old, record);
+            Replace(place, old, record, hasSum);
         }
     }
 
@@ -295,10 +300,10 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
         output = output[bytes.Length..];
     }
 
-    private void Replace(KeyPlace place, Record old, Record replacement)
+    private void Replace(KeyPlace place, Record old, Record replacement, bool hasSum = false)
     {
         bool held = IsHeld(place, old);
-        State.Replace(place, old, replacement);
+        State.Replace(place, old, replacement, hasSum);
         if (!held)
         {
             State.Records.Free(old);

@@ -47,6 +47,9 @@ internal sealed class RecordStore
 
     public ExpiryCounter Expired { get; } = new();
 
+    /// <summary>The records that are being filled for commands that are not applied yet.</summary>
+    public List<StagedRecords> Staged { get; } = [];
+
     /// <inheritdoc cref="KeyspaceState.FeatureLevel"/>
     public uint FeatureLevel
     {
@@ -74,7 +77,10 @@ internal sealed class RecordStore
     /// <summary>The record that <see cref="TryGet"/> found last.</summary>
     public Record LastFound { get; private set; }
 
-    /// <summary>The bytes that operations have read, copied and hashed. Replicas may differ in it.</summary>
+    /// <summary>The bytes of strings and prepared transactions that were stored without being staged. Replicas may differ in it.</summary>
+    public long StoredBytes { get; set; }
+
+    /// <summary>The other bytes that operations have read, copied and hashed. Replicas may differ in it.</summary>
     public long TouchedBytes { get; set; }
 
     /// <inheritdoc cref="KeyspaceState.UsedBytes"/>
@@ -114,8 +120,32 @@ internal sealed class RecordStore
     /// <summary>Sets a key to a string. With <paramref name="showOld"/>, the old value stays valid until <see cref="FreeShown"/>.</summary>
     public void Put(scoped in KeyTarget target, scoped ReadOnlySpan<byte> value, ulong deadlineMs, bool showOld = false)
     {
+        if (ValueChain.IsLong(value.Length) && TakeStaged(Table, target.Slot, target.Key, head: [], value) is { IsNone: false } staged)
+        {
+            bool held = BeginReplacing(target, KeyType.String);
+            (staged.Revision, staged.DeadlineMs) = (Clock.NextRevision(), deadlineMs);
+            staged.Sum += StateSum.OfHead(target.Place.Hash, staged);
+            AddOrReplace(target, staged, held, showOld, hasSum: true);
+            History.AddPut(staged, Clock.TimeMs);
+            return;
+        }
+
         History.AddPut(Place(target, KeyType.String, isTree: false, value, deadlineMs, showOld), Clock.TimeMs);
-        TouchedBytes += value.Length;
+        StoredBytes += value.Length;
+    }
+
+    /// <inheritdoc cref="StagedRecords.Take"/>
+    public Record TakeStaged(RecordTable table, Slot slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> head, ReadOnlySpan<byte> bytes)
+    {
+        foreach (StagedRecords records in Staged)
+        {
+            if (records.Take(table, slot, key, head, bytes) is { IsNone: false } record)
+            {
+                return record;
+            }
+        }
+
+        return Record.None;
     }
 
     /// <summary>Sets a key's whole value, in place if the old record fits and nothing needs it. The caller adds the change.</summary>
@@ -124,20 +154,7 @@ internal sealed class RecordStore
     {
         RecordTable table = Table;
         Record old = target.Stored;
-        History.Causes.NotePrior(old, target.Record, type);
-        if (target.Record.IsNone)
-        {
-            Marks.NoteCreated(target.Place);
-        }
-
-        bool held = !old.IsNone && IsHeld(target.Place, old);
-        if (!old.IsNone && target.Record.IsNone)
-        {
-            // The expiry of the old record is a separate change, before this one.
-            Expired.CountRecord(old);
-            History.AddRemoval(ChangeKind.Expire, Clock.NextRevision(), target.Key, Clock.TimeMs);
-        }
-
+        bool held = BeginReplacing(target, type);
         bool inPlace = !old.IsNone && !held && !showOld && old.IsPlain(type) && !isTree && RecordHeap.FitsExactly(old, value.Length)
             && !IsInHistory(old);
         if (inPlace)
@@ -161,7 +178,7 @@ internal sealed class RecordStore
         else
         {
             record.DeadlineMs = deadlineMs;
-            AddOrReplace(target, record, held, showOld);
+            AddOrReplace(target, record, held, showOld, hasSum: false);
         }
 
         return record;
@@ -302,6 +319,7 @@ internal sealed class RecordStore
     /// <summary>Drops all records, cuts and changes. <see cref="Reclaim"/> then frees their memory.</summary>
     public void Close()
     {
+        Array.ForEach([.. Staged], static records => records.Clear());
         Cuts.EndAll();
         Tables.Close();
         History.Dispose();
@@ -310,16 +328,38 @@ internal sealed class RecordStore
 
     private static unsafe bool IsInHistory(Record record) => ValueChain.Of(record) != null;
 
-    private void AddOrReplace(scoped in KeyTarget target, Record record, bool held, bool showOld)
+    // Called before a key gets a whole new value. True if an undo or a snapshot takes its record over.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool BeginReplacing(scoped in KeyTarget target, KeyType type)
+    {
+        Record old = target.Stored;
+        History.Causes.NotePrior(old, target.Record, type);
+        if (target.Record.IsNone)
+        {
+            Marks.NoteCreated(target.Place);
+        }
+
+        bool held = !old.IsNone && IsHeld(target.Place, old);
+        if (!old.IsNone && target.Record.IsNone)
+        {
+            // The expiry of the old record is a separate change, before this one.
+            Expired.CountRecord(old);
+            History.AddRemoval(ChangeKind.Expire, Clock.NextRevision(), target.Key, Clock.TimeMs);
+        }
+
+        return held;
+    }
+
+    private void AddOrReplace(scoped in KeyTarget target, Record record, bool held, bool showOld, bool hasSum)
     {
         if (!target.Stored.IsNone)
         {
-            Table.Replace(target.Place, target.Stored, record);
+            Table.Replace(target.Place, target.Stored, record, hasSum);
             Dismiss(target.Stored, held, showOld);
             return;
         }
 
-        Table.Add(target.Place, record);
+        Table.Add(target.Place, record, hasSum);
         if (Undo.IsActive)
         {
             Undo.NoteAdded(target.Slot, target.Key);

@@ -46,7 +46,7 @@ internal sealed class RecordTable
 
     public HashTrie Hashes { get; }
 
-    /// <summary>Records held back for walks that were given up; they wait to be freed.</summary>
+    /// <summary>Records that wait to be freed: those held back for walks that were given up, and the pieces of a command.</summary>
     public Queue<RecordQueue> Abandoned { get; } = new();
 
     /// <summary>How many snapshot walks, cuts and long calls read it (<see cref="TableSet.Acquire"/>).</summary>
@@ -135,8 +135,8 @@ internal sealed class RecordTable
         _deadlines.Build();
     }
 
-    /// <summary>Adds a finished record whose key is not there.</summary>
-    public void Add(KeyPlace place, Record record)
+    /// <summary>Adds a finished record whose key is not there. See <see cref="Include"/> for <paramref name="hasSum"/>.</summary>
+    public void Add(KeyPlace place, Record record, bool hasSum = false)
     {
         Hashes.Insert(place, record);
         _keys.Insert(record);
@@ -148,7 +148,7 @@ internal sealed class RecordTable
         Fields.Add(record);
         Count++;
         Databases.CountKey(record, 1);
-        Include(place, record);
+        Include(place, record, hasSum);
     }
 
     /// <summary>Takes a record out of the indexes and sums; its memory is the caller's.</summary>
@@ -180,7 +180,7 @@ internal sealed class RecordTable
     }
 
     /// <summary>Puts a finished record in the place of one with the same key, whose memory is the caller's.</summary>
-    public void Replace(KeyPlace place, Record old, Record replacement)
+    public void Replace(KeyPlace place, Record old, Record replacement, bool hasSum = false)
     {
         Exclude(old);
         replacement.Use = old.Use;
@@ -205,7 +205,7 @@ internal sealed class RecordTable
 
         Fields.Remove(old);
         Fields.Add(replacement);
-        Include(place, replacement);
+        Include(place, replacement, hasSum);
     }
 
     /// <summary>Changes the deadline of a record that is not counted into the sums at the moment.</summary>
@@ -254,12 +254,12 @@ internal sealed class RecordTable
     public RecordLinks LinksOf(KeyPlace place, Record record) => new(
         Hashes.LinkOf(place, record), _keys.LinkOf(record), record.HasDeadline ? _deadlines.LinkOf(record) : default);
 
-    /// <summary>Counts a record into the sums.</summary>
-    public void Include(KeyPlace place, Record record)
+    /// <summary>Counts a record into the sums. It is hashed, unless its <see cref="Record.Sum"/> is right already.</summary>
+    public void Include(KeyPlace place, Record record, bool hasSum = false)
     {
         LogicalBytes += record.LogicalBytes;
         CountType(record.Type, 1);
-        record.Sum = SumOf(place, record);
+        record.Sum = hasSum ? record.Sum : SumOf(place, record);
         Checksum += record.Sum;
     }
 

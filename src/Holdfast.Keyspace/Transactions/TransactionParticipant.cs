@@ -72,7 +72,12 @@ internal sealed class TransactionParticipant(
         Run(body, _clock.TimeMs, BatchUse.Trial, ref result, output);
         if (result.Status == ApplyStatus.Applied)
         {
-            sessions.Note(body.Id, TransactionNoteKind.Intent, _clock.TimeMs, command.Value, untilMs: 0);
+            if (store.Staged.Count == 0 || !sessions.TryNoteStaged(body.Id, _clock.TimeMs, command.Value, store))
+            {
+                sessions.Note(body.Id, TransactionNoteKind.Intent, _clock.TimeMs, command.Value, untilMs: 0);
+                store.StoredBytes += command.Value.Length;
+            }
+
             KeepCut(body);
             locks.Lock(body);
         }

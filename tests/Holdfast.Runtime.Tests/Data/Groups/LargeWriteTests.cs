@@ -98,6 +98,26 @@ public sealed class LargeWriteTests : IDisposable
         AssertSettled();
     }
 
+    [Fact]
+    public void No_replica_copies_the_strings_of_a_large_batch_at_its_entry()
+    {
+        const int Strings = 20;
+        Form(static options => options with { PieceBytes = Large.Length, SliceSteps = 200 }, partitions: 1);
+        long[] before = [.. Replicas.Select(static replica => replica.Machine.State.Steps)];
+        for (int i = 0; i < Strings; i++)
+        {
+            _client.Add(Operation.Put, Key + i, Large + i);
+        }
+
+        Assert.Equal(FaultCode.None, _client.Send(Follower, Key + 0).Fault);
+
+        AssertSettled();
+        Assert.Equal(Large + 7, _client.Get(Leader, Key + 7));
+
+        // A key counts 32 steps, and so do 1,024 copied bytes.
+        Assert.All(Replicas.Zip(before), one => Assert.InRange(one.First.Machine.State.Steps - one.Second, 1, Strings * 64));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
