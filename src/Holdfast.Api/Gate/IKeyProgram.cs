@@ -72,7 +72,9 @@ public interface IKeyCopies
 
     /// <summary>
     /// Executes requests and writes a reply for each. Besides requests on keys, these may be <see cref="Operation.Listeners"/>, and
-    /// <see cref="Operation.List"/> and <see cref="Operation.Scan"/>, which cover all partitions and show no values.
+    /// <see cref="Operation.List"/> and <see cref="Operation.Scan"/>, which cover all partitions and show no values. A program that is not
+    /// portable may also send <see cref="Operation.Flush"/> and <see cref="Operation.Listing"/>. The results of its listings are the items
+    /// of the engine's final reply.
     /// </summary>
     void CarryOut(ReadOnlySpan<byte> requests, IBufferWriter<byte> replies);
 }

@@ -17,6 +17,7 @@ internal sealed class BatchRunner(
     private long _budget;
     private long _replyRoom;
     private bool _abortsOnLimits;
+    private bool _skipsChecks;
 
     /// <summary>The steps that operations have taken so far, apart from those that their functions count.</summary>
     public long Steps { get; private set; }
@@ -108,7 +109,6 @@ internal sealed class BatchRunner(
     private int Run(in Command batch, BatchUse use, uint otherResultBytes, bool keepsItems, ref ApplyResult result)
     {
         var operations = new BatchOperations(batch.Value);
-        bool skipsChecks = use == BatchUse.Flushed;
         Begin(use, store.MaxWorkBytes, otherResultBytes);
         listings.Begin(scope.MaxReplyBytes);
         for (int i = 0; i < batch.Limit; i++)
@@ -118,7 +118,7 @@ internal sealed class BatchRunner(
             {
                 AddListing(operation, use, keepsItems);
             }
-            else if (!(skipsChecks && IsCheck(operation)) && !TryRun(operation, batch.Mode == BatchMode.Atomic, keepsItems, ref result))
+            else if (!(_skipsChecks && IsCheck(operation)) && !TryRun(operation, batch.Mode == BatchMode.Atomic, keepsItems, ref result))
             {
                 return i;
             }
@@ -202,7 +202,7 @@ internal sealed class BatchRunner(
 
     private static bool IsRead(in Command operation) => operation.Kind is CommandKind.Get or CommandKind.Measure or CommandKind.Check;
 
-    private static bool IsCheck(in Command operation) => operation.Kind == CommandKind.Check
+    public static bool IsCheck(in Command operation) => operation.Kind == CommandKind.Check
         || (operation.Kind == CommandKind.Call && CallBody.FunctionOf(operation.Value) == Function.Fence);
 
     private static bool IsFailure(CommandKind kind, ApplyStatus status) => status switch
@@ -228,6 +228,7 @@ internal sealed class BatchRunner(
             budget = Math.Min(budget, Math.Max(KeyspaceOptions.MaxSmallBatchWorkBytes, 2L * resultLimit));
         }
 
+        _skipsChecks = use == BatchUse.Flushed;
         (_abortsOnLimits, _budget, _replyRoom) = (AbortsOnLimits(use), budget, scope.MaxReplyBytes - otherResultBytes);
     }
 
@@ -336,7 +337,7 @@ internal sealed class BatchRunner(
         Revision before = store.Clock.Revision;
         if (operation.Kind == CommandKind.Effects)
         {
-            item.Status = effects.Apply(operation.Value);
+            item.Status = effects.Apply(operation.Value, _skipsChecks);
         }
         else
         {

@@ -81,7 +81,9 @@ public sealed class EffectsRunner
     }
 
     /// <summary>Applies the effects up to the first operation that fails. The caller then undoes its batch.</summary>
-    internal ApplyStatus Apply(ReadOnlySpan<byte> body)
+    /// <param name="body">The effects.</param>
+    /// <param name="skipsChecks">Whether their transaction has flushed. Its trial has run the checks before that.</param>
+    internal ApplyStatus Apply(ReadOnlySpan<byte> body, bool skipsChecks = false)
     {
         ScriptEffects effects = ScriptEffects.Read(body);
         if (!TryTakeReceipts(effects.Receipts) || !(_runner.IsPrepared || HasListedNames(effects.Listings)))
@@ -92,6 +94,11 @@ public sealed class EffectsRunner
         for (var operations = new BatchOperations(effects.Operations); !operations.IsAtEnd;)
         {
             operations.Read(out Command operation);
+            if (skipsChecks && BatchRunner.IsCheck(operation))
+            {
+                continue;
+            }
+
             ApplyResult result = default;
             _store.FreeShown();
             _runner.Apply(operation, ref result);

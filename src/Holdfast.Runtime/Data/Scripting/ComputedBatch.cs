@@ -4,7 +4,6 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
-using Holdfast.Redis;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Scripting.Remote;
@@ -21,9 +20,6 @@ internal sealed class ComputedBatch : DraftJob
     // Copying so many bytes takes about as long.
     private const int ElementBytes = 512;
 
-    // Each listing goes through the keys that the batch has used before it, without a pause.
-    private const long MaxListedKeys = 1 << 22;
-
     private readonly EngineOptions _options;
     private readonly byte[] _request;
     private readonly ReplyHandler _onReply;
@@ -31,7 +27,6 @@ internal sealed class ComputedBatch : DraftJob
     private readonly ArrayBufferWriter<byte> _reply = new();
     private readonly BatchBuilder _next = new();
     private int _done;
-    private long _listedKeys;
 
     /// <summary>A job that has not run yet.</summary>
     /// <param name="options">The engine's options.</param>
@@ -96,7 +91,7 @@ internal sealed class ComputedBatch : DraftJob
 
         _items.ResetWrittenCount();
         Listings.Clear();
-        (_done, _listedKeys, Scope, Database) = (0, 0, TransactionFlags.None, 0);
+        (_done, Scope, Database) = (0, TransactionFlags.None, 0);
         Reply reply = Execute(workspace, Batch);
         if (reply is { Fault: FaultCode.ValueTooLarge, Outcome: Outcome.Done } || _items.WrittenCount > workspace.MaxReplyBytes)
         {
@@ -110,12 +105,16 @@ internal sealed class ComputedBatch : DraftJob
         if (reply.Fault == FaultCode.None)
         {
             reply.Payload = _items.WrittenSpan;
+            Listings.AddRange(workspace.OnDatabases?.Listings ?? []);
+            if (workspace.OnDatabases?.Flush is { } flush)
+            {
+                (Scope, Database) = (Scope | flush.Flags, flush.Database);
+            }
         }
         else
         {
             // The commit still checks the keys, since the failure follows from them.
             Scope = TransactionFlags.None;
-            Listings.Clear();
             workspace.GiveUp();
         }
 
@@ -144,22 +143,18 @@ internal sealed class ComputedBatch : DraftJob
                 return failure;
             }
 
-            if (operation.Operation == Operation.Listing)
+            if (operation.Operation == Operation.Cut)
             {
-                if ((_listedKeys += workspace.Keys.Count) > MaxListedKeys)
-                {
-                    return TransactionReplies.ReplyTooLong with
-                    {
-                        Payload = "the transaction has too many DBSIZE, KEYS, SCAN or RANDOMKEY commands for its number of keys"u8,
-                    };
-                }
-
-                AddListing(workspace, ListingQuery.Read(operation.Value));
+                SpreadBatch.WriteMoment(Id, _items);
+                Scope = TransactionFlags.Cuts;
             }
-            else if (!TryExecuteOnAll(workspace, operation))
+            else if (workspace.ExecuteOnDatabases(operation, _done) is { Fault: not FaultCode.None } refusal)
             {
-                ReadOnlySpan<byte> detail = "a transaction can flush either one database or all databases"u8;
-                return new Reply { Fault = FaultCode.BadRequest, Outcome = Outcome.NotApplied, Number = _done, Payload = detail };
+                return refusal;
+            }
+            else
+            {
+                default(BatchItem).Write(_items);
             }
 
             _done++;
@@ -202,36 +197,6 @@ internal sealed class ComputedBatch : DraftJob
         }
 
         _items.Advance(items.Length);
-    }
-
-    private void AddListing(Workspace workspace, ListingQuery query)
-    {
-        bool isFlushed = Scope.HasFlag(TransactionFlags.Flushes)
-            && (!Scope.HasFlag(TransactionFlags.OfDatabase) || Database == query.Database);
-        Listings.Add(new ListingMerge(query, _done, DraftChanges.Of(workspace, query, isFlushed)));
-        default(BatchItem).Write(_items);
-    }
-
-    private bool TryExecuteOnAll(Workspace workspace, in Request operation)
-    {
-        if (operation.Operation == Operation.Cut)
-        {
-            SpreadBatch.WriteMoment(Id, _items);
-            Scope |= TransactionFlags.Cuts;
-            return true;
-        }
-
-        TransactionFlags scope = TransactionFlags.Flushes | (operation.Argument > 0 ? TransactionFlags.OfDatabase : TransactionFlags.None);
-        byte database = (byte)Math.Max(0, operation.Argument - 1);
-        if (Scope.HasFlag(TransactionFlags.Flushes) && (scope != (Scope & ~TransactionFlags.Cuts) || database != Database))
-        {
-            return false;
-        }
-
-        (Scope, Database) = (Scope | scope, database);
-        workspace.Flush(key => !scope.HasFlag(TransactionFlags.OfDatabase) || KeyDatabase.Of(key) == database);
-        default(BatchItem).Write(_items);
-        return true;
     }
 
     // A command can pause only if the run has slices from its start. A wrong estimate never changes a result.

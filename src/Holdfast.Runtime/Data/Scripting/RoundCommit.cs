@@ -51,20 +51,24 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     /// <summary>The messages of the scripts.</summary>
     public RoundMessages Messages { get; } = new(services);
 
+    /// <summary>The flushes and listings of a transaction with scripts; null if there are none.</summary>
+    public DatabaseOperations? OnDatabases { get; private set; }
+
     /// <summary>Whether a key is changed, a receipt kept, or a message published.</summary>
     public bool HasEffects { get => field || !Messages.Requests.IsEmpty; private set; }
 
     /// <summary>Whether the scripts have used no key and need no receipt.</summary>
-    public bool IsEmpty => _acceptedRanges == 0 && _used.Count == 0;
+    public bool IsEmpty => _acceptedRanges == 0 && _used.Count == 0 && OnDatabases is null;
 
     /// <summary>Whether the batch needs <see cref="FeatureLevels.LeaderScripts"/>.</summary>
-    public bool IsNested => _mayNest && (HasEffects || _acceptedRanges > 0 || OperationCount > Limits.MaxSmallBatchOperations);
+    public bool IsNested =>
+        _mayNest && (HasEffects || _acceptedRanges > 0 || OnDatabases is not null || OperationCount > Limits.MaxSmallBatchOperations);
 
     /// <summary>Whether the batch fails if a key that one script wrote expires before the next script's change is applied.</summary>
     public bool DependsOnDeadlines { get; private set; }
 
     /// <summary>Whether the batch is a transaction over several partitions.</summary>
-    public bool IsSpread => _used.Count > 1;
+    public bool IsSpread => _used.Count > 1 || OnDatabases is not null;
 
     /// <summary>One changed key of each partition that has any.</summary>
     public IEnumerable<byte[]> WrittenKeys => _used.Select(static part => part.Written).OfType<byte[]>();
@@ -115,6 +119,8 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             }
         }
 
+        OnDatabases = workspace.IsGivenUp ? null : workspace.OnDatabases;
+        hasWritten |= OnDatabases?.Flush is not null;
         HasEffects |= hasWritten;
         _demand = workspace.IsGivenUp ? _demand : workspace.Demand;
         if (workspace.Slices is not null && EncodedBytes >= LargeCopies.MinBytes)
@@ -146,6 +152,12 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
                 .Write(Use(PartOf(range.Partition)).Listings ??= new());
         }
 
+        if (_used.Count == 0)
+        {
+            // The flush or listing needs a home, and effects that carry the round's age.
+            Use(PartOf(default));
+        }
+
         Part? home = _used.Find(part => services.Table.LocalReplica(part.Partition) is { Serves: true });
         return new Request
         {
@@ -162,6 +174,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     {
         ReleasePrefaulted();
         operations.GetSpan(EncodedBytes);
+        OnDatabases?.Write(operations);
         bool isNested = IsNested;
         foreach (Part part in _used)
         {

@@ -118,7 +118,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         // A message counts as a write, so that a retry doesn't publish it again.
         call.Accept(Commit.Messages.Accept(script) || hasWritten);
         Spanning += workspace.IsSpanning ? 1 : 0;
-        return !(workspace.IsGivenUp && workspace.Pending.Count > 0);
+        return !(workspace.IsGivenUp && workspace.Pending.Count > 0) && workspace.OnDatabases is null;
     }
 
     private static void OnInterrupted(ScriptCall call, IKeyProgram script)

@@ -138,8 +138,9 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
         HasWritten |= hasWritten;
     }
 
-    /// <summary>Replies with the results of the last run.</summary>
-    public void Complete(NodeId self) => Finish(new Reply { Number = _completed, ServedBy = self, Partition = Home, Payload = Payload });
+    /// <summary>Replies with the results of the last run. A program that runs at its caller lacks only those of its listings.</summary>
+    public void Complete(NodeId self, ReadOnlySpan<byte> listings) =>
+        Finish(new Reply { Number = _completed, ServedBy = self, Partition = Home, Payload = Forwarded is null ? listings : Payload });
 
     /// <summary>Sends the final reply.</summary>
     public void Finish(Reply reply)

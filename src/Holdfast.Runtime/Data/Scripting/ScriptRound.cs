@@ -374,7 +374,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         Request batch = commit.ToRequest();
         var sent = new SentCommit(
             commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.IsNested, commit.DependsOnDeadlines, workspace.Keys,
-            workspace.Listings.Ranges, commit.Messages);
+            workspace.Listings.Ranges, commit.Messages, commit.OnDatabases);
         _phase = Phase.Committing;
 
         // Only the queue retries a commit exactly once at another node. A forwarded call must not queue behind its sender's requests.
@@ -399,7 +399,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         if (reply.Outcome == Outcome.Done)
         {
             sent.Messages.ReportReceivers(reply.Payload);
-            Complete();
+            Complete(sent.OnDatabases is null ? default : sent.OnDatabases.ReadResults(reply.Payload, services.Table.Ranges!));
             Settle(sent.WrittenKeys);
         }
         else if (reply.Outcome == Outcome.Unknown)
@@ -537,10 +537,14 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         }
     }
 
-    private void Complete()
+    private void Complete(ReadOnlySpan<byte> listings = default)
     {
         services.Counts.AddSpanning(_spanning);
-        calls.ForEach(call => call.Complete(services.Self));
+        foreach (ScriptCall call in calls)
+        {
+            call.Complete(services.Self, listings);
+        }
+
         End();
     }
 

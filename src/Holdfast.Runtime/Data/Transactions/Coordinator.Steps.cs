@@ -285,9 +285,9 @@ internal sealed partial class Coordinator
         {
             EndRound(transaction, transaction.Plan!);
         }
-        else if (transaction.Batch.HasListings)
+        else if (transaction.Batch.NeedsAllPrepares)
         {
-            DecideWithListings(transaction);
+            DecideWithReply(transaction);
         }
         else if (transaction.Round?.FindOversized() is { } oversized)
         {
@@ -308,7 +308,7 @@ internal sealed partial class Coordinator
     }
 
     /// <summary>Completes the reply before the decision, so that nothing can fail after the commit.</summary>
-    private void DecideWithListings(Transaction transaction)
+    private void DecideWithReply(Transaction transaction)
     {
         ReadOnlyMemory<byte> items = transaction.IsComputed
             ? transaction.Batch.WithListings(transaction.Computed[Reply.HeaderBytes..])

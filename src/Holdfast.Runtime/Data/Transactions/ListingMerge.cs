@@ -15,6 +15,9 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
 {
     public int Index => index;
 
+    /// <summary>False if the draft has flushed the database before it.</summary>
+    public bool ReadsStoredKeys => !draft.IsFlushed;
+
     /// <summary>Whether its work grows with the number of keys.</summary>
     public bool WalksKeys => query.Kind == ListingKind.Keys && !draft.IsFlushed;
 
@@ -69,6 +72,25 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
         new BatchItem { Flags = BatchItemFlags.HasPayload, Number = number, Payload = names.Payload }.Write(result);
         Result = result.WrittenMemory;
         return null;
+    }
+
+    /// <summary>
+    /// Returns the encoded item if the draft is not the coordinator's. It takes the coordinator's result for <see cref="EncodeStep"/>
+    /// from the items of the commit. Nothing may fail any more, so the keys that the draft has added don't count toward the limits.
+    /// </summary>
+    public ReadOnlySpan<byte> MergeCommitted(scoped ref ReadOnlySpan<byte> items, SlotRanges ranges)
+    {
+        ListingQuery unlimited = query.Kind == ListingKind.Keys ? query with { MaxKeys = int.MaxValue, MaxBytes = long.MaxValue } : query;
+        var last = new ListingMerge(unlimited, index, draft);
+        if (ReadsStoredKeys)
+        {
+            ReadOnlySpan<byte> stored = items;
+            Invariant.Require(BatchItem.TryRead(ref items, out _), "a commit has an item for each listing");
+            last.Shares.Add((default, stored[..^items.Length].ToArray()));
+        }
+
+        Invariant.Require(last.Merge(ranges) is null, "a listing without limits doesn't fail");
+        return last.Result.Span;
     }
 
     private static BatchItem ItemOf(ReadOnlyMemory<byte> share)
@@ -127,9 +149,11 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
         return next;
     }
 
-    // Draws a partition or the draft by the number of its keys, and tries the others if it has no key left.
+    // Draws a partition or the draft by the number of its keys, and tries the others if it has no key left. Returns the number of keys.
     private long MergeRandom(ListedNames names)
     {
+        // Another node's draft needs all candidates, since it may have deleted some.
+        int maxNames = query.MaxKeys > 1 ? int.MaxValue : 1;
         var random = new SeededRandom(~(ulong)query.Position);
         long total = Shares.Sum(static share => ItemOf(share.Item).Number) + draft.Shown.Count;
         long drawn = (long)(random.NextUInt64() % (ulong)Math.Max(total, 1));
@@ -139,12 +163,12 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
             first++;
         }
 
-        for (int i = 0; i <= Shares.Count && names.Count == 0; i++)
+        for (int i = 0; i <= Shares.Count && names.Count < maxNames; i++)
         {
             int source = (first + i) % (Shares.Count + 1);
             if (source < Shares.Count)
             {
-                AddStored(ItemOf(Shares[source].Item).Payload, names, maxNames: 1);
+                AddStored(ItemOf(Shares[source].Item).Payload, names, maxNames);
             }
             else if (draft.Shown.Count > 0)
             {
@@ -152,6 +176,6 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
             }
         }
 
-        return names.Count;
+        return total;
     }
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
@@ -31,7 +32,14 @@ internal sealed class RequestAges(ClusterClock clock, NodeId self, int engine)
             return StepRequest.BodyOf(request).Age;
         }
 
-        _ = Request.TryRead(request.Operation == Operation.Batch ? request.Value : default, out Request first, out _);
+        ReadOnlySpan<byte> rest = request.Operation == Operation.Batch ? request.Value : default;
+        Request first;
+        while (Request.TryRead(rest, out first, out int consumed) == OperationStatus.Done
+            && first.Operation is Operation.Listing or Operation.Flush)
+        {
+            rest = rest[consumed..];
+        }
+
         return first is { Operation: Operation.Effects, Revision.Value: > 0 } ? new(first.Revision.Value, (ulong)first.Argument) : null;
     }
 }

@@ -21,6 +21,7 @@ internal sealed class SpreadBatch
     // By the index that the parts know them by.
     private Dictionary<int, ListingMerge>? _listings;
     private int _count;
+    private int _flushIndex;
 
     private SpreadBatch()
     {
@@ -40,6 +41,12 @@ internal sealed class SpreadBatch
 
     /// <summary>Whether it has an <see cref="Operation.Listing"/>.</summary>
     public bool HasListings => _listings is not null;
+
+    /// <summary>The flush of a transaction with scripts; null if there is none. Other batches with a flush run on a draft.</summary>
+    public FlushScope? Flush { get; private set; }
+
+    /// <summary>Whether its reply is made of the results of the prepares, because the commit doesn't give them again.</summary>
+    public bool NeedsAllPrepares => HasListings || Flush is not null;
 
     /// <summary>Whether the work of a listing grows with the number of keys.</summary>
     public bool WalksKeys => _listings?.Values.Any(static listing => listing.WalksKeys) == true;
@@ -75,6 +82,10 @@ internal sealed class SpreadBatch
             {
                 spread.Add(new ListingMerge(ListingQuery.Read(operation.Value), spread._count, new DraftChanges()), ranges);
             }
+            else if (operation.Operation == Operation.Flush && BatchCheck.HasEffects(batch))
+            {
+                (spread.Flush, spread._flushIndex) = (FlushScope.Of(operation), spread._count++);
+            }
             else if (KeysPlace.Of(operation, ranges, partitionBy) is { } partition)
             {
                 ReadOnlyMemory<byte> lasting = isShared ? shared.AsMemory(shared.Count - rest.Length, consumed) : default;
@@ -88,7 +99,7 @@ internal sealed class SpreadBatch
             rest = rest[consumed..];
         }
 
-        if (spread.Cuts)
+        if (spread.Cuts || spread.Flush is not null)
         {
             spread.ReachAll(ranges.Partitions);
         }
@@ -193,6 +204,13 @@ internal sealed class SpreadBatch
             var moment = new ArrayBufferWriter<byte>(MomentBytes);
             WriteMoment(id, moment);
             _cuts.ForEach(index => items[index] = moment.WrittenMemory);
+        }
+
+        if (Flush is not null)
+        {
+            var flushed = new ArrayBufferWriter<byte>(BatchItem.HeaderBytes);
+            default(BatchItem).Write(flushed);
+            items[_flushIndex] = flushed.WrittenMemory;
         }
 
         _parts.ForEach(part => Place(part, part.Items, items));

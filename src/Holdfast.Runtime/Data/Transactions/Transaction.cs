@@ -73,16 +73,17 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public bool IsComputed { get; } = batch is null;
 
     /// <summary>Whether the home partition prepares too, because the coordinator needs all results before the decision.</summary>
-    public bool PreparesHome => IsPlanned || Batch.HasListings;
+    public bool PreparesHome => IsPlanned || Batch.NeedsAllPrepares;
 
     /// <summary>Whether its reply is <see cref="Computed"/>, and not made of the results of its commit.</summary>
-    public bool HasComputedReply => IsComputed || Batch.HasListings;
+    public bool HasComputedReply => IsComputed || Batch.NeedsAllPrepares;
 
     /// <summary>What the present attempt does to all keys, if anything.</summary>
-    public TransactionFlags Scope { get; private set; } = batch is { Cuts: true } ? TransactionFlags.Cuts : TransactionFlags.None;
+    public TransactionFlags Scope { get; private set; } =
+        batch?.Flush?.Flags ?? (batch is { Cuts: true } ? TransactionFlags.Cuts : TransactionFlags.None);
 
     /// <summary>The numbered database that <see cref="Scope"/> is about, if it is about one.</summary>
-    public byte Database { get; private set; }
+    public byte Database { get; private set; } = batch?.Flush?.Database ?? 0;
 
     /// <summary>Whether its request has <see cref="Api.Request.Messages"/>.</summary>
     public bool HasMessages { get; } = !request.Decode().Messages.IsEmpty;

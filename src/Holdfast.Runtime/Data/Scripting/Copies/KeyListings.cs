@@ -187,7 +187,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
         }
 
         range.Digest += (range.Replica?.Machine.State ?? workspace.CreateState()).Effects.HashOf(name);
-        if (!workspace.HasChanged(name))
+        if (!workspace.HasChanged(name) && !workspace.IsFlushed(name))
         {
             Show(name, type);
         }

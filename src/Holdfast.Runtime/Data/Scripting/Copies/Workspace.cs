@@ -33,7 +33,6 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     private readonly ulong _nowMs;
     private ScratchSpace? _scratch;
     private RemoteCalls? _remote;
-    private Predicate<byte[]>? _isFlushed;
     private HashSet<Revision>? _flushes;
     private PartitionId? _firstPartition;
     private long _requestsAfterMiss;
@@ -66,6 +65,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     /// <summary>The ranges that were listed.</summary>
     public KeyListings Listings { get; }
+
+    /// <summary>The flushes and listings of a transaction; null if it has none. No other program shares the run with those.</summary>
+    public DatabaseOperations? OnDatabases { get; private set; }
 
     /// <summary>The copies; null while there are none.</summary>
     public KeyspaceState? State => _scratch?.State;
@@ -196,11 +198,11 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Whether a change in the history of <see cref="State"/> only copied a key.</summary>
     public bool IsCopy(Revision revision) => _realRevisions.ContainsKey(revision);
 
-    /// <summary>Whether a change in the history of <see cref="State"/> stands for <see cref="Flush"/>.</summary>
+    /// <summary>Whether a change in the history of <see cref="State"/> stands for a flush.</summary>
     public bool IsFlush(Revision revision) => _flushes?.Contains(revision) == true;
 
     /// <summary>Whether the run has flushed the database of a key.</summary>
-    public bool IsFlushed(ReadOnlySpan<byte> name) => _isFlushed?.Invoke(name.ToArray()) == true;
+    public bool IsFlushed(ReadOnlySpan<byte> name) => OnDatabases?.Flush?.Covers(KeyDatabase.Of(name)) == true;
 
     /// <summary>Whether only a key's leader has its current value.</summary>
     public bool IsRemote(ScriptKey key) => key.Remote is { } remote && (remote.HasWritten || !HasChanged(key));
@@ -250,11 +252,23 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             case Operation.List or Operation.Scan:
                 _remote?.BeforeListing();
                 return Listings.Execute(request);
+            case Operation.Flush or Operation.Listing when ScriptNumber > 1:
+                Problem ??= "a transaction on a whole database runs alone";
+                return Unsupported();
+            case Operation.Flush or Operation.Listing when _services.FeatureLevel() >= FeatureLevels.Listings:
+                return ExecuteOnDatabases(request, index: 0);
             case Operation.Batch:
                 return ExecuteBatch(request, mayBeRemote: true);
             default:
                 return !TryName(request) ? Unsupported() : NamesRemoteKey() ? _remote!.Execute(request, request) : ExecuteNamed(request);
         }
+    }
+
+    /// <inheritdoc cref="DatabaseOperations.Execute"/>
+    public Reply ExecuteOnDatabases(scoped Request operation, int index)
+    {
+        NeedsCommit = true;
+        return (OnDatabases ??= new DatabaseOperations(this)).Execute(operation, index);
     }
 
     /// <summary>As <see cref="Execute"/>, for a request on keys. A remote key is fetched if the request needs more than its copy.</summary>
@@ -332,13 +346,11 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         }
     }
 
-    /// <summary>Deletes all keys that match, including those that are not open yet. The caller must commit the flush itself.</summary>
-    public void Flush(Predicate<byte[]> matches)
+    /// <summary>Applies a flush to the keys that are open. The others are found to be absent when they are opened.</summary>
+    public void DeleteOpenKeys(FlushScope flush)
     {
-        _isFlushed = matches;
-
         // The keyspace's own flush would drop borrowed blocks without returning them.
-        foreach (ScriptKey key in Keys.Where(key => matches(key.Name)))
+        foreach (ScriptKey key in Keys.Where(key => flush.Covers(KeyDatabase.Of(key.Name))))
         {
             (key.IsFlushed, key.MayBeChanged, key.Remote, key.Committed) = (true, true, null, Revision.None);
             if (Scratch.Execute(new Request { Operation = Operation.Delete, Key = key.Name }, _nowMs).Number > 0)
@@ -496,7 +508,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         _byName.Add(key.Name, key);
         Keys.Add(key);
         (_cost, _keyBytes) = (_cost + KeyCost, _keyBytes + KeyOverheadBytes + name.Length);
-        if (_isFlushed?.Invoke(key.Name) == true)
+        if (IsFlushed(name))
         {
             (key.IsFlushed, key.MayBeChanged, key.IsChecked) = (true, true, true);
         }

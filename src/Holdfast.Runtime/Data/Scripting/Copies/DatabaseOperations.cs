@@ -1,0 +1,79 @@
+using System.Buffers;
+using Holdfast.Api;
+using Holdfast.Placement;
+using Holdfast.Redis;
+using Holdfast.Runtime.Data.Transactions;
+
+namespace Holdfast.Runtime.Data.Scripting.Copies;
+
+/// <summary>
+/// The flushes and listings of a transaction that runs on a draft. A draft holds only the keys that it has used, so the partitions do
+/// this work in the commit: first the listings, then the checks, the flush and the changes (docs/adr/0078).
+/// </summary>
+internal sealed class DatabaseOperations(Workspace workspace)
+{
+    // Each listing goes through the keys that the run has used before it, without a pause.
+    private const long MaxListedKeys = 1 << 22;
+
+    private long _listedKeys;
+
+    /// <summary>What the commit flushes; null if nothing.</summary>
+    public FlushScope? Flush { get; private set; }
+
+    /// <summary>The listings, in their order.</summary>
+    public List<ListingMerge> Listings { get; } = [];
+
+    /// <summary>Executes a flush or a listing with this index in its batch. A listing gets its result only in the commit.</summary>
+    public Reply Execute(scoped Request operation, int index) =>
+        operation.Operation == Operation.Flush ? Add(FlushScope.Of(operation), index) : Add(ListingQuery.Read(operation.Value), index);
+
+    /// <summary>Writes the operations with which the commit of a transaction with scripts starts.</summary>
+    public void Write(IBufferWriter<byte> commit)
+    {
+        foreach (ListingMerge listing in Listings.Where(static listing => listing.ReadsStoredKeys))
+        {
+            commit.Write(listing.EncodeStep());
+        }
+
+        Flush?.ToRequest().Write(commit);
+    }
+
+    /// <summary>Returns an item for each listing, from the items of that commit.</summary>
+    public ReadOnlySpan<byte> ReadResults(ReadOnlySpan<byte> items, SlotRanges ranges)
+    {
+        var results = new ArrayBufferWriter<byte>();
+        foreach (ListingMerge listing in Listings)
+        {
+            results.Write(listing.MergeCommitted(ref items, ranges));
+        }
+
+        return results.WrittenSpan;
+    }
+
+    private Reply Add(FlushScope flush, int index)
+    {
+        if (Flush is { IsOfAll: false } earlier && !flush.IsOfAll && flush != earlier)
+        {
+            ReadOnlySpan<byte> detail = "a transaction can flush either one database or all databases"u8;
+            return new Reply { Fault = FaultCode.BadRequest, Outcome = Outcome.NotApplied, Number = index, Payload = detail };
+        }
+
+        Flush = Flush is { IsOfAll: true } ? Flush : flush;
+        workspace.DeleteOpenKeys(flush);
+        return default;
+    }
+
+    private Reply Add(ListingQuery query, int index)
+    {
+        if ((_listedKeys += workspace.Keys.Count) > MaxListedKeys)
+        {
+            return TransactionReplies.ReplyTooLong with
+            {
+                Payload = "the transaction has too many DBSIZE, KEYS, SCAN or RANDOMKEY commands for its number of keys"u8,
+            };
+        }
+
+        Listings.Add(new ListingMerge(query, index, DraftChanges.Of(workspace, query, Flush?.Covers(query.Database) == true)));
+        return default;
+    }
+}
