@@ -42,7 +42,7 @@ public static class FeatureLevels
     /// <summary>The first level at which a forwarded script may have entries in KEYS that are too long to be keys.</summary>
     public const uint DataInKeys = 18;
 
-    /// <summary>The first level at which the result of a forwarded script can include its commands, for MONITOR.</summary>
+    /// <summary>The first level at which the result of a forwarded script reports on its commands, for MONITOR and tracking.</summary>
     public const uint MonitoredScripts = 18;
 
     /// <summary>The first level at which a batch may carry pub/sub messages for its leader to publish.</summary>

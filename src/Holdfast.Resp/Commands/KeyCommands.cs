@@ -267,6 +267,7 @@ internal static class KeyCommands
         if (session.QueuingInto is { } transaction)
         {
             transaction.Join(partition: null);
+            transaction.Queue!.AuditedCommand = session.Replies.Spec!.FullName;
             transaction.Take(ReplyShape.Ok, new Request { Operation = Operation.Flush, Argument = database });
             return;
         }

@@ -189,7 +189,7 @@ internal static class KeyRows
             Limits = "works by renaming every key, so the two databases may hold at most 3,333 keys combined",
             Complexity = "O(N) where N is the number of keys in both databases.",
             OverPartitions = true,
-            InTransaction = TransactionRule.Last,
+            InTransaction = TransactionRule.Queued,
         },
         new("dbsize", 1, CommandTraits.ReadOnly | CommandTraits.Fast, KeyCommands.DbSize)
         {

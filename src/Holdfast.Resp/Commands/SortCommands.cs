@@ -101,6 +101,9 @@ internal static class SortCommands
         }
 
         StoredScript script = session.Server.Scripts.Load("return redis.pcall(unpack(ARGV))"u8, isKept: false, out _)!;
-        return new ScriptRun(ScriptCaller.Of(session), script, keys, words, isReadOnly: !mayStore);
+        return new ScriptRun(ScriptCaller.Of(session), script, keys, words, isReadOnly: !mayStore)
+        {
+            Report = ScriptReport.Of(ScriptReport.PartsFor(session)),
+        };
     }
 }

@@ -25,6 +25,13 @@ internal sealed class KeyMissBatch
         }
     }
 
+    /// <summary>Takes the keys that another node has encoded, instead of its own.</summary>
+    public void Replace(ReadOnlySpan<byte> encoded)
+    {
+        Clear();
+        _bytes.Write(encoded);
+    }
+
     /// <summary>Removes all keys.</summary>
     public void Clear() => _bytes.ResetWrittenCount();
 }

@@ -35,7 +35,7 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
     /// <summary>The messages of the present run, as requests: nobody gets them before its changes are made.</summary>
     public IBufferWriter<byte>? Messages { get; set; }
 
-    /// <inheritdoc cref="ScriptRun.Misses"/>
+    /// <inheritdoc cref="ScriptReport.Misses"/>
     public KeyMissBatch? Misses { get; set; }
 
     /// <summary>The bytes of the messages since this was last reset.</summary>

@@ -1,5 +1,4 @@
 using Holdfast.Access;
-using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp.Scripts;
 
@@ -8,14 +7,12 @@ namespace Holdfast.Resp.Scripts;
 /// <param name="Login">The caller's login.</param>
 /// <param name="Database">The database that it starts in.</param>
 /// <param name="Resp3">Whether the result is in RESP3.</param>
-/// <param name="Tracking">What the caller tracks; null if it caches nothing.</param>
-internal readonly record struct ScriptCaller(
-    Func<RespServer> Server, Login Login, int Database, bool Resp3, TrackingClient? Tracking = null)
+internal readonly record struct ScriptCaller(Func<RespServer> Server, Login Login, int Database, bool Resp3)
 {
     /// <summary>The caller of a session's current command.</summary>
     public static ScriptCaller Of(RespSession session)
     {
         SessionContext context = session.Context;
-        return new(() => context.Server, session.Login, session.Database, session.Client.Resp3, session.Tracking);
+        return new(() => context.Server, session.Login, session.Database, session.Client.Resp3);
     }
 }

@@ -45,6 +45,9 @@ internal sealed class ScriptCalls : IRespOutput
     /// <summary>The database of the script's next command.</summary>
     public int Database => _session?.Client.Database ?? 0;
 
+    /// <summary>The size of the last command's reply.</summary>
+    public long ReplyBytes => _reply.Bytes;
+
     /// <summary>Begins a run of a script on copies.</summary>
     public void Begin(ScriptRun run, IKeyCopies copies)
     {
@@ -56,7 +59,7 @@ internal sealed class ScriptCalls : IRespOutput
             _session.Access.IsFraming = true;
         }
 
-        (_gate.Copies, _gate.Messages, _gate.Misses, _gate.Seed) = (copies, run.Messages, run.Misses, run.Seed);
+        (_gate.Copies, _gate.Messages, _gate.Misses, _gate.Seed) = (copies, run.Messages, run.Report?.Misses, run.Seed);
         _session.Client.Database = run.Database;
     }
 

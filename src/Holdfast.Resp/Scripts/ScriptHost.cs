@@ -178,9 +178,9 @@ internal sealed class ScriptHost
             return;
         }
 
-        _run!.Tracking?.OnScriptCall(_run, _command.Command);
-        _run.MonitorLines?.Add(_server.Clock.UnixTimeMicroseconds, _calls.Database, "lua", spec!, _command.Command);
+        _run!.Report?.AddCommand(_run, _server.Clock, _calls.Database, spec!, _command.Command);
         LuaValue reply = _calls.Call(_command.Command, _repliesInResp3, isResultUsed: !call.DiscardsResults, _budget!);
+        _run.Report?.AddTraffic(_command.Command.Bytes + _calls.ReplyBytes);
         if (reply["err"u8] is { Type: LuaType.String } error)
         {
             _run.WasDenied |= error.Bytes.StartsWith("NOPERM"u8);

@@ -30,7 +30,7 @@ internal sealed class ScriptLauncher(
 
     /// <summary>Whether a command is a script that can join those that are being collected.</summary>
     public bool CanAppend(CommandSpec? spec, in RespCommand command) =>
-        spec is { RunsScript: true } && spec.TakesCount(command.Count) && host.Tracking is null
+        spec is { RunsScript: true } && spec.TakesCount(command.Count)
         && _scripts.Count < MaxScripts && _bytes < MaxBytes && CanJoin(PlaceOf(spec, command));
 
     /// <summary>Makes the current command a pending script. It starts with the next <see cref="Submit"/>.</summary>
@@ -45,10 +45,15 @@ internal sealed class ScriptLauncher(
             _last.Run.Next = run;
         }
 
-        host.Tracking?.OnScripts();
+        if (run.TracksReads)
+        {
+            host.Tracking!.BeforeScripts();
+        }
+
         _bytes += run.Bytes;
         _scripts.Enqueue(_last = (replies.Next, run));
-        replies.Add(new ScriptReply(run, requests) { Number = replies.Next, IsWrite = !run.IsReadOnly, Outstanding = 1 }, exclusive: false);
+        ScriptReply reply = new(run, requests, host.Tracking?.Writes) { Number = replies.Next, IsWrite = !run.IsReadOnly, Outstanding = 1 };
+        replies.Add(reply, exclusive: false);
     }
 
     /// <summary>Sends the collected scripts to the engine, or those that its last reply did not cover.</summary>

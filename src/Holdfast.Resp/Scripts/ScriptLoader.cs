@@ -21,7 +21,6 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
     private const byte ReadOnlyBit = 1;
     private const byte Resp3Bit = 2;
     private const byte FunctionBit = 4;
-    private const byte MonitoredBit = 8;
 
     // Sending a short source costs less than finding out that the leader lacks it.
     private const int ShortSourceBytes = 256;
@@ -29,9 +28,8 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
     /// <summary>See <see cref="IPortableProgram.TryWriteCall"/>.</summary>
     public static bool TryWrite(ScriptRun first, RespServer server, IBufferWriter<byte> output, bool withSource)
     {
-        // Tracked keys, rate limits and key misses are kept by the caller's node.
         Login login = first.Login;
-        if (first.Tracking is not null || login.IsNobody || login.User.Limits != UserLimits.None || !server.Access.IsCurrent(login))
+        if (login.IsNobody || !server.Access.IsCurrent(login))
         {
             return false;
         }
@@ -42,8 +40,8 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         for (ScriptRun? run = first; run is not null; run = run.Next)
         {
             StoredScript script = run.Script;
-            if (run.Login != login || run.Misses is not null
-                || (run.MonitorLines is not null && !HasLevel(server, FeatureLevels.MonitoredScripts))
+            if (run.Login != login
+                || (run.Report is not null && !HasLevel(server, FeatureLevels.MonitoredScripts))
                 || (run.KeyNames.Count < run.Keys.Length && !HasLevel(server, FeatureLevels.DataInKeys))
                 || (script.IsFunction && !ReferenceEquals(functions.Find(script.Name), script)))
             {
@@ -117,7 +115,7 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         int lengths = (4 + run.Keys.Length + run.Arguments.Length) * sizeof(uint);
         var writer = new ByteWriter(output.GetSpan(2 + lengths + name.Length + source.Length + run.Bytes));
         writer.Byte((byte)((run.IsReadOnly ? ReadOnlyBit : 0) | (run.Resp3 ? Resp3Bit : 0) | (run.Script.IsFunction ? FunctionBit : 0)
-            | (run.MonitorLines is null ? 0 : MonitoredBit)));
+            | (byte)(run.Report?.Parts ?? ReportParts.None)));
         writer.Byte((byte)run.Database);
         writer.Bytes32(name);
         writer.Bytes32(source);
@@ -157,7 +155,7 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         var caller = new ScriptCaller(() => server, login, database, (flags & Resp3Bit) != 0);
         return script is null || reader.Failed ? null : new ScriptRun(caller, script, keys, arguments, (flags & ReadOnlyBit) != 0)
         {
-            MonitorLines = (flags & MonitoredBit) != 0 ? new() : null,
+            Report = ScriptReport.Of((ReportParts)flags & ReportParts.All),
         };
     }
 

@@ -1,16 +1,28 @@
 using Holdfast.Api;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp.Scripts;
 
 /// <summary>The reply to a command that runs a script: what the last run gave, once its changes are made.</summary>
-internal sealed class ScriptReply(ScriptRun run, RequestSender requests) : GatheredReply
+internal sealed class ScriptReply(ScriptRun run, RequestSender requests, OwnWrites? ownWrites) : GatheredReply
 {
+    /// <inheritdoc/>
+    protected override byte[] OnFault(in Reply reply)
+    {
+        if (reply.Outcome != Outcome.NotApplied && IsWrite)
+        {
+            ownWrites?.OnUnknownKeys(Number);
+        }
+
+        return base.OnFault(reply);
+    }
+
     /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
-        run.Publish(requests);
+        run.OnCommitted(session, requests, Number);
         return true;
     }
 

@@ -2,9 +2,6 @@ using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Clients;
-using Holdfast.Resp.PubSub;
-using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp.Scripts;
 
@@ -19,7 +16,6 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
 {
     private readonly ArrayBufferWriter<byte> _result = new(64);
     private readonly ArrayBufferWriter<byte> _messages = new();
-    private bool _hasTrackedKeys;
 
     /// <summary>The script.</summary>
     public StoredScript Script => script;
@@ -48,22 +44,16 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <summary>Whether the result is in RESP3.</summary>
     public bool Resp3 => caller.Resp3;
 
-    /// <summary>What its caller tracks; null when that caches nothing.</summary>
-    public TrackingClient? Tracking => caller.Tracking;
-
-    /// <summary>Whether what it reads is tracked.</summary>
-    public bool TracksReads { get; } = caller.Tracking is { TracksReads: true };
-
     /// <summary>
     /// The seed of <c>math.random</c> and of commands like SPOP. All its runs have the same, so that they name the same keys.
     /// </summary>
     public long Seed { get; } = Random.Shared.NextInt64();
 
-    /// <summary>The commands of its last run, if there was a monitor when it was called; otherwise null.</summary>
-    public MonitorLines? MonitorLines { get; init; }
+    /// <summary>What its caller's node needs to know about its commands; null if nothing.</summary>
+    public ScriptReport? Report { get; init; }
 
-    /// <summary>The keys that its last run did not find, if <c>keymiss</c> events were on when it was called; otherwise null.</summary>
-    public KeyMissBatch? Misses { get; init; }
+    /// <summary>Whether its caller tracks what it reads.</summary>
+    public bool TracksReads => Report?.Parts.HasFlag(ReportParts.ReadKeys) == true;
 
     /// <summary>Its replies to TIME.</summary>
     public RepeatedTimes Times { get; } = new();
@@ -95,14 +85,6 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <summary>The bytes that come with the call.</summary>
     public int Bytes { get; } = LengthOf(keys) + LengthOf(arguments);
 
-    /// <summary>All of <see cref="KeyNames"/> the first time, then none: as in Redis, they are tracked once the script reads anything.</summary>
-    public IReadOnlyList<byte[]> TakeUntrackedKeys()
-    {
-        IReadOnlyList<byte[]> untracked = _hasTrackedKeys ? [] : KeyNames;
-        _hasTrackedKeys = true;
-        return untracked;
-    }
-
     /// <inheritdoc/>
     public void MoveMessages(IBufferWriter<byte> commit)
     {
@@ -110,13 +92,12 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
         _messages.ResetWrittenCount();
     }
 
-    /// <summary>Shows monitors the script's commands and publishes its <c>keymiss</c> events, once its changes have committed.</summary>
-    public void Publish(RequestSender requests)
+    /// <summary>Its changes have committed. It belongs to the pending command with this number.</summary>
+    public void OnCommitted(RespSession session, RequestSender requests, ulong command)
     {
         // The script still has messages only below FeatureLevels.CommitMessages.
         requests.Append(_messages.WrittenSpan);
-        caller.Server().MonitorFeed.Add(MonitorLines);
-        KeyMisses.Publish(caller.Server(), Misses);
+        Report?.Apply(session, command);
     }
 
     /// <inheritdoc/>
@@ -134,8 +115,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <inheritdoc/>
     public bool TryWriteResult(IBufferWriter<byte> output)
     {
-        int bytes = sizeof(uint) + _result.WrittenCount + _messages.WrittenCount
-            + (MonitorLines is null ? 0 : sizeof(uint) + MonitorLines.Written.Length);
+        int bytes = sizeof(uint) + _result.WrittenCount + _messages.WrittenCount + (Report?.Bytes ?? 0);
         if (WasDenied || bytes > ScriptReceipt.MaxReplyBytes)
         {
             return false;
@@ -143,11 +123,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
 
         var writer = new ByteWriter(output.GetSpan(bytes));
         writer.Bytes32(_result.WrittenSpan);
-        if (MonitorLines is not null)
-        {
-            writer.Bytes32(MonitorLines.Written);
-        }
-
+        Report?.Write(ref writer);
         writer.Bytes(_messages.WrittenSpan);
         output.Advance(bytes);
         return true;
@@ -160,7 +136,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
         _result.ResetWrittenCount();
         _messages.ResetWrittenCount();
         _result.Write(reader.Bytes32());
-        MonitorLines?.Replace(reader.Bytes32());
+        Report?.Read(ref reader);
         _messages.Write(result[^reader.Remaining..]);
     }
 
@@ -172,8 +148,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     {
         Times.Begin(copies.Version);
         WasDenied = false;
-        MonitorLines?.Clear();
-        Misses?.Clear();
+        Report?.Clear();
         _result.ResetWrittenCount();
         _messages.ResetWrittenCount();
         copies.SetFullMemoryRule(script.FullMemoryRule);

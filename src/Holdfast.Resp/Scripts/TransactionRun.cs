@@ -12,7 +12,7 @@ namespace Holdfast.Resp.Scripts;
 /// <param name="Run">The script.</param>
 internal readonly record struct QueuedScript(int OperationBytes, ScriptRun Run);
 
-/// <summary>A transaction with scripts: they and the operations between them run on the same copies.</summary>
+/// <summary>A transaction whose scripts, swaps and other operations run on the same copies.</summary>
 /// <param name="operations">The operations of its batch, those that check what is watched first.</param>
 /// <param name="key">One of their keys.</param>
 /// <param name="scripts">The scripts, in their order.</param>
@@ -25,13 +25,17 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
     private readonly ArrayBufferWriter<byte> _batch = new();
     private readonly ArrayBufferWriter<byte> _reply = new();
     private readonly ArrayBufferWriter<byte> _items = new();
-    private ScriptBudget? _budget;
 
-    /// <summary>The databases of each SWAPDB. These commands come last.</summary>
+    // Where the results of the listings belong in the items.
+    private readonly List<int> _listingsAt = [];
+    private ScriptBudget? _budget;
+    private int _swapsDone;
+
+    /// <summary>The databases of each SWAPDB. A deletion of <see cref="SwapPlan.Aside"/> marks its position.</summary>
     public IReadOnlyList<(int One, int Other)> Swaps { get; init; } = [];
 
-    /// <summary>What came of the operations, as of those of a batch.</summary>
-    public ReadOnlySpan<byte> Items => _items.WrittenSpan;
+    /// <summary>The operations of its batch.</summary>
+    public ReadOnlySpan<byte> Operations => operations;
 
     /// <summary>Whether a key that was watched had changed.</summary>
     public bool IsOvertaken { get; private set; }
@@ -51,8 +55,9 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
     /// <inheritdoc/>
     public void Run(IKeyCopies copies)
     {
-        _budget = null;
+        (_budget, _swapsDone) = (null, 0);
         _items.ResetWrittenCount();
+        _listingsAt.Clear();
         (IsOvertaken, Failure) = (false, default);
         int done = 0;
         foreach (QueuedScript script in scripts)
@@ -77,11 +82,29 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
             }
         }
 
-        bool isRunning = CarryOut(copies, operations.AsSpan(done));
-        for (int i = 0; isRunning && i < Swaps.Count; i++)
+        CarryOut(copies, operations.AsSpan(done));
+    }
+
+    /// <summary>The results of the operations, as a batch has them. Those of the listings come from the commit.</summary>
+    public ReadOnlySpan<byte> GetItems(ReadOnlySpan<byte> listings)
+    {
+        if (_listingsAt.Count == 0)
         {
-            isRunning = Swap(copies, new SwapPlan(Swaps[i].One, Swaps[i].Other));
+            return _items.WrittenSpan;
         }
+
+        var all = new ArrayBufferWriter<byte>(_items.WrittenCount + listings.Length);
+        int done = 0;
+        foreach (int at in _listingsAt)
+        {
+            Invariant.Require(BatchItem.TryRead(ref listings, out BatchItem listing), "a commit reports the result of each listing");
+            all.Write(_items.WrittenSpan[done..at]);
+            listing.Write(all);
+            done = at;
+        }
+
+        all.Write(_items.WrittenSpan[done..]);
+        return all.WrittenSpan;
     }
 
     /// <inheritdoc/>
@@ -131,8 +154,9 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
         return count;
     }
 
-    private bool Swap(IKeyCopies copies, SwapPlan plan)
+    private bool Swap(IKeyCopies copies, (int One, int Other) databases)
     {
+        var plan = new SwapPlan(databases.One, databases.Other);
         for (int side = 0; side < 2; side++)
         {
             if (!TrySend(copies, plan.ListingOf(side)))
@@ -151,11 +175,42 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
         }
 
         var renames = new BatchBuilder();
-        plan.AddRenames(renames);
-        return renames.Count == 0 || CarryOut(copies, renames.ToRequest(key).Value);
+        byte[] renamed = plan.AddRenames(renames);
+        return renames.Count == 0 || TrySend(copies, renames.ToRequest(renamed, sequential: true));
     }
 
+    // A batch on copies holds only operations on keys.
     private bool CarryOut(IKeyCopies copies, ReadOnlySpan<byte> part)
+    {
+        int start = 0;
+        for (int at = 0; Request.TryRead(part[at..], out Request operation, out int used) == OperationStatus.Done; at += used)
+        {
+            bool isSwap = _swapsDone < Swaps.Count && operation.Key.SequenceEqual(SwapPlan.Aside);
+            if (operation.Operation.HasKey() && !isSwap)
+            {
+                continue;
+            }
+
+            if (!RunBatch(copies, part[start..at]) || !(isSwap ? Swap(copies, Swaps[_swapsDone++]) : TrySend(copies, operation)))
+            {
+                return false;
+            }
+
+            start = at + used;
+            if (operation.Operation == Operation.Listing)
+            {
+                _listingsAt.Add(_items.WrittenCount);
+            }
+            else
+            {
+                default(BatchItem).Write(_items);
+            }
+        }
+
+        return RunBatch(copies, part[start..]);
+    }
+
+    private bool RunBatch(IKeyCopies copies, ReadOnlySpan<byte> part)
     {
         if (part.IsEmpty)
         {

@@ -252,7 +252,7 @@ public sealed partial class RespSession
         }
 
         Replies.ObserveReply(reply.Payload.Length);
-        if (!Login.IsUnchecked)
+        if (!Login.IsUnchecked && !IsOfScript)
         {
             Login.Meter.Count(reply.Payload.Length, Context.NowMs);
         }

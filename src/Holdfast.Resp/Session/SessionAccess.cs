@@ -6,6 +6,7 @@ using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Sentinel;
 using Holdfast.Resp.Server;
 
@@ -211,7 +212,8 @@ internal sealed class SessionAccess
             return Deny("NOPERM this user has no permissions to access one of the channels used as arguments");
         }
 
-        return FindExceededLimit(command) is not { } limit || Deny($"TRYAGAIN not-applied: {limit}");
+        // A script's traffic is counted from its report, at the caller's node.
+        return _context.Server.Gate is CopiesGate || FindExceededLimit(command) is not { } limit || Deny($"TRYAGAIN not-applied: {limit}");
     }
 
     // A call was counted as one request when its caller was authenticated, so its first command only adds bytes.

@@ -60,6 +60,14 @@ internal sealed class OwnWrites
         }
     }
 
+    /// <summary>A transaction with scripts has committed. Its other operations were not sent as a request.</summary>
+    public void OnTransaction(ulong command, ReadOnlySpan<byte> operations, ReadOnlySpan<byte> items)
+    {
+        ulong id = RequestId.Of(command, 0);
+        OnRequest(new Request { Operation = Operation.Batch, Id = id, Value = operations });
+        OnReply(new Reply { Id = id, Payload = items });
+    }
+
     /// <summary>The script of a command writes to a key.</summary>
     public void OnScriptWrite(ulong command, byte[] key)
     {
@@ -70,6 +78,9 @@ internal sealed class OwnWrites
 
         _ofScript.AddOnce(key);
     }
+
+    /// <summary>A command may have written keys whose names its reply doesn't show.</summary>
+    public void OnUnknownKeys(ulong command) => OnScriptWrite(command, []);
 
     /// <summary>Takes the changes of the next write of a command before <paramref name="firstPending"/>; null when there is none.</summary>
     public List<OwnChange>? TakeBefore(ulong firstPending)

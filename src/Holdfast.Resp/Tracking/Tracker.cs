@@ -18,6 +18,9 @@ internal sealed class Tracker(ChangeFeed feed) : IChangeReader
     /// <summary>The prefixes that clients track.</summary>
     public PrefixTable Prefixes { get; } = new();
 
+    /// <summary>The changes that scripts in flight may have missed.</summary>
+    public RecentChanges Recent { get; } = new();
+
     /// <summary>How many clients track.</summary>
     public int Clients => _clients.Count;
 
@@ -95,6 +98,7 @@ internal sealed class Tracker(ChangeFeed feed) : IChangeReader
             return;
         }
 
+        Recent.Add(change.Key, change.Revision);
         ReadOnlySpan<byte> name = KeyDatabase.NameOf(change.Key);
         _found.AddRange(Keys.Find(name)?.Readers ?? []);
         Prefixes.Find(name, _found);

@@ -46,6 +46,7 @@ internal sealed partial class TrackingClient
         }
 
         (ulong firstPending, bool isBlocked) = (replies.First, replies.Blocked is not null);
+        EndScriptsBefore(firstPending);
         while (Writes.TakeBefore(firstPending) is { } changes)
         {
             foreach (OwnChange change in changes)

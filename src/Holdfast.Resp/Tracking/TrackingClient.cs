@@ -1,10 +1,8 @@
 using Holdfast.Access;
-using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Tracking;
 
@@ -19,8 +17,10 @@ internal sealed partial class TrackingClient(
     // With the number of the last command that read each.
     private Dictionary<TrackedKey, ulong> _keys = [];
     private ulong? _lastRead;
-    private ulong _scriptCommand;
     private bool _hasEnded;
+
+    // While scripts with tracked reads are in flight: the number of the last one, and the position in the recent changes before the first.
+    private (ulong Last, long Position)? _scripts;
 
     // The number of the CLIENT TRACKING command that waits for the change feed to start.
     private ulong? _pendingStart;
@@ -110,6 +110,7 @@ internal sealed partial class TrackingClient(
     public void End()
     {
         _hasEnded = true;
+        EndScriptsBefore(ulong.MaxValue);
         ForgetKeys();
         _prefixes.ForEach(prefix => _tracker.Prefixes.Remove(prefix, this));
         _tracker.Remove(this);
@@ -151,43 +152,49 @@ internal sealed partial class TrackingClient(
         IsException &= spec?.FullName.StartsWith("client|", StringComparison.Ordinal) == true;
     }
 
-    /// <summary>The command at hand runs scripts. No other follows before it is answered.</summary>
-    public void OnScripts() => _scriptCommand = replies.Next;
+    /// <summary>The command at hand runs scripts whose reads are tracked. Only other scripts follow before it is answered.</summary>
+    public void BeforeScripts() => _scripts = (replies.Next, _scripts?.Position ?? _tracker.Recent.Hold());
 
-    /// <summary>A script is about to call a command. Its keys are checked again after its run, so it is not too late to enter them.</summary>
-    public void OnScriptCall(ScriptRun run, in RespCommand command)
+    /// <summary>A script has committed, and the reply of its command is not written yet.</summary>
+    public void AfterScript(ulong command, UsedKeys keys)
     {
-        if (_hasEnded || CommandTable.Find(command) is not { } spec)
+        foreach (byte[] key in keys.Find(areWritten: false))
         {
-            return;
+            byte[] name = KeyDatabase.NameOf(key).ToArray();
+            if (!access.MayRead(name))
+            {
+                continue;
+            }
+
+            // A key that was tracked already has missed no change.
+            Revision? missed = FindKey(name) is null ? _tracker.Recent.Find(key, _scripts!.Value.Position) : null;
+            Track(key, command);
+            if (missed is { } revision)
+            {
+                Enqueue(revision == Revision.None ? name : key, revision);
+            }
         }
 
-        bool isTracked = run.TracksReads && IsRead(spec);
-        foreach (byte[] declared in isTracked ? run.TakeUntrackedKeys() : [])
+        foreach (byte[] key in keys.Find(areWritten: true).Where(key => Tracks(KeyDatabase.NameOf(key))))
         {
-            Track(declared, _scriptCommand);
-        }
-
-        KeyArguments keys = spec.Keys.AreKeys ? spec.Keys.In(command) : default;
-        for (int i = 0; i < keys.Count; i++)
-        {
-            byte[] key = KeyDatabase.KeyOf(run.Database, command[keys[i]]);
-            if (isTracked && command[keys[i]].Length <= Limits.MaxKeyBytes && access.MayRead(command[keys[i]]))
-            {
-                Track(key, _scriptCommand);
-            }
-            else if (((i == 0 ? spec.Keys.Needs : spec.Keys.OtherNeeds) & KeyAccess.Write) != KeyAccess.None
-                && Tracks(KeyDatabase.NameOf(key)))
-            {
-                Writes.OnScriptWrite(_scriptCommand, key);
-            }
+            Writes.OnScriptWrite(command, key);
         }
     }
 
-    private static bool IsRead(CommandSpec spec) =>
-        spec.Keys.AreKeys && (spec.Traits & CommandTraits.ReadOnly) != CommandTraits.None && (spec.Topics & CommandCategories.Scripting) == CommandCategories.None;
+    /// <summary>Whether a command's keys are tracked.</summary>
+    public static bool IsRead(CommandSpec spec) => spec.Keys.AreKeys && (spec.Traits & CommandTraits.ReadOnly) != CommandTraits.None
+        && (spec.Topics & CommandCategories.Scripting) == CommandCategories.None;
 
     private static int ByBytes(byte[] one, byte[] other) => one.AsSpan().SequenceCompareTo(other);
+
+    private void EndScriptsBefore(ulong command)
+    {
+        if (_scripts?.Last < command)
+        {
+            _scripts = null;
+            _tracker.Recent.Release();
+        }
+    }
 
     private void Track(ReadOnlySpan<byte> key, ulong command)
     {

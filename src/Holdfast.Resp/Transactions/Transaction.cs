@@ -283,6 +283,7 @@ internal sealed class Transaction(BufferBudget budget)
     {
         Take(ReplyShape.Ok, new Request { Operation = Operation.Delete, Key = SwapPlan.Aside });
         (Queue!.Swaps ??= []).Add((one, other));
+        Queue.AuditedCommand = "swapdb";
         IsOverPartitions = true;
     }
 

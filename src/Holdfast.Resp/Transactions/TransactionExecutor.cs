@@ -77,12 +77,7 @@ internal sealed class TransactionExecutor(
         {
             Reject("ERR Command not allowed inside a transaction");
         }
-        else if (Current.Queue!.EndsKeyCommands
-            && spec is { IsData: true, InTransaction: not (TransactionRule.Afterwards or TransactionRule.Last) })
-        {
-            Reject($"ERR '{spec.FullName}' can't follow SWAPDB: in a transaction, SWAPDB must come after all commands on keys");
-        }
-        else if (spec.Keys.First > 0 && Current.Queue.IsFlushedLast)
+        else if (spec.Keys.First > 0 && Current.Queue!.IsFlushedLast)
         {
             Reject($"ERR '{spec.FullName}' can't follow FLUSHALL: on the cluster port, FLUSHALL must be the last command of a transaction");
         }
@@ -153,9 +148,9 @@ internal sealed class TransactionExecutor(
             Current.AnswerLate(host);
             host.Tracking?.OnExecute();
             queue.IsWrite = Current.IsWrite;
-            if (queue.Scripts.Count > 0)
+            if (queue.Scripts.Count > 0 || queue.UsesKeysAfterSwap)
             {
-                SendWithScripts(queue);
+                RunOnDraft(queue);
             }
             else
             {
@@ -169,12 +164,29 @@ internal sealed class TransactionExecutor(
     /// <summary>Schedules the commands of a committed transaction that run after the batch.</summary>
     public void OnCommitted(TransactionQueue queue, ReadOnlySpan<byte> results)
     {
-        queue.OnCommitted(requests);
+        queue.OnCommitted();
         if (queue.HasOfAll)
         {
             SetIncomplete(queue, results.ToArray());
         }
     }
+
+    /// <summary>A transaction that ran on a draft has committed. Its EXEC has this number.</summary>
+    public void OnRunCommitted(RespSession session, TransactionQueue queue, ulong number)
+    {
+        if (queue.Swaps is not null)
+        {
+            OnUnknownWrites(number);
+        }
+
+        foreach (QueuedScript script in queue.Scripts)
+        {
+            script.Run.OnCommitted(session, requests, number);
+        }
+    }
+
+    /// <inheritdoc cref="Tracking.OwnWrites.OnUnknownKeys"/>
+    public void OnUnknownWrites(ulong number) => host.Tracking?.Writes.OnUnknownKeys(number);
 
     /// <summary>Undoes the SELECT of a transaction that was not applied.</summary>
     public void OnAborted(int? databaseBefore) => context.Client.Database = databaseBefore ?? context.Client.Database;
@@ -239,7 +251,8 @@ internal sealed class TransactionExecutor(
     private string? Add(CommandSpec spec, in RespCommand command)
     {
         Current.BeginCommand();
-        Current.Queue!.EndsKeyCommands |= spec.InTransaction == TransactionRule.Last;
+        Current.Queue!.UsesKeysAfterSwap |= Current.Queue.Swaps is not null && spec.Handler != KeyCommands.SwapDatabases
+            && spec is { IsData: true, InTransaction: not TransactionRule.Afterwards };
         _hasFlush |= spec.InTransaction == TransactionRule.ChangesAll;
         if (spec.Handler == ScriptCommands.Load)
         {
@@ -317,11 +330,12 @@ internal sealed class TransactionExecutor(
         ApplyQueuedDatabase();
     }
 
-    private void SendWithScripts(TransactionQueue queue)
+    private void RunOnDraft(TransactionQueue queue)
     {
-        if (Current.ReadsAll || queue.HasListings)
+        if (Current.ReadsAll)
         {
-            replies.Writer.Error("ERR a transaction can't combine scripts with commands that operate on all keys"u8);
+            replies.Writer.Error(
+                "ERR a transaction can't list keys beside a script or after SWAPDB until all nodes have been upgraded"u8);
             return;
         }
 
@@ -337,7 +351,11 @@ internal sealed class TransactionExecutor(
             RunKeys = keys,
             Outstanding = 1,
         };
-        host.Tracking?.OnScripts();
+        if (queue.Scripts.Any(static script => script.Run.TracksReads))
+        {
+            host.Tracking?.BeforeScripts();
+        }
+
         replies.Add(reply, exclusive: true);
         host.StartTrials(reply);
         ApplyQueuedDatabase();

@@ -54,8 +54,11 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Whether one of them deletes all keys of the node, once the others are done. Commands on all keys that follow it show what is there then.</summary>
     public bool IsFlushedLast { get; private set; }
 
-    /// <summary>Whether a command is queued that no command on keys may follow.</summary>
-    public bool EndsKeyCommands { get; set; }
+    /// <summary>Whether a command on keys follows a SWAPDB, so that the renames can't be added to the end of the batch.</summary>
+    public bool UsesKeysAfterSwap { get; set; }
+
+    /// <summary>The name of its last flush or SWAPDB, for the audit log; null if there is none.</summary>
+    public string? AuditedCommand { get; set; }
 
     /// <summary>The databases of each SWAPDB, in order; null if there is none.</summary>
     public List<(int One, int Other)>? Swaps { get; set; }
@@ -125,9 +128,8 @@ internal sealed class TransactionQueue(int checks)
     }
 
     /// <summary>The transaction has committed. The messages that the commit has published don't run by themselves any more.</summary>
-    public void OnCommitted(RequestSender requests)
+    public void OnCommitted()
     {
-        _scripts.ForEach(script => script.Run.Publish(requests));
         if (Messages is not { Receivers.Count: > 0 } messages)
         {
             return;

@@ -20,7 +20,7 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     private BatchBuilder? _withRenames;
     private int _startedSwaps;
 
-    /// <summary>Of a transaction with scripts: its run.</summary>
+    /// <summary>Its run, if it has scripts, or commands on keys after a SWAPDB.</summary>
     public TransactionRun? Run { get; init; }
 
     /// <summary>The keys that the <see cref="Run"/> declares.</summary>
@@ -60,7 +60,8 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     }
 
     /// <inheritdoc/>
-    public override Deed? Describe(CommandSpec spec) => queue.Swaps is null || _checkFailed ? null : RequestAudit.DescribeFlush("swapdb");
+    public override Deed? Describe(CommandSpec spec) =>
+        queue.AuditedCommand is { } command && !_checkFailed ? RequestAudit.DescribeFlush(command) : null;
 
     /// <inheritdoc/>
     public override void Release(HeldReplies held) => held.Release(_items);
@@ -74,6 +75,10 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
         if (reply.Outcome == Outcome.NotApplied)
         {
             executor.OnAborted(databaseBefore);
+        }
+        else if (Run is not null && IsWrite && _trial is null)
+        {
+            executor.OnUnknownWrites(Number);
         }
 
         return FaultText.OfTransaction(reply, IsWrite && _trial is null);
@@ -101,11 +106,17 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
         }
         else
         {
-            ReadOnlySpan<byte> items = Run is null ? reply.Payload : Run.Items;
+            ReadOnlySpan<byte> items = Run is null ? reply.Payload : Run.GetItems(reply.Payload);
             _items = session.Hold(items);
             if (HasMessages)
             {
                 queue.Messages!.ReadReceivers(items);
+            }
+
+            if (Run is not null)
+            {
+                session.Tracking?.Writes.OnTransaction(Number, Run.Operations, items);
+                executor.OnRunCommitted(session, queue, Number);
             }
 
             executor.OnCommitted(queue, items);

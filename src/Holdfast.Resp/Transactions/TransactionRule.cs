@@ -18,9 +18,6 @@ internal enum TransactionRule : byte
     /// <summary>It is queued, and runs by itself after the commit, when its turn in the reply comes. It changes no key.</summary>
     Afterwards,
 
-    /// <summary>It is queued, but its operations are added to the end of the batch at EXEC. So no command on keys may follow it.</summary>
-    Last,
-
     /// <summary>It is carried out at once.</summary>
     AtOnce,
 }

@@ -113,11 +113,12 @@ internal sealed class RoundGenerator
     {
         var keys = new Command(["KEYS", $"{_keys.Prefix}*"], _keys.All);
         var size = new Command(["DBSIZE"], _keys.All);
-        return _random.Next(4) switch
+        return _random.Next(5) switch
         {
             0 => Request.Of(keys),
             1 => Request.Of(size),
             2 => Request.Transaction([_commands.Next(_ => true), keys, _commands.Next(_ => true), size]),
+            3 => Request.Transaction([_scripts.Next(), keys, _commands.Next(_ => true), size, _scripts.Next()]),
             _ => Request.Of(_scripts.Calling(SingleKey(), keys)),
         };
     }

@@ -1,6 +1,4 @@
-using System.Buffers;
 using System.Text.RegularExpressions;
-using Holdfast.Api;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Clients;
@@ -62,17 +60,11 @@ public sealed partial class MonitorTests : IDisposable
         var node = new FakeNode(partitions: 1, isNewest ? new NewestCluster() : null, access: _users.Access);
         using FakeConnection monitor = node.Connect(), client = node.Connect(remote: "c:1");
         monitor.Send("MONITOR\r\n");
-        bool wasForwarded = false;
-        node.Gate.ChangeProgram = program =>
-        {
-            var call = new ArrayBufferWriter<byte>();
-            wasForwarded = ((IPortableProgram)program).TryWriteCall(call, withSource: true);
-            return wasForwarded ? new Forwarded((IPortableProgram)program, node.Server.ScriptLoader.Load(call.WrittenSpan, [])!) : program;
-        };
+        List<bool> forwarded = ForwardedScript.ForwardAll(node);
 
         Assert.Equal(":1\r\n", client.Send("EVAL return(redis.call(ARGV[1],KEYS[1])) 1 k incr\r\n"));
 
-        Assert.Equal(isNewest, wasForwarded);
+        Assert.Equal([isNewest], forwarded);
         Assert.EndsWith("1 k incr\r\n[0 lua] incr k\r\n", Decoration().Replace(monitor.Take(), ""));
     }
 
@@ -130,16 +122,4 @@ public sealed partial class MonitorTests : IDisposable
 
     [GeneratedRegex("\\+[0-9.]+ |\"", RegexOptions.None, 1000)]
     private static partial Regex Decoration();
-
-    /// <summary>Runs the leader's copy of a script, and gives the caller's copy only the encoded result.</summary>
-    private sealed class Forwarded(IPortableProgram atCaller, IPortableProgram atLeader) : IKeyProgram
-    {
-        public void Run(IKeyCopies copies)
-        {
-            var result = new ArrayBufferWriter<byte>();
-            atLeader.Run(copies);
-            Assert.True(atLeader.TryWriteResult(result));
-            atCaller.ReadResult(result.WrittenSpan);
-        }
-    }
 }

@@ -10,10 +10,11 @@ public sealed class ListingTests : IDisposable
 {
     private const string Aborted = "; none of the transaction's commands were applied";
 
-    // The ways in which a transaction runs: as it is, in rounds, and on a draft.
+    // The ways in which a transaction runs: as it is, in rounds, on the coordinator's draft, and as a script.
     private const string Plain = "SET {b}other 1";
     private const string Planned = "LMOVE {a}none {b}none LEFT LEFT";
     private const string Drafted = "SINTERSTORE {a}none {a}none {b}none";
+    private const string Scripted = "EVAL return(1) 0";
 
     private readonly FakeUsers _users = new();
     private readonly FakeNode _node;
@@ -27,8 +28,10 @@ public sealed class ListingTests : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    [Fact]
-    public void Random_transactions_list_what_their_commands_list_one_by_one()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Random_transactions_list_what_their_commands_list_one_by_one(bool hasScripts)
     {
         string[] templates =
         [
@@ -36,6 +39,8 @@ public sealed class ListingTests : IDisposable
             "MOVE K D", "SELECT D", "PEXPIRE K 0", "FLUSH", "DBSIZE", "DBSIZE", "KEYS *", "KEYS k1*", "KEYS *[0-4]", "RANDOMKEY",
             "SCAN 0 COUNT 100", "SCAN 0 COUNT 100 TYPE list", "SCAN 0 COUNT 100 MATCH k1* TYPE string",
         ];
+        string[] scripts = ["CALL SET K 2", "CALL DEL K K", "CALL SADD K 2", "CALL RPUSH K 2", "CALL TYPE K", "CALL KEYS *", "SWAPDB 0 1"];
+        templates = hasScripts ? [.. templates, .. scripts] : templates;
         var random = new SeededRandom(1);
         using FakeConnection model = new FakeNode(partitions: 4, new NewestCluster()).Connect();
         string Choose(string word) => word switch
@@ -43,15 +48,16 @@ public sealed class ListingTests : IDisposable
             "K" => random.Next(15) is > 0 and int number ? $"k{number}" : "\"\"",
             "D" => $"{random.Next(2)}",
             "FLUSH" => random.Next(2) == 0 ? "FLUSHDB" : "FLUSHALL",
+            "CALL" => "EVAL return(redis.pcall(unpack(ARGV))) 0",
             _ => word,
         };
 
-        for (int round = 0; round < 300; round++)
+        for (int round = 0; round < 200; round++)
         {
             string[] commands =
             [
                 .. Enumerable.Range(0, 10).Select(_ => string.Join(' ', templates[random.Next(templates.Length)].Split(' ').Select(Choose)))
-                    .DistinctBy(command => command.StartsWith("FLUSH", StringComparison.Ordinal) ? "" : command),
+                    .Distinct(),
             ];
             Array.ForEach([_client, model], client => Run(client, $"MSET k{round % 15} 1 k{round % 7} 1"));
             RedisReply replies = Exec(commands);
@@ -85,6 +91,7 @@ public sealed class ListingTests : IDisposable
     [Theory]
     [InlineData(Plain)]
     [InlineData(Drafted)]
+    [InlineData(Scripted)]
     public void A_scan_of_one_page_per_transaction_shows_each_key_once(string other)
     {
         Fill(90);
@@ -105,6 +112,7 @@ public sealed class ListingTests : IDisposable
     [Theory]
     [InlineData(Planned)]
     [InlineData(Drafted)]
+    [InlineData(Scripted)]
     public void RANDOMKEY_finds_all_of_the_few_keys_that_are_left_in_a_database(string other)
     {
         Fill(2_000);
@@ -121,6 +129,7 @@ public sealed class ListingTests : IDisposable
     [Theory]
     [InlineData(Planned)]
     [InlineData(Drafted)]
+    [InlineData(Scripted)]
     public void Keys_that_the_user_may_not_read_are_neither_shown_nor_counted_toward_the_limit(string other)
     {
         Fill(500);
@@ -157,6 +166,7 @@ public sealed class ListingTests : IDisposable
     [Theory]
     [InlineData(Plain)]
     [InlineData("FLUSHALL")]
+    [InlineData("FLUSHALL\r\n" + Scripted)]
     public void A_changed_watched_key_stops_them(string other)
     {
         _client.Send("WATCH w\r\nSET w 1\r\n");
@@ -177,10 +187,31 @@ public sealed class ListingTests : IDisposable
     }
 
     [Fact]
-    public void A_transaction_with_a_listing_and_a_script_is_refused_as_a_whole()
+    public void The_limit_of_KEYS_aborts_a_transaction_with_a_script()
     {
-        Assert.True(Exec("SET a 1", "EVAL \"redis.call('SET', 'b', 1)\" 0", "KEYS *").IsError);
-        Assert.Equal(0, Run(_client, "DBSIZE").Number);
+        Fill(101);
+
+        Assert.EndsWith(Aborted, Exec("EVAL redis.call(unpack(ARGV)) 0 SET other 1", "KEYS k*", "FLUSHALL").Text, StringComparison.Ordinal);
+        Assert.Equal(101, Run(_client, "DBSIZE").Number);
+    }
+
+    [Theory]
+    [InlineData(Plain)]
+    [InlineData(Scripted)]
+    public void A_flush_in_a_transaction_is_in_the_audit_log(string other)
+    {
+        Exec(other, "FLUSHDB");
+
+        Assert.Single(_users.Told, static told => told.Event == "flush");
+    }
+
+    [Fact]
+    public void A_script_that_exceeds_a_limit_undoes_the_flush_before_it()
+    {
+        Fill(3);
+
+        Assert.True(Exec("FLUSHALL", "EVAL \"return string.rep('x', 2^31 - 1)\" 0", "DBSIZE").IsError);
+        Assert.Equal(3, Run(_client, "DBSIZE").Number);
     }
 
     private static RedisReply Run(FakeConnection client, string commands)

@@ -46,13 +46,11 @@ public sealed class TransactionTests : IDisposable
         }
     }
 
-    [Theory]
-    [InlineData("SAVE", "Command not allowed inside a transaction")]
-    [InlineData("GET a", "'get' can't follow SWAPDB: in a transaction, SWAPDB must come after all commands on keys")]
-    public void A_command_that_can_not_be_queued_is_refused_and_the_transaction_with_it(string command, string error)
+    [Fact]
+    public void A_command_that_can_not_be_queued_is_refused_and_the_transaction_with_it()
     {
         Assert.Equal("+OK\r\n+QUEUED\r\n+QUEUED\r\n", _client.Send("MULTI\r\nSET a 1\r\nSWAPDB 0 0\r\n"));
-        Assert.Equal($"-ERR {error}\r\n", _client.Send(command + "\r\n"));
+        Assert.Equal("-ERR Command not allowed inside a transaction\r\n", _client.Call("SAVE"));
         Assert.Equal("+QUEUED\r\n" + Aborted + "+PONG\r\n", _client.Send("SET b 1\r\nEXEC\r\nPING\r\n"));
         Assert.Empty(_node.Gate.Log);
     }

@@ -57,6 +57,7 @@ public sealed class TrialTests
     [InlineData("FLUSHALL;SET c 3;SWAPDB 0 1", "|c=3|")]
     [InlineData("SET d 4;DBSIZE;SWAPDB 0 2", "|b=2 c=2|a=1 b=1 d=4")]
     [InlineData("EVAL \"redis.call('SET', 'c', 3)\" 0;SWAPDB 0 1;SWAPDB 1 2", "b=2 c=2||a=1 b=1 c=3")]
+    [InlineData("SWAPDB 0 1;DEL b;SET d 4", "c=2 d=4|a=1 b=1|")]
     public void SWAPDB_sees_the_earlier_commands_of_its_transaction(string commands, string databases)
     {
         using FakeConnection client = _node.Connect();
