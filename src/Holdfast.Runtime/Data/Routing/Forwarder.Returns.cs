@@ -152,9 +152,10 @@ internal sealed partial class Forwarder
         }
     }
 
-    // The leader may only be slow, and each copy of a write makes it slower. So the time between repeats doubles.
+    // The leader may only be slow, and each copy of a write makes it slower. So the time between repeats doubles, up to a second.
     private bool IsRepeatDue(ForwardLane lane)
     {
+        const long MaxPauseMicros = 1_000_000;
         long firstSentMicros = lane.ReturnedSinceMicros;
         foreach (Forwarded sent in _inFlight.Values)
         {
@@ -164,7 +165,7 @@ internal sealed partial class Forwarder
             }
         }
 
-        return _nowMicros - lane.ReturnedSinceMicros >= lane.ReturnedSinceMicros - firstSentMicros;
+        return _nowMicros - lane.ReturnedSinceMicros >= Math.Min(lane.ReturnedSinceMicros - firstSentMicros, MaxPauseMicros);
     }
 
     private void Recall(ForwardLane lane)
