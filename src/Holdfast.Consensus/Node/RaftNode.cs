@@ -74,7 +74,7 @@ public sealed class RaftNode
     /// <summary>Whether this is the leader of a voter that replies, and needs one snapshot after another.</summary>
     public bool HasOutrunVoter => _replica.Role is Leader { HasOutrunVoter: true };
 
-    /// <summary>Whether the log is kept for such voters as for learners. Otherwise they wait, and get no snapshot.</summary>
+    /// <summary>Whether the log is kept for such voters. Otherwise they get no snapshot while entries are committed.</summary>
     public bool ServesOutrunVoters
     {
         get => _replica.ServesOutrunVoters;

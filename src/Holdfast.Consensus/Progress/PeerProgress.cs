@@ -13,6 +13,7 @@ internal sealed class PeerProgress
 
     private readonly InflightWindow _inflight;
     private LogIndex _sentCommit;
+    private LogIndex _postponedAtCommit;
     private bool _mustSend;
     private bool _answered;
     private bool _probedInVain;
@@ -137,7 +138,23 @@ internal sealed class PeerProgress
     public void RestartSnapshot(long now)
     {
         Snapshot!.OnUnavailable(now);
-        CountSnapshotAttempt();
+        if (State == ProgressState.Snapshot)
+        {
+            CountSnapshotAttempt();
+        }
+    }
+
+    /// <summary>Puts off its snapshot, and returns true, unless nothing was committed since the last call.</summary>
+    public bool TryPostponeSnapshot(LogIndex commit, long now)
+    {
+        if (commit == _postponedAtCommit)
+        {
+            return false;
+        }
+
+        _postponedAtCommit = commit;
+        Snapshot!.OnUnavailable(now);
+        return true;
     }
 
     /// <summary>It has been sent the whole log.</summary>

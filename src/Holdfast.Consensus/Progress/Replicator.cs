@@ -40,12 +40,9 @@ internal sealed class Replicator(RaftReplica replica)
             return;
         }
 
-        if (peer is { IsOutrun: true, State: ProgressState.Snapshot } && !replica.ServesOutrunVoters)
-        {
-            // Without the log after it, this snapshot would be sent in vain too.
-            peer.Snapshot.OnUnavailable(replica.Now);
-        }
-        else
+        // Without the log after it, another snapshot would be sent in vain, unless the group is idle or needs this voter for its quorum.
+        bool lacksLog = request.Meta is null && peer is { IsOutrun: true, State: ProgressState.Snapshot } && !replica.ServesOutrunVoters;
+        if (!lacksLog || !peer.TryPostponeSnapshot(log.Commit, replica.Now))
         {
             ready.SnapshotReadList.Add(request);
         }

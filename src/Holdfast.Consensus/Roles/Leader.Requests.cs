@@ -34,15 +34,15 @@ internal sealed partial class Leader
     /// <summary>Bytes of a snapshot that was asked for.</summary>
     public void OnSnapshotRead(ReplicaId to, SnapshotMeta meta, ulong offset, ReadOnlyMemory<byte> data, bool last)
     {
-        if (Peers.Find(to)?.Snapshot is not { } snapshot)
+        if (Peers.Find(to) is not { Snapshot: { } snapshot } peer)
         {
             return;
         }
 
         if (snapshot.Meta is null && meta.Id.Index < (snapshot.AtLeast ?? Replica.Log.Base.Index))
         {
-            // Entries after it were forgotten while it was read: the follower could not go on from it.
-            snapshot.OnUnavailable(Replica.Now);
+            // The entries after it were dropped while it was taken or read.
+            peer.RestartSnapshot(Replica.Now);
         }
         else if (snapshot.OnRead(meta, offset, data.Length, last, Replica.Now))
         {

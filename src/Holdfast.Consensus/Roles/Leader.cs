@@ -232,6 +232,12 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica)
             return;
         }
 
+        if (Replica.HeldByCopies is not null)
+        {
+            // A copy can end without a commit.
+            NoteHeldByAll();
+        }
+
         if (_reads.IsGathering)
         {
             _reads.Start(Replica.Clock.Micros);

@@ -42,7 +42,7 @@ internal readonly record struct CopyStep(CopyStage Stage, long Done, double Unit
             ulong behind = raft.Commit > follower.Match ? raft.Commit - follower.Match : 0;
             return new CopyStep(
                 CopyStage.Following, (long)follower.Match.Value, entryBytes, (long)(behind * entryBytes), raft.LogBytes,
-                MemberPlan.HasCaughtUp(follower, raft.Commit));
+                !follower.IsOutrun && MemberPlan.HasCaughtUp(follower, raft.Commit));
         }
 
         long left = Math.Max(0, replica.SnapshotBytes - (long)follower.SnapshotOffset);

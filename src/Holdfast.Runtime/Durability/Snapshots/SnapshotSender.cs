@@ -16,10 +16,12 @@ internal sealed class SnapshotSender(
     private readonly Dictionary<GroupId, List<SnapshotReadRequest>> _waiting = [];
 
     /// <summary>A leader wants bytes of a snapshot.</summary>
-    public void Read(Replica replica, in SnapshotReadRequest request)
+    public void Read(Replica replica, in SnapshotReadRequest request) =>
+        Read(replica, request, minIndex: request.AtLeast ?? replica.Raft.FirstIndex.Previous);
+
+    private void Read(Replica replica, in SnapshotReadRequest request, LogIndex minIndex)
     {
-        bool needsNew = request.Meta is null
-            && (replica.SnapshotIndex < (request.AtLeast ?? replica.Raft.FirstIndex.Previous) || store.Newest(replica.StoredAs) is null);
+        bool needsNew = request.Meta is null && (replica.SnapshotIndex < minIndex || store.Newest(replica.StoredAs) is null);
         if (!replica.IsSound || (needsNew && !replica.MaySnapshot))
         {
             // Either it hands over, and the next leader has something to send, or it soon knows whether its state is sound.
@@ -71,7 +73,8 @@ internal sealed class SnapshotSender(
         {
             foreach (SnapshotReadRequest request in requests)
             {
-                Read(replica, request);
+                // If the log has moved beyond this snapshot too, consensus must see that, or it would never keep the log for the next.
+                Read(replica, request, minIndex: request.AtLeast ?? LogIndex.Zero);
             }
         }
     }

@@ -9,7 +9,6 @@ namespace Holdfast.Runtime.Tests.Control.Membership;
 public sealed class OutrunVoterTests : IDisposable
 {
     private const int Partitions = 4;
-    private const int Writers = 8;
     private const int Keys = 400;
     private const uint Voter = 2;
 
@@ -24,6 +23,7 @@ public sealed class OutrunVoterTests : IDisposable
     private readonly RecordingSink _sink = new();
     private readonly IRequestSession _session;
     private ulong _sent;
+    private ulong _writers = 8;
 
     public OutrunVoterTests()
     {
@@ -75,9 +75,30 @@ public sealed class OutrunVoterTests : IDisposable
         Assert.All(_sink.Replies, static reply => Assert.True(reply.IsDone, $"{reply}"));
     }
 
+    [Fact]
+    public void It_catches_up_if_the_log_moves_on_while_the_leader_writes_the_snapshot()
+    {
+        _cluster[0].StepsPerDiskWork = _cluster[1].StepsPerDiskWork = 20;
+        _writers = 64;
+
+        WriteUntil(() => HasCaughtUp);
+    }
+
+    [Fact]
+    public void An_idle_partition_does_not_wait_for_its_turn()
+    {
+        WriteUntil(() => Leaders.Any(static leader => leader.Raft is { HasOutrunVoter: true, ServesOutrunVoters: false }));
+
+        _cluster.Until(() =>
+        {
+            Array.ForEach([.. Leaders], static leader => leader.Raft.ServesOutrunVoters = false);
+            return HasCaughtUp;
+        });
+    }
+
     private void WriteUntil(Func<bool> condition) => _cluster.Until(() =>
     {
-        while (_sent - (ulong)_sink.Replies.Count < Writers)
+        while (_sent - (ulong)_sink.Replies.Count < _writers)
         {
             _session.Submit(Requests.Put(++_sent, $"key{_sent % Keys}", new string('v', 400)));
         }
