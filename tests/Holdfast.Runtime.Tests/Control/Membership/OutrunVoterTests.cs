@@ -24,6 +24,7 @@ public sealed class OutrunVoterTests : IDisposable
     private readonly IRequestSession _session;
     private ulong _sent;
     private ulong _writers = 8;
+    private int _valueBytes = 400;
 
     public OutrunVoterTests()
     {
@@ -76,12 +77,16 @@ public sealed class OutrunVoterTests : IDisposable
     }
 
     [Fact]
-    public void It_catches_up_if_the_log_moves_on_while_the_leader_writes_the_snapshot()
+    public void It_is_outrun_if_the_log_moves_on_while_the_leader_writes_the_snapshot()
     {
+        // Now each write displaces the whole log, and a snapshot takes as long as several writes.
+        (_valueBytes, _writers) = (10_000, 32);
+        _cluster.Network.Loses = (from, _, _) => from == _cluster[Voter];
+        WriteUntil(() => _sink.Replies.Count >= 3 * Keys);
         _cluster[0].StepsPerDiskWork = _cluster[1].StepsPerDiskWork = 20;
-        _writers = 64;
+        _cluster.Network.Loses = static (_, _, _) => false;
 
-        WriteUntil(() => HasCaughtUp);
+        WriteUntil(() => Leaders.All(static leader => leader.Raft.HasOutrunVoter));
     }
 
     [Fact]
@@ -100,7 +105,7 @@ public sealed class OutrunVoterTests : IDisposable
     {
         while (_sent - (ulong)_sink.Replies.Count < _writers)
         {
-            _session.Submit(Requests.Put(++_sent, $"key{_sent % Keys}", new string('v', 400)));
+            _session.Submit(Requests.Put(++_sent, $"key{_sent % Keys}", new string('v', _valueBytes)));
         }
 
         return condition();
