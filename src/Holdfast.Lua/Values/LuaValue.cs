@@ -79,6 +79,9 @@ public readonly struct LuaValue
     /// <summary>The bytes of a string, or none for anything else.</summary>
     public ReadOnlySpan<byte> Bytes => Ref is LuaString s ? s.Bytes : default;
 
+    /// <summary>The same, for a host that keeps them. They never change, and outlast the run.</summary>
+    public ReadOnlyMemory<byte> Memory => Ref is LuaString s ? s.Bytes : default;
+
     public LuaTable? Table => Ref as LuaTable;
 
     /// <summary>An element of a table without asking its metatable; nil for anything else.</summary>

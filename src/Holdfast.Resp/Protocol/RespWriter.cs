@@ -138,6 +138,19 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool resp3, Erro
     /// <summary>Writes a reply that was written before, in the same version of the protocol.</summary>
     public void Encoded(ReadOnlySpan<byte> reply) => output.Write(reply);
 
+    /// <summary>The same for a reply in chunks. A connection sends a huge one from where it is, so it must not change afterwards.</summary>
+    public void Encoded(ChunkedBuffer reply)
+    {
+        if (reply.Length >= SharedArrays.MinBytes && output is IDirectWriter direct)
+        {
+            direct.WriteLater(reply.Chunks, (int)reply.Length);
+        }
+        else
+        {
+            reply.CopyTo(output);
+        }
+    }
+
     /// <summary>Begins an array of so many elements.</summary>
     public void Array(int count) => Number((byte)'*', count);
 

@@ -9,8 +9,8 @@ namespace Holdfast.Resp.Scripts;
 /// <summary>The way of a script's commands to the copies of its keys: they are answered at once, and given out by <see cref="Deliver"/>.</summary>
 internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSession
 {
-    private PooledBuffer _replies = NewBuffer();
-    private PooledBuffer _delivered = NewBuffer();
+    private ChunkedBuffer _replies = new();
+    private ChunkedBuffer _delivered = new();
     private IReplySink? _sink;
 
     /// <summary>The copies of the present run; null between runs.</summary>
@@ -64,6 +64,7 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
             else
             {
                 Copies.CarryOut(requests[..consumed], _replies);
+                AllowPause(_replies);
             }
 
             requests = requests[consumed..];
@@ -73,19 +74,31 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
     /// <summary>Gives out all replies, and those to what is asked meanwhile.</summary>
     public void Deliver()
     {
-        while (!_replies.Written.IsEmpty)
+        while (_replies.Length > 0)
         {
             (_replies, _delivered) = (_delivered, _replies);
-            _sink!.OnReplies(_delivered.Written);
+            for (int i = 0; i < _delivered.Count; i++)
+            {
+                _sink!.OnReplies(_delivered[i].Span);
+                AllowPause(_delivered);
+            }
+
             _delivered.Clear();
         }
     }
 
     /// <summary>Forgets the replies that were not delivered.</summary>
-    public void DropReplies() => (_replies, _delivered) = (NewBuffer(), NewBuffer());
+    public void DropReplies() => (_replies, _delivered) = (new(), new());
 
     /// <inheritdoc/>
     public void Dispose() => _sink = null;
 
-    private static PooledBuffer NewBuffer() => new(leastBytes: 256, Scratch.KeptBytes);
+    // A command such as MGET has a reply for each key, and together they can be huge. Their cost is charged when the command ends.
+    private void AllowPause(ChunkedBuffer replies)
+    {
+        if (replies.Count > 1)
+        {
+            Budget?.Charge(0);
+        }
+    }
 }

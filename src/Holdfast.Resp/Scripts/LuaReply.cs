@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Buffers;
 using Holdfast.Lua;
 using Holdfast.Resp.Protocol;
 
@@ -9,7 +10,7 @@ namespace Holdfast.Resp.Scripts;
 /// <param name="keepsBooleans">Whether the script works with RESP3: else true is 1, and false is nothing.</param>
 /// <param name="output">What the writer writes to.</param>
 /// <param name="budget">Limits the reply: a small table that holds the same table or string many times makes a huge one.</param>
-internal struct LuaReply(RespWriter writer, bool keepsBooleans, ArrayBufferWriter<byte> output, ScriptBudget budget)
+internal struct LuaReply(RespWriter writer, bool keepsBooleans, ChunkedBuffer output, ScriptBudget budget)
 {
     /// <summary>A table at this depth becomes an error.</summary>
     public const int MaxDepth = 200;
@@ -18,7 +19,7 @@ internal struct LuaReply(RespWriter writer, bool keepsBooleans, ArrayBufferWrite
     private const int ChargeEveryBytes = 16 * 1024;
     private const int ChargedPlaces = 64;
 
-    private int _chargedBytes;
+    private long _chargedBytes;
     private LuaValue _unmeasured;
 
     /// <summary>Writes a value.</summary>
@@ -32,13 +33,13 @@ internal struct LuaReply(RespWriter writer, bool keepsBooleans, ArrayBufferWrite
 
     private void Charge()
     {
-        budget.ChargeOutput(output.WrittenCount - _chargedBytes);
-        _chargedBytes = output.WrittenCount;
+        budget.ChargeOutput(output.Length - _chargedBytes);
+        _chargedBytes = output.Length;
     }
 
     private void Write(in LuaValue value, int depth)
     {
-        if (output.WrittenCount - _chargedBytes >= ChargeEveryBytes)
+        if (output.Length - _chargedBytes >= ChargeEveryBytes)
         {
             Charge();
             if (_chargedBytes >= MeasuredFromBytes && !_unmeasured.IsNil)
@@ -51,7 +52,7 @@ internal struct LuaReply(RespWriter writer, bool keepsBooleans, ArrayBufferWrite
         switch (value.Type)
         {
             case LuaType.String:
-                writer.Bulk(value.Bytes);
+                WriteString(value);
                 break;
             case LuaType.Number:
                 writer.Integer(value.Number is >= long.MinValue and < long.MaxValue ? (long)value.Number : long.MinValue);
@@ -98,7 +99,7 @@ internal struct LuaReply(RespWriter writer, bool keepsBooleans, ArrayBufferWrite
         }
         else if (value["verbatim_string"u8] is { Type: LuaType.Table } verbatim && verbatim["string"u8].Type == LuaType.String)
         {
-            writer.Bulk(verbatim["string"u8].Bytes);
+            WriteString(verbatim["string"u8]);
         }
         else
         {
@@ -115,6 +116,19 @@ internal struct LuaReply(RespWriter writer, bool keepsBooleans, ArrayBufferWrite
                 Write(table[i], depth + 1);
             }
         }
+    }
+
+    private readonly void WriteString(in LuaValue text)
+    {
+        if (text.Bytes.Length < ChunkedBuffer.ChunkBytes)
+        {
+            writer.Bulk(text.Bytes);
+            return;
+        }
+
+        writer.BeginBulk(text.Bytes.Length);
+        output.Keep(text.Memory);
+        output.Write("\r\n"u8);
     }
 
     private readonly void ChargeWalk(int places)

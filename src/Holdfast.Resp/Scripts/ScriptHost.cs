@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
@@ -48,7 +47,7 @@ internal sealed class ScriptHost
     public ScriptLimits Limits { get; }
 
     /// <summary>Runs a script on copies, and writes what it gives as a reply. When it lacks a key, what is written means nothing.</summary>
-    public void Run(ScriptRun run, IKeyCopies copies, ScriptBudget budget, ArrayBufferWriter<byte> result)
+    public void Run(ScriptRun run, IKeyCopies copies, ScriptBudget budget, ChunkedBuffer result)
     {
         if (_run is not null)
         {
@@ -77,7 +76,7 @@ internal sealed class ScriptHost
         catch (Exception exceeded) when (exceeded is LuaLimitException or ScriptLimitException)
         {
             copies.GiveUp();
-            result.ResetWrittenCount();
+            result.Clear();
             string cause = exceeded is LuaLimitException { Limit: LuaLimit.Memory } ? Limits.MemoryError : exceeded.Message;
             writer.Error($"ERR {cause}; none of its changes were applied");
         }
@@ -88,7 +87,7 @@ internal sealed class ScriptHost
         catch (Exception fault) when (fault is not EngineFailedException)
         {
             copies.GiveUp();
-            result.ResetWrittenCount();
+            result.Clear();
             writer.Error("ERR the script failed because of an internal error, and none of its changes were applied: "
                 + $"{fault.GetType().Name}: {fault.Message.ReplaceLineEndings(" ")}");
             _server.Incidents.InternalError("a script", fault);

@@ -29,9 +29,9 @@ internal sealed class ScriptReply(ScriptRun run, RequestSender requests, OwnWrit
     /// <inheritdoc/>
     protected override void WriteResult(RespWriter writer)
     {
-        if (run.Result[0] == (byte)'-')
+        if (run.HasFailed)
         {
-            writer.Error(run.Result[1..^2]);
+            writer.Error(run.Error);
         }
         else
         {

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Resp.Scripts;
@@ -14,7 +15,7 @@ namespace Holdfast.Resp.Scripts;
 internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[][] keys, byte[][] arguments, bool isReadOnly)
     : IPortableProgram
 {
-    private readonly ArrayBufferWriter<byte> _result = new(64);
+    private readonly ChunkedBuffer _result = new(leastBytes: 64);
     private readonly ArrayBufferWriter<byte> _messages = new();
 
     /// <summary>The script.</summary>
@@ -65,7 +66,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     public long Cost { get; private set; }
 
     /// <inheritdoc/>
-    public long ResultBytes => _result.WrittenCount + (long)_messages.WrittenCount;
+    public long ResultBytes => _result.Length + _messages.WrittenCount;
 
     /// <summary>The connection's next script, if both are in the same call.</summary>
     public ScriptRun? Next { get; set; }
@@ -77,7 +78,13 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     public bool WasDenied { get; set; }
 
     /// <summary>What the last run gave, as a reply.</summary>
-    public ReadOnlySpan<byte> Result => _result.WrittenSpan;
+    public ChunkedBuffer Result => _result;
+
+    /// <summary>Whether that is an error.</summary>
+    public bool HasFailed => _result[0].Span[0] == (byte)'-';
+
+    /// <summary>The text of that error, which is always written in one chunk.</summary>
+    public ReadOnlySpan<byte> Error => _result[0].Span[1..^2];
 
     /// <summary>Where what it publishes is kept, as requests.</summary>
     public IBufferWriter<byte> Messages => _messages;
@@ -115,17 +122,22 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <inheritdoc/>
     public bool TryWriteResult(IBufferWriter<byte> output)
     {
-        int bytes = sizeof(uint) + _result.WrittenCount + _messages.WrittenCount + (Report?.Bytes ?? 0);
+        long bytes = sizeof(uint) + _result.Length + _messages.WrittenCount + (Report?.Bytes ?? 0);
         if (WasDenied || bytes > ScriptReceipt.MaxReplyBytes)
         {
             return false;
         }
 
-        var writer = new ByteWriter(output.GetSpan(bytes));
-        writer.Bytes32(_result.WrittenSpan);
+        var writer = new ByteWriter(output.GetSpan((int)bytes));
+        writer.UInt32((uint)_result.Length);
+        for (int i = 0; i < _result.Count; i++)
+        {
+            writer.Bytes(_result[i].Span);
+        }
+
         Report?.Write(ref writer);
         writer.Bytes(_messages.WrittenSpan);
-        output.Advance(bytes);
+        output.Advance((int)bytes);
         return true;
     }
 
@@ -133,9 +145,9 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     public void ReadResult(ReadOnlySpan<byte> result)
     {
         var reader = new ByteReader(result);
-        _result.ResetWrittenCount();
+        _result.Clear();
         _messages.ResetWrittenCount();
-        _result.Write(reader.Bytes32());
+        _result.WriteWhole(reader.Bytes32());
         Report?.Read(ref reader);
         _messages.Write(result[^reader.Remaining..]);
     }
@@ -149,7 +161,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
         Times.Begin(copies.Version);
         WasDenied = false;
         Report?.Clear();
-        _result.ResetWrittenCount();
+        _result.Clear();
         _messages.ResetWrittenCount();
         copies.SetFullMemoryRule(script.FullMemoryRule);
         caller.Server().ScriptHost.Run(this, copies, budget, _result);

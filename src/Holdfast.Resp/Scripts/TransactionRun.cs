@@ -77,7 +77,7 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
             if (copies.IsGivenUp)
             {
                 // The script tells why, as an error.
-                Failure = script.Run.Result[1..^2].ToArray();
+                Failure = script.Run.Error.ToArray();
                 return;
             }
         }

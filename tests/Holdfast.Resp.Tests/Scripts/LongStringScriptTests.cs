@@ -33,6 +33,18 @@ public sealed class LongStringScriptTests : IDisposable
         }
     }
 
+    [Fact]
+    public void Changes_results_and_errors_of_many_chunks_arrive_whole()
+    {
+        string[] keys = [.. Enumerable.Range(0, 12).Select(i => $"k{i}")];
+        string[] values = [.. keys.Select((_, i) => new string((char)('a' + i), (i + 1) * 30_000))];
+        const string SetAll = "for i, key in ipairs(KEYS) do redis.call('SET', key, ARGV[i]) end return redis.call('MGET', unpack(KEYS))";
+
+        Assert.Equal(FakeConnection.Encode(values), _client.Call(["EVAL", SetAll, $"{keys.Length}", .. keys, .. values]));
+        Assert.Equal(FakeConnection.Encode(values), _client.Call(["MGET", .. keys]));
+        Assert.Equal($"-{values[^1]}\r\n", _client.Call("EVAL", "return {err = ARGV[1]}", "0", values[^1]));
+    }
+
     // All bytes stay ASCII.
     private string[] NextCommand() => _random.Next(40) switch
     {

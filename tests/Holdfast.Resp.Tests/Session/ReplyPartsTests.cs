@@ -1,9 +1,13 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Scripts;
+using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Session;
 
@@ -40,6 +44,33 @@ public sealed class ReplyPartsTests
         Assert.Equal(0, atOnce.LongestPart);
         Assert.InRange(inParts.LongestPart, 1, 2 * ReplyParts.PartBytes);
         Assert.True(atOnce.Bytes.WrittenSpan.SequenceEqual(inParts.Bytes.WrittenSpan));
+    }
+
+    [Theory]
+    [InlineData(1_000, 1.1)]
+    [InlineData(ChunkedBuffer.ChunkBytes, 0.05)]
+    public void A_huge_reply_of_a_script_refers_to_its_long_strings_and_is_sent_in_parts(int valueBytes, double maxCopies)
+    {
+        const string Repeat = "local t = {} for i = 1, ARGV[1] do t[i] = ARGV[2] end return t";
+        int count = SharedArrays.MinBytes / valueBytes;
+        string value = new('v', valueBytes);
+        var node = new FakeNode();
+        IKeyProgram? script = null;
+        node.Gate.ChangeProgram = program => script = program;
+        using FakeConnection client = node.Connect();
+        string expected = FakeConnection.Encode([.. Enumerable.Repeat(value, count)]);
+
+        Assert.Equal(expected, client.Call("EVAL", Repeat, "0", $"{count}", value));
+
+        ChunkedBuffer reply = ((ScriptRun)script!).Result;
+        IEnumerable<byte[]> arrays = reply.Chunks
+            .Select(chunk => MemoryMarshal.TryGetArray(chunk, out ArraySegment<byte> segment) ? segment.Array! : []);
+        Assert.InRange(arrays.Distinct().Sum(array => array.Length), 1, maxCopies * reply.Length);
+
+        var inParts = new Output();
+        new RespWriter(inParts, resp3: false).Encoded(reply);
+        Assert.InRange(inParts.LongestPart, 1, ChunkedBuffer.ChunkBytes);
+        Assert.True(Ascii.Equals(inParts.Bytes.WrittenSpan, expected));
     }
 
     private sealed class Output : IDirectWriter

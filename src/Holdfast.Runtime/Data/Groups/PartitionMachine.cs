@@ -216,7 +216,7 @@ internal sealed partial class PartitionMachine(
     // The payload that makes up most of huge results; empty if there is none.
     private ReadOnlySpan<byte> FindHugePayload(BatchResults results)
     {
-        while (_batchResults.WrittenCount >= SharedArrays.MinBytes && results.TryReadNext(out StoredItem item))
+        while (_batchResults.WrittenCount >= LargeCopies.MinBytes && results.TryReadNext(out StoredItem item))
         {
             if (item.Status == ApplyStatus.Applied && item.Payload.Length > _batchResults.WrittenCount / 2)
             {
@@ -297,7 +297,7 @@ internal sealed partial class PartitionMachine(
     /// </summary>
     public Reply BeginQuery(in Request request, Slot slot, out LongCall? rest)
     {
-        var reply = new Reply { Id = request.Id, ServedBy = self, Partition = partition };
+        Reply reply;
         if (request.Argument > 0 && CallBody.FunctionOf(request.Value) == Function.Describe
             && State.TryGet(slot, request.Key, out ValueView value) && KeyContent.CopyCost(value) > request.Argument)
         {
@@ -308,18 +308,26 @@ internal sealed partial class PartitionMachine(
             return reply;
         }
 
-        ReadOnlySpan<byte> keySlots = _slots.Of(request.Value, PartitionBy);
-        bool isDone = State.Calls.TryQuery(request.Value, keySlots, clock.UnixMs, out ApplyStatus status, out ReadOnlySpan<byte> result);
-        rest = isDone ? null : State.Calls.BeginQuery(request.Value, keySlots, clock.UnixMs);
-        SetResult(status, result, ref reply);
-        DescribeKey(request, slot, ref reply);
-        if (result.Length > MaxReadBytes)
+        rest = TryQuery(request, slot, out reply) ? null
+            : State.Calls.BeginQuery(request.Value, _slots.Of(request.Value, PartitionBy), clock.UnixMs);
+        if (reply.Payload.Length > MaxReadBytes)
         {
             RefuseLength(ref reply);
         }
 
-        ReleaseScratchOf(result);
         return reply;
+    }
+
+    /// <summary>As <see cref="Read"/>, for a query. False if it takes long: it is given up, and the reply lacks its result.</summary>
+    public bool TryQuery(scoped in Request request, Slot slot, out Reply reply)
+    {
+        reply = new Reply { Id = request.Id, ServedBy = self, Partition = partition };
+        ReadOnlySpan<byte> keySlots = _slots.Of(request.Value, PartitionBy);
+        bool isDone = State.Calls.TryQuery(request.Value, keySlots, clock.UnixMs, out ApplyStatus status, out ReadOnlySpan<byte> result);
+        SetResult(status, result, ref reply);
+        DescribeKey(request, slot, ref reply);
+        ReleaseScratchOf(result);
+        return isDone;
     }
 
     /// <summary>Puts the result of a query into its reply.</summary>
@@ -412,6 +420,7 @@ internal sealed partial class PartitionMachine(
             State.Calls.Query(request.Value, _slots.Of(request.Value, PartitionBy), out ReadOnlySpan<byte> result, clock.UnixMs);
         SetResult(status, result, ref reply);
         DescribeKey(request, slot, ref reply);
+        ReleaseScratchOf(result);
     }
 
     private void DescribeKey(scoped in Request request, Slot slot, ref Reply reply)

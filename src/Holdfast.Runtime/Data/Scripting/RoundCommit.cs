@@ -113,7 +113,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         (_acceptedKeys, _acceptedRanges) = (workspace.Keys.Count, workspace.Listings.Ranges.Count);
         foreach (Part part in _parts.Values)
         {
-            if (part.Operations.WrittenCount > 0)
+            if (part.Operations.Length > 0)
             {
                 Use(part).Accept();
             }
@@ -188,19 +188,19 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             {
                 Request nested = RequestAges.Stamp(new Request { Operation = Operation.Effects, Key = KeyOf(part) }, age);
                 Range header = operations.SkipHeader(nested.EncodedBytes);
-                part.Effects.Write(operations);
+                part.WriteEffects(operations);
                 nested.Value = operations.Reopen(header);
                 nested.Write(operations);
                 operations.RequireInPlace(nested.Value);
             }
             else
             {
-                operations.Write(part.Effects.Operations);
+                part.WriteOperations(operations);
             }
         }
     }
 
-    /// <summary>The operations of each partition, for a caller that commits them itself. The run must have listed no keys.</summary>
+    /// <summary>The operations of each partition in chunks, for a caller that commits them itself. The run must have listed no keys.</summary>
     public IEnumerable<(PartitionId Partition, ReadOnlyMemory<byte> Operations)> ToParts(int maxOperations)
     {
         if (Bytes + _eventBytes > MaxBytes || OperationCount + _events > maxOperations)
@@ -209,7 +209,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
 
         ReleasePrefaulted();
-        return _used.Select(static part => (part.Partition, part.Accepted));
+        return _used.SelectMany(static part => part.Accepted.Select(chunk => (part.Partition, chunk)));
     }
 
     /// <summary>The same in one piece.</summary>
@@ -245,7 +245,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         AddCheck(key);
         Part part = PartOf(key.Partition);
         part.Key ??= key.Name;
-        part.Operations.Append(effects.Payload);
+        part.Operations.WriteWhole(effects.Payload);
         Bytes += effects.Payload.Length;
         OperationCount += (int)effects.Number;
         DependsOnDeadlines |= effects.Flags.HasFlag(ReplyFlags.More);
@@ -320,7 +320,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             // The call is encoded where the request will have it, which saves a copy.
             int headerBytes = change.EncodedBytes;
             int callBytes = KeyContent.SizeOfEdit(key.Name, steps.Span);
-            Span<byte> room = PartOf(key.Partition).Operations.Reserve(headerBytes + callBytes).Slice(headerBytes, callBytes);
+            Span<byte> room = PartOf(key.Partition).Operations.GetSpan(headerBytes + callBytes).Slice(headerBytes, callBytes);
             workspace.Prefault(room);
             change.Value = KeyContent.WriteEdit(key.Name, steps.Span, deadlineMs, room);
         }
@@ -412,7 +412,6 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     {
         Part part = PartOf(key.Partition);
         part.Key ??= key.Name;
-        part.Operations.Reserve(operation.EncodedBytes);
         operation.Write(part.Operations);
         Bytes += operation.EncodedBytes;
         OperationCount++;
@@ -463,13 +462,14 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     private sealed class Part(PartitionId partition)
     {
-        private int _acceptedBytes;
+        private long _acceptedBytes;
 
         public PartitionId Partition => partition;
 
         public byte[]? Key { get; set; }
 
-        public ArrayBufferWriter<byte> Operations { get; private set; } = new();
+        /// <summary>Each chunk holds whole operations.</summary>
+        public ChunkedBuffer Operations { get; private set; } = new();
 
         public ArrayBufferWriter<byte>? Receipts { get; set; }
 
@@ -481,30 +481,55 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
         public bool IsUsed { get; set; }
 
-        public ReadOnlyMemory<byte> Accepted => Operations.WrittenMemory[.._acceptedBytes];
-
-        public ScriptEffects Effects => new()
+        public IEnumerable<ReadOnlyMemory<byte>> Accepted
         {
-            Receipts = Receipts is null ? default : Receipts.WrittenSpan,
-            Listings = Listings is null ? default : Listings.WrittenSpan,
-            Operations = Accepted.Span,
-        };
+            get
+            {
+                long left = _acceptedBytes;
+                for (int i = 0; left > 0; left -= Operations[i++].Length)
+                {
+                    yield return Operations[i][..(int)Math.Min(left, Operations[i].Length)];
+                }
+            }
+        }
 
-        public void Accept() => (_acceptedBytes, Written) = (Operations.WrittenCount, PendingWritten);
+        public void Accept() => (_acceptedBytes, Written) = (Operations.Length, PendingWritten);
+
+        // The operations are the last field, and have no length.
+        public void WriteEffects(PooledBuffer output)
+        {
+            new ScriptEffects
+            {
+                Receipts = Receipts is null ? default : Receipts.WrittenSpan,
+                Listings = Listings is null ? default : Listings.WrittenSpan,
+            }.Write(output);
+            WriteOperations(output);
+        }
+
+        public void WriteOperations(PooledBuffer output)
+        {
+            foreach (ReadOnlyMemory<byte> chunk in Accepted)
+            {
+                output.Append(chunk.Span);
+            }
+        }
 
         public void DropEvents()
         {
-            var kept = new ArrayBufferWriter<byte>();
-            ReadOnlySpan<byte> rest = Effects.Operations;
-            for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
+            var kept = new ChunkedBuffer();
+            foreach (ReadOnlyMemory<byte> chunk in Accepted)
             {
-                if (operation.Operation != Operation.Call || CallBody.FunctionOf(operation.Value) != Function.Notify)
+                ReadOnlySpan<byte> rest = chunk.Span;
+                for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
                 {
-                    kept.Write(rest[..consumed]);
+                    if (operation.Operation != Operation.Call || CallBody.FunctionOf(operation.Value) != Function.Notify)
+                    {
+                        kept.WriteWhole(rest[..consumed]);
+                    }
                 }
             }
 
-            (Operations, _acceptedBytes) = (kept, kept.WrittenCount);
+            (Operations, _acceptedBytes) = (kept, kept.Length);
         }
     }
 }

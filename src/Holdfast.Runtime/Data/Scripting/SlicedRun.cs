@@ -145,11 +145,6 @@ internal sealed class SlicedRun : IDisposable
     public void Dispose()
     {
         Close();
-        while (_coroutine.IsSuspended)
-        {
-            _coroutine.Resume();
-        }
-
         _coroutine.Dispose();
         _services.Lane.IsPaused = false;
     }
@@ -163,7 +158,7 @@ internal sealed class SlicedRun : IDisposable
             || (key.DeadlineMs != 0 && key.DeadlineMs <= _services.Clock.UnixMs);
     }
 
-    // A script pauses only between commands, so its copies can be freed under it. A job or a commit is using them, and must finish first.
+    // A paused command, job or commit is using the copies, and must finish first. A script ends right after its command.
     private void Close()
     {
         if (IsClosed)
@@ -172,7 +167,7 @@ internal sealed class SlicedRun : IDisposable
         }
 
         IsClosed = true;
-        while ((Workspace.RunsJob || HasPausedInCommit) && _coroutine.IsSuspended)
+        while (_coroutine.IsSuspended)
         {
             _coroutine.Resume();
         }

@@ -86,6 +86,15 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
         }
     }
 
+    /// <inheritdoc cref="PartitionMachine.TryQuery"/>
+    public bool TryQuery(scoped in Request query, out Reply reply)
+    {
+        _unfinishedCalls++;
+        bool isDone = _machine.TryQuery(query, services.SlotOf(query.Key), out reply);
+        _unfinishedCalls--;
+        return isDone;
+    }
+
     /// <summary>Gives a key a value of another keyspace.</summary>
     public void Borrow(ScriptKey key, scoped in ValueView value, ulong nowMs)
     {

@@ -1,9 +1,11 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting.Remote;
 using Holdfast.Runtime.Data.Transactions;
 
@@ -127,7 +129,10 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     private ScratchSpace Scratch => _scratch ??= _services.Scratch.Take(_services, _nowMs);
 
-    private Action? Pause => RunsJob && Slices is not null ? field ??= () => IsInterrupted |= !Slices.Pause() : null;
+    private Action? Pause => Slices is not null ? field ??= () => IsInterrupted |= !Slices.Pause() : null;
+
+    // Jobs estimate their work beforehand, and a command on a remote key needs the results of all its parts.
+    private bool RestartsAtLongQuery => Slices is null && MaxScriptCost < long.MaxValue && !RunsJob && _remote is null;
 
     /// <summary>Whether a revision belongs to a change of the run, so that no key has it outside.</summary>
     public static bool IsOwn(Revision revision) => (revision.Value & OfRun) != 0;
@@ -238,7 +243,14 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             _requestsAfterMiss -= HasMisses ? 1 : 0;
             Reply reply = Execute(request);
             reply.Id = request.Id;
-            reply.Write(replies);
+            if (reply.Payload.Length >= SharedArrays.MinBytes && replies is ChunkedBuffer chunks)
+            {
+                chunks.Keep(Replies.Encode(reply));
+            }
+            else
+            {
+                reply.Write(replies);
+            }
         }
     }
 
@@ -386,9 +398,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
                 return new Reply { Flags = ReplyFlags.Found, Revision = key.Revision };
             }
 
-            if (key is { Replica: { } replica, HasDueFields: false })
+            if (key is { Replica: { } replica, HasDueFields: false } && TryReadInPlace(key, replica.Machine, request, out Reply read))
             {
-                return ReadInPlace(replica.Machine, request, key.Slot);
+                return read;
             }
 
             if (request.Operation == Operation.Measure && key.Fetched is not null
@@ -407,7 +419,16 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         }
 
         CopyNamed(request);
-        Reply reply = ExecuteOnCopies(WithCopyRevision(request));
+        Reply reply;
+        if (request.Operation == Operation.Query && RestartsAtLongQuery)
+        {
+            IsInterrupted |= !Scratch.TryQuery(WithCopyRevision(request), out reply);
+        }
+        else
+        {
+            reply = ExecuteOnCopies(WithCopyRevision(request));
+        }
+
         reply.Revision = RealRevisionOf(reply.Revision);
         return reply;
     }
@@ -461,15 +482,27 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         return reply;
     }
 
-    private Reply ReadInPlace(PartitionMachine machine, scoped in Request read, Slot slot)
+    // False for a long query in a run with slices. Only on a copy can it pause, and the copy of a collection takes constant time.
+    private bool TryReadInPlace(ScriptKey key, PartitionMachine machine, scoped in Request read, out Reply reply)
     {
+        reply = default;
         try
         {
             long cost = machine.State.Cost;
-            Reply reply = machine.Read(read, slot);
+            bool isDone = true;
+            if (read.Operation == Operation.Query && key.Elements > 0 && (Slices is not null || RestartsAtLongQuery))
+            {
+                isDone = (Slices is null || key.Copy != CopyKind.Content) && machine.TryQuery(read, key.Slot, out reply);
+            }
+            else
+            {
+                reply = machine.Read(read, key.Slot);
+            }
+
             machine.NoteUses(read, ref reply);
             _cost += machine.State.Cost - cost;
-            return reply;
+            IsInterrupted |= !isDone && Slices is null;
+            return isDone || Slices is null;
         }
         catch (InvariantViolationException broken)
         {
