@@ -28,6 +28,11 @@ public static class SharedArrays
         }
     }
 
+    /// <summary>Memory to fill and then to <see cref="Add"/>. If it is huge, there is room for a header before it.</summary>
+    public static ArraySegment<byte> Allocate(int length, int headerBytes) => length < MinBytes
+        ? GC.AllocateUninitializedArray<byte>(length)
+        : new ArraySegment<byte>(BufferPool.Rent(headerBytes + length), headerBytes, length);
+
     /// <summary>Finds huge bytes within a shared array.</summary>
     public static bool TryFind(ReadOnlySpan<byte> bytes, out ArraySegment<byte> shared) => Find(bytes, out shared) is not null;
 

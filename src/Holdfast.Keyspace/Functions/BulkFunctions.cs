@@ -7,6 +7,7 @@ internal static class BulkFunctions
 {
     // A lookup takes about as long as copying this many bytes. Counting it lets a node serve others between a large read's partitions.
     private const int LookupWork = 128;
+    private const int LongValueBytes = 256 << 10;
 
     public static FunctionImplementation[] All { get; } =
     [
@@ -43,7 +44,7 @@ internal static class BulkFunctions
                 return call.RefuseLength();
             }
 
-            if (!hasRoomForAll && call.Output.WrittenCount + value.Length >= LargeCopies.MinBytes)
+            if (!hasRoomForAll && (value.Length >= LongValueBytes || call.Output.WrittenCount + value.Length >= LargeCopies.MinBytes))
             {
                 // Doubling the result would copy it to new memory twice.
                 hasRoomForAll = true;

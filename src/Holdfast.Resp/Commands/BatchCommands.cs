@@ -17,10 +17,9 @@ internal static class BatchCommands
     /// <summary>MSET key value [key value ...].</summary>
     public static void MSet(RespSession session, in RespCommand command)
     {
-        BatchBuilder batch = new();
-        if (TakesPairs(session, command) && AddPairs(session, command, batch, ifAbsent: false))
+        if (TakesPairs(session, command))
         {
-            session.Ask(ReplyShape.Ok, batch, command[1]);
+            SendPairs(session, command, ifAbsent: false);
         }
     }
 
@@ -39,11 +38,7 @@ internal static class BatchCommands
             return;
         }
 
-        BatchBuilder batch = new();
-        if (AddPairs(session, command, batch, ifAbsent: true))
-        {
-            session.Ask(ReplyShape.Done, batch, command[1]);
-        }
+        SendPairs(session, command, ifAbsent: true);
     }
 
     /// <summary>RENAME key newkey.</summary>
@@ -120,22 +115,23 @@ internal static class BatchCommands
         return false;
     }
 
-    private static bool AddPairs(RespSession session, in RespCommand command, BatchBuilder batch, bool ifAbsent)
+    private static void SendPairs(RespSession session, in RespCommand command, bool ifAbsent)
     {
         for (int i = 2; i < command.Count; i += 2)
         {
             if (!StringCommands.FitsValue(session, command[i]))
             {
-                return false;
+                return;
             }
         }
 
-        bool fits = PairOperations.TryAdd(command, session.Server, ifAbsent, batch);
-        if (!fits)
+        if (PairOperations.TryEncode(command, session.Server, ifAbsent, out Request batch, out int count))
+        {
+            session.Ask(ifAbsent ? ReplyShape.Done : ReplyShape.Ok, batch, count);
+        }
+        else
         {
             session.RefuseOverLimit(Transaction.TooLarge);
         }
-
-        return fits;
     }
 }

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Commands;
@@ -9,34 +10,57 @@ namespace Holdfast.Resp.Commands;
 /// </summary>
 internal static class PairOperations
 {
-    /// <summary>Adds the writes, after checks that all keys are absent if <paramref name="ifAbsent"/>. False if they don't fit.</summary>
-    public static bool TryAdd(in RespCommand command, RespServer server, bool ifAbsent, BatchBuilder batch)
+    /// <summary>Encodes the writes, after checks that all keys are absent if <paramref name="ifAbsent"/>. False if too large.</summary>
+    public static bool TryEncode(scoped in RespCommand command, RespServer server, bool ifAbsent, out Request batch, out int count)
     {
-        if (command.Count / 2 * (ifAbsent ? 2 : 1) <= Limits.MaxSmallBatchOperations)
+        count = command.Count / 2 * (ifAbsent ? 2 : 1);
+        if (count <= Limits.MaxSmallBatchOperations)
         {
-            return (!ifAbsent || TryAddEach(command, Operation.Check, batch)) && TryAddEach(command, Operation.Put, batch);
+            batch = new Request { Operation = Operation.Batch, Key = command[1] };
+            batch.Value = EncodeEach(command, count, headerBytes: batch.EncodedBytes);
+            return !batch.Value.IsEmpty;
         }
 
         var groups = new KeyGroups(command, server, step: 2);
-        return (!ifAbsent || groups.TryAddCalls(command, Function.Absent, batch))
-            && groups.TryAddCalls(command, Function.MSet, batch, withValues: true);
+        var calls = new BatchBuilder();
+        bool fits = (!ifAbsent || groups.TryAddCalls(command, Function.Absent, calls))
+            && groups.TryAddCalls(command, Function.MSet, calls, withValues: true);
+        batch = fits ? calls.ToRequest(command[1]) : default;
+        count = calls.Count;
+        return fits;
     }
 
-    private static bool TryAddEach(in RespCommand command, Operation operation, BatchBuilder batch)
+    // The values are copied once: huge operations are shared, and the request is encoded around them. Empty if they are too large.
+    private static ArraySegment<byte> EncodeEach(in RespCommand command, int count, int headerBytes)
     {
-        for (int i = 1; i < command.Count; i += 2)
+        long bytes = 0;
+        for (int i = 0; i < count; i++)
         {
-            Request request = operation == Operation.Check
-                ? new Request { Operation = operation, Flags = RequestFlags.IfAbsent, Key = command[i] }
-                : new Request { Operation = operation, Key = command[i], Value = command[i + 1] };
-            if (batch.WouldExceed(request.EncodedBytes))
-            {
-                return false;
-            }
-
-            batch.Add(request);
+            bytes += OperationAt(command, count, i).EncodedBytes;
         }
 
-        return true;
+        if (bytes > Limits.MaxBatchBytes)
+        {
+            return default;
+        }
+
+        ArraySegment<byte> operations = SharedArrays.Allocate((int)bytes, headerBytes);
+        var output = new FixedBuffer(operations);
+        for (int i = 0; i < count; i++)
+        {
+            OperationAt(command, count, i).Write(output);
+        }
+
+        SharedArrays.Add(operations);
+        return operations;
+    }
+
+    private static Request OperationAt(scoped in RespCommand command, int count, int index)
+    {
+        int checks = count - (command.Count / 2);
+        int key = 1 + (2 * (index < checks ? index : index - checks));
+        return index < checks
+            ? new Request { Operation = Operation.Check, Flags = RequestFlags.IfAbsent, Key = command[key] }
+            : new Request { Operation = Operation.Put, Key = command[key], Value = command[key + 1] };
     }
 }

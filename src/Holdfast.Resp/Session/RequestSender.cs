@@ -68,7 +68,10 @@ internal sealed class RequestSender(IRequestSession gate)
             Flush();
         }
 
-        request.Write(_buffer);
+        if (request.Value.Length < SharedArrays.MinBytes || !TrySubmitInPlace(request))
+        {
+            request.Write(_buffer);
+        }
     }
 
     /// <summary>Adds a request without submitting anything.</summary>
@@ -109,5 +112,19 @@ internal sealed class RequestSender(IRequestSession gate)
     {
         _buffer.Clear();
         _packer = null;
+    }
+
+    // A shared value stays where it is, and gets the request's header put before it.
+    private bool TrySubmitInPlace(in Request request)
+    {
+        if (!request.Messages.IsEmpty
+            || !SharedArrays.TryClaimHeader(request.Value, request.EncodedBytes - request.Value.Length, out ArraySegment<byte> encoded))
+        {
+            return false;
+        }
+
+        request.Write(new FixedBuffer(encoded));
+        Gate.Submit(encoded);
+        return true;
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
@@ -58,15 +59,18 @@ public sealed partial class RespSession
     }
 
     /// <summary>Sends the current command's operations as one atomic batch. In a transaction, they join its batch.</summary>
-    internal void Ask(ReplyShape shape, BatchBuilder batch, ReadOnlySpan<byte> key)
+    internal void Ask(ReplyShape shape, BatchBuilder batch, ReadOnlySpan<byte> key) => Ask(shape, batch.ToRequest(key), batch.Count);
+
+    /// <summary>The same for a batch of so many operations that is encoded already.</summary>
+    internal void Ask(ReplyShape shape, in Request batch, int count)
     {
         if (QueuingInto is { } transaction)
         {
-            transaction.Take(shape, batch.ToRequest(key), batch.Count);
+            transaction.Take(shape, batch, count);
         }
         else
         {
-            AskForBatch(shape, batch.ToRequest(key));
+            AskForBatch(shape, batch);
         }
     }
 
@@ -160,7 +164,10 @@ public sealed partial class RespSession
         _firstPlain = _wasPlain ? _firstPlain : Replies.Next;
         int? lane = HasKeysOverPartitions ? null : LaneOf(spec, command);
         bool leavesLane = lane != _requests.Lane;
-        bool joinsPack = leavesLane && isPlain && (lane is not null || InTransaction || spec.SendsOneRequest) && CanPack();
+
+        // A huge command fits into no pack, and the packer would only copy it.
+        bool joinsPack = leavesLane && isPlain && (lane is not null || InTransaction || spec.SendsOneRequest)
+            && command.Bytes < SharedArrays.MinBytes && CanPack();
         _isPacked = joinsPack && HasKeysOverPartitions;
         if (Replies.Count > 0 && !joinsPack && (leavesLane || StartsAfterReplies(spec) || (!isPlain && _requests.Packer is not null)))
         {

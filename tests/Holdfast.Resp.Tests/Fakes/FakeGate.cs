@@ -31,6 +31,9 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     /// <summary>Puts another program in the place of one.</summary>
     public Func<IKeyProgram, IKeyProgram>? ChangeProgram { get; set; }
 
+    /// <summary>Is called when requests are handed over, before they are read.</summary>
+    public Action? OnSubmit { get; set; }
+
     public int PartitionCount { get; set; } = partitions;
 
     public int MaxValueBytes { get; set; } = Limits.DefaultMaxValueBytes;
@@ -245,6 +248,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
         public void Submit(ReadOnlySpan<byte> requests)
         {
             gate.Submits++;
+            gate.OnSubmit?.Invoke();
             while (!requests.IsEmpty)
             {
                 Assert.Equal(OperationStatus.Done, Request.TryRead(requests, out Request request, out int consumed));

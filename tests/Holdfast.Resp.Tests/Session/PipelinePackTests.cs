@@ -1,4 +1,6 @@
+using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
@@ -26,6 +28,27 @@ public sealed class PipelinePackTests : IDisposable
     private string Exec => $"MULTI\r\nSADD {_one} default\r\nLPUSH {_two} job\r\nEXEC\r\n";
 
     public void Dispose() => _client.Dispose();
+
+    [Fact]
+    public void A_huge_mset_is_copied_once_and_keeps_its_place_in_the_pipeline()
+    {
+        const int ValueBytes = 1 << 20;
+        string[] keys = [.. Enumerable.Range(0, SharedArrays.MinBytes / ValueBytes).Select(i => $"k{i}"), _one];
+        string value = new('v', ValueBytes);
+        byte[] mset = Encoding.Latin1.GetBytes(FakeConnection.Encode(["MSET", .. keys.SelectMany(key => (string[])[key, value])]));
+        _client.Feed($"SET {_one} before\r\n");
+        int consumed = _client.Session.Consume(mset);
+        Assert.Equal(1, _node.Gate.Requests);
+        _node.Gate.DeliverAll();
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        long? allocated = null;
+        _node.Gate.OnSubmit = () => allocated ??= GC.GetAllocatedBytesForCurrentThread() - before;
+        Assert.Equal(mset.Length, consumed + _client.Session.Consume(mset.AsSpan(consumed)));
+
+        Assert.InRange(allocated!.Value, 0, 1.5 * mset.Length);
+        Assert.Equal($"+OK\r\n+OK\r\n:{ValueBytes}\r\n:{ValueBytes}\r\n", _client.Send($"STRLEN {_one}\r\nSTRLEN k0\r\n"));
+    }
 
     [Fact]
     public void A_pipeline_of_100_mixed_commands_is_one_transaction()

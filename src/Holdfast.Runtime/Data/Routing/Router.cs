@@ -37,6 +37,7 @@ internal sealed class Router : IRequestRouter
     private readonly ReplicaReadServer _replicaReads;
     private readonly EngineDispatcher? _otherEngines;
     private readonly BatchDispatcher _batches;
+    private readonly ReadOnlyTransactions _spreadReads;
     private readonly ReplyRoom _replyRoom;
     private readonly HeldRequests _held = new();
     private readonly List<EngineSession> _withReplies = [];
@@ -73,9 +74,9 @@ internal sealed class Router : IRequestRouter
         Waiters = new ReplicaWaiters(_options, _table, _held, _deferrals, locks, Postponed, Again, Release);
         Scripts = new ScriptRunner(services, Again, Waiters.Resume);
         Transactions = new Coordinator(setup, this, Scripts, Again);
-        var reads = new ReadOnlyTransactions(_options, _table, this, () => _nowMicros, Again);
+        _spreadReads = new ReadOnlyTransactions(_options, _table, this, () => _nowMicros, Again);
         _batches = new BatchDispatcher(
-            _options, _table, Counts, reads, Scripts, partition => _otherEngines?.Owns(partition) ?? true, Again);
+            _options, _table, Counts, _spreadReads, Scripts, partition => _otherEngines?.Owns(partition) ?? true, Again);
         _proposer = new WriteProposer(setup, _replyRoom, _publisher, Postponed);
         _reads = new ReadPath(_options, _table, locks);
         _writes = new WritePath(setup, _deferrals, locks, _proposer, Transactions, Scripts);
@@ -104,11 +105,11 @@ internal sealed class Router : IRequestRouter
 
     /// <summary>How many requests are under way: here as of the last count, and to other nodes.</summary>
     public int RequestCount => _table.PendingCount + _held.Count + Forwarder.Count + Postponed.Count + Slowed.Count + Transactions.Count
-        + Scripts.Count + _batches.Count + Pacers.Count + _publisher.Count;
+        + Scripts.Count + _spreadReads.Count + Pacers.Count + _publisher.Count;
 
     /// <summary>Whether sessions have replies that <see cref="Deliver"/> has not given out, or reads that wait for the next turn alone.</summary>
     public bool HasUndelivered => _withReplies.Count > 0 || Postponed.WaitForTurn || _replicaReads.HasReplies || Scripts.HasWork
-        || Scripts.Lane.HasWork || Pacers.HasWork;
+        || Scripts.Lane.HasWork || Pacers.HasWork || _spreadReads.HasWork;
 
     /// <inheritdoc/>
     public PostponedReads Postponed { get; }
@@ -212,6 +213,7 @@ internal sealed class Router : IRequestRouter
         Postponed.BeginTurn();
         Pacers.Resume();
         Scripts.Lane.BeginTurn();
+        _spreadReads.BeginTurn();
         if (_writes.HasWritesBehindReads)
         {
             _writes.HasWritesBehindReads = false;

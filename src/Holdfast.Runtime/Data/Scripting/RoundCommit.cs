@@ -200,7 +200,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
     }
 
-    /// <summary>The operations of each partition in chunks, for a caller that commits them itself. The run must have listed no keys.</summary>
+    /// <summary>Each partition's operations in chunks, for a caller that commits them. The run must have listed no keys.</summary>
     public IEnumerable<(PartitionId Partition, ReadOnlyMemory<byte> Operations)> ToParts(int maxOperations)
     {
         if (Bytes + _eventBytes > MaxBytes || OperationCount + _events > maxOperations)

@@ -33,9 +33,6 @@ internal sealed class BatchDispatcher(
 {
     private readonly Dictionary<PartitionId, byte[]> _homeKeys = [];
 
-    /// <summary>How many read-only batches over several partitions are in flight.</summary>
-    public int Count => reads.Count;
-
     /// <summary>Takes a batch or refuses an internal request; false if it is to be routed as it is.</summary>
     public bool TryTake(EngineSession session, ReadOnlySpan<byte> encoded, in Request batch, uint level, long deadlineMicros)
     {

@@ -52,7 +52,11 @@ internal sealed partial class Coordinator
 
         part.IsDone = true;
         transaction.Removed += Math.Max(0, reply.Number);
-        part.Items = reply.Payload.IsEmpty ? part.Items : reply.Payload.ToArray();
+        if (!reply.Payload.IsEmpty)
+        {
+            part.KeepItems(reply.Payload);
+        }
+
         foreach (Transaction member in transaction.Round?.Finished(part) ?? [])
         {
             _replies.SendDone(member);

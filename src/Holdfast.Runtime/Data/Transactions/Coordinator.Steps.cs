@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
@@ -127,7 +128,7 @@ internal sealed partial class Coordinator
     private void Prepare(Transaction transaction)
     {
         transaction.Phase = TransactionPhase.Prepares;
-        bool isLarge = transaction.Batch.Parts.Sum(static part => (long)part.Operations.Length) >= WorkProgress.LargeBytes;
+        bool isLarge = transaction.Batch.OperationBytes >= WorkProgress.LargeBytes;
         bool walksManyKeys = transaction.Batch.WalksKeys
             && transaction.Home.Machine.State.Count * transaction.Batch.Parts.Count >= ManyKeys;
         SetLifetime(transaction, isLarge || walksManyKeys);
@@ -141,14 +142,14 @@ internal sealed partial class Coordinator
         transaction.Pacer = mayPace ? StepPacer.For(transaction.Batch, _options.WaveKeys) : null;
 
         // The later rounds of a plan must lock all keys right behind the aborts (see EndRound).
-        long paceUntilMicros = transaction.Rounds > 0 ? _nowMicros : HalfwayToDeadline(transaction, transaction.StartedMicros);
+        long paceUntilMicros = transaction.Rounds > 0 ? _nowMicros : EndOfPacing(transaction, transaction.StartedMicros);
         SendPrepares(transaction, BeginStep(transaction, transaction.Preparing, paceUntilMicros));
         DecideIfPrepared(transaction);
     }
 
-    /// <summary>Pacing ends halfway to the deadline, so that it causes no timeout.</summary>
-    private long HalfwayToDeadline(Transaction transaction, long startMicros) =>
-        startMicros + ((DeadlineOf(transaction) - startMicros) / 2);
+    /// <summary>Pacing ends halfway to the deadline, so that it causes no timeout. Huge waves move the deadline.</summary>
+    private long EndOfPacing(Transaction transaction, long startMicros) =>
+        transaction.Pacer is { IsHuge: true } ? long.MaxValue : startMicros + ((DeadlineOf(transaction) - startMicros) / 2);
 
     /// <summary>Returns the parts that get the step immediately. The rest follow in <see cref="SendNextWave"/>.</summary>
     private IEnumerable<SpreadBatch.Part> BeginStep(Transaction transaction, IEnumerable<SpreadBatch.Part> parts, long paceUntilMicros)
@@ -164,6 +165,11 @@ internal sealed partial class Coordinator
 
     private void SendNextWave(Transaction transaction, IReadOnlyList<SpreadBatch.Part> wave)
     {
+        if (transaction.Pacer!.IsHuge)
+        {
+            _table.Deadlines.Progress.Note();
+        }
+
         if (transaction.Phase == TransactionPhase.Finishes)
         {
             SendFinishes(transaction, wave);
@@ -182,11 +188,10 @@ internal sealed partial class Coordinator
         TransactionBody body = transaction.Describe(flags | transaction.Scope);
         foreach (SpreadBatch.Part part in parts)
         {
-            body.Operations = part.Operations;
             body.Members = transaction.Round is { } round ? round.Describe(part)
-                : transaction.IsPack ? PackMembers.Of(part.Operations)
+                : transaction.IsPack ? PackMembers.Of(part.Operations.Join())
                 : default;
-            Ask(Operation.Prepare, transaction, part, part.Partition, body, timeoutMs);
+            Ask(Operation.Prepare, transaction, part, part.Partition, body, timeoutMs, part.Operations);
         }
     }
 
@@ -350,12 +355,13 @@ internal sealed partial class Coordinator
         body.Participants = participants.AsSpan(0, written);
         body.Answer = answer.WrittenSpan;
         body.Members = transaction.Round is { } round ? round.Describe(transaction.Batch.Parts[0]) : default;
-        body.Operations = failure.IsEmpty && !transaction.PreparesHome ? transaction.Batch.Parts[0].Operations : default;
+        ChunkedBuffer? operations = failure.IsEmpty && !transaction.PreparesHome ? transaction.Batch.Parts[0].Operations : null;
+        long operationBytes = operations?.Length ?? 0;
 
         // The home partition's results are known only when it applies the decision, so it checks the size of the whole reply.
-        bool checksReply = !body.Operations.IsEmpty && transaction.Level >= FeatureLevels.AtomicLimits;
+        bool checksReply = operationBytes > 0 && transaction.Level >= FeatureLevels.AtomicLimits;
         body.OtherResultBytes = checksReply ? (uint)transaction.OtherResultBytes : 0;
-        if (!StepRequest.Fits(body, transaction.Level, DecisionMessages.Of(transaction).Length))
+        if (!StepRequest.Fits(body, transaction.Level, operationBytes + DecisionMessages.Of(transaction).Length))
         {
             // The decision keeps the other partitions' results for a retry, and they are too large for that.
             Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], TransactionReplies.ReplyTooLong));
@@ -365,7 +371,7 @@ internal sealed partial class Coordinator
         transaction.Phase = TransactionPhase.Decides;
         transaction.NextMicros = long.MaxValue;
         uint timeoutMs = (uint)Math.Max(1, (DeadlineOf(transaction) - _nowMicros) / 1_000);
-        Ask(Operation.Decide, transaction, part: null, transaction.Home.Group.Partition, body, timeoutMs);
+        Ask(Operation.Decide, transaction, part: null, transaction.Home.Group.Partition, body, timeoutMs, operations);
     }
 
     private void Decided(Transaction transaction, in Reply reply)
@@ -420,7 +426,7 @@ internal sealed partial class Coordinator
     {
         transaction.Phase = TransactionPhase.Finishes;
         SpreadBatch.Part home = transaction.Batch.Parts[0];
-        home.Items = reply.Payload.ToArray();
+        home.KeepItems(reply.Payload);
         transaction.Round?.Distribute(home, home.Items);
         transaction.Removed = Math.Max(0, reply.Number);
         if (reply.Fault != FaultCode.None)
@@ -434,7 +440,7 @@ internal sealed partial class Coordinator
             client.NextMicros = client.IsPack ? client.Request.DeadlineMicros : long.MaxValue;
         }
 
-        SendFinishes(transaction, BeginStep(transaction, transaction.Others, HalfwayToDeadline(transaction, _nowMicros)));
+        SendFinishes(transaction, BeginStep(transaction, transaction.Others, EndOfPacing(transaction, _nowMicros)));
         EndIfCarriedOut(transaction);
     }
 }

@@ -355,7 +355,8 @@ internal sealed partial class Coordinator : IReplySink
         SpreadBatch.Part? part,
         PartitionId partition,
         in TransactionBody body,
-        uint timeoutMs)
+        uint timeoutMs,
+        ChunkedBuffer? operations = null)
     {
         ulong number = ++_lastNumber;
         _asked.Add(number, new Asked(operation, transaction, part, body.Id) { EndMs = body.EndMs });
@@ -365,7 +366,7 @@ internal sealed partial class Coordinator : IReplySink
 
         // A computed reply was checked already, and is not made of the decision's results.
         asked.ReplyLimit = transaction is { IsComputed: true } ? 0 : asked.ReplyLimit;
-        StepRequest.Write(operation, partition, number, timeoutMs, body, asked, _steps);
+        StepRequest.Write(operation, partition, number, timeoutMs, body, asked, _steps, operations);
     }
 
     private void Send()

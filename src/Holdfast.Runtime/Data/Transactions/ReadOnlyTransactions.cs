@@ -17,7 +17,11 @@ internal sealed class ReadOnlyTransactions : IReplySink
     /// <summary>After so many passes that found changes, the batch takes locks like one that writes.</summary>
     private const int MaxPasses = 3;
 
+    /// <summary>A longer reply is put together over several turns.</summary>
+    private const int JoinedBytesPerTurn = 8 << 20;
+
     private readonly Dictionary<ulong, (Reading Reading, int Part)> _inFlight = [];
+    private readonly Queue<(Reading Reading, ItemJoin Join)> _joining = new();
     private readonly ArrayBufferWriter<byte> _requests = new();
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
@@ -38,6 +42,9 @@ internal sealed class ReadOnlyTransactions : IReplySink
     /// <summary>How many have no reply yet.</summary>
     public int Count { get; private set; }
 
+    /// <summary>Whether <see cref="BeginTurn"/> has something to do.</summary>
+    public bool HasWork => _joining.Count > 0;
+
     /// <summary>The request that reads one partition's operations of a batch with these flags.</summary>
     public static Request RequestFor(PartitionId partition, ReadOnlySpan<byte> operations, RequestFlags flags) =>
         new() { Operation = Operation.ReadBatch, Partition = partition, Value = operations, Flags = flags & RequestFlags.Sequential };
@@ -54,6 +61,16 @@ internal sealed class ReadOnlyTransactions : IReplySink
 
         Count++;
         SendPass(reading);
+    }
+
+    /// <summary>Copies a slice of the oldest large reply, and sends it if it is complete.</summary>
+    public void BeginTurn()
+    {
+        if (_joining.TryPeek(out (Reading Reading, ItemJoin Join) oldest) && oldest.Join.Step(JoinedBytesPerTurn))
+        {
+            _joining.Dequeue();
+            Answer(oldest.Reading, new Reply { Number = -1, Payload = oldest.Join.Finish().Span });
+        }
     }
 
     /// <inheritdoc/>
@@ -76,7 +93,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
         {
             if (i != reading.Kept && reading.Batch.Parts[i] is { Indexes.Count: > 0 } part)
             {
-                Request read = RequestFor(part.Partition, part.Operations, flags);
+                Request read = RequestFor(part.Partition, part.Operations.Join(), flags);
                 read.Id = ++_lastNumber;
                 long deadlineMicros = _table.Deadlines.Extend(reading.Request.DeadlineMicros, part.Partition);
                 read.TimeoutMs = (uint)Math.Max(1, (deadlineMicros - _nowMicros()) / 1_000);
@@ -117,7 +134,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
             return;
         }
 
-        part.Items = reply.Payload.ToArray();
+        part.KeepItems(reply.Payload);
         if (reading.Since[index] is null || (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
         {
             reading.Changed.Add(index);
@@ -131,7 +148,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
 
         if (reading.Changed.Count == 0 || _options.Bugs.SkipsReadValidation)
         {
-            AnswerItems(reading, reading.Batch.Merge(id: default).Span);
+            AnswerItems(reading, reading.Batch.BeginMerge(id: default));
         }
         else if (reading.Passes < MaxPasses)
         {
@@ -143,11 +160,21 @@ internal sealed class ReadOnlyTransactions : IReplySink
         }
     }
 
-    private void AnswerItems(Reading reading, ReadOnlySpan<byte> items)
+    private void AnswerItems(Reading reading, ItemJoin items)
     {
         // A proxy replies only to its own clients, which no older node has to understand.
-        bool fits = items.Length <= _options.MaxReplyBytesAt(_table.Node?.FeatureLevel ?? FeatureLevels.Newest);
-        Answer(reading, fits ? new Reply { Number = -1, Payload = items } : TransactionReplies.ReplyTooLong);
+        if (items.Bytes > _options.MaxReplyBytesAt(_table.Node?.FeatureLevel ?? FeatureLevels.Newest))
+        {
+            Answer(reading, TransactionReplies.ReplyTooLong);
+        }
+        else if (items.Bytes > JoinedBytesPerTurn)
+        {
+            _joining.Enqueue((reading, items));
+        }
+        else
+        {
+            Answer(reading, new Reply { Number = -1, Payload = items.Finish().Span });
+        }
     }
 
     private void Answer(Reading reading, Reply reply)

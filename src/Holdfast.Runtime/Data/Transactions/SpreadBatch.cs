@@ -54,6 +54,9 @@ internal sealed class SpreadBatch
     /// <summary>The bytes of the reply without the home partition's results, once the other partitions have prepared.</summary>
     public long OtherResultBytes => (_cuts.Count * (long)MomentBytes) + _parts.Skip(1).Sum(static part => (long)part.Items.Length);
 
+    /// <summary>The length of all operations.</summary>
+    public long OperationBytes => _parts.Sum(static part => part.Operations.Length);
+
     /// <summary>Whether each partition's operations are within the limits of a batch.</summary>
     public bool Fits(int maxOperations, int maxBytes) =>
         _parts.TrueForAll(part => part.Indexes.Count <= maxOperations && part.Operations.Length <= maxBytes);
@@ -88,8 +91,16 @@ internal sealed class SpreadBatch
             }
             else if (KeysPlace.Of(operation, ranges, partitionBy) is { } partition)
             {
-                ReadOnlyMemory<byte> lasting = isShared ? shared.AsMemory(shared.Count - rest.Length, consumed) : default;
-                spread.PartOf(partition).Add(rest[..consumed], spread._count++, lasting);
+                Part part = spread.PartOf(partition);
+                if (isShared)
+                {
+                    part.Operations.Keep(shared.AsMemory(shared.Count - rest.Length, consumed));
+                    part.Indexes.Add(spread._count++);
+                }
+                else
+                {
+                    part.Add(rest[..consumed], spread._count++);
+                }
             }
             else
             {
@@ -191,12 +202,15 @@ internal sealed class SpreadBatch
             items.Add(TakeItem(ref drafted));
         }
 
-        return JoinWithListings([.. items]);
+        return Join([.. items]).Finish();
     }
 
     /// <summary>The items of all operations, in their order, once each part has its own.</summary>
     /// <param name="id">The transaction, which names the moment if one was asked for.</param>
-    public ReadOnlyMemory<byte> Merge(TransactionId id)
+    public ReadOnlyMemory<byte> Merge(TransactionId id) => BeginMerge(id).Finish();
+
+    /// <summary>The same, for a caller that copies the items in slices.</summary>
+    public ItemJoin BeginMerge(TransactionId id)
     {
         var items = new ReadOnlyMemory<byte>[_count];
         if (Cuts)
@@ -214,7 +228,7 @@ internal sealed class SpreadBatch
         }
 
         _parts.ForEach(part => Place(part, part.Items, items));
-        return _listings is null ? Join(items) : JoinWithListings(items);
+        return Join(items);
     }
 
     /// <summary>The items of all operations, in their order, from a kept result.</summary>
@@ -237,7 +251,7 @@ internal sealed class SpreadBatch
             answer = answer[(sizeof(int) + length)..];
         }
 
-        return Join(items);
+        return new ItemJoin(items).Finish();
     }
 
     /// <summary>Writes what the partitions other than the home answered, after the moment that was asked for.</summary>
@@ -266,20 +280,6 @@ internal sealed class SpreadBatch
         new BatchItem { Flags = BatchItemFlags.HasPayload, Payload = name }.Write(output);
     }
 
-    private static ReadOnlyMemory<byte> Join(ReadOnlyMemory<byte>[] items)
-    {
-        var merged = new ResultBuffer();
-        merged.GetSpan(items.Sum(static item => item.Length));
-        foreach (ReadOnlyMemory<byte> item in items)
-        {
-            merged.Append(item.Span);
-        }
-
-        ArraySegment<byte> joined = merged.Take();
-        SharedArrays.Add(joined);
-        return joined;
-    }
-
     private static void Place(Part part, ReadOnlyMemory<byte> items, ReadOnlyMemory<byte>[] all)
     {
         foreach (int index in part.Indexes)
@@ -298,14 +298,14 @@ internal sealed class SpreadBatch
         return item;
     }
 
-    private ReadOnlyMemory<byte> JoinWithListings(ReadOnlyMemory<byte>[] items)
+    private ItemJoin Join(ReadOnlyMemory<byte>[] items)
     {
-        foreach (ListingMerge listing in _listings!.Values)
+        foreach (ListingMerge listing in _listings?.Values ?? Enumerable.Empty<ListingMerge>())
         {
             items[listing.Index] = listing.Result;
         }
 
-        return Join(items);
+        return new ItemJoin(items);
     }
 
     private void Add(ListingMerge listing, SlotRanges ranges)
@@ -325,14 +325,11 @@ internal sealed class SpreadBatch
     /// <summary>The operations of one partition.</summary>
     internal sealed class Part(PartitionId partition)
     {
-        private readonly ArrayBufferWriter<byte> _operations = new();
-        private ReadOnlyMemory<byte> _adopted;
-
         /// <summary>The partition.</summary>
         public PartitionId Partition => partition;
 
-        /// <summary>The operations, as requests.</summary>
-        public ReadOnlySpan<byte> Operations => _adopted.IsEmpty ? _operations.WrittenSpan : _adopted.Span;
+        /// <summary>The operations, in chunks of whole requests. Those of a huge batch stay within it.</summary>
+        public ChunkedBuffer Operations { get; } = new();
 
         /// <summary>Where they stand in the batch.</summary>
         public List<int> Indexes { get; } = [];
@@ -347,13 +344,13 @@ internal sealed class SpreadBatch
         public int IndexInBatch(long index) => index >= 0 && index < Indexes.Count ? Indexes[(int)index] : -1;
 
         /// <summary>Adds the operations of a merged round's member, which keeps their indexes itself.</summary>
-        public void Append(Part member) => _operations.Write(member.Operations);
+        public void Append(Part member) => Operations.WriteWhole(member.Operations.Join());
 
-        /// <summary>Takes all of its further operations at once, and returns their number.</summary>
+        /// <summary>Adds operations that never change without a copy, and returns their number.</summary>
         public int Adopt(ReadOnlyMemory<byte> operations, int firstIndex)
         {
             int before = Indexes.Count;
-            _adopted = before == 0 ? operations : (byte[])[.. Operations, .. operations.Span];
+            Operations.Keep(operations);
             ReadOnlySpan<byte> rest = operations.Span;
             for (; Request.TryRead(rest, out _, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
             {
@@ -363,24 +360,15 @@ internal sealed class SpreadBatch
             return Indexes.Count - before;
         }
 
-        /// <summary>Adds an operation.</summary>
-        /// <param name="operation">The operation.</param>
-        /// <param name="index">Its place in the batch.</param>
-        /// <param name="lasting">The same bytes if they never change. A part's only operation then needs no copy.</param>
-        public void Add(ReadOnlySpan<byte> operation, int index, ReadOnlyMemory<byte> lasting = default)
+        /// <summary>Adds a copy of an operation, with its place in the batch.</summary>
+        public void Add(ReadOnlySpan<byte> operation, int index)
         {
-            if (Indexes.Count == 0 && !lasting.IsEmpty)
-            {
-                _adopted = lasting;
-            }
-            else
-            {
-                _operations.Append(_adopted.Span);
-                _operations.Append(operation);
-                _adopted = default;
-            }
-
+            Operations.WriteWhole(operation);
             Indexes.Add(index);
         }
+
+        /// <summary>Sets <see cref="Items"/> from a reply's payload. A shared one needs no copy.</summary>
+        public void KeepItems(ReadOnlySpan<byte> items) =>
+            Items = items.Length < LargeCopies.MinBytes ? items.ToArray() : SharedArrays.Keep(items).AsMemory();
     }
 }

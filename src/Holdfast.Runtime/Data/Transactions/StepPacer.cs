@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Keyspace;
 
 namespace Holdfast.Runtime.Data.Transactions;
@@ -17,6 +18,9 @@ internal sealed class StepPacer
     /// <summary>The longest pacing of one step. The keys are locked meanwhile, and requests for them must not time out.</summary>
     private const long MaxPacingMicros = 3_000_000;
 
+    /// <summary>The same if <see cref="IsHuge"/>. Both steps together stay well within the time by which a deadline can move.</summary>
+    private const long MaxHugePacingMicros = 60_000_000;
+
     /// <summary>Storing so many bytes of values counts as one more key.</summary>
     private const int BytesPerKey = 1024;
 
@@ -30,6 +34,12 @@ internal sealed class StepPacer
 
     private StepPacer(Dictionary<SpreadBatch.Part, int> keyCounts, int waveKeys) => (_keyCounts, _waveKeys) = (keyCounts, waveKeys);
 
+    /// <summary>
+    /// Whether the batch is so large that the rest of its steps must not be sent together. Its waves count as progress instead, which
+    /// keeps it and the requests for its keys from timing out (docs/adr/0076).
+    /// </summary>
+    public bool IsHuge { get; private init; }
+
     /// <summary>Whether some partitions have not been sent the current step yet.</summary>
     public bool HasUnsent => _unsent.Count > 0;
 
@@ -40,13 +50,14 @@ internal sealed class StepPacer
     public static StepPacer? For(SpreadBatch batch, int waveKeys)
     {
         // Each key takes several bytes, so most batches need no count.
-        if (batch.Parts.Sum(static part => (long)part.Operations.Length) <= waveKeys)
+        long bytes = batch.OperationBytes;
+        if (bytes <= waveKeys)
         {
             return null;
         }
 
         Dictionary<SpreadBatch.Part, int> keyCounts = batch.Parts.ToDictionary(static part => part, CountKeys);
-        return keyCounts.Values.Sum() > waveKeys ? new StepPacer(keyCounts, waveKeys) : null;
+        return keyCounts.Values.Sum() > waveKeys ? new StepPacer(keyCounts, waveKeys) { IsHuge = bytes > Limits.MaxSmallBatchBytes } : null;
     }
 
     /// <summary>Begins a step. At <paramref name="untilMicros"/>, pacing ends and the remaining partitions get the step together.</summary>
@@ -59,7 +70,8 @@ internal sealed class StepPacer
             _unsent.Enqueue(part);
         }
 
-        (_waveStart, _nextWaveMicros, _sendAllMicros) = (0, nowMicros, Math.Min(untilMicros, nowMicros + MaxPacingMicros));
+        long maxMicros = IsHuge ? MaxHugePacingMicros : MaxPacingMicros;
+        (_waveStart, _nextWaveMicros, _sendAllMicros) = (0, nowMicros, Math.Min(untilMicros, nowMicros + maxMicros));
     }
 
     /// <summary>Returns the parts that get the step now, which may be none.</summary>
@@ -91,8 +103,12 @@ internal sealed class StepPacer
     private static int CountKeys(SpreadBatch.Part part)
     {
         KeyCounter counter = default;
-        RequestNames.VisitAll(part.Operations, ref counter);
-        return counter.Count + (part.Operations.Length / BytesPerKey);
+        foreach (ReadOnlyMemory<byte> chunk in part.Operations.Chunks)
+        {
+            RequestNames.VisitAll(chunk.Span, ref counter);
+        }
+
+        return counter.Count + (int)(part.Operations.Length / BytesPerKey);
     }
 
     private struct KeyCounter : INameVisitor

@@ -27,8 +27,8 @@ internal static class StepRequest
         };
     }
 
-    /// <summary>Whether a step fits into one request, together with its header, a token and its messages.</summary>
-    public static bool Fits(in TransactionBody body, uint level, int messageBytes) => body.EncodedBytes + messageBytes + 4096
+    /// <summary>Whether a step fits into one request, together with its header, a token, and its operations and messages.</summary>
+    public static bool Fits(in TransactionBody body, uint level, long otherBytes) => body.EncodedBytes + otherBytes + 4096
         <= (level >= FeatureLevels.Pieces ? NativeProtocol.MaxMessageBytes : NativeProtocol.MaxSmallMessageBytes);
 
     /// <summary>Writes a step.</summary>
@@ -39,9 +39,10 @@ internal static class StepRequest
     /// <param name="body">What it carries.</param>
     /// <param name="asked">Gives a step its memory claim, and a decision its messages, reply limit, and session number or token.</param>
     /// <param name="output">Where it is written.</param>
+    /// <param name="operations">Further <see cref="TransactionBody.Operations"/>, which are the end of a body.</param>
     public static void Write(
         Operation operation, PartitionId partition, ulong id, uint timeoutMs, in TransactionBody body, scoped in Request asked,
-        PooledBuffer output)
+        PooledBuffer output, ChunkedBuffer? operations = null)
     {
         var step = new Request
         {
@@ -56,9 +57,10 @@ internal static class StepRequest
             Fingerprint = asked.Fingerprint,
             ReplyLimit = asked.ReplyLimit,
         };
-        output.GetSpan(step.EncodedBytes + body.EncodedBytes);
+        output.GetSpan(step.EncodedBytes + body.EncodedBytes + (int)(operations?.Length ?? 0));
         Range header = output.SkipHeader(step.EncodedBytes - step.Messages.Length);
         body.Write(output);
+        operations?.CopyTo(output);
         step.Value = output.Reopen(header, step.Messages.Length);
         step.Write(output);
         output.RequireInPlace(step.Value, step.Messages.Length);

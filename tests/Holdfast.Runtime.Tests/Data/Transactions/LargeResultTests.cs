@@ -1,11 +1,61 @@
+using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
+using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Transactions;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Data.Transactions;
 
 public sealed class LargeResultTests
 {
+    [Fact]
+    public void A_shared_batch_is_split_without_a_copy()
+    {
+        var batch = new BatchBuilder();
+        byte[] value = new byte[SharedArrays.MinBytes / 24];
+        for (int i = 0; i < 24; i++)
+        {
+            batch.Add(new Request { Operation = Operation.Put, Key = Encoding.UTF8.GetBytes($"k{i}"), Value = value });
+        }
+
+        Request request = batch.ToRequest("k0"u8);
+        request.Value = SharedArrays.Keep(request.Value);
+        var ranges = new SlotRanges(4);
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        SpreadBatch split = SpreadBatch.TrySplit(request, default, ranges, default)!;
+        Assert.NotNull(StepPacer.For(split, waveKeys: 100));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, value.Length / 10);
+        Assert.Equal(batch.Bytes, split.OperationBytes);
+        Assert.Equal(Enumerable.Range(0, 24), split.Parts.SelectMany(part => part.Indexes).Order());
+    }
+
+    [Fact]
+    public void Each_step_of_a_join_copies_a_limited_number_of_bytes()
+    {
+        var join = new ItemJoin([new byte[] { 1, 2, 3, 4, 5 }, new byte[] { 6 }, new byte[] { 7, 8 }]);
+
+        Assert.Equal([false, false, true], [join.Step(3), join.Step(3), join.Step(3)]);
+        Assert.Equal([1, 2, 3, 4, 5, 6, 7, 8], join.Finish().ToArray());
+    }
+
+    [Fact]
+    public void A_read_whose_reply_takes_several_turns_returns_its_values_in_order()
+    {
+        using var scene = new SpreadScene(nodes: 1);
+        (string Key, string Value)[] pairs = [(SpreadScene.KeyIn(0), new('a', 900_000)), (SpreadScene.KeyIn(7), new('b', 1_000_000))];
+        Array.ForEach(pairs, pair => scene.Client.Put(pair.Key, pair.Value));
+        (string Key, string Value)[] reads = [.. Enumerable.Range(0, 20).Select(i => pairs[i % 2])];
+        Array.ForEach(reads, read => scene.Client.Add(Operation.Get, read.Key));
+
+        BatchReply reply = scene.Client.Send(0, pairs[0].Key, sequential: true);
+
+        Assert.Equal(reads.Select(read => read.Value), reply.Items.Select(item => item.Payload));
+    }
+
     [Fact]
     public void A_retryable_transaction_whose_results_exceed_a_request_fails_and_releases_its_keys()
     {

@@ -80,6 +80,34 @@ public sealed class LargeTransactionTests : IDisposable
     }
 
     [Fact]
+    public void A_huge_transaction_stays_in_waves_beyond_its_timeout()
+    {
+        string value = new('v', Limits.MaxSmallBatchBytes / Partitions);
+        using var cluster = TestCluster.Formed(nodes: 1, Partitions, static options => options with { WaveKeys = KeysPerPartition });
+        cluster.Until(() => ReplicasOf(cluster[0]).All(one => one.Machine.State.FeatureLevel == FeatureLevels.Newest));
+        cluster.StepMicros = 150_000;
+        var client = new BatchClient(cluster);
+        for (int partition = 0; partition < Partitions; partition++)
+        {
+            client.Add(Operation.Put, SpreadScene.KeyIn(partition), value);
+        }
+
+        long beganMs = cluster.NowMs;
+        BatchSink transaction = client.Begin(0, SpreadScene.KeyIn(0));
+        List<int> locked = [0];
+        cluster.Until(() =>
+        {
+            locked.Add(ReplicasOf(cluster[0]).Count(replica => !replica.Machine.State.Locks.IsEmpty));
+            return transaction.Reply is not null;
+        });
+
+        Assert.Equal(FaultCode.None, transaction.Reply!.Fault);
+        Assert.InRange(cluster.NowMs - beganMs, Limits.DefaultTimeoutMs, long.MaxValue);
+        Assert.All(locked.Zip(locked.Skip(1)), pair => Assert.InRange(pair.Second - pair.First, -1, 1));
+        Assert.Equal(value, client.Get(0, SpreadScene.KeyIn(Partitions - 1)));
+    }
+
+    [Fact]
     public void The_partitions_finish_a_committed_transaction_whose_coordinator_crashes_between_waves()
     {
         uint coordinator = _cluster.LeaderOf(0)!.Value;

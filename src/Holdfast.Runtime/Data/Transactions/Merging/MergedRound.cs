@@ -81,7 +81,7 @@ internal sealed class MergedRound
 
             if (transaction.IsPack)
             {
-                PackMembers.Write(member, own.Operations, _numbers[index + 1] - _numbers[index] - 1, members);
+                PackMembers.Write(member, own.Operations.Join(), _numbers[index + 1] - _numbers[index] - 1, members);
             }
             else
             {
@@ -148,7 +148,7 @@ internal sealed class MergedRound
     public List<(Transaction Member, SpreadBatch.Part Own, int Index)> FindFailedChecks(SpreadBatch.Part part, long failedAt)
     {
         List<(Transaction, SpreadBatch.Part, int)> failed = [];
-        ReadOnlySpan<byte> rest = part.Operations;
+        ReadOnlySpan<byte> rest = part.Operations.Join();
         Request check = default;
         for (int i = 0; i <= failedAt; i++)
         {
@@ -165,7 +165,7 @@ internal sealed class MergedRound
             }
 
             if (Members[index].Batch.IsSequential && check.Operation == Operation.Check
-                && IndexOf(check, own.Operations) is >= 0 and var at)
+                && IndexOf(check, own.Operations.Join()) is >= 0 and var at)
             {
                 failed.Add((Members[index], own, at));
             }
