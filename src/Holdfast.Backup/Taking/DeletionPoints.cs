@@ -116,12 +116,13 @@ internal static class DeletionPoints
 
     /// <summary>
     /// A deletion by prefix reaches the partitions one by one, so a transaction can be before it in one and after it in another. This moves
-    /// the point back before each such transaction.
+    /// the point back before each such transaction. That may move it into a large flush, whose changes have others between them, and then
+    /// moves it before the flush too.
     /// </summary>
     private static async Task<NamedPoint> KeepTransactionsWholeAsync(
         ClusterCalls calls, NamedPoint point, Moment before, Moment after, CancellationToken cancellation)
     {
-        var starts = new Dictionary<TransactionId, List<(int Partition, ulong Revision)>>();
+        var transactions = new Dictionary<TransactionId, List<Part>>();
         try
         {
             for (int partition = 0; partition < after.Positions.Length; partition++)
@@ -130,7 +131,7 @@ internal static class DeletionPoints
                 {
                     (ReadOnlyMemory<byte> page, position) =
                         await calls.ReadChangesAsync(partition, position, StringFilter.NoValues, cancellation);
-                    AddStarts(page.Span, partition, after.Positions[partition], starts);
+                    AddParts(page.Span, partition, after.Positions[partition], transactions);
                 }
             }
         }
@@ -140,14 +141,14 @@ internal static class DeletionPoints
         }
 
         ulong[] positions = [.. point.Positions];
-        bool IsIncluded((int Partition, ulong Revision) start) => start.Revision <= positions[start.Partition];
+        bool HasStarted(Part part) => part.First <= positions[part.Partition];
+        bool HasEnded(Part part) => part.Last <= positions[part.Partition];
         for (bool hasMoved = true; hasMoved;)
         {
             hasMoved = false;
-            foreach (List<(int Partition, ulong Revision)> parts
-                in starts.Values.Where(parts => parts.Exists(IsIncluded) && !parts.TrueForAll(IsIncluded)))
+            foreach (List<Part> parts in transactions.Values.Where(parts => parts.Exists(HasStarted) && !parts.TrueForAll(HasEnded)))
             {
-                parts.ForEach(start => positions[start.Partition] = Math.Min(positions[start.Partition], start.Revision - 1));
+                parts.ForEach(part => positions[part.Partition] = Math.Min(positions[part.Partition], part.First - 1));
                 hasMoved = true;
             }
         }
@@ -155,8 +156,7 @@ internal static class DeletionPoints
         return point with { Positions = positions };
     }
 
-    private static void AddStarts(
-        ReadOnlySpan<byte> page, int partition, ulong end, Dictionary<TransactionId, List<(int Partition, ulong Revision)>> starts)
+    private static void AddParts(ReadOnlySpan<byte> page, int partition, ulong end, Dictionary<TransactionId, List<Part>> transactions)
     {
         while (ChangeItem.TryRead(ref page, out ChangeItem change) && change.Revision.Value <= end)
         {
@@ -166,17 +166,24 @@ internal static class DeletionPoints
                 continue;
             }
 
-            if (!starts.TryGetValue(change.Transaction, out List<(int Partition, ulong Revision)>? parts))
+            if (!transactions.TryGetValue(change.Transaction, out List<Part>? parts))
             {
-                starts[change.Transaction] = parts = [];
+                transactions[change.Transaction] = parts = [];
             }
 
             if (parts.Count == 0 || parts[^1].Partition != partition)
             {
-                parts.Add((partition, change.Revision.Value));
+                parts.Add(new Part(partition, change.Revision.Value, change.Revision.Value));
+            }
+            else
+            {
+                parts[^1] = parts[^1] with { Last = change.Revision.Value };
             }
         }
     }
+
+    /// <summary>The first and last revision of a transaction in one partition.</summary>
+    private readonly record struct Part(int Partition, ulong First, ulong Last);
 
     /// <summary>One deletion, with the report of each partition that has one.</summary>
     private sealed record Deletion(BulkDeletion First, BulkDeletion?[] Reports)

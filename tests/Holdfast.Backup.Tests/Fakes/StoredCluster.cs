@@ -162,15 +162,19 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     }
 
     /// <summary>Gives several keys a value in one transaction.</summary>
-    public void PutAll(string value, params string[] keys)
+    public void PutAll(string value, params string[] keys) => PutAllIn(database: 0, value, keys);
+
+    /// <summary>The same in a numbered database.</summary>
+    public void PutAllIn(int database, string value, params string[] keys)
     {
         var batch = new BatchBuilder();
-        foreach (string key in keys)
+        byte[][] stored = [.. keys.Select(key => KeyDatabase.KeyOf(database, Encoding.UTF8.GetBytes(key)))];
+        foreach (byte[] key in stored)
         {
-            batch.Add(new Request { Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(key), Value = Encoding.UTF8.GetBytes(value) });
+            batch.Add(new Request { Operation = Operation.Put, Key = key, Value = Encoding.UTF8.GetBytes(value) });
         }
 
-        Done(batch.ToRequest(Encoding.UTF8.GetBytes(keys[0]), anySlot: true));
+        Done(batch.ToRequest(stored[0], anySlot: true));
     }
 
     /// <summary>Puts a key into a numbered database.</summary>

@@ -146,6 +146,25 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_point_that_moves_back_into_a_large_flush_is_before_all_of_it()
+    {
+        string[] tags = [$"{{{_cluster.KeyIn(0, "t")}}}", $"{{{_cluster.KeyIn(1, "t")}}}"];
+        _cluster.PutAll("old", [.. Enumerable.Range(0, 12_000).Select(i => tags[0] + i), tags[1]]);
+        _cluster.PutAllIn(database: 1, "1", tags);
+        IReadOnlyList<string> before = _cluster.All();
+
+        // Partition 0 is still flushing during the transaction, while partition 1 has already deleted the prefix.
+        _cluster.FlushAtomically(database: 0);
+        _cluster.Put(_cluster.KeyIn(1, "shop/"), "new");
+        _cluster.Clear("shop/", 1);
+        _cluster.PutAllIn(database: 1, "2", tags);
+        _cluster.Clear("shop/", 0, 2);
+        await _work.StepAsync(default);
+
+        Assert.Equal(before, await RestoreElsewhereAsync(new RestoreOptions { Point = "before-clear" }));
+    }
+
+    [Fact]
     public async Task A_moment_whose_large_collection_is_not_in_the_history_gives_way_to_the_one_before()
     {
         for (int i = 0; i < 8; i++)
