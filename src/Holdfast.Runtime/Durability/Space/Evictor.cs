@@ -81,6 +81,9 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryBudget memory)
 
     private bool IsPatient => _allowed != EvictionPolicy.NoEviction && _nowMicros - _hopeMicros < PatienceMicros;
 
+    // A flush is about to free memory. Its keys are locked, so an eviction would only find those of other databases.
+    private bool IsFlushing => groups.Partitions.Any(static replica => replica.Machine.State.IsFlushing);
+
     /// <summary>Another node told its policy. It counts while that node is down, too: a failure must not begin to delete keys.</summary>
     public void Heard(NodeId node, EvictionPolicy policy)
     {
@@ -109,7 +112,7 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryBudget memory)
         _nowMicros = nowMicros;
         _isBarren = false;
         CountEvicted();
-        if (_allowed == EvictionPolicy.NoEviction || memory.FindFullest(written: null) is not { } node)
+        if (_allowed == EvictionPolicy.NoEviction || IsFlushing || memory.FindFullest(written: null) is not { } node)
         {
             _hopeMicros = nowMicros;
             return;
@@ -152,11 +155,16 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryBudget memory)
     }
 
     /// <summary>
-    /// Evicts keys for a write that found no memory, unless compaction is about to free some. True when there is room now or will be
-    /// soon; false when the write is to be refused.
+    /// Evicts keys for a write that found no memory, unless a flush or compaction is about to free some. True when there is room now
+    /// or will be soon; false when the write is to be refused.
     /// </summary>
     public bool MakeRoom(PartitionReplica written)
     {
+        if (IsFlushing)
+        {
+            return true;
+        }
+
         FullestNode? fullest = memory.FindFullest(written);
         if (_allowed == EvictionPolicy.NoEviction || fullest is not { SpareBytes: 0 } node)
         {

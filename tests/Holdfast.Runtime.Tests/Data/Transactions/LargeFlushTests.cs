@@ -100,6 +100,23 @@ public sealed class LargeFlushTests : IDisposable
         AssertSettled(keys: 2);
     }
 
+    [Theory]
+    [InlineData(EvictionPolicy.NoEviction)]
+    [InlineData(EvictionPolicy.AllKeysLru)]
+    public void A_write_at_the_memory_limit_waits_for_the_flush_and_evicts_nothing(EvictionPolicy policy)
+    {
+        _client.Wait(BeginFlush());
+        _cluster.Until(() => States.Count(static state => state.IsFlushing) == 3 * 2);
+        foreach (Engine engine in _cluster.Nodes.Select(static node => node.Engine))
+        {
+            engine.MemorySettings = engine.MemorySettings with { MaxBytes = engine.UsedMemoryBytes - 8_000, Policy = policy };
+        }
+
+        _client.Put(Key(1, Keys - 1), "new");
+
+        AssertSettled(keys: 3);
+    }
+
     private static string Key(int partition, int number) => $"{{{SpreadScene.KeyIn(partition)}}}{number:D4}";
 
     private static byte[] InDatabaseOne(Operation operation, int partition) => Fakes.Requests.Encode(
