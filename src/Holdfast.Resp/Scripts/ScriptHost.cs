@@ -177,7 +177,14 @@ internal sealed class ScriptHost
             return;
         }
 
-        _run!.Report?.AddCommand(_run, _server.Clock, _calls.Database, spec!, _command.Command);
+        if (_run!.Report is { } report)
+        {
+            report.AddCommand(_run, _server.Clock, _calls.Database, spec!, _command.Command);
+
+            // A command that fails early opens no key, so nothing else counts its names.
+            _budget!.RequireOutputFits(report.KeyBytes);
+        }
+
         LuaValue reply = _calls.Call(_command.Command, _repliesInResp3, isResultUsed: !call.DiscardsResults, _budget!);
         _run.Report?.AddTraffic(_command.Command.Bytes + _calls.ReplyBytes);
         if (reply["err"u8] is { Type: LuaType.String } error)

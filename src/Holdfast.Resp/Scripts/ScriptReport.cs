@@ -40,6 +40,9 @@ internal sealed class ScriptReport(ReportParts parts)
     /// <summary>The keys that the script did not find, for <c>keymiss</c> events.</summary>
     public KeyMissBatch? Misses { get; } = parts.HasFlag(ReportParts.Misses) ? new() : null;
 
+    /// <summary>The encoded length of the used keys. Unlike the other parts, they can't be cut short.</summary>
+    public int KeyBytes => _keys?.Written.Length ?? 0;
+
     /// <summary>Its encoded length.</summary>
     public int Bytes => (_lines is null ? 0 : sizeof(uint) + _lines.Written.Length)
         + (Misses is null ? 0 : sizeof(uint) + Misses.Written.Length)

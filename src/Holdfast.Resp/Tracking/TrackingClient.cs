@@ -19,8 +19,8 @@ internal sealed partial class TrackingClient(
     private ulong? _lastRead;
     private bool _hasEnded;
 
-    // While scripts with tracked reads are in flight: the number of the last one, and the position in the recent changes before the first.
-    private (ulong Last, long Position)? _scripts;
+    // While scripts with tracked reads are in flight: their numbers, and the position in the recent changes before the first.
+    private (ulong First, ulong Last, long Position)? _scripts;
 
     // The number of the CLIENT TRACKING command that waits for the change feed to start.
     private ulong? _pendingStart;
@@ -153,7 +153,8 @@ internal sealed partial class TrackingClient(
     }
 
     /// <summary>The command at hand runs scripts whose reads are tracked. Only other scripts follow before it is answered.</summary>
-    public void BeforeScripts() => _scripts = (replies.Next, _scripts?.Position ?? _tracker.Recent.Hold());
+    public void BeforeScripts() =>
+        _scripts = (_scripts?.First ?? replies.Next, replies.Next, _scripts?.Position ?? _tracker.Recent.Hold());
 
     /// <summary>A script has committed, and the reply of its command is not written yet.</summary>
     public void AfterScript(ulong command, UsedKeys keys)
@@ -166,8 +167,9 @@ internal sealed partial class TrackingClient(
                 continue;
             }
 
-            // A key that was tracked already has missed no change.
-            Revision? missed = FindKey(name) is null ? _tracker.Recent.Find(key, _scripts!.Value.Position) : null;
+            // Only a name that was tracked before the scripts has missed no change. They may have just added it for another database.
+            (ulong first, _, long position) = _scripts!.Value;
+            Revision? missed = FindKey(name) is { } tracked && _keys[tracked] < first ? null : _tracker.Recent.Find(key, position);
             Track(key, command);
             if (missed is { } revision)
             {

@@ -55,6 +55,33 @@ public sealed class ScriptReportTests : IDisposable
     }
 
     [Fact]
+    public void An_early_change_is_invalidated_though_the_script_declares_its_name_in_another_database()
+    {
+        _client.Send("CLIENT TRACKING ON\r\n");
+        _writer.Send("SELECT 1\r\n");
+        _node.Gate.HoldsReplies = true;
+        _client.Feed("EVAL \"redis.call('SELECT', 1) return redis.call('GET', KEYS[1])\" 1 k\r\n");
+        _writer.Feed("SET k 1\r\n");
+        _node.Gate.DeliverAll();
+        _node.Gate.HoldsReplies = false;
+
+        Assert.Equal(Absent + Invalidation("k"), _client.Send(""));
+    }
+
+    [Fact]
+    public void The_names_that_a_tracked_script_reports_are_within_its_memory_limit()
+    {
+        // These commands fail before they open their keys.
+        const string Script = "local s = string.rep('k', 30000) for i = 1, 400 do redis.pcall('GETRANGE', s .. i, 'a', 'b') end return 1";
+        using FakeConnection client = new FakeNode(scriptLimits: new() { MemoryBytes = 16 << 20 }).Connect();
+        Assert.Equal(":1\r\n", client.Call("EVAL", Script, "0"));
+
+        client.Send("HELLO 3\r\nCLIENT TRACKING ON\r\n");
+
+        Assert.StartsWith("-ERR the script exceeded its memory limit", client.Call("EVAL", Script, "0"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_change_that_was_forgotten_during_a_script_is_not_taken_for_none()
     {
         var changes = new RecentChanges();
