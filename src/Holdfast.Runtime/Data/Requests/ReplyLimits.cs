@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Api;
 
 namespace Holdfast.Runtime.Data.Requests;
@@ -11,8 +12,8 @@ internal static class ReplyLimits
     /// <summary>The limit of a node for a write that it forwards.</summary>
     public static int Of(EngineOptions options, in PendingRequest write)
     {
-        // The replies to scripts and their commits are short.
-        if (write.Session.IsOfCluster)
+        // The replies to scripts are short, and so are those to commits without listings.
+        if (write.Session.IsOfCluster && !StartsWithListing(write))
         {
             return 0;
         }
@@ -27,4 +28,7 @@ internal static class ReplyLimits
 
     /// <summary>Whether a reply is too long for a limit.</summary>
     public static bool Exceeds(long replyBytes, int limit) => limit > 0 && replyBytes > limit;
+
+    private static bool StartsWithListing(in PendingRequest write) => write.Operation == Operation.Batch
+        && Request.TryRead(write.Decode().Value, out Request first, out _) == OperationStatus.Done && first.Operation == Operation.Listing;
 }

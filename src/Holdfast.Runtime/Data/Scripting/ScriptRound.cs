@@ -396,7 +396,12 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             return;
         }
 
-        if (reply.Outcome == Outcome.Done)
+        if (reply is { Outcome: Outcome.Done, Fault: FaultCode.ValueTooLarge } && sent.OnDatabases is not null)
+        {
+            // The listings left no room for the receivers of the messages, so the payload is an error instead of items.
+            Refuse(reply);
+        }
+        else if (reply.Outcome == Outcome.Done)
         {
             sent.Messages.ReportReceivers(reply.Payload);
             Complete(sent.OnDatabases is null ? default : sent.OnDatabases.ReadResults(reply.Payload, services.Table.Ranges!));
