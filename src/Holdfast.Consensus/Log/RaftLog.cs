@@ -212,7 +212,7 @@ internal sealed class RaftLog
 
         long MostFrom(LogIndex index) =>
             index < heldByAll ? Math.Min(minBytes, maxBytes)
-            : index >= heldByCopies ? Math.Max(maxBytes, maxBytesForCopies)
+            : index >= heldByCopies ? maxBytesForCopies
             : maxBytes;
     }
 

@@ -31,14 +31,17 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     /// <summary>Whether so many answers are held back that writes have to wait before they are proposed.</summary>
     public bool IsFull => _bytesPerSecond is { } rate && OwedBytes(rate) > rate * MostOwedSeconds;
 
-    /// <summary>Whether the copy of an outrun voter advanced at the last look.</summary>
+    /// <summary>Whether a copy advanced at the last look.</summary>
+    public bool HasAdvancingCopy { get; private set; }
+
+    /// <summary>Whether that of an outrun voter did.</summary>
     public bool HasAdvancingVoter { get; private set; }
 
     /// <summary>Looks how far the copies are. Several times a second.</summary>
     public void Look(PartitionReplica replica, SnapshotTaker taker)
     {
         bool servesVoters = replica.Raft is { ServesOutrunVoters: true, HasOutrunVoter: true };
-        HasAdvancingVoter = false;
+        HasAdvancingCopy = HasAdvancingVoter = false;
         if (!replica.IsLeader || (replica.Raft.Configuration.Learners.Count == 0 && !servesVoters))
         {
             End();
@@ -60,6 +63,7 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
             }
 
             speed.See(CopyStep.Of(replica, follower, taker), clock.Micros);
+            HasAdvancingCopy |= speed.IsAdvancing(clock.Micros);
             HasAdvancingVoter |= follower.IsVoter && speed.IsAdvancing(clock.Micros);
             double? left = speed.LeftToWriters(maxLogBytes, _bytesPerSecond is not null, clock.Micros);
             least = least < left ? least : left ?? least;

@@ -44,10 +44,12 @@ internal sealed class SnapshotReceiver(
         }
         else
         {
+            // A snapshot that has waited may be outdated. Its replacement would be too, if it had to wait again.
+            bool isReplacement = _incoming.GetValueOrDefault(replica.Group) is { IsStored: false };
             Abandon(replica.Group);
 
             // The system group is small, and the node needs it for everything else.
-            if (replica.Group.IsSystem || (_queue.First is null && Fits(replica)))
+            if (isReplacement || replica.Group.IsSystem || (_queue.First is null && Fits(replica)))
             {
                 Begin(replica, request);
             }

@@ -133,7 +133,7 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
         _fullSinceMicros = UsedBytes >= limit ? _fullSinceMicros ?? clock.Micros : null;
         if (clock.Micros - _fullSinceMicros >= FollowerTimeoutMicros)
         {
-            DropLargest(limit / 2, static replica => replica.Raft.UnneededByCopies);
+            DropLargest(limit / 2, static replica => replica.Pace.HasAdvancingCopy ? replica.Raft.UnneededByCopies : replica.Raft.Applied);
             _fullSinceMicros = null;
         }
     }
