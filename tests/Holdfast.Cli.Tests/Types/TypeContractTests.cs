@@ -142,7 +142,9 @@ public sealed class TypeContractTests : IDisposable
         await node.RunAsync("backup", "now");
         string cluster = (await node.Node.Client.GetClusterAsync()).Id!;
 
-        string manifest = Directory.EnumerateFiles(_directory.PathOf($"backups/{cluster}/pairs")).Order(StringComparer.Ordinal).Last();
+        // The node may be writing the next manifest.
+        string manifest = Directory.EnumerateFiles(_directory.PathOf($"backups/{cluster}/pairs"))
+            .Where(static path => Path.GetExtension(path) != ".tmp").Order(StringComparer.Ordinal).Last();
         Assert.Equal(TypeTable.Find(type)!.BackupFormat, (int)JsonNode.Parse((await File.ReadAllLinesAsync(manifest))[0])!["format"]!);
         await using SampleNode other = await SampleNode.StartAsync(type, options => WithBackups(options) with { Partitions = 3 });
         await other.RunAsync("restore", "--cluster", cluster);
