@@ -24,7 +24,7 @@ internal sealed unsafe class StagedRecords(KeyspaceArena arena, RecordStore stor
     /// <param name="slot">The record's slot.</param>
     /// <param name="key">Its key.</param>
     /// <param name="bytes">The part of the source that its value ends with. It is longer than <see cref="ValueChain.LongRecord"/>.</param>
-    /// <param name="headBytes">How many bytes come before those in the value. Whoever takes the record supplies them.</param>
+    /// <param name="headBytes">How many bytes come before those in the value. The caller supplies them later.</param>
     public void Add(ReadOnlyMemory<byte> source, Slot slot, ReadOnlyMemory<byte> key, ReadOnlySpan<byte> bytes, int headBytes)
     {
         if (_items.Count == 0)
@@ -140,7 +140,7 @@ internal sealed unsafe class StagedRecords(KeyspaceArena arena, RecordStore stor
         /// <summary>How much of the value was copied or compared: whole pieces of the checksum, or all.</summary>
         public int Filled { get; set; }
 
-        /// <summary>What the value adds to the checksum after its first piece.</summary>
+        /// <summary>The checksum of the value after its first piece.</summary>
         public ulong Sum { get; set; }
 
         public bool IsTakenOver { get; set; }

@@ -89,7 +89,7 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
         else
         {
             long budget = store.FeatureLevel >= FeatureLevels.PendingFlushes ? MaxFlushedAtOnce : long.MaxValue;
-            var start = new FlushPosition(database ?? 0, IsOfAll: database is null, before, step.Id, NextKey: []);
+            var start = new FlushPosition(database ?? 0, FlushesAll: database is null, before, step.Id, NextKey: []);
             long deleted = 0;
             if (DeleteKeys(start, budget, ref deleted) is { } rest)
             {

@@ -11,17 +11,17 @@ namespace Holdfast.Keyspace;
 /// </code>
 /// </summary>
 /// <param name="Database">The database that it is deleting.</param>
-/// <param name="IsOfAll">Whether the higher databases follow.</param>
+/// <param name="FlushesAll">Whether the higher databases follow.</param>
 /// <param name="Bound">The revision before the flush. Later keys were written by its own transaction, and stay.</param>
 /// <param name="Transaction">What its changes belong to; none for the flush of a single partition.</param>
 /// <param name="NextKey">The first key of the database that it has not examined.</param>
-internal sealed record FlushPosition(int Database, bool IsOfAll, Revision Bound, TransactionId Transaction, byte[] NextKey)
+internal sealed record FlushPosition(int Database, bool FlushesAll, Revision Bound, TransactionId Transaction, byte[] NextKey)
 {
     private const int BoundAt = 2;
     private const int TransactionAt = BoundAt + sizeof(ulong);
     private const int KeyAt = TransactionAt + TransactionId.Size;
 
-    public int LastDatabase => IsOfAll ? KeyDatabase.Count - 1 : Database;
+    public int LastDatabase => FlushesAll ? KeyDatabase.Count - 1 : Database;
 
     public static bool IsWellFormed(ReadOnlySpan<byte> stored) => stored is [< KeyDatabase.Count, 0 or 1, ..] && stored.Length > KeyAt;
 
@@ -35,7 +35,7 @@ internal sealed record FlushPosition(int Database, bool IsOfAll, Revision Bound,
     public byte[] Encode()
     {
         byte[] stored = new byte[KeyAt + NextKey.Length];
-        (stored[0], stored[1]) = ((byte)Database, IsOfAll ? (byte)1 : (byte)0);
+        (stored[0], stored[1]) = ((byte)Database, FlushesAll ? (byte)1 : (byte)0);
         BinaryPrimitives.WriteUInt64LittleEndian(stored.AsSpan(BoundAt), Bound.Value);
         Transaction.Write(stored.AsSpan(TransactionAt));
         NextKey.CopyTo(stored.AsSpan(KeyAt));

@@ -50,7 +50,7 @@ internal sealed class PendingFlush
 
     private void Lock(FlushPosition flush)
     {
-        if (flush.IsOfAll)
+        if (flush.FlushesAll)
         {
             _locks.HoldRange(Holder, age: default, start: default, end: default, isWritten: true);
             return;

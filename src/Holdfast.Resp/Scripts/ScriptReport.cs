@@ -21,7 +21,7 @@ internal enum ReportParts : byte
 }
 
 /// <summary>
-/// What the caller's node needs to know about a script's commands, wherever the script has run. It describes the last run, and has only
+/// A report of a script's commands for the caller's node, wherever the script has run. It describes the last run, and has only
 /// the parts that were requested (little-endian):
 /// <code>
 /// monitor lines u32+bytes, missed keys u32+bytes, used keys u32+bytes, traffic u64

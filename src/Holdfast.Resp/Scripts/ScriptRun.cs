@@ -50,7 +50,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// </summary>
     public long Seed { get; } = Random.Shared.NextInt64();
 
-    /// <summary>What its caller's node needs to know about its commands; null if nothing.</summary>
+    /// <summary>The report of its commands for the caller's node; null if none is needed.</summary>
     public ScriptReport? Report { get; init; }
 
     /// <summary>Whether its caller tracks what it reads.</summary>

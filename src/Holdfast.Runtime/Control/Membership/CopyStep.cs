@@ -5,7 +5,7 @@ using Holdfast.Runtime.Durability.Snapshots;
 
 namespace Holdfast.Runtime.Control.Membership;
 
-/// <summary>What happens to a replica's copy of its partition.</summary>
+/// <summary>The stage of a replica's copy of its partition.</summary>
 internal enum CopyStage
 {
     /// <summary>Its leader writes the snapshot that it will get.</summary>

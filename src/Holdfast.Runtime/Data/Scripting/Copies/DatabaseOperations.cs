@@ -17,7 +17,7 @@ internal sealed class DatabaseOperations(Workspace workspace)
 
     private long _listedKeys;
 
-    /// <summary>What the commit flushes; null if nothing.</summary>
+    /// <summary>The scope of the commit's flush; null if it has none.</summary>
     public FlushScope? Flush { get; private set; }
 
     /// <summary>The listings, in their order.</summary>
