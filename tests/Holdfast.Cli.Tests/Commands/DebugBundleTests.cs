@@ -33,14 +33,7 @@ public sealed class DebugBundleTests : IDisposable
             Users = [new ConfiguredUser("default", ["resetpass", ">" + Secret])],
             RedisSettings = [("slowlog-log-slower-than", "0")],
         });
-        var login = new HoldfastClientOptions
-        {
-            Endpoints = [node.Endpoint],
-            Secret = Secret,
-            Timeout = ServedNode.Patience,
-            AttemptTimeout = ServedNode.Patience,
-            RetryUnreachable = true,
-        };
+        HoldfastClientOptions login = ServedNode.ClientOptionsFor(node.Endpoint) with { Secret = Secret };
         await using var client = new HoldfastClient(login);
         await UntilAsync(async () => await IsReadyAsync(node.Endpoint)
             && (await client.GetClusterAsync()).FeatureLevel is { } level && level.Active == level.Newest);

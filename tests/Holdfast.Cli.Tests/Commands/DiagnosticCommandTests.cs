@@ -24,8 +24,7 @@ public sealed class DiagnosticCommandTests(ServedNode node) : IClassFixture<Serv
     [Fact]
     public async Task Hotkeys_counts_Redis_and_native_clients_and_each_node_once()
     {
-        var options = new HoldfastClientOptions { Endpoints = [node.Endpoint], Timeout = ServedNode.Patience };
-        await using var client = new HoldfastClient(options);
+        await using var client = new HoldfastClient(ServedNode.ClientOptionsFor(node.Endpoint));
         string[] keys = [];
         while (keys.Length < 2)
         {

@@ -113,7 +113,7 @@ public sealed class EvictionTests : IDisposable
         await cluster.GiveAsync("SADD long more");
         using var interrupt = new CancellationTokenSource();
         var run = new CliRun { HasNodes = true, Interrupt = interrupt.Token };
-        Task<int> mirror = run.RunAsync("migrate", "mirror", redis.Address, "--endpoint", node.Endpoint.ToString());
+        Task<int> mirror = run.RunAsync("migrate", "mirror", redis.Address, "--endpoint", node.Endpoint.ToString(), "--timeout", "60s");
         using var timeout = new CancellationTokenSource(ServedNode.Patience);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         while (!(await old.AskAsync("INFO", "commandstats")).Contains("cmdstat_sadd", StringComparison.Ordinal))
@@ -132,7 +132,8 @@ public sealed class EvictionTests : IDisposable
     private static async Task SwitchAsync(HostedNode node)
     {
         var run = new CliRun { HasNodes = true };
-        Assert.True(await run.RunAsync("migrate", "switch", "--endpoint", node.Endpoint.ToString(), "--hold", "200ms") == 0, run.Error);
+        int status = await run.RunAsync("migrate", "switch", "--endpoint", node.Endpoint.ToString(), "--timeout", "60s", "--hold", "200ms");
+        Assert.True(status == 0, run.Error);
     }
 
     private static IEnumerable<string> LongSet() => Enumerable.Range(0, LongElements).Chunk(500)

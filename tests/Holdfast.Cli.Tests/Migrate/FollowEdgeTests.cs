@@ -44,7 +44,7 @@ public sealed class FollowEdgeTests
         await (await ServerKeys.OpenAsync(node.Endpoint)).DisposeAsync();
         var run = new CliRun { HasNodes = true, Variables = { ["HOLDFAST_SECRET"] = "the secret of another user" } };
 
-        int status = await run.RunAsync("migrate", "follow", source.Address, "--endpoint", node.Endpoint.ToString());
+        int status = await run.RunAsync("migrate", "follow", source.Address, "--endpoint", node.Endpoint.ToString(), "--timeout", "60s");
 
         Assert.True(status == ExitStatus.Refused, run.Error);
         Assert.Contains("name its user with --user", run.Error, StringComparison.Ordinal);

@@ -18,12 +18,7 @@ internal sealed class HostedNode : IAsyncDisposable
         Endpoint = new Endpoint("127.0.0.1", port);
         var options = new ServerOptions { Port = port, RespClusterPort = 0, Data = _directory.PathOf("data"), Replicas = 1, Fsync = false };
         _node = ServerProgram.RunAsync(change?.Invoke(options) ?? options, _stop.Token);
-        Client = new HoldfastClient(new HoldfastClientOptions
-        {
-            Endpoints = [Endpoint],
-            Timeout = TimeSpan.FromSeconds(60),
-            RetryUnreachable = true, // The node is starting.
-        });
+        Client = new HoldfastClient(ServedNode.ClientOptionsFor(Endpoint));
     }
 
     public Endpoint Endpoint { get; }

@@ -20,7 +20,20 @@ public sealed class ServedNode : IAsyncLifetime, IDisposable
     /// <summary>The flags with which the program asks it.</summary>
     public IReadOnlyList<string> Flags => ["--endpoint", Endpoint.ToString(), "--timeout", "60s"];
 
-    private HoldfastClientOptions Options => new() { Endpoints = [Endpoint], Timeout = Patience, AttemptTimeout = Patience, RetryUnreachable = true };
+    private HoldfastClientOptions Options => ClientOptionsFor(Endpoint);
+
+    /// <summary>
+    /// Options for a node that may still be starting. Calls such as <see cref="HoldfastClient.GetClusterAsync"/> make only one attempt, so
+    /// the timeouts for connecting and for an attempt must be long too.
+    /// </summary>
+    public static HoldfastClientOptions ClientOptionsFor(Endpoint endpoint) => new()
+    {
+        Endpoints = [endpoint],
+        Timeout = Patience,
+        AttemptTimeout = Patience,
+        ConnectTimeout = Patience,
+        RetryUnreachable = true,
+    };
 
     public async Task InitializeAsync()
     {

@@ -31,7 +31,7 @@ internal sealed class SampleNode(HostedNode node, RedisLink link, KeyType type) 
         var node = new HostedNode(
             options =>
             {
-                options = options with { Partitions = 4, Engines = 1 };
+                options = options with { Partitions = 4, Engines = 1, ScriptCpuTime = ServedNode.Patience };
                 options = change?.Invoke(options) ?? options;
                 level = options.MaxFeatureLevel ?? (long)FeatureLevels.Newest;
                 return options;
