@@ -39,7 +39,10 @@ public sealed class SmallStackTests
         using var folder = new TemporaryFolder();
         int port = FreePorts.Take(1);
         await using var node = NodeProcess.Start(
-            ["server", "--port", $"{port}", "--resp-cluster-port", "off", "--partitions", "1", "--data", folder["data"]],
+            [
+                "server", "--port", $"{port}", "--resp-cluster-port", "off", "--partitions", "1", "--data", folder["data"],
+                "--script-cpu-time", "1m",
+            ],
             ["bash", "-c", "ulimit -s 256; exec \"$@\"", "bash"]);
         using var client = new NodeClient(port);
         await Patience.UntilAsync("the node is ready", client.IsReadyAsync, () => node.Log);

@@ -4,6 +4,7 @@ using Holdfast.Oracle;
 using Holdfast.Oracle.Checking;
 using Holdfast.Oracle.Recording;
 using Holdfast.Oracle.Reporting;
+using Holdfast.Primitives;
 using Xunit.Abstractions;
 
 namespace Holdfast.EndToEnd.Oracle;
@@ -58,6 +59,14 @@ public sealed class OracleTests(ITestOutputHelper output)
 
     private async Task CompareAsync(Cluster cluster, string order, string defaultSeeds, Func<int, Task>? injectFault)
     {
+        // A new node that finds a peer stalled is ready before the cluster has its newest features.
+        foreach (int id in cluster.Ids)
+        {
+            await cluster.UntilAsync($"node {id} is at the newest feature level", async () =>
+                (await cluster.Clients[id].JsonAsync("/v1/cluster")).GetProperty("feature_level").GetProperty("active").GetUInt32()
+                == FeatureLevels.Newest);
+        }
+
         using var redis = RedisServer.StartRedis8();
         IEnumerable<int> seeds = RoundSeeds.Parse(
             Environment.GetEnvironmentVariable("HOLDFAST_ORACLE_SEEDS") ?? defaultSeeds,

@@ -13,6 +13,10 @@ public sealed partial class BenchCommandTests : IDisposable
 {
     private const string ShortRounds = "--rounds 2 --seconds 0.05 --warm 0.05 --nodes 1";
 
+    // An election can fail a benchmark of several nodes, so a busy machine must not cause one.
+    private const string NoElections = "--flags=--election-timeout=3s";
+    private const string Idle = $"idle --seconds 0.1 --warm 0.1 {NoElections}";
+
     private static readonly string Bench = Path.Combine(Repository.Root, "bench", "run");
 
     // Not among the temporary files, which may be in memory: the benchmarks refuse that.
@@ -25,7 +29,7 @@ public sealed partial class BenchCommandTests : IDisposable
     public async Task Every_subcommand_prints_its_figures_and_removes_its_data()
     {
         await WriteStandInsAsync();
-        await File.WriteAllTextAsync(PathOf("page.md"), "before\n<!-- FIGURES: idle --seconds 0.1 --warm 0.1 -->\nold\n<!-- END -->\n");
+        await File.WriteAllTextAsync(PathOf("page.md"), $"before\n<!-- FIGURES: {Idle} -->\nold\n<!-- END -->\n");
         Case[] cases = Cases();
         Ended help = (await Tool.RunAsync(Bench, ["--help"])).Succeeded();
         Assert.Equal(
@@ -96,13 +100,15 @@ public sealed partial class BenchCommandTests : IDisposable
         new(
             OnCluster($"applications --only limiter-hot,streams,pubsub,bullmq-tag-3 {ShortRounds}"),
             Row("limiter-hot") + Row("streams") + Row("pubsub") + Row("bullmq-tag-3") + "geometric mean"),
-
-        // An election fails this benchmark, so a busy machine must not cause one.
         new(
-            [.. OnCluster("network --round-trips 2 --seconds 0.05 --warm 0.05"), "--flags=--election-timeout 3s"],
+            OnCluster($"network --round-trips 2 --seconds 0.05 --warm 0.05 {NoElections}"),
             Row("`SET` at another node, p50 in ms") + Row("Failover after this load, until the next write, in s")),
+        new(OnCluster(Idle), @"\| All \|"),
+        new(OnCluster("page --page page.md"), "^$"),
         new(OnCluster("start --rounds 1 --seconds 2 --keys 1000 --nodes 1"), Row("Steady `SET`/s") + Row("`holdfast get`, s")),
-        new(OnCluster("steady --seconds 2 --past 1000 --nodes 1 --svg steady.svg"), Row("2")),
+
+        // A stall can leave either second without a reply.
+        new(OnCluster("steady --seconds 2 --past 1000 --nodes 1 --svg steady.svg"), $@"^(?=.*\n\| 2 \| ).*({Row("1")}|{Row("2")})"),
         new(OnCluster($"commands --loads set-c4,lightget-c2-p16 --keys 1000 {ShortRounds}"), Row("SET c4") + Row("LIGHTGET c2 P16")),
         new(OnCluster("large --mebibytes 1 --seconds 0.05 --nodes 1"), Row("Read 1 MiB | HTTP") + Row("Write 1 MiB | Redis")),
         new(
@@ -112,8 +118,6 @@ public sealed partial class BenchCommandTests : IDisposable
         new(OnCluster("cache --seconds 0.1 --mebibytes 8 --nodes 1"), @"\| Holdfast [^\n]+% \| 0 \|.*\| Redis [^\n]+% \| 0 \|"),
         new(OnCluster("memory --keys 1000 --idle 0.01"), @"\| Holdfast [^|]+\| After a restart \| [1-9].*\| Redis [^|]+\| After FLUSHALL"),
         new(OnCluster("stalls --size 1000 --only places_and_streams --limit 120"), @"`XRANGE [^\n]+ 100 elements"),
-        new(OnCluster("idle --seconds 0.1 --warm 0.1"), @"\| All \|"),
-        new(OnCluster("page --page page.md"), "^$"),
     ];
 
     private string[] OnCluster(string arguments, string? program = null) =>
