@@ -119,7 +119,7 @@ public sealed class PortListener : IDisposable
         {
             if (_options.Http?.TryHandOff(HandoffEndPoint.Of(protocol), _loop, connection.Fd, _clientGone) is not true)
             {
-                Refuse(connection, protocol, RefusalReason.ProtocolNotServed);
+                Refuse(connection, protocol, HttpRefusal);
             }
         }
         else if (_options.Handlers(protocol) is { } handler)
@@ -149,7 +149,7 @@ public sealed class PortListener : IDisposable
         {
             return _options.Http?.TryHandOff(HandoffEndPoint.Of(protocol), connection, data, _clientGone) is true
                 ? data.Length
-                : Refuse(connection, protocol, RefusalReason.ProtocolNotServed, data);
+                : Refuse(connection, protocol, HttpRefusal, data);
         }
 
         if (_options.Handlers(protocol) is not { } handler)
@@ -196,6 +196,9 @@ public sealed class PortListener : IDisposable
     }
 
     internal bool Serves(Protocol protocol) => _options.Only?.Contains(protocol) ?? true;
+
+    /// <summary>The HTTP server starts before the loop, but a client that has already connected can outlast it.</summary>
+    private RefusalReason HttpRefusal => _options.Http is null ? RefusalReason.ProtocolNotServed : RefusalReason.Stopping;
 
     private void PeerGone() => Interlocked.Decrement(ref _connections);
 

@@ -11,6 +11,9 @@ internal sealed class Refusal(Protocol protocol, RefusalReason reason) : IConnec
     /// <summary>An alert of TLS, fatal: handshake_failure (RFC 8446 §6.2). A client's log names it.</summary>
     private static readonly byte[] Alert = [0x15, 3, 3, 0, 2, 2, 40];
 
+    /// <summary>Empty SETTINGS, and a GOAWAY that says that no stream was processed, so clients retry (RFC 9113 §8.7).</summary>
+    private static readonly byte[] Http2Retry = [0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 8, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
+
     public int InputLimit => ProtocolSniffer.MaxBytes;
 
     public void OnOpen(LoopConnection connection)
@@ -19,7 +22,7 @@ internal sealed class Refusal(Protocol protocol, RefusalReason reason) : IConnec
         {
             Protocol.Resp => Encoding.ASCII.GetBytes($"-ERR {Text}\r\n"),
             Protocol.Http1 => Encoding.ASCII.GetBytes(Http1Answer()),
-            Protocol.Http2 => Http2Answer(),
+            Protocol.Http2 => reason == RefusalReason.Stopping ? Http2Retry : Http2Answer(),
             Protocol.Peer when reason == RefusalReason.TlsRequired => [PeerFraming.TlsRequired],
             Protocol.Peer when reason == RefusalReason.CertificateNotConfirmed => [PeerFraming.CertificateRefused],
             Protocol.NativeClient when reason == RefusalReason.TlsRequired => Alert,
@@ -50,6 +53,7 @@ internal sealed class Refusal(Protocol protocol, RefusalReason reason) : IConnec
         RefusalReason.TooManyConnections =>
             Http1Answer("503 Service Unavailable\r\nRetry-After: 1", Problem(503, "overloaded", "Overloaded",
                 "The node has reached its connection limit.")),
+        RefusalReason.Stopping => Http1Answer("503 Service Unavailable", Problem(503, "stopping", "Stopping", "The node is stopping.")),
         RefusalReason.TlsRequired => Http1Answer("400 Bad Request", Problem(400, "tls-required", "TLS required",
             "This port accepts only TLS. Use an https:// URL.")),
         RefusalReason.CertificateNotConfirmed => Http1Answer("403 Forbidden", Problem(403, "certificate-refused", "Certificate refused", Text)),

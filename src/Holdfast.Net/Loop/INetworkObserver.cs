@@ -64,4 +64,7 @@ public enum RefusalReason
 
     /// <summary>Another node or a proxy has a secret to prove, and this one has none.</summary>
     SecretNotSet,
+
+    /// <summary>The client's first request arrived after the HTTP server had stopped.</summary>
+    Stopping,
 }

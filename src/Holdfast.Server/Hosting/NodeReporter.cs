@@ -33,9 +33,15 @@ internal sealed class NodeReporter(ILogger log, Action<Exception> fatal) : INetw
     /// <inheritdoc/>
     public void OnRefused(IPEndPoint? remote, RefusalReason reason)
     {
-        if (reason is RefusalReason.Silent or RefusalReason.MalformedFrame)
+        DisconnectReason? disconnect = reason switch
         {
-            DisconnectReason why = reason == RefusalReason.Silent ? DisconnectReason.Silent : DisconnectReason.ProtocolError;
+            RefusalReason.Silent => DisconnectReason.Silent,
+            RefusalReason.MalformedFrame => DisconnectReason.ProtocolError,
+            RefusalReason.Stopping => DisconnectReason.Shutdown,
+            _ => null,
+        };
+        if (disconnect is { } why)
+        {
             _incidents.Disconnect(why, remote?.ToString());
         }
         else

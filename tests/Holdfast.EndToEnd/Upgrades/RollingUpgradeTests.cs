@@ -53,8 +53,8 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
         await traffic.GoOnAsync();
         output.WriteLine(await traffic.CheckAsync());
 
-        // The first release closes connections when it stops, with requests on them.
-        Assert.All(traffic.Doubts, doubt => Assert.Equal("''", doubt));
+        // A release that stops can close a connection with a request on it, or reply 421 to its first request.
+        Assert.All(traffic.Doubts, doubt => Assert.Matches(@"^(''$|'HTTP/1\.1 421 )", doubt));
         Assert.All(cluster.Ids, id => Assert.False(cluster[id].HasExited));
 
         if (level < FeatureLevels.Newest)

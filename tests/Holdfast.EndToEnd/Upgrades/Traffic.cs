@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using Holdfast.EndToEnd.Failures;
 using Holdfast.EndToEnd.Harness;
 using Holdfast.EndToEnd.Lifecycle;
@@ -154,7 +153,7 @@ internal sealed class Traffic : IAsyncDisposable
                     Assert.True(value >= acknowledged, $"node {i % _cluster.Count} read {value} of {key} after {acknowledged}");
                     _reads++;
                 }
-                catch (HttpRequestException failure) when (failure.StatusCode is null or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout)
+                catch (HttpRequestException failure) when (failure.StatusCode is not { } status || Workload.IsCausedByRestart(status))
                 {
                     // The node restarts; the next one answers.
                 }

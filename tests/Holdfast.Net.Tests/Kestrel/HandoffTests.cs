@@ -100,21 +100,25 @@ public sealed class HandoffTests
     }
 
     [Fact]
-    public async Task Http_is_refused_when_kestrel_does_not_listen()
+    public async Task Http_clients_that_outlast_the_http_server_may_retry()
     {
         using var test = new TestLoop();
         var handoff = new HandoffListenerFactory();
         using PortListener listener = test.Listen(ServeResp, http: handoff);
-        using Socket before = TestClient.Connect(listener);
-        before.Send("GET / HTTP/1.1\r\n\r\n"u8);
-        Assert.StartsWith("HTTP/1.1 421 ", Encoding.ASCII.GetString(before.ReceiveToEnd()), StringComparison.Ordinal);
-
         WebApplication app = await StartAsync(handoff);
         await app.StopAsync();
         await app.DisposeAsync();
-        using Socket after = TestClient.Connect(listener);
-        after.Send("GET / HTTP/1.1\r\n\r\n"u8);
-        Assert.StartsWith("HTTP/1.1 421 ", Encoding.ASCII.GetString(after.ReceiveToEnd()), StringComparison.Ordinal);
+
+        using Socket http1 = TestClient.Connect(listener);
+        http1.Send("GET / HTTP/1.1\r\n\r\n"u8);
+        string reply = Encoding.ASCII.GetString(http1.ReceiveToEnd());
+        Assert.StartsWith("HTTP/1.1 503 ", reply, StringComparison.Ordinal);
+        Assert.EndsWith("\"code\":\"stopping\",\"outcome\":\"not-applied\"}", reply, StringComparison.Ordinal);
+
+        // SETTINGS, and GOAWAY with the last stream 0 and no error.
+        using Socket http2 = TestClient.Connect(listener);
+        http2.Send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
+        Assert.Equal("000000040000000000" + "000008070000000000" + "00000000" + "00000000", Convert.ToHexString(http2.ReceiveToEnd()));
     }
 
     private static TestHandler? ServeResp(Protocol protocol) => protocol == Protocol.Resp ? new TestHandler() : null;

@@ -102,7 +102,7 @@ public sealed class SecuredHttpTests : IDisposable
         using PortListener listener = _test.Listen(_ => new TestHandler(), http: _handoff, tls: _tls.Settings());
         await using SslStream client = await _tls.ConnectAsync(listener);
         await client.WriteAsync("GET / HTTP/1.1\r\n\r\n"u8.ToArray());
-        Assert.StartsWith("HTTP/1.1 421 ", await client.ReceiveToEndAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("HTTP/1.1 503 ", await client.ReceiveToEndAsync(), StringComparison.Ordinal);
     }
 
     public void Dispose()

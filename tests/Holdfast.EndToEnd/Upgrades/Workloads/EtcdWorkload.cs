@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Holdfast.EndToEnd.EtcdApi;
@@ -82,7 +81,7 @@ internal sealed class EtcdWorkload : Workload
             }
 
             // etcd's errors don't say whether a write took effect.
-            Assert.True(response.StatusCode is HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout, body);
+            Assert.True(IsCausedByRestart(response.StatusCode), body);
             return Writes.Record(id, WriteOutcome.Unknown);
         }
         catch (HttpRequestException failure)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Holdfast.EndToEnd.Harness;
 using Holdfast.Primitives;
 
@@ -45,6 +46,10 @@ internal abstract class Workload(Cluster cluster, string name)
             yield return new EtcdWorkload(cluster);
         }
     }
+
+    /// <summary>Releases up to 0.3.0 reply 421 if a connection's first request arrives after their HTTP server has stopped.</summary>
+    public static bool IsCausedByRestart(HttpStatusCode status) =>
+        status is HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout or HttpStatusCode.MisdirectedRequest;
 
     /// <summary>Runs before the clients start, while all nodes are up.</summary>
     public abstract Task PrepareAsync();
