@@ -16,6 +16,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     private readonly Lock _lock = new();
     private readonly string _id;
     private ulong _raised;
+    private bool _isDisposed;
     private long _nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
     public StoredCluster(int partitions, string id = "0123456789abcdef0123456789abcdef")
@@ -232,7 +233,15 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         return reply.Revision.Value;
     }
 
-    public void Dispose() => _store.Dispose();
+    /// <summary>A backup service may still be in a step when its test ends.</summary>
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _isDisposed = true;
+            _store.Dispose();
+        }
+    }
 
     private static ListPlace? Take(byte[] answer, List<string> all, List<string> elements)
     {
@@ -273,6 +282,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     {
         lock (_lock)
         {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
             _nowMs++;
             return _store.Carry(request);
         }

@@ -15,7 +15,8 @@ public sealed class LargeCommitTests(ITestOutputHelper output)
     [Fact]
     public async Task Two_hundred_megabytes_are_committed_moved_and_drained_without_an_election()
     {
-        await using Cluster cluster = await Cluster.StartAsync(output);
+        // Page faults count as CPU time, and on a virtual machine 200 MB of them can exceed the default limit.
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 3, "--script-cpu-time", "1m");
         await cluster.SettledAsync();
         long terms = await CountTermsAsync(cluster);
         await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(
