@@ -81,8 +81,9 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryBudget memory)
 
     private bool IsPatient => _allowed != EvictionPolicy.NoEviction && _nowMicros - _hopeMicros < PatienceMicros;
 
-    // A flush is about to free memory. Its keys are locked, so an eviction would only find those of other databases.
-    private bool IsFlushing => groups.Partitions.Any(static replica => replica.Machine.State.IsFlushing);
+    // A flush is about to free memory, unless it lacks a leader. Its keys are locked, so an eviction would find those of other databases.
+    private bool IsFlushing =>
+        groups.Partitions.Any(static replica => replica is { IsSound: true, Raft.Leader: not null, Machine.State.IsFlushing: true });
 
     /// <summary>Another node told its policy. It counts while that node is down, too: a failure must not begin to delete keys.</summary>
     public void Heard(NodeId node, EvictionPolicy policy)
