@@ -21,7 +21,6 @@ internal sealed class ReadOnlyTransactions : IReplySink
     private const int JoinedBytesPerTurn = 8 << 20;
 
     private readonly Dictionary<ulong, (Reading Reading, int Part)> _inFlight = [];
-    private readonly Queue<(Reading Reading, ItemJoin Join)> _joining = new();
     private readonly ArrayBufferWriter<byte> _requests = new();
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
@@ -29,6 +28,9 @@ internal sealed class ReadOnlyTransactions : IReplySink
     private readonly Func<long> _nowMicros;
     private readonly Action<PendingRequest> _routeToLog;
     private ulong _lastNumber;
+
+    // Only one at a time, because the budget counts a reply only once it is complete.
+    private (Reading Reading, ItemJoin Join)? _joining;
 
     public ReadOnlyTransactions(
         EngineOptions options, RoutingTable table, IRequestRouter router, Func<long> nowMicros, Action<PendingRequest> routeToLog)
@@ -43,7 +45,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
     public int Count { get; private set; }
 
     /// <summary>Whether <see cref="BeginTurn"/> has something to do.</summary>
-    public bool HasWork => _joining.Count > 0;
+    public bool HasWork => _joining is not null;
 
     /// <summary>The request that reads one partition's operations of a batch with these flags.</summary>
     public static Request RequestFor(PartitionId partition, ReadOnlySpan<byte> operations, RequestFlags flags) =>
@@ -63,13 +65,13 @@ internal sealed class ReadOnlyTransactions : IReplySink
         SendPass(reading);
     }
 
-    /// <summary>Copies a slice of the oldest large reply, and sends it if it is complete.</summary>
+    /// <summary>Copies a slice of a large reply, and sends it if it is complete.</summary>
     public void BeginTurn()
     {
-        if (_joining.TryPeek(out (Reading Reading, ItemJoin Join) oldest) && oldest.Join.Step(JoinedBytesPerTurn))
+        if (_joining is var (reading, join) && join.Step(JoinedBytesPerTurn))
         {
-            _joining.Dequeue();
-            Answer(oldest.Reading, new Reply { Number = -1, Payload = oldest.Join.Finish().Span });
+            _joining = null;
+            Answer(reading, new Reply { Number = -1, Payload = join.Finish().Span });
         }
     }
 
@@ -167,9 +169,9 @@ internal sealed class ReadOnlyTransactions : IReplySink
         {
             Answer(reading, TransactionReplies.ReplyTooLong);
         }
-        else if (items.Bytes > JoinedBytesPerTurn)
+        else if (items.Bytes > JoinedBytesPerTurn && _joining is null)
         {
-            _joining.Enqueue((reading, items));
+            _joining = (reading, items);
         }
         else
         {
