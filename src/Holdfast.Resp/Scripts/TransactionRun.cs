@@ -234,7 +234,7 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
         Invariant.Require(Reply.TryRead(_reply.WrittenSpan, out Reply reply, out _) == OperationStatus.Done, "copies answer at once");
         if (reply.Fault == FaultCode.None)
         {
-            return true;
+            return !copies.LacksKey;
         }
 
         if (!copies.LacksKey)
