@@ -273,6 +273,9 @@ public sealed class KeyspaceState : IDisposable
     /// <summary>Whether the write with this number in a session was applied, and its result is still kept.</summary>
     public bool HasResult(ulong session, ulong sequence) => Sessions.HasResult(session, sequence, TimeMs);
 
+    /// <summary>Whether no command with this origin will be executed until the given time, because one already was.</summary>
+    public bool IsRetry(scoped in CommandOrigin origin, ulong untilMs) => _retries.IsRetry(origin, untilMs);
+
     /// <summary>A lookahead for a command that is not in the log yet. Its results are passed to <see cref="Lookahead"/>.</summary>
     public CommandLookahead NewLookahead() => new(this, _arena);
 

@@ -28,6 +28,19 @@ internal sealed class RetryFilter(SessionTable sessions, RecordStore store, Comm
         }
     }
 
+    /// <inheritdoc cref="KeyspaceState.IsRetry"/>
+    public bool IsRetry(scoped in CommandOrigin origin, ulong untilMs)
+    {
+        if (origin.Kind == CommandOriginKind.Session)
+        {
+            SessionCall call = sessions.Find(origin, untilMs);
+            return call.IsLive && (call.IsKept || call.Sequence < call.LowestKept);
+        }
+
+        Span<byte> key = stackalloc byte[SessionKey.MaxTokenSize];
+        return !origin.IsNone && sessions.Find(key[..SessionKey.WriteToken(key, origin.Token)], untilMs).IsKept;
+    }
+
     private void ApplyInSession(in Command command, ref ApplyResult result, IBufferWriter<byte>? batchResults)
     {
         SessionCall call = sessions.Find(command.Origin, _clock.TimeMs);

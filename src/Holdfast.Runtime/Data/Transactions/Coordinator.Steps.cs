@@ -20,7 +20,7 @@ internal sealed partial class Coordinator
 
     private void NameAttempt(Transaction transaction)
     {
-        transaction.Failure = default;
+        (transaction.Failure, transaction.SkipsPrepares) = (default, false);
         transaction.Id = new TransactionId(_random.NextUInt64(), _random.NextUInt64());
         SetLifetime(transaction, isLarge: false);
     }
@@ -44,9 +44,16 @@ internal sealed partial class Coordinator
         long firstMicros = _raftClock.Timing.Extend(FirstPatienceMicros, roundTrips: 6);
         transaction.AttemptMicros = firstMicros << Math.Min(transaction.Attempts++, 6);
         transaction.NextMicros = _nowMicros + Math.Min(transaction.AttemptMicros, leftMicros);
-        transaction.IsPlanned = transaction.Plan is { } plan
+        bool isRetry = NeedsOnlyStoredReply(transaction);
+        transaction.IsPlanned = !isRetry && transaction.Plan is { } plan
             && (plan.AllowsRound(transaction.Rounds, transaction.Attempts) || transaction.ExceededLimit is not null);
-        if (transaction.IsPlanned)
+        if (isRetry)
+        {
+            // The home partition replaces this refusal with the stored reply.
+            _queue.Leave(transaction);
+            RefuseUnprepared(transaction, new Reply { Fault = FaultCode.SessionExpired, Outcome = Outcome.Unknown, Number = -1 });
+        }
+        else if (transaction.IsPlanned)
         {
             PrepareRound(transaction);
         }
@@ -65,6 +72,13 @@ internal sealed partial class Coordinator
         }
     }
 
+    /// <summary>
+    /// Whether it is a retry of a decided transaction. If those locked their keys again, they would keep the queue long, and so cause more
+    /// retries. A pack has to prepare, because only that shows that all partitions have applied it.
+    /// </summary>
+    private bool NeedsOnlyStoredReply(Transaction transaction) =>
+        !transaction.IsPack && transaction.IsDecided(untilMs: _clock.UnixMs + (Deadlines.MaxExtensionMicros / 1_000) + GraceMs);
+
     /// <summary>Fails a transaction whose current attempt no partition has prepared.</summary>
     private void RefuseUnprepared(Transaction transaction, in Reply refusal)
     {
@@ -73,7 +87,7 @@ internal sealed partial class Coordinator
             transaction.Compute(SpreadBatch.Everywhere(transaction.Home.Group.Partition, partitions: 0), TransactionFlags.None, default);
         }
 
-        transaction.Phase = TransactionPhase.Rests;
+        (transaction.Phase, transaction.SkipsPrepares) = (TransactionPhase.Rests, true);
         SetLifetime(transaction, isLarge: false);
         Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], refusal));
     }

@@ -104,7 +104,11 @@ internal sealed partial class Coordinator : IReplySink
 
         _all.Add(transaction);
         _replies.Expect();
-        if (DatabaseProbes.IsPacedSnapshot(request.Decode()))
+        if (NeedsOnlyStoredReply(transaction))
+        {
+            BeginAttempt(transaction);
+        }
+        else if (DatabaseProbes.IsPacedSnapshot(request.Decode()))
         {
             _snapshots.Add(transaction);
         }
@@ -188,6 +192,18 @@ internal sealed partial class Coordinator : IReplySink
         if (members is [{ IsPack: false } or { Cohort: null }])
         {
             BeginAttempt(members[0]);
+            return;
+        }
+
+        if (members.FindAll(NeedsOnlyStoredReply) is { Count: > 0 } retries)
+        {
+            retries.ForEach(BeginAttempt);
+            members.RemoveAll(retries.Contains);
+            if (members.Count > 0)
+            {
+                Start(members);
+            }
+
             return;
         }
 
@@ -301,7 +317,7 @@ internal sealed partial class Coordinator : IReplySink
     /// <summary>Whoever has prepared drops it. One that doesn't hear of it asks home.</summary>
     private void Abort(Transaction transaction)
     {
-        if (transaction.Phase is TransactionPhase.Prepares or TransactionPhase.Decides)
+        if (transaction is { Phase: TransactionPhase.Prepares or TransactionPhase.Decides, SkipsPrepares: false })
         {
             foreach (SpreadBatch.Part part in transaction.Preparing)
             {

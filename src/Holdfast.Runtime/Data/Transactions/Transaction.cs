@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
@@ -147,6 +148,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether all partitions have prepared a round with it. Any earlier attempt of its request is then finished there.</summary>
     public bool WasPrepared { get; set; }
 
+    /// <summary>Whether the current attempt goes to its decision without prepares, so that there is nothing to abort.</summary>
+    public bool SkipsPrepares { get; set; }
+
     /// <summary>Whether it is a <see cref="PipelinePack"/>. That runs in a merged round or as a plan, or is refused.</summary>
     public bool IsPack { get; } = request.Operation == Operation.Batch && PipelinePack.IsPack(request.Decode());
 
@@ -197,6 +201,21 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
 
     /// <summary>The <see cref="Ticket"/> of the transaction with this age.</summary>
     public static TransactionId TicketOf(TransactionAge age) => new(age.Ms, age.Tie);
+
+    /// <summary>Whether the home partition has decided an earlier copy of its request, and will remember that until this time.</summary>
+    public bool IsDecided(ulong untilMs)
+    {
+        if (!IsKept)
+        {
+            return false;
+        }
+
+        Request decoded = Request.Decode();
+        CommandOrigin origin = decoded.Session is { IsNone: false } number
+            ? CommandOrigin.OfSession(number.Session, number.Sequence, number.LowestOpen)
+            : CommandOrigin.OfToken(decoded.Token, decoded.Fingerprint);
+        return home.Machine.State.IsRetry(origin, untilMs);
+    }
 
     /// <summary>The operations of the present attempt were computed, with what it does to all keys and the reply to the whole.</summary>
     public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, byte database = 0) =>

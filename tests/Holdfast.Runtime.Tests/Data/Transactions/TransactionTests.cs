@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Data.Transactions;
@@ -157,6 +158,28 @@ public sealed class TransactionTests : IDisposable
         AssertNothingIsLocked();
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Retries_of_a_decided_transaction_are_not_prepared_again(bool isComputed)
+    {
+        BatchSink Begin(int node)
+        {
+            _client.Add(Operation.Increment, _keys[0]).Add(Operation.Increment, _keys[1]);
+            return (isComputed ? _client.Add(Operation.Copy, _keys[0], _keys[2]) : _client).Begin((uint)node % 3, _keys[1], token: "once");
+        }
+
+        BatchSink[] early = [.. Enumerable.Range(0, 3).Select(Begin)];
+        Array.ForEach(early, sink => _client.Wait(sink));
+        AssertNothingIsLocked();
+        ulong entries = LastIndexOf(partition: 0);
+        BatchSink[] late = [.. Enumerable.Range(0, 20).Select(Begin)];
+
+        Assert.All([.. early, .. late], sink => Assert.Equal([1, 1], _client.Wait(sink).Items.Take(2).Select(item => item.Number)));
+        Assert.InRange(LastIndexOf(partition: 0), entries, entries + 1);
+        Assert.Equal(("1", "1"), (_client.Get(0, _keys[0]), _client.Get(0, _keys[1])));
+    }
+
     [Fact]
     public void A_failure_under_a_token_stays_the_answer()
     {
@@ -274,6 +297,9 @@ public sealed class TransactionTests : IDisposable
 
         AssertNothingIsLocked();
     }
+
+    private ulong LastIndexOf(int partition) => _cluster[_cluster.LeaderOf(partition)!.Value].Engine.Replicas
+        .OfType<PartitionReplica>().Single(replica => replica.Group.Partition.Value == partition).Raft.LastIndex.Value;
 
     private void AssertNothingIsLocked()
     {
