@@ -89,6 +89,10 @@ public static class SimulationCommand
         options = IsOpen("--loading") && IsOpen("--plant") && seed % LoadingEach == 1 ? LoadingSlowly(options) : options;
         if (options.World.HasMixedTiming || (IsOpen("--timing") && IsOpen("--plant") && seed % TimingEach == 2))
         {
+            // Slow links and small limits together make requests so slow that they are retried.
+            options = IsOpen("--limits") && IsOpen("--types") && IsOpen("--plant") && seed % 2 == 0
+                ? OfAllTypes(options).WithSmallLimits()
+                : options;
             return options.MixingTiming();
         }
 
