@@ -152,10 +152,11 @@ internal sealed partial class Forwarder
         }
     }
 
-    // The leader may only be slow, and each copy of a write makes it slower. So the time between repeats doubles, up to a second.
+    // The leader may only be slow, and each copy of a write makes it slower. So the time between repeats doubles. It stays below a
+    // second unless large work is moving the deadlines.
     private bool IsRepeatDue(ForwardLane lane)
     {
-        const long MaxPauseMicros = 1_000_000;
+        long maxPauseMicros = table.Deadlines.MayExtend(_nowMicros) ? long.MaxValue : 1_000_000;
         long firstSentMicros = lane.ReturnedSinceMicros;
         foreach (Forwarded sent in _inFlight.Values)
         {
@@ -165,7 +166,7 @@ internal sealed partial class Forwarder
             }
         }
 
-        return _nowMicros - lane.ReturnedSinceMicros >= Math.Min(lane.ReturnedSinceMicros - firstSentMicros, MaxPauseMicros);
+        return _nowMicros - lane.ReturnedSinceMicros >= Math.Min(lane.ReturnedSinceMicros - firstSentMicros, maxPauseMicros);
     }
 
     private void Recall(ForwardLane lane)

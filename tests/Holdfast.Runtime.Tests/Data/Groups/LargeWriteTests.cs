@@ -52,6 +52,31 @@ public sealed class LargeWriteTests : IDisposable
         AssertSettled();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_retry_of_an_applied_write_gets_its_result_without_pieces(bool isAtLeader)
+    {
+        Form();
+        byte[] append = Fakes.Requests.Encode(new Request
+        {
+            Id = 1,
+            Operation = Operation.Append,
+            Key = Bytes(Key),
+            Value = Bytes(Large),
+            Session = new SessionNumber(Session: 7, Sequence: 1, LowestOpen: 1),
+        });
+        Assert.Equal(Large.Length, _client.Exchange(Leader, append).Number);
+        LogIndex before = ReplicaAt(Leader).Raft.LastIndex;
+
+        BatchReply retry = _client.Exchange(isAtLeader ? Leader : Follower, append);
+
+        Assert.Equal((FaultCode.None, Large.Length), (retry.Fault, retry.Number));
+        Assert.InRange(ReplicaAt(Leader).Raft.LastIndex - before, 1UL, 3UL);
+        Assert.Equal(Large, _client.Get(Leader, Key));
+        AssertSettled();
+    }
+
     [Fact]
     public void Other_clients_of_a_node_do_not_wait_for_its_first_write_to_a_partition_if_that_is_long()
     {

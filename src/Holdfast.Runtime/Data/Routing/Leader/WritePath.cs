@@ -80,8 +80,8 @@ internal sealed class WritePath(
             ?? Admit(write)
             ?? WaitForKeys(write, nowMicros)
             ?? CheckReplySize(write)
-            ?? Precompute(write)
-            ?? ProposePieces(write)
+            ?? Precompute(write, nowMicros)
+            ?? ProposePieces(write, nowMicros)
             ?? Propose(write, nowMicros);
     }
 
@@ -175,18 +175,24 @@ internal sealed class WritePath(
         ? Refuse(write, FaultCode.ValueTooLarge, LimitErrors.ReplyTooLong)
         : null;
 
-    private Disposition? Precompute(in LeaderRequest write) =>
-        EarlyRuns.MayBeLong(write.Request, write.Replica) && proposer.TryPrecompute(write) ? Disposition.Taken : null;
+    private Disposition? Precompute(in LeaderRequest write, long nowMicros) => !EarlyRuns.MayBeLong(write.Request, write.Replica) ? null
+        : proposer.IsApplied(write) ? Propose(write, nowMicros, isApplied: true)
+        : proposer.TryPrecompute(write) ? Disposition.Taken
+        : null;
 
-    private Disposition? ProposePieces(in LeaderRequest write) => !proposer.NeedsPieces(write) ? null
+    private Disposition? ProposePieces(in LeaderRequest write, long nowMicros) => !proposer.NeedsPieces(write) ? null
+        : proposer.IsApplied(write) ? Propose(write, nowMicros, isApplied: true)
         : proposer.LacksRoomForPieces(write) ? Defer(write)
         : proposer.TryQueueForPieces(write) ? Disposition.Taken
         : null;
 
-    private Disposition Propose(in LeaderRequest write, long nowMicros) => proposer.Propose(write, nowMicros) switch
-    {
-        ProposeResult.Accepted => Disposition.Taken,
+    private Disposition Propose(in LeaderRequest write, long nowMicros, bool isApplied = false) =>
+        proposer.Propose(write, nowMicros, isApplied) is var result && result == ProposeResult.Accepted
+            ? Disposition.Taken
+            : OnNotProposed(write, result);
 
+    private Disposition OnNotProposed(in LeaderRequest write, ProposeResult result) => result switch
+    {
         // A retry would propose all pieces again, which may be what has used up the room.
         ProposeResult.TooMuchUncommitted when proposer.HasPieces(write) => WaitForRoom(write),
 

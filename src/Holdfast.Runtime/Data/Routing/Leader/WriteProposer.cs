@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.PubSub;
@@ -18,6 +19,9 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     /// <summary>More than a command's own header, stamp and origin take.</summary>
     private const int CommandSlackBytes = 512;
 
+    /// <summary>A session that ends sooner may not have its results any more when a new entry is applied.</summary>
+    private const ulong SessionMarginMs = 300_000;
+
     private readonly PooledBuffer _command = new(leastBytes: 1024, keptBytes: 64 * 1024);
     private readonly CommandTranslator _translator = new(setup.Options.Bugs);
 
@@ -33,6 +37,18 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     /// <summary>Whether a write may go on now. A forwarded write that can't be retried in its old order always may.</summary>
     public bool HasRoomFor(in LeaderRequest write) =>
         write.Session.IsForwarder ? !(write.Request.IsInOrder && write.Replica.Pace.IsFull) : HasRoomForLocal(write.Replica);
+
+    /// <summary>
+    /// Whether a long write is a retry that needs only its stored result. If it were replicated or computed again, each copy could take
+    /// so long that its sender sends the next one.
+    /// </summary>
+    public bool IsApplied(in LeaderRequest write)
+    {
+        KeyspaceState state = write.Replica.Machine.State;
+        return !write.Request.Session.IsNone && !write.Request.Row().IsStep
+            && !HasPieces(write) && !write.Replica.LongWork.Early.Has(write.Session, write.Request.Id)
+            && state.IsRetry(OriginOf(write.Request.Session), Math.Max(state.TimeMs, setup.WallClock.UnixMs) + SessionMarginMs);
+    }
 
     /// <summary>Queues a long write while the leader computes its result in slices (docs/adr/0052).</summary>
     public bool TryPrecompute(in LeaderRequest write)
@@ -95,19 +111,23 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     }
 
     /// <summary>Proposes a write if there is room for it. Its reply is sent when the entry is applied.</summary>
-    public ProposeResult Propose(in LeaderRequest write, long nowMicros)
+    /// <param name="write">The write.</param>
+    /// <param name="nowMicros">The engine's time.</param>
+    /// <param name="isApplied">Whether it <see cref="IsApplied"/>, so that its entry holds only its session number.</param>
+    public ProposeResult Propose(in LeaderRequest write, long nowMicros, bool isApplied)
     {
         (EngineSession session, PartitionReplica replica) = (write.Session, write.Replica);
         ref readonly Request request = ref write.Request;
         bool isInPieces = NeedsPieces(write);
         if (replica.Copying.BytesAfter(replica.Raft.Applied) >= MaxCopiedBytes
             || !replyRoom.Admits(session, replica, request, out ReplyEstimate reply)
-            || !setup.LogMemory!.Admits(replica, isInPieces ? 0 : request.Value.Length, session.IsForwarder))
+            || !setup.LogMemory!.Admits(replica, isInPieces || isApplied ? 0 : request.Value.Length, session.IsForwarder))
         {
             return ProposeResult.TooMuchUncommitted;
         }
 
-        ProposeResult result = isInPieces ? replica.LongWork.Large.Complete(write.Key, out EntryId id)
+        ProposeResult result = isApplied ? AppendSessionNumber(replica, request.Session, out EntryId id)
+            : isInPieces ? replica.LongWork.Large.Complete(write.Key, out id)
 #if SHIPPING
             : Append(replica, request, write.Slot, out id);
 #else
@@ -127,6 +147,19 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             setup.Table.MarkDirty(replica);
         }
 
+        return result;
+    }
+
+    private static CommandOrigin OriginOf(in SessionNumber number) =>
+        CommandOrigin.OfSession(number.Session, number.Sequence, number.LowestOpen);
+
+    private ProposeResult AppendSessionNumber(PartitionReplica replica, in SessionNumber number, out EntryId id)
+    {
+        Command touch = Command.Touch(OriginOf(number));
+        touch.StampMs = setup.WallClock.UnixMs;
+        CommandCodec.Encode(touch, _command);
+        ProposeResult result = replica.Raft.Propose(_command.Written, out id);
+        _command.Clear();
         return result;
     }
 
