@@ -54,7 +54,8 @@ def measure(cluster: Holdfast, seconds: int) -> tuple[dict[str, Any], list[Sampl
         while load.poll() is None:
             time.sleep(max(0, began + len(samples) + 1 - time.monotonic()))
             memory = [size / MEBIBYTE for size in resident_bytes(cluster)]
-            samples.append(Sample(memory, file_mebibytes(cluster, "log"), file_mebibytes(cluster, "snapshots")))
+            sample = Sample(memory, file_mebibytes(cluster, "log"), file_mebibytes(cluster, "snapshots"))
+            samples += [sample] * max(1, int(time.monotonic() - began) - len(samples))  # It also stands for the seconds that were missed.
         output.seek(0)
         text = output.read()
     if load.returncode != 0:

@@ -50,8 +50,11 @@ internal sealed class EvictionReport(TimeProvider clock)
     {
         try
         {
-            IReadOnlyList<NodeInfo> nodes = await client.GetNodesAsync(cancellationToken);
-            Update(new EvictionState(nodes.Any(node => node.MaxmemoryPolicy is not null), nodes.Sum(node => node.EvictedKeys)));
+            // A node that is starting lists no nodes, which doesn't mean that there is no policy.
+            if (await client.GetNodesAsync(cancellationToken) is { Count: > 0 } nodes)
+            {
+                Update(new EvictionState(nodes.Any(node => node.MaxmemoryPolicy is not null), nodes.Sum(node => node.EvictedKeys)));
+            }
         }
         catch (HoldfastException)
         {
