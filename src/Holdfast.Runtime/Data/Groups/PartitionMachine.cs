@@ -56,6 +56,21 @@ internal sealed partial class PartitionMachine(
     /// <summary>Whether the last command had been applied before, so that its kept result was returned.</summary>
     public bool WasRepeated { get; private set; }
 
+    /// <summary>
+    /// Whether a request with this session number or token was applied already, and is remembered for longer than any entry or
+    /// transaction that starts now can take. A further entry for it then only returns the stored result.
+    /// </summary>
+    public bool IsRetry(in Request request)
+    {
+        const ulong MarginMs = 300_000;
+        SessionNumber number = request.Session;
+        return !(number.IsNone && request.Token.IsEmpty) && State.IsRetry(
+            number.IsNone
+                ? CommandOrigin.OfToken(request.Token, request.Fingerprint)
+                : CommandOrigin.OfSession(number.Session, number.Sequence, number.LowestOpen),
+            untilMs: NowMs + MarginMs);
+    }
+
     /// <summary>Applies a command whose reply nobody here waits for.</summary>
     public void Apply(ReadOnlySpan<byte> command)
     {

@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
@@ -201,21 +200,6 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
 
     /// <summary>The <see cref="Ticket"/> of the transaction with this age.</summary>
     public static TransactionId TicketOf(TransactionAge age) => new(age.Ms, age.Tie);
-
-    /// <summary>Whether the home partition has decided an earlier copy of its request, and will remember that until this time.</summary>
-    public bool IsDecided(ulong untilMs)
-    {
-        if (!IsKept)
-        {
-            return false;
-        }
-
-        Request decoded = Request.Decode();
-        CommandOrigin origin = decoded.Session is { IsNone: false } number
-            ? CommandOrigin.OfSession(number.Session, number.Sequence, number.LowestOpen)
-            : CommandOrigin.OfToken(decoded.Token, decoded.Fingerprint);
-        return home.Machine.State.IsRetry(origin, untilMs);
-    }
 
     /// <summary>The operations of the present attempt were computed, with what it does to all keys and the reply to the whole.</summary>
     public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, byte database = 0) =>

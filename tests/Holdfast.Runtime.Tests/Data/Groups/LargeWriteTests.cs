@@ -53,9 +53,10 @@ public sealed class LargeWriteTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_retry_of_an_applied_write_gets_its_result_without_pieces(bool isAtLeader)
+    [InlineData(true, "")]
+    [InlineData(false, "")]
+    [InlineData(false, "once")]
+    public void A_retry_of_an_applied_write_gets_its_result_without_pieces(bool isAtLeader, string token)
     {
         Form();
         byte[] append = Fakes.Requests.Encode(new Request
@@ -64,7 +65,8 @@ public sealed class LargeWriteTests : IDisposable
             Operation = Operation.Append,
             Key = Bytes(Key),
             Value = Bytes(Large),
-            Session = new SessionNumber(Session: 7, Sequence: 1, LowestOpen: 1),
+            Session = token.Length > 0 ? default : new SessionNumber(Session: 7, Sequence: 1, LowestOpen: 1),
+            Token = Bytes(token),
         });
         Assert.Equal(Large.Length, _client.Exchange(Leader, append).Number);
         LogIndex before = ReplicaAt(Leader).Raft.LastIndex;

@@ -1,7 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
-using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.PubSub;
@@ -18,9 +17,6 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
 
     /// <summary>More than a command's own header, stamp and origin take.</summary>
     private const int CommandSlackBytes = 512;
-
-    /// <summary>A session that ends sooner may not have its results any more when a new entry is applied.</summary>
-    private const ulong SessionMarginMs = 300_000;
 
     private readonly PooledBuffer _command = new(leastBytes: 1024, keptBytes: 64 * 1024);
     private readonly CommandTranslator _translator = new(setup.Options.Bugs);
@@ -42,13 +38,9 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     /// Whether a long write is a retry that needs only its stored result. If it were replicated or computed again, each copy could take
     /// so long that its sender sends the next one.
     /// </summary>
-    public bool IsApplied(in LeaderRequest write)
-    {
-        KeyspaceState state = write.Replica.Machine.State;
-        return !write.Request.Session.IsNone && !write.Request.Row().IsStep
-            && !HasPieces(write) && !write.Replica.LongWork.Early.Has(write.Session, write.Request.Id)
-            && state.IsRetry(OriginOf(write.Request.Session), Math.Max(state.TimeMs, setup.WallClock.UnixMs) + SessionMarginMs);
-    }
+    public bool IsApplied(in LeaderRequest write) =>
+        !write.Request.Row().IsStep && !HasPieces(write) && !write.Replica.LongWork.Early.Has(write.Session, write.Request.Id)
+        && write.Replica.Machine.IsRetry(write.Request);
 
     /// <summary>Queues a long write while the leader computes its result in slices (docs/adr/0052).</summary>
     public bool TryPrecompute(in LeaderRequest write)
@@ -113,7 +105,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     /// <summary>Proposes a write if there is room for it. Its reply is sent when the entry is applied.</summary>
     /// <param name="write">The write.</param>
     /// <param name="nowMicros">The engine's time.</param>
-    /// <param name="isApplied">Whether it <see cref="IsApplied"/>, so that its entry holds only its session number.</param>
+    /// <param name="isApplied">Whether it <see cref="IsApplied"/>, so that a small entry can take its place.</param>
     public ProposeResult Propose(in LeaderRequest write, long nowMicros, bool isApplied)
     {
         (EngineSession session, PartitionReplica replica) = (write.Session, write.Replica);
@@ -126,7 +118,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             return ProposeResult.TooMuchUncommitted;
         }
 
-        ProposeResult result = isApplied ? AppendSessionNumber(replica, request.Session, out EntryId id)
+        ProposeResult result = isApplied ? AppendStandIn(write, out EntryId id)
             : isInPieces ? replica.LongWork.Large.Complete(write.Key, out id)
 #if SHIPPING
             : Append(replica, request, write.Slot, out id);
@@ -150,17 +142,15 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         return result;
     }
 
-    private static CommandOrigin OriginOf(in SessionNumber number) =>
-        CommandOrigin.OfSession(number.Session, number.Sequence, number.LowestOpen);
-
-    private ProposeResult AppendSessionNumber(PartitionReplica replica, in SessionNumber number, out EntryId id)
+    /// <summary>Proposes a small batch with a retry's session number or token. It is not executed, and returns the stored result.</summary>
+    private ProposeResult AppendStandIn(in LeaderRequest retry, out EntryId id)
     {
-        Command touch = Command.Touch(OriginOf(number));
-        touch.StampMs = setup.WallClock.UnixMs;
-        CommandCodec.Encode(touch, _command);
-        ProposeResult result = replica.Raft.Propose(_command.Written, out id);
-        _command.Clear();
-        return result;
+        BatchBuilder batch = new();
+        batch.Add(new Request { Operation = Operation.Measure, Key = "0"u8 });
+        Request standIn = batch.ToRequest("0"u8);
+        (standIn.Session, standIn.Fingerprint) = (retry.Request.Session, retry.Request.Fingerprint);
+        standIn.Token = retry.Request.Token;
+        return Append(retry.Replica, standIn, retry.Slot, out id);
     }
 
     private byte[] KeepMessages(PartitionReplica replica, EntryId entry, ReadOnlySpan<byte> messages)
