@@ -152,7 +152,7 @@ internal sealed partial class Forwarder
         }
     }
 
-    // The leader may only be slow, and each copy of a write makes it slower. So the time between repeats doubles. It stays below a
+    // The leader may only be slow, and each copy of a request makes it slower. So the time between repeats doubles. It stays below a
     // second unless large work is moving the deadlines.
     private bool IsRepeatDue(ForwardLane lane)
     {
@@ -160,7 +160,7 @@ internal sealed partial class Forwarder
         long firstSentMicros = lane.ReturnedSinceMicros;
         foreach (Forwarded sent in _inFlight.Values)
         {
-            if (sent.Lane == lane && sent is { Kind: ForwardKind.InSession, MayBeApplied: true })
+            if (sent.Lane == lane && sent is { Kind: ForwardKind.InSession, MayBeApplied: true } or { Kind: ForwardKind.Read, Retry: > 0 })
             {
                 firstSentMicros = Math.Min(firstSentMicros, sent.SentMicros);
             }

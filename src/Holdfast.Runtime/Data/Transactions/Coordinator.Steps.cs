@@ -76,8 +76,7 @@ internal sealed partial class Coordinator
     /// Whether it is a retry of a decided transaction. If those locked their keys again, they would keep the queue long, and so cause more
     /// retries. A pack has to prepare, because only that shows that all partitions have applied it.
     /// </summary>
-    private static bool NeedsOnlyStoredReply(Transaction transaction) =>
-        transaction is { IsKept: true, IsPack: false } && transaction.Home.Machine.IsRetry(transaction.Request.Decode());
+    private static bool NeedsOnlyStoredReply(Transaction transaction) => !transaction.IsPack && transaction.IsRetry;
 
     /// <summary>Fails a transaction whose current attempt no partition has prepared.</summary>
     private void RefuseUnprepared(Transaction transaction, in Reply refusal)

@@ -231,27 +231,35 @@ internal sealed class SpreadBatch
         return Join(items);
     }
 
-    /// <summary>The items of all operations, in their order, from a kept result.</summary>
+    /// <summary>The items of all operations, in their order, from a kept result. False if that belongs to another request.</summary>
     /// <param name="home">Those of the home partition.</param>
     /// <param name="answer">Those of the others, as <see cref="WriteAnswer"/> wrote them.</param>
-    public ReadOnlyMemory<byte> Merge(ReadOnlyMemory<byte> home, ReadOnlyMemory<byte> answer)
+    /// <param name="merged">The items.</param>
+    public bool TryMerge(ReadOnlyMemory<byte> home, ReadOnlyMemory<byte> answer, out ReadOnlyMemory<byte> merged)
     {
+        merged = default;
         var items = new ReadOnlyMemory<byte>[_count];
-        if (Cuts)
+        int momentBytes = Cuts ? MomentBytes : 0;
+        if (answer.Length < momentBytes || !TryPlace(_parts[0], home, items))
         {
-            _cuts.ForEach(index => items[index] = answer[..MomentBytes]);
-            answer = answer[MomentBytes..];
+            return false;
         }
 
-        Place(_parts[0], home, items);
+        _cuts.ForEach(index => items[index] = answer[..momentBytes]);
+        answer = answer[momentBytes..];
         foreach (Part part in _parts.Skip(1))
         {
-            int length = BinaryPrimitives.ReadInt32LittleEndian(answer.Span);
-            Place(part, answer.Slice(sizeof(int), length), items);
+            if (!BinaryPrimitives.TryReadInt32LittleEndian(answer.Span, out int length) || (uint)length > answer.Length - sizeof(int)
+                || !TryPlace(part, answer.Slice(sizeof(int), length), items))
+            {
+                return false;
+            }
+
             answer = answer[(sizeof(int) + length)..];
         }
 
-        return new ItemJoin(items).Finish();
+        merged = new ItemJoin(items).Finish();
+        return true;
     }
 
     /// <summary>Writes what the partitions other than the home answered, after the moment that was asked for.</summary>
@@ -280,12 +288,24 @@ internal sealed class SpreadBatch
         new BatchItem { Flags = BatchItemFlags.HasPayload, Payload = name }.Write(output);
     }
 
-    private static void Place(Part part, ReadOnlyMemory<byte> items, ReadOnlyMemory<byte>[] all)
+    private static void Place(Part part, ReadOnlyMemory<byte> items, ReadOnlyMemory<byte>[] all) =>
+        Invariant.Require(TryPlace(part, items, all), "a partition answers each operation that it has carried out");
+
+    private static bool TryPlace(Part part, ReadOnlyMemory<byte> items, ReadOnlyMemory<byte>[] all)
     {
         foreach (int index in part.Indexes)
         {
-            all[index] = TakeItem(ref items);
+            ReadOnlySpan<byte> rest = items.Span;
+            if (!BatchItem.TryRead(ref rest, out _))
+            {
+                return false;
+            }
+
+            all[index] = items[..^rest.Length];
+            items = items[^rest.Length..];
         }
+
+        return true;
     }
 
     private static ReadOnlyMemory<byte> TakeItem(ref ReadOnlyMemory<byte> items)

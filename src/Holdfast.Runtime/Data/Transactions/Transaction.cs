@@ -137,6 +137,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether its request has a session number or token, under which the home partition keeps its result.</summary>
     public bool IsKept { get; } = request.Decode() is var asked && !(asked.Session.IsNone && asked.Token.IsEmpty);
 
+    /// <summary>Whether the home partition has decided an earlier copy of its request.</summary>
+    public bool IsRetry => IsKept && home.Machine.IsRetry(Request.Decode());
+
     /// <summary>
     /// Whether the client is answered at the commit, and not when all partitions have applied it. A pack is not: its connection's next
     /// write could enter a partition's log before the pack's own writes, and watchers would see them out of order.

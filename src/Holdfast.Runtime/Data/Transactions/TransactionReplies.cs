@@ -119,7 +119,7 @@ internal sealed class TransactionReplies(NodeId self)
         byte[] answer = reply.Payload.Slice(sizeof(int), length).ToArray();
         byte[] home = reply.Payload[(sizeof(int) + length)..].ToArray();
         Reply kept = default;
-        bool isWhole = answer[0] == ReplyMark && Reply.TryRead(answer.AsSpan(1), out kept, out _) == OperationStatus.Done;
+        bool isWhole = answer is [ReplyMark, ..] && Reply.TryRead(answer.AsSpan(1), out kept, out _) == OperationStatus.Done;
         if (transaction is { IsPack: true, WasPrepared: false } && kept.Fault == FaultCode.None)
         {
             // Some partition may not have applied it yet, so its place in the connection's order is not certain.
@@ -130,9 +130,16 @@ internal sealed class TransactionReplies(NodeId self)
             kept.Id = transaction.Request.Id;
             Send(transaction, kept);
         }
-        else
+        else if (answer is [ItemsMark, ..] && transaction.Batch.TryMerge(home, answer.AsMemory(1), out ReadOnlyMemory<byte> items))
         {
-            SendItems(transaction, transaction.Batch.Merge(home, answer.AsMemory(1)));
+            SendItems(transaction, items);
+        }
+        else if (TryClose(transaction))
+        {
+            // Session numbers have no fingerprint, and a native client chooses that of its token.
+            transaction.Request.Session.Refuse(
+                self, transaction.Request.Id, FaultCode.IdempotencyMismatch, Outcome.NotApplied,
+                "the idempotency key or session number was already used for a different request");
         }
     }
 

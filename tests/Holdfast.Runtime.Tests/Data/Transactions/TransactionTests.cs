@@ -180,6 +180,38 @@ public sealed class TransactionTests : IDisposable
         Assert.Equal(("1", "1"), (_client.Get(0, _keys[0]), _client.Get(0, _keys[1])));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_token_that_is_reused_with_the_same_fingerprint_for_a_larger_transaction_is_refused(int firstKeys)
+    {
+        BatchReply Send(int keys)
+        {
+            Array.ForEach(_keys[..keys], key => _client.Add(Operation.Increment, key));
+            return _client.Send(0, _keys[0], token: "once");
+        }
+
+        Assert.Equal(FaultCode.None, Send(firstKeys).Fault);
+
+        Assert.Equal(FaultCode.IdempotencyMismatch, Send(Partitions).Fault);
+        Assert.Equal(("1", ""), (_client.Get(0, _keys[0]), _client.Get(0, _keys[^1])));
+    }
+
+    [Fact]
+    public void The_retry_of_a_write_that_has_filled_the_memory_gets_its_result()
+    {
+        BatchReply Send() => _client.Add(Operation.Put, _keys[0], new string('v', 100_000)).Send(0, _keys[0], token: "once");
+        Assert.Equal(FaultCode.None, Send().Fault);
+        foreach (Engine engine in _cluster.Nodes.Select(static node => node.Engine))
+        {
+            engine.MemorySettings = engine.MemorySettings with { MaxBytes = 50_000 };
+        }
+
+        _cluster.Until(() => _client.Add(Operation.Put, $"{{{_keys[0]}}}", "v").Send(0, _keys[0]).Fault == FaultCode.MemoryFull);
+
+        Assert.Equal(FaultCode.None, Send().Fault);
+    }
+
     [Fact]
     public void A_failure_under_a_token_stays_the_answer()
     {

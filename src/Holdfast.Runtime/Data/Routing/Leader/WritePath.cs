@@ -143,7 +143,9 @@ internal sealed class WritePath(
         bool wasAdmitted = replica.LongWork.Early.Has(session, write.Request.Id) || proposer.HasPieces(write);
         Fault? fault = LevelCheck.Refuse(write.Request, replica.Machine.State.FeatureLevel)
             ?? setup.Admission.Refuse(replica, write.Request, out mayWait, wasAdmitted);
-        if (fault is not { } refusal)
+
+        // The first copy of a retry may be what has filled the memory, and its client must learn that it was applied.
+        if (fault is not { } refusal || (refusal.Code == FaultCode.MemoryFull && replica.Machine.IsRetry(write.Request)))
         {
             return null;
         }

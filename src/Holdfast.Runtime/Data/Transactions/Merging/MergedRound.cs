@@ -200,6 +200,7 @@ internal sealed class MergedRound
     {
         // Most likely it gave way to an older round, which is over by the next attempt.
         FaultCode.Overloaded when Members[0].FailedRounds == 0 => [.. Members],
+        FaultCode.SessionExpired when Members.FindAll(static member => member.IsRetry) is { Count: > 0 } retries => [.. retries],
         FaultCode.SessionExpired => [.. Members.Where(static member => member.IsKept)],
         not FaultCode.ValueTooLarge when fault.Row().IsResult => [.. Members.Where(static m => MergeRules.MayFail(m.Request.Decode()))],
         _ => MembersIn([part]),
