@@ -32,4 +32,23 @@ public sealed class WatchPositionTests
 
         Assert.Equal(["Delete before", "Put after"], told.Order());
     }
+
+    [Fact]
+    public async Task The_position_after_an_acknowledged_flush_is_after_all_its_deletions()
+    {
+        await using var node = new HostedNode();
+        await using ServerKeys keys = await ServerKeys.OpenAsync(node.Endpoint);
+        await keys.GiveAsync("SELECT 1", "SET {a}other 1", "SELECT 0");
+        IEnumerable<string> pairs = Enumerable.Range(0, 40_000).SelectMany(static i => new[] { $"{{a}}{i}", "1" });
+        Assert.Equal("OK", await keys.AskAsync(["MSET", .. pairs]));
+
+        // The first call is slow, and would let the flush end.
+        await WatchPosition.AfterAcknowledgedAsync(node.Client, CancellationToken.None);
+        Assert.Equal("OK", await keys.AskAsync("FLUSHDB"));
+
+        string end = await WatchPosition.AfterAcknowledgedAsync(node.Client, CancellationToken.None);
+
+        Assert.Equal("0", await keys.AskAsync("DBSIZE"));
+        Assert.Equal(await WatchPosition.NowAsync(node.Client, CancellationToken.None), end);
+    }
 }

@@ -146,7 +146,7 @@ internal sealed class HoldfastFollower(TimeProvider clock, IHoldfastClient clust
         long writes = -1;
         for (int look = 0; look < 2; look++)
         {
-            string end = await WatchPosition.NowAsync(old, cancellationToken);
+            string end = await WatchPosition.AfterAcknowledgedAsync(old, cancellationToken);
             while (!copy.Has(end))
             {
                 if (clock.GetElapsedTime(began) > CatchUp)

@@ -97,7 +97,7 @@ internal sealed class Mirror(
         using var late = new CancellationTokenSource(LastEffort, clock);
         try
         {
-            string end = await WatchPosition.NowAsync(client, late.Token);
+            string end = await WatchPosition.AfterAcknowledgedAsync(client, late.Token);
             await run.RunAsync(
                 async (copy, stop) =>
                 {

@@ -5,7 +5,16 @@ namespace Holdfast.Transfer.Migrate.Changes;
 /// <summary>A position in a cluster's change history.</summary>
 internal static class WatchPosition
 {
-    /// <summary>The token of a watch that tells all that is written from now on, and nothing that was acknowledged before.</summary>
+    /// <summary>A token that is after all changes of all acknowledged writes.</summary>
+    /// <exception cref="HoldfastException">The cluster doesn't reply.</exception>
+    public static async Task<string> AfterAcknowledgedAsync(IHoldfastClient client, CancellationToken cancellationToken)
+    {
+        // A large flush is acknowledged before it has deleted all keys. A count waits until it has.
+        await client.CountAsync(cancellationToken: cancellationToken);
+        return await NowAsync(client, cancellationToken);
+    }
+
+    /// <summary>The token of a watch that gets all changes from now on.</summary>
     /// <exception cref="HoldfastException">The cluster doesn't tell it.</exception>
     public static async Task<string> NowAsync(IHoldfastClient client, CancellationToken cancellationToken)
     {
