@@ -46,9 +46,7 @@ internal static class DeletionPoints
         {
             Moment before = moments.Last(moment => !deletion.HasStartedBy(moment.Positions));
             Moment after = moments.First(moment => deletion.HasStartedBy(moment.Positions));
-            NamedPoint point = Place(deletion, before, after, points);
-            bool isAtomic = point.IsExact && !deletion.First.Transaction.IsNone;
-            points.Add(isAtomic ? point : await KeepTransactionsWholeAsync(calls, point, before, after, cancellation));
+            points.Add(await KeepTransactionsWholeAsync(calls, Place(deletion, before, after, points), before, after, cancellation));
         }
 
         return points;
@@ -115,9 +113,8 @@ internal static class DeletionPoints
     }
 
     /// <summary>
-    /// A deletion by prefix reaches the partitions one by one, so a transaction can be before it in one and after it in another. This moves
-    /// the point back before each such transaction. That may move it into a large flush, whose changes have others between them, and then
-    /// moves it before the flush too.
+    /// Moves a point back until it has all or none of the changes of each transaction ID. A deletion doesn't lock all keys, so a
+    /// transaction can be before it in one partition and after it in another. And a large flush has other changes between its own.
     /// </summary>
     private static async Task<NamedPoint> KeepTransactionsWholeAsync(
         ClusterCalls calls, NamedPoint point, Moment before, Moment after, CancellationToken cancellation)
@@ -153,15 +150,16 @@ internal static class DeletionPoints
             }
         }
 
-        return point with { Positions = positions };
+        return positions.AsSpan().SequenceEqual(point.Positions)
+            ? point
+            : point with { Positions = positions, Keys = null, IsExact = false };
     }
 
     private static void AddParts(ReadOnlySpan<byte> page, int partition, ulong end, Dictionary<TransactionId, List<Part>> transactions)
     {
         while (ChangeItem.TryRead(ref page, out ChangeItem change) && change.Revision.Value <= end)
         {
-            // A batch within one partition has that partition's number in its id, and no point can be inside it.
-            if (change.Transaction.IsNone || change.Transaction.High == (ulong)partition)
+            if (change.Transaction.IsNone)
             {
                 continue;
             }

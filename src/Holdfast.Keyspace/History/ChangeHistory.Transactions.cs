@@ -9,6 +9,9 @@ internal sealed unsafe partial class ChangeHistory
     private TransactionId _transaction;
     private int _joined;
 
+    /// <summary>The transaction that new changes belong to, if any.</summary>
+    public TransactionId CurrentTransaction => _transaction;
+
     /// <summary>The changes from now on belong to a transaction, until <see cref="EndTransaction"/>.</summary>
     public void BeginTransaction(TransactionId transaction) => (_transaction, _joined) = (transaction, 0);
 

@@ -69,6 +69,22 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
         }
     }
 
+    /// <summary>
+    /// Applies a flush of this partition only. Its changes are a transaction in the history, so that a restore point can't split them.
+    /// </summary>
+    public void FlushAlone(int? database, ref ApplyResult result)
+    {
+        if (store.FeatureLevel < FeatureLevels.PendingFlushes)
+        {
+            Flush(database, step: default, ref result);
+            return;
+        }
+
+        store.BeginTransaction();
+        Flush(database, step: default, ref result);
+        store.History.EndTransaction(isWhole: !IsFlushing);
+    }
+
     /// <summary>Deletes the keys of one database, or of all if it is null. It may leave some of them to <see cref="Continue"/>.</summary>
     /// <param name="database">The database.</param>
     /// <param name="step">The transaction, whose operations follow the flush; default if there is none.</param>
@@ -89,7 +105,8 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
         else
         {
             long budget = store.FeatureLevel >= FeatureLevels.PendingFlushes ? MaxFlushedAtOnce : long.MaxValue;
-            var start = new FlushPosition(database ?? 0, FlushesAll: database is null, before, step.Id, NextKey: []);
+            TransactionId transaction = store.History.CurrentTransaction;
+            var start = new FlushPosition(database ?? 0, FlushesAll: database is null, before, transaction, NextKey: []);
             long deleted = 0;
             if (DeleteKeys(start, budget, ref deleted) is { } rest)
             {

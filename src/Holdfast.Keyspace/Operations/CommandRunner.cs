@@ -26,10 +26,10 @@ internal sealed class CommandRunner(
                 deleter.Clear(command, ref result);
                 break;
             case CommandKind.Flush:
-                deleter.Flush(database: null, step: default, ref result);
+                deleter.FlushAlone(database: null, ref result);
                 break;
             case CommandKind.FlushDatabase:
-                deleter.Flush((int)command.Limit - 1, step: default, ref result);
+                deleter.FlushAlone((int)command.Limit - 1, ref result);
                 break;
             case CommandKind.Advance:
                 expiry.Advance(command.Limit, ref result);

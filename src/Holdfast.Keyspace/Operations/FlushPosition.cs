@@ -13,7 +13,7 @@ namespace Holdfast.Keyspace;
 /// <param name="Database">The database that it is deleting.</param>
 /// <param name="FlushesAll">Whether the higher databases follow.</param>
 /// <param name="Bound">The revision before the flush. Later keys were written by its own transaction, and stay.</param>
-/// <param name="Transaction">What its changes belong to; none for the flush of a single partition.</param>
+/// <param name="Transaction">The ID that all its changes have in the history.</param>
 /// <param name="NextKey">The first key of the database that it has not examined.</param>
 internal sealed record FlushPosition(int Database, bool FlushesAll, Revision Bound, TransactionId Transaction, byte[] NextKey)
 {

@@ -45,6 +45,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     /// <summary>Runs when a backup takes a moment.</summary>
     public Action? AtMoment { get; set; }
 
+    /// <summary>Changes the flushes and deletions by prefix that the partitions report.</summary>
+    public Func<BulkDeletion, BulkDeletion> ChangeDeletion { get; set; } = static deletion => deletion;
+
     /// <summary>Whether somebody has read an earlier moment.</summary>
     public bool HasKeptMoments { get; private set; }
 
@@ -63,7 +66,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
             HasKeptMoments |= asked.Operation == Operation.List && !asked.Cut.IsNone;
             AtLastMoment = asked.Operation == Operation.Cut ? All() : AtLastMoment;
             (asked.Operation == Operation.Cut ? AtMoment : null)?.Invoke();
-            return Task.FromResult(Carry(asked));
+            byte[] answer = Carry(asked);
+            bool hasDeletions = asked.Operation == Operation.Changes && asked.Value.SequenceEqual(BulkDeletion.Query);
+            return Task.FromResult(hasDeletions ? WithChangedDeletions(answer) : answer);
         }
     }
 
@@ -140,6 +145,15 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         for (int partition = 0; partition < View.Partitions.Count; partition++)
         {
             Done(new Request { Operation = Operation.Flush, Partition = new PartitionId((uint)partition) });
+        }
+    }
+
+    /// <summary>Flushes a database in one partition after the other, as FLUSHDB from a Redis Cluster client does.</summary>
+    public void FlushEach(int database, params int[] partitions)
+    {
+        foreach (int partition in partitions)
+        {
+            Done(new Request { Operation = Operation.Flush, Argument = database + 1, Partition = new PartitionId((uint)partition) });
         }
     }
 
@@ -270,6 +284,21 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         }
 
         return (reply.Flags & ReplyFlags.More) == ReplyFlags.None ? null : ListPlace.After(last);
+    }
+
+    private byte[] WithChangedDeletions(byte[] answer)
+    {
+        Reply reply = ClusterCalls.ReplyOf(answer);
+        var deletions = new ArrayBufferWriter<byte>();
+        foreach (BulkDeletion deletion in BulkDeletion.ReadAll(reply.Payload))
+        {
+            ChangeDeletion(deletion).Write(deletions);
+        }
+
+        reply.Payload = deletions.WrittenSpan;
+        var changed = new ArrayBufferWriter<byte>();
+        reply.Write(changed);
+        return changed.WrittenSpan.ToArray();
     }
 
     private void Done(in Request request)

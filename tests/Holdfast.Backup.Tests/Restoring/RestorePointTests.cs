@@ -146,22 +146,66 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_point_that_moves_back_into_a_large_flush_is_before_all_of_it()
+    public async Task A_transaction_in_another_database_in_the_middle_of_a_flush_is_not_restored_by_half()
+    {
+        string[] keys = [_cluster.KeyIn(0, "bank/"), _cluster.KeyIn(1, "bank/")];
+        _cluster.PutAll("old", keys);
+        _cluster.PutAllIn(database: 1, "1", keys);
+        IReadOnlyList<string> before = _cluster.All();
+
+        // The steps of two transactions can't be interleaved here, so separate flushes are reported as one transaction.
+        _cluster.ChangeDeletion = static flush => flush with { Transaction = new TransactionId(0xA, 0xB) };
+        _cluster.FlushEach(database: 0, 0);
+        _cluster.PutAllIn(database: 1, "2", keys);
+        _cluster.FlushEach(database: 0, 1, 2);
+        await _work.StepAsync(default);
+
+        Assert.Equal(before, await RestoreElsewhereAsync(new RestoreOptions { Point = "before-flushdb" }));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_point_that_moves_back_into_a_large_flush_is_before_all_of_it(bool isAtomic)
     {
         string[] tags = [$"{{{_cluster.KeyIn(0, "t")}}}", $"{{{_cluster.KeyIn(1, "t")}}}"];
+        string prefixed = _cluster.KeyIn(1, "shop/");
         _cluster.PutAll("old", [.. Enumerable.Range(0, 12_000).Select(i => tags[0] + i), tags[1]]);
+        _cluster.Put(prefixed, "1");
         _cluster.PutAllIn(database: 1, "1", tags);
         IReadOnlyList<string> before = _cluster.All();
 
         // Partition 0 is still flushing during the transaction, while partition 1 has already deleted the prefix.
-        _cluster.FlushAtomically(database: 0);
-        _cluster.Put(_cluster.KeyIn(1, "shop/"), "new");
+        Action flush = isAtomic ? () => _cluster.FlushAtomically(database: 0) : () => _cluster.FlushEach(database: 0, 0);
+        flush();
+        _cluster.Put(prefixed, "1");
         _cluster.Clear("shop/", 1);
         _cluster.PutAllIn(database: 1, "2", tags);
         _cluster.Clear("shop/", 0, 2);
         await _work.StepAsync(default);
 
         Assert.Equal(before, await RestoreElsewhereAsync(new RestoreOptions { Point = "before-clear" }));
+        Assert.False((await PointsAsync()).Single(static point => point.Cause == "clear").IsExact);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_backup_that_starts_during_a_large_flush_has_none_of_its_keys_and_keeps_later_writes(bool isFull)
+    {
+        string tag = $"{{{_cluster.KeyIn(0, "t")}}}";
+        _cluster.PutAll("old", [.. Enumerable.Range(0, 6_000).Select(i => tag + i)]);
+        _cluster.PutIn(1, tag);
+        _cluster.FlushEach(database: 0, 0);
+        _cluster.PutIn(2, tag);
+
+        await (isFull ? _work.CopyAsync(progress: null, default) : _work.StepAsync(default));
+        Assert.Equal(_cluster.All(), await RestoreElsewhereAsync(new RestoreOptions()));
+
+        _cluster.Put(tag + 999, "new");
+        await _work.StepAsync(default);
+        IReadOnlyList<string> restored = await RestoreElsewhereAsync(new RestoreOptions());
+        Assert.Equal((3, $"{tag}999=new"), (restored.Count, restored[0]));
     }
 
     [Fact]

@@ -60,6 +60,35 @@ public sealed class PendingFlushTests : IDisposable
 
         Assert.Equal(keys, _keyspace.ChangesAfter(before).Select(static change => change.Key));
         Assert.Equal((1, before + Keys + 2, false), (_keyspace.Count, _keyspace.Revision.Value, _keyspace.IsFlushing));
+        Assert.All(_keyspace.ChangesAfter(before), static change => Assert.True(change.Transaction.IsNone));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void All_its_deletions_and_no_other_changes_have_one_transaction_id_even_after_a_snapshot(bool isAlone)
+    {
+        Fill(database: 1);
+        ulong before = _keyspace.Revision.Value;
+        if (isAlone)
+        {
+            Apply(Command.Flush(1));
+        }
+        else
+        {
+            Step(CommandKind.Decide, TransactionFlags.Flushes | TransactionFlags.OfDatabase);
+        }
+
+        _keyspace.Put(default, Other, "between"u8);
+        using KeyspaceState original = _keyspace;
+
+        _keyspace = Collect.Load(_arena, original.SnapshotAll());
+        Apply(Command.Advance(stampMs: 0, limit: Keys));
+
+        TransactionId flush = isAlone ? new TransactionId(0, before + 1) : Id;
+        Assert.Equal(
+            [.. Enumerable.Repeat(flush, AtOnce), default, .. Enumerable.Repeat(flush, Keys - AtOnce)],
+            _keyspace.ChangesAfter(before).Select(static change => change.Transaction));
     }
 
     [Fact]
