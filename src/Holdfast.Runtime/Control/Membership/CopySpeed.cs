@@ -12,6 +12,9 @@ internal sealed class CopySpeed
     /// <summary>Nor one that has begun again more often: its disk may be full.</summary>
     private const int MostSetbacks = 3;
 
+    /// <summary>After so long it gets two more attempts. Without the throttle, busy writers would keep it from ever finishing.</summary>
+    private const long RetryMicros = 120_000_000;
+
     /// <summary>A copy takes at least so long, in seconds: the replica also has to put its snapshot in place.</summary>
     private const double LeastSeconds = 2;
 
@@ -22,10 +25,20 @@ internal sealed class CopySpeed
     private long _movedMicros;
     private double _bytesPerSecond;
     private int _setbacks;
+    private long _retryMicros;
 
     /// <summary>Notes how far the copy is; null while it waits to begin.</summary>
     public void See(CopyStep? step, long nowMicros)
     {
+        if (_setbacks <= MostSetbacks)
+        {
+            _retryMicros = nowMicros + RetryMicros;
+        }
+        else if (nowMicros >= _retryMicros)
+        {
+            (_setbacks, _retryMicros) = (MostSetbacks - 1, nowMicros + RetryMicros);
+        }
+
         CopyStep? before = _last;
         _last = step;
         if (step is not { } now || now.Stage != before?.Stage || now.Done < before.Value.Done)

@@ -54,7 +54,7 @@ public sealed class CopySpeedTests
     }
 
     [Fact]
-    public void A_copy_that_keeps_beginning_again_is_not_waited_for()
+    public void A_copy_that_keeps_restarting_throttles_no_writers_for_two_minutes()
     {
         var step = new CopyStep(CopyStage.Sending, Megabyte, 1, 100 * Megabyte, MaxLogBytes / 2);
         for (int i = 0; i < 4; i++)
@@ -64,6 +64,9 @@ public sealed class CopySpeedTests
         }
 
         Assert.Null(Look(step));
+        _now += 120_000_000;
+        Look(null);
+        Assert.NotNull(Look(step));
     }
 
     private double? Look(CopyStep? step, bool isLimited = false)
