@@ -32,7 +32,11 @@ internal readonly record struct RecordHeader(RecordKind Kind, GroupId Group, Log
     }
 
     /// <summary>Reads a record's header; false when it does not verify or its payload would reach beyond the span.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> bytes, uint seed, out RecordHeader header)
+    public static bool TryRead(ReadOnlySpan<byte> bytes, uint seed, out RecordHeader header) =>
+        TryRead(bytes, bytes.Length, seed, out header);
+
+    /// <summary>The same for a span that may hold only the header. The whole record must fit <paramref name="maxBytes"/>.</summary>
+    public static bool TryRead(ReadOnlySpan<byte> bytes, long maxBytes, uint seed, out RecordHeader header)
     {
         header = default;
         if (bytes.Length < Size || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != Crc32C.Compute(bytes[4..Size], seed))
@@ -41,7 +45,7 @@ internal readonly record struct RecordHeader(RecordKind Kind, GroupId Group, Log
         }
 
         uint payload = BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
-        if (payload > bytes.Length - Size)
+        if (payload > maxBytes - Size)
         {
             return false;
         }

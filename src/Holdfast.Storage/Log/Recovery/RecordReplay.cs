@@ -22,19 +22,20 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups, Se
     public void Replay(in BatchHeader header, Segment segment)
     {
         long start = header.At.Offset + BatchHeader.Size;
-        if (!content.Holds(segment, start, header.BodyBytes))
+        long end = Math.Min(start + header.BodyBytes, segment.Bytes);
+        for (int i = 0; i < header.Records; i++)
         {
-            VisitAll();
-        }
-
-        ReadOnlyMemory<byte> rest = content.Of(segment, start, header.BodyBytes);
-        for (int i = 0; i < header.Records && RecordHeader.TryRead(rest.Span, segment.Seed, out RecordHeader record); i++)
-        {
-            int size = RecordHeader.Size + record.PayloadBytes;
-            Note(record, segment);
-            if (record.PayloadVerifies(rest.Span, segment.Seed))
+            if (!RecordHeader.TryRead(Read(segment, start, RecordHeader.Size).Span, end - start, segment.Seed, out RecordHeader record))
             {
-                Take(record, rest[RecordHeader.Size..size], new RecordPlace(segment.Sequence, checked((int)start), size));
+                return;
+            }
+
+            int size = RecordHeader.Size + record.PayloadBytes;
+            ReadOnlyMemory<byte> bytes = Read(segment, start, size);
+            Note(record, segment);
+            if (record.PayloadVerifies(bytes.Span, segment.Seed))
+            {
+                Take(record, bytes[RecordHeader.Size..], new RecordPlace(segment.Sequence, checked((int)start), size));
             }
             else
             {
@@ -42,13 +43,23 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups, Se
                     $"a record of group {record.Group} is corrupt"));
             }
 
-            rest = rest[size..];
             start += size;
         }
     }
 
     /// <summary>Gives the visitor the records that it has not seen yet.</summary>
     public void VisitAll() => _visits.Run();
+
+    /// <summary>A read from the disk overwrites the records that wait for the visitor, so those are visited first.</summary>
+    private ReadOnlyMemory<byte> Read(Segment segment, long offset, int length)
+    {
+        if (!content.Holds(segment, offset, length))
+        {
+            VisitAll();
+        }
+
+        return content.Of(segment, offset, length);
+    }
 
     private void Note(in RecordHeader record, Segment segment)
     {

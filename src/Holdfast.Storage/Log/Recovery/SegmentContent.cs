@@ -48,7 +48,7 @@ internal sealed class SegmentContent(IDisk disk, LogOptions options) : IDisposab
 
         if (_buffer.Length < length)
         {
-            // The heap may have no room for the old buffer beside the new one. The slack lets batches of similar size share it.
+            // The heap may have no room for the old buffer beside the new one. The slack lets records of similar size share it.
             _buffer = [];
             _buffer = GC.AllocateUninitializedArray<byte>((int)Math.Min(length + (length / 16L), Array.MaxLength));
         }

@@ -39,7 +39,7 @@ internal sealed class SegmentScan
             var position = new LogPosition(Segment.Sequence, at);
             if (BatchHeader.TryRead(content.Of(Segment, at, BatchHeader.Size).Span, position, Segment.Seed, out BatchHeader header))
             {
-                _batches.Add(new FoundBatch(header, Verify(content.Of(Segment, at, header.End.Offset - at).Span, header)));
+                _batches.Add(new FoundBatch(header, Verify(content, header)));
                 at = header.End.Offset;
             }
             else
@@ -81,28 +81,31 @@ internal sealed class SegmentScan
         return true;
     }
 
-    private Body Verify(ReadOnlySpan<byte> batch, in BatchHeader header)
+    /// <summary>Reads one record at a time, because a batch can be larger than the heap of a node that has lost memory since.</summary>
+    private Body Verify(SegmentContent content, in BatchHeader header)
     {
-        if (header.BodyBytes > batch.Length - BatchHeader.Size)
+        long start = header.At.Offset + BatchHeader.Size;
+        long end = start + header.BodyBytes;
+        if (end > Segment.Bytes)
         {
             return Body.Unreadable;
         }
 
-        ReadOnlySpan<byte> rest = batch.Slice(BatchHeader.Size, header.BodyBytes);
         var body = Body.Intact;
         for (int i = 0; i < header.Records; i++)
         {
-            if (!RecordHeader.TryRead(rest, Segment.Seed, out RecordHeader record))
+            if (!RecordHeader.TryRead(content.Of(Segment, start, RecordHeader.Size).Span, end - start, Segment.Seed, out var record))
             {
                 return Body.Unreadable;
             }
 
-            if (!record.PayloadVerifies(rest, Segment.Seed))
+            int size = RecordHeader.Size + record.PayloadBytes;
+            if (!record.PayloadVerifies(content.Of(Segment, start, size).Span, Segment.Seed))
             {
                 body = Body.PayloadChanged;
             }
 
-            rest = rest[(RecordHeader.Size + record.PayloadBytes)..];
+            start += size;
         }
 
         return body;
