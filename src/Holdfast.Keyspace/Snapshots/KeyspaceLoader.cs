@@ -40,7 +40,7 @@ public sealed class KeyspaceLoader : IDisposable
         _arena = arena;
         _options = options;
         _history = new ChangeHistory(arena, options);
-        _changes = new HistoryLoader(_history);
+        _changes = new HistoryLoader(_history, options.MaxHistoryBytes);
         _keys = new RecordTable(arena, options.Hasher, _history.Chains);
         _sessionRecords = new RecordTable(arena, options.Hasher, ofSessions: true);
         _collections = new CollectionLoader(new ElementHasher(options.Hasher), _keys.Records.Blocks);

@@ -144,6 +144,34 @@ public sealed class HistoryLimitTests : IDisposable
     }
 
     [Fact]
+    public void Loading_a_snapshot_takes_no_memory_for_the_history_that_is_not_kept()
+    {
+        using KeyspaceState ample = New();
+        ample.Put(Slot, "log"u8, new byte[10_000]);
+        for (int i = 0; i < 80; i++)
+        {
+            ample.Put(Slot, "key"u8, new byte[100_000]);
+        }
+
+        // The value that this change continues is in the part that is skipped.
+        ApplyResult result = default;
+        ample.Apply(Command.Append(Slot, "log"u8, "more"u8), ref result);
+        ample.Put(Slot, "key"u8, "last"u8);
+
+        using var arena = new KeyspaceArena();
+        using var loader = new KeyspaceLoader(arena, Collect.Options with { MaxHistoryBytes = 300_000 });
+        foreach (byte[] piece in ample.SnapshotAll().Chunk(30_000))
+        {
+            loader.Feed(piece);
+            Assert.InRange(arena.AllocatedBytes, 0, 4 << 20);
+        }
+
+        using KeyspaceState small = loader.Complete();
+        Assert.Equal(ample.Checksum, small.Checksum);
+        Assert.Equal(ample.ChangesAfter(ample.Revision.Value - 1), small.ChangesAfter(small.HistoryFloor.Value));
+    }
+
+    [Fact]
     public void Without_bytes_to_keep_nothing_is_kept()
     {
         using KeyspaceState keyspace = New(maxBytes: 0);

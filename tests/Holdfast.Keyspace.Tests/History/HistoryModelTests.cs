@@ -106,6 +106,30 @@ public class HistoryModelTests
         }
     }
 
+    [Theory]
+    [InlineData(31, 15)]
+    [InlineData(32, 300)]
+    public void A_keyspace_with_a_much_shorter_history_loads_the_end_of_a_long_one(ulong seed, int keys)
+    {
+        using var world = new World(seed, keys, slots: 4, Large with { HistoryMs = 1_000_000 }) { FlushShare = 1 };
+        long keptBytes = 0;
+        for (int round = 0; round < 10; round++)
+        {
+            while (world.Keyspace.HistoryBytes < 1_300_000 + (round * 100_000))
+            {
+                world.Step();
+            }
+
+            using KeyspaceState restored = Collect.Load(world.Arena, world.Keyspace.SnapshotAll(), Small);
+            ulong floor = restored.HistoryFloor.Value;
+            Assert.Equal(world.Keyspace.Checksum, restored.Checksum);
+            Assert.Equal(world.Keyspace.ChangesAfter(floor), restored.ChangesAfter(floor));
+            keptBytes += restored.HistoryBytes;
+        }
+
+        Assert.InRange(keptBytes, Small.MaxHistoryBytes, 10 * Small.MaxHistoryBytes);
+    }
+
     private static KeyspaceOptions Large => Small with { MaxHistoryBytes = long.MaxValue };
 
     // A long value pushes many short changes out, which takes some commands.
