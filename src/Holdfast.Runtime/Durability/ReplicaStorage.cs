@@ -16,7 +16,8 @@ internal sealed class ReplicaStorage : IDisposable
     private readonly SnapshotStore _store;
     private readonly RaftClock _clock;
 
-    public ReplicaStorage(EngineOptions options, RecoveredNode recovered, IDiskLanes lanes, GroupSet groups, RaftClock clock)
+    public ReplicaStorage(
+        EngineOptions options, RecoveredNode recovered, IDiskLanes lanes, GroupSet groups, RaftClock clock, Action<long> checkMemory)
     {
         (_groups, _store, _clock) = (groups, recovered.Snapshots, clock);
         Bulk = new BulkWork(lanes);
@@ -25,7 +26,7 @@ internal sealed class ReplicaStorage : IDisposable
         recovered.Log.Space = space;
         Snapshots = new SnapshotTaker(_store, Bulk, Log, space, options.ReplicationBytes, OnSnapshotTaken, OnSnapshotFailed);
         Sender = new SnapshotSender(_store, Bulk, Snapshots, () => options.MaxSnapshotPieceBytesOf(groups.All.Count), groups.MarkDirty);
-        Receiver = new SnapshotReceiver(_store, Bulk, space, options.ReplicationBytes, clock, groups.MarkDirty);
+        Receiver = new SnapshotReceiver(_store, Bulk, space, options.ReplicationBytes, clock, groups.MarkDirty, checkMemory);
         Space = new SpaceKeeper(groups, space, Log, _store, Snapshots, Sender, Receiver, Bulk, options.SnapshotLogBytes);
     }
 

@@ -141,6 +141,18 @@ public sealed record EngineOptions
     public long LoadedFirstBytes { get; init; } = 32L * 1024 * 1024;
 
     /// <summary>
+    /// The most stored bytes that all threads load at once, unless single partitions are larger. A partition's log can hold much data
+    /// that it deletes later, so a small node loads its partitions one after another.
+    /// </summary>
+    public long MaxLoadingBytes { get; init; } = long.MaxValue;
+
+    /// <summary>
+    /// Called while the node takes in data that its own limit has not admitted: from its disk, from a snapshot, or far above the limit.
+    /// It gets the limit for keys, on any thread, and throws a <see cref="NodeStoppedException"/> if the process has no memory left.
+    /// </summary>
+    public Action<long>? CheckMemory { get; init; }
+
+    /// <summary>
     /// How long the log waits at most, in µs, for company before it syncs, while many write; never more than half a sync. Zero is not
     /// at all.
     /// </summary>
@@ -216,6 +228,10 @@ public sealed record EngineOptions
     /// <summary>The unit in which the memory of log entries is allocated and counted. Only a budget below 3 MiB makes it smaller.</summary>
     internal int LogBlockBytes =>
         1 << BitOperations.Log2((ulong)Math.Clamp(Budget.Replication.LimitBytes / 16, 512, EntryBlockPool.DefaultBlockBytes));
+
+    /// <summary>The limit for keys that the node starts with. An older cluster keeps the limit that its data has grown under.</summary>
+    internal long MaxMemoryBytesIn(ClusterMap map) =>
+        map.FoundingLevel == 0 ? OlderClusterMaxMemoryBytes ?? MaxMemoryBytes : MaxMemoryBytes;
 
     /// <summary>The longest reply at a feature level.</summary>
     internal int MaxReplyBytesAt(uint level) => Math.Min(MaxReplyBytes, Limits.MaxReplyBytesAt(level));

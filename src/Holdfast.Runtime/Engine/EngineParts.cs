@@ -44,12 +44,12 @@ internal sealed class EngineParts : IDisposable
         OtherEngines = new OtherEngines(outbox, recovered.WrittenByOthers, clock);
         Peers = new PeerTable(transport, options.Self, clock) { EngineIndex = index };
         Proxies = new ProxyTable(transport, clock);
-        Storage = new ReplicaStorage(options, recovered, lanes, Groups, clock);
+        Memory = new MemoryManager(options, Groups, recovered.Arena, clock);
+        Storage = new ReplicaStorage(options, recovered, lanes, Groups, clock, Memory.CheckReceived);
         Timing = new TimingMonitor(options, Peers, Storage.Log.Pace, clock);
         Manifest = new ManifestKeeper(recovered.Manifest, Storage.Bulk, index.IsFirst ? null : outbox);
         Node = new LocalNode(options, recovered, Manifest, Groups, clock.Micros);
         Relay = outbox is null ? null : new FrameRelay(Node, outbox);
-        Memory = new MemoryManager(options, Groups, recovered.Arena, clock);
         LogMemory = new LogMemory(options, Groups, Memory.EntryBlocks, Storage.Log, clock);
         Totals = new NodeTotals(Node, Groups, OtherEngines, Storage, Memory.Evictor, Timing, loadsAtStart: recovered.Loads.Count > 0);
         Leadership = new Leadership(Groups, Peers, clock, maxLagBytes: 2 * options.Raft.MaxInflightBytes);

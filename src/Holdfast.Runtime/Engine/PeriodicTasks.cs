@@ -123,7 +123,7 @@ internal sealed class PeriodicTasks(
     {
         controller?.TickFormation();
         _log.Tick(_time.Micros);
-        parts.Memory.Budget.Tick();
+        parts.Memory.Tick();
         parts.Capacity.UpdateAdmission();
         controller?.AdoptMapAndUsers();
 

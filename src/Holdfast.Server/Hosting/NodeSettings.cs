@@ -67,6 +67,8 @@ internal static class NodeSettings
             Given = options.Given,
             MaxMemoryBytes = options.MaxMemoryBytes ?? 0,
             OlderClusterMaxMemoryBytes = options.OlderClusterMaxMemoryBytes,
+            MaxLoadingBytes = budget.Bytes,
+            CheckMemory = options.NodesInProcess == 1 && MemoryGuard.OfProcess() is { } guard ? guard.Check : null,
             EvictionPolicy = options.EvictionPolicy,
             EvictionSamples = options.EvictionSamples,
             MaxHistoryBytes = history.Bytes,

@@ -42,7 +42,7 @@ internal sealed class ResidentMemory(IReadOnlyList<Engine> engines)
     }
 
     /// <summary>The resident size, and how much of it is mapped from files. The JIT compiler's output counts as a file.</summary>
-    private static (long Resident, long Mapped) ReadProcess()
+    internal static (long Resident, long Mapped) ReadProcess()
     {
         try
         {

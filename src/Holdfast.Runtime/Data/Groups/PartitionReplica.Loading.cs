@@ -21,6 +21,7 @@ internal sealed partial class PartitionReplica
     /// <summary>The state has come; null where it turned out to be spoiled.</summary>
     public void EndLoad(KeyspaceState? state)
     {
+        PeakMemoryBytes = _load?.PeakBytes ?? 0;
         _load = null;
         if (state is not null)
         {

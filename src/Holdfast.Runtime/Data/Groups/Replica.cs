@@ -33,6 +33,9 @@ internal abstract class Replica(GroupId group, RaftNode raft)
     /// <summary>How much was written to the log since that snapshot, in bytes.</summary>
     public long LoggedBytes { get; set; }
 
+    /// <summary>The highest <see cref="MemoryBytes"/> that was seen since that snapshot. The next start needs as much again.</summary>
+    public long PeakMemoryBytes { get; set; }
+
     /// <summary>Where the newest snapshot was when the log after it was last written again; null when it never was.</summary>
     public LogIndex? RewrittenAfter { get; set; }
 

@@ -31,6 +31,8 @@ internal sealed class StateGuard(
     /// <summary>Without a pause between scans, an idle node would scan a small state every second or two.</summary>
     private const long PauseMicros = 10_000_000;
 
+    private const long MinShrinkBytes = 256 << 10;
+
     private readonly ArrayBufferWriter<byte> _command = new(8);
     private int _scrubbed;
     private long _nowMicros;
@@ -160,7 +162,14 @@ internal sealed class StateGuard(
         replica.Machine.State.FeatureLevel >= FeatureLevels.StateChecks && replica.Raft.Configuration.Voters.Count + replica.Raft.Configuration.Learners.Count > 1;
 
     private static bool HasChanged(PartitionReplica replica) =>
-        IsCompared(replica) && replica.Machine.State.Checksum != replica.Comparison.Sums.Own.Checksum;
+        (IsCompared(replica) || HasShrunk(replica)) && replica.Machine.State.Checksum != replica.Comparison.Sums.Own.Checksum;
+
+    /// <summary>
+    /// The entry of a comparison also records in the log that the entries before it are committed. A lone replica needs that after
+    /// deletions, or the next start would hold the deleted data of all partitions until their elections.
+    /// </summary>
+    private static bool HasShrunk(PartitionReplica replica) =>
+        replica.PeakMemoryBytes - replica.MemoryBytes >= MinShrinkBytes && replica.Machine.State.FeatureLevel >= FeatureLevels.StateChecks;
 
     /// <summary>Looks for what changed in memory by itself, in one replica after the other.</summary>
     private void Scrub(bool isMemoryShort)

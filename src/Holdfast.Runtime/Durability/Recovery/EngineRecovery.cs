@@ -58,6 +58,14 @@ internal sealed class EngineRecovery(IDisk disk, EngineOptions options, Manifest
                 Damage = damage,
             };
         }
+
+        KeptRecords records = Log.KeepRecords();
+        foreach (RecoveredGroup group in _replay.Groups.Values)
+        {
+            group.Unread.ReadInto(group.Entries, disk, records);
+        }
+
+        records.Release();
     }
 
     /// <summary>Opens what the states of its groups are loaded from, but for those that can't be trusted.</summary>

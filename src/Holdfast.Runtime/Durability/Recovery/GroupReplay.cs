@@ -287,7 +287,9 @@ internal sealed class GroupReplay(Manifest manifest, EngineOptions options)
         }
 
         Invariant.Require(entry.Id.Index == recovered.Last.Index.Next, $"group {group}: the log has no gap before {entry.Id}");
-        recovered.Entries.Add(entry with { Data = recovered.Blocks.Copy(entry.Id.Index, entry.Data.Span) });
+        recovered.Entries.Add(entry is { Kind: not EntryKind.Configuration, Data.Length: >= UnreadEntries.MinBytes }
+            ? recovered.Unread.Add(entry, place)
+            : entry with { Data = recovered.Blocks.Copy(entry.Id.Index, entry.Data.Span) });
         recovered.KeptBytes += entry.Size;
         recovered.Places.Add(entry.Id.Index, place);
     }
@@ -322,7 +324,7 @@ internal sealed class GroupReplay(Manifest manifest, EngineOptions options)
         while (drop < applied && kept > most / 2)
         {
             Entry entry = recovered.Entries[drop++];
-            kept -= entry.Size;
+            kept -= recovered.Unread.Remove(entry);
             if (entry.Kind == EntryKind.Configuration && Configuration.TryDecode(entry.Data.Span, out Configuration? changed))
             {
                 configuration = changed!;

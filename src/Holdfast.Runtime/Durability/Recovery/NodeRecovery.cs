@@ -63,7 +63,7 @@ public static class NodeRecovery
         try
         {
             ReadAll(engines, workers);
-            List<StateLoad> loads = Load(engines, manifest, options.LoadedFirstBytes, workers);
+            List<StateLoad> loads = Load(engines, manifest, options, workers);
             Array.ForEach(engines, static engine => engine.Rescue());
             manifest.PendingRescue = null;
             EngineLogs.ClearUp(disk, manifest, logs);
@@ -95,7 +95,7 @@ public static class NodeRecovery
         {
             ReadAll(engines, workers: null);
             Array.ForEach(engines, static engine => engine.ApplyAll());
-            Load(engines, manifest, long.MaxValue, workers: null);
+            Load(engines, manifest, options with { LoadedFirstBytes = long.MaxValue }, workers: null);
             return look(NodeOf(engines, hindrance: null));
         }
         finally
@@ -118,14 +118,15 @@ public static class NodeRecovery
         steps.Run();
     }
 
-    /// <summary>Loads group 0, and the partitions if all of them have no more than so many bytes. Returns what is left to do.</summary>
-    private static List<StateLoad> Load(EngineRecovery[] engines, Manifest manifest, long mostBytes, IWorkers? workers)
+    /// <summary>Loads group 0, and the partitions if they are small. Returns what is left to do.</summary>
+    private static List<StateLoad> Load(EngineRecovery[] engines, Manifest manifest, EngineOptions options, IWorkers? workers)
     {
         List<(int Engine, GroupLoad Group)> groups = [.. engines.SelectMany(static (engine, number) => engine.OpenStates().Select(group => (number, group)))];
         List<(int Engine, GroupLoad Group)> partitions = groups.FindAll(static state => !state.Group.Group.IsSystem);
         List<StateLoad> first = [.. groups.Except(partitions).Select(system => engines[system.Engine].NewLoad([system.Group]))];
-        List<StateLoad> later = [.. LoadPlan.Deal(manifest, partitions, workers?.Count ?? 1).Select(share => engines[share.Engine].NewLoad(share.Groups))];
-        if (partitions.Sum(static partition => partition.Group.Bytes) <= mostBytes)
+        List<StateLoad> later = [.. LoadPlan.Deal(manifest, partitions, workers?.Count ?? 1, options.MaxLoadingBytes)
+            .Select(share => engines[share.Engine].NewLoad(share.Groups))];
+        if (partitions.Sum(static partition => partition.Group.Bytes) <= options.LoadedFirstBytes)
         {
             first.AddRange(later);
             later.Clear();

@@ -85,6 +85,9 @@ internal sealed class RecoveredGroup
     /// <summary>Holds the bytes of the entries that were read from the log.</summary>
     public required EntryBlocks Blocks { get; init; }
 
+    /// <summary>The entries that have no data until the whole log was scanned.</summary>
+    public UnreadEntries Unread { get; } = new();
+
     /// <summary>What those entries count for.</summary>
     public long KeptBytes { get; set; }
 
@@ -144,7 +147,7 @@ internal sealed class RecoveredGroup
     {
         for (int i = keep; i < Entries.Count; i++)
         {
-            KeptBytes -= Entries[i].Size;
+            KeptBytes -= Unread.Remove(Entries[i]);
         }
 
         Entries.RemoveRange(keep, Entries.Count - keep);

@@ -11,7 +11,8 @@ namespace Holdfast.Runtime.Durability.Snapshots;
 /// one is complete, so several receptions run only while their old states fit into <paramref name="budgetBytes"/>. One always runs.
 /// </summary>
 internal sealed class SnapshotReceiver(
-    SnapshotStore store, BulkWork bulk, DiskSpace space, long budgetBytes, RaftClock clock, Action<Replica> changed) : IDisposable
+    SnapshotStore store, BulkWork bulk, DiskSpace space, long budgetBytes, RaftClock clock, Action<Replica> changed,
+    Action<long> checkMemory) : IDisposable
 {
     /// <summary>A reception that gets no piece for this long loses its turn, if others wait.</summary>
     private const long StallMicros = 5_000_000;
@@ -126,6 +127,7 @@ internal sealed class SnapshotReceiver(
             return;
         }
 
+        checkMemory(_incoming.Values.Sum(static each => each.Writer.Length) + bytes);
         ulong next = request.Offset + (ulong)bytes;
         bool last = request.Last;
         incoming.OnDisk++;

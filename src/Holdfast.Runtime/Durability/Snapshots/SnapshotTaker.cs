@@ -178,6 +178,7 @@ internal sealed class SnapshotTaker(
             {
                 replica.SnapshotIndex = taking.Index;
                 replica.LoggedBytes = Math.Max(0, replica.LoggedBytes - taking.LoggedBytes);
+                replica.PeakMemoryBytes = taking.MemoryBytes;
                 log.Release(replica);
             }
 
@@ -216,6 +217,8 @@ internal sealed class SnapshotTaker(
         public FileBudget Room => room;
 
         public long LoggedBytes { get; } = replica.LoggedBytes;
+
+        public long MemoryBytes { get; } = replica.MemoryBytes;
 
         public int OnDisk { get; set; }
 

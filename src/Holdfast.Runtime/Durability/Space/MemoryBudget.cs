@@ -85,6 +85,9 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
     /// <summary>The use at which room under a limit is short. It is below the use at which the status warns.</summary>
     public static long ShortAt(long limitBytes) => limitBytes - (limitBytes / 8);
 
+    /// <summary>Whether the keys as of the last tick, with so many more bytes, exceed the limit by more than writes in flight do.</summary>
+    public bool IsFarAboveLimit(long addedBytes) => MaxBytes > 0 && _bytes + addedBytes - MaxBytes > MaxBytes / 4;
+
     /// <summary>The other engines of this node have so many bytes together, in so many replicas.</summary>
     public void HeardSiblings(long bytes, int partitions, long spareBytes = 0)
     {

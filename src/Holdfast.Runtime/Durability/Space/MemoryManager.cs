@@ -61,13 +61,31 @@ internal sealed class MemoryManager
         }
     }
 
-    /// <summary>Called before any key is loaded. An older cluster keeps the limit that its data has grown under.</summary>
+    /// <summary>Called before any key is loaded.</summary>
     public void EnterCluster(ClusterMap map)
     {
-        bool isUnchanged = Budget.MaxBytes == _options.MaxMemoryBytes;
-        if (map.FoundingLevel == 0 && isUnchanged && _options.OlderClusterMaxMemoryBytes is { } maxBytes)
+        if (Budget.MaxBytes == _options.MaxMemoryBytes && _options.MaxMemoryBytesIn(map) is var maxBytes && maxBytes != Budget.MaxBytes)
         {
             Budget.MaxBytes = maxBytes;
+        }
+    }
+
+    /// <summary>Called every tick. A node applies all committed entries, so one that catches up can get far above its limit.</summary>
+    public void Tick()
+    {
+        Budget.Tick();
+        if (Budget.IsFarAboveLimit(addedBytes: 0))
+        {
+            _options.CheckMemory?.Invoke(Budget.MaxBytes);
+        }
+    }
+
+    /// <summary>Called after each piece of a snapshot, with the bytes of all snapshots that are being received.</summary>
+    public void CheckReceived(long bytes)
+    {
+        if (Budget.MaxBytes == 0 || Budget.IsFarAboveLimit(bytes))
+        {
+            _options.CheckMemory?.Invoke(Budget.MaxBytes);
         }
     }
 

@@ -34,6 +34,9 @@ internal sealed class SpaceKeeper(
     /// <summary>How much may wait in memory for room in the log, and no more than a segment, before deletes are refused too.</summary>
     private const int MaxHeldLogBytes = 16 * 1024 * 1024;
 
+    /// <summary>A state that has shrunk by less is not worth a snapshot: even the smallest node has that much memory to load it.</summary>
+    private const long MinShrinkBytes = 32 << 20;
+
     private bool _snapshotLacksRoom;
 
     /// <summary>How the disk was when it was last looked at.</summary>
@@ -78,7 +81,11 @@ internal sealed class SpaceKeeper(
     {
         foreach (Replica replica in groups.All)
         {
-            if (replica.LoggedBytes > Math.Max(snapshotLogBytes, replica.SnapshotBytes))
+            // A start rebuilds the deleted data before it replays the deletions, and the node may have less memory by then.
+            long memoryBytes = replica.MemoryBytes;
+            replica.PeakMemoryBytes = Math.Max(replica.PeakMemoryBytes, memoryBytes);
+            bool hasShrunk = replica.PeakMemoryBytes - memoryBytes > Math.Max(MinShrinkBytes, memoryBytes);
+            if (hasShrunk || replica.LoggedBytes > Math.Max(snapshotLogBytes, replica.SnapshotBytes))
             {
                 snapshots.Want(replica);
             }

@@ -56,12 +56,15 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
     /// <summary>The state of group 0.</summary>
     public SystemSnapshot? System { get; private set; }
 
+    /// <summary>The most memory that the keys used on the way to that state, in bytes.</summary>
+    public long PeakBytes { get; private set; }
+
     /// <summary>Breaks the work off. Any thread may.</summary>
     public void Abandon() => _isAbandoned = true;
 
-    /// <summary>Begins with the snapshot, or with nothing.</summary>
+    /// <summary>Begins with the snapshot, or with nothing. Calls <paramref name="progressed"/> after each piece of the snapshot.</summary>
     /// <exception cref="NodeStoppedException">It is a newer program's.</exception>
-    public void Begin(IDisk disk, KeyspaceArena arena, KeyspaceShape shape)
+    public void Begin(IDisk disk, KeyspaceArena arena, KeyspaceShape shape, Action progressed)
     {
         if (group.IsSystem)
         {
@@ -76,9 +79,10 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
         }
         else
         {
-            Keyspace = ReadKeyspace(snapshot.ReadAll(disk), arena, shape.Options);
+            Keyspace = ReadKeyspace(snapshot.ReadAll(disk), arena, shape.Options, progressed);
         }
 
+        PeakBytes = Keyspace?.UsedBytes ?? 0;
         Keyspace?.KeepHistory(shape.HistoryBytes);
         Keyspace?.Reclaim(long.MaxValue);
     }
@@ -106,6 +110,7 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
 
         // The decoded entries would keep the read buffer alive.
         _decoded.Clear();
+        PeakBytes = Math.Max(PeakBytes, Keyspace?.UsedBytes ?? 0);
 
         // What a flush or a deleted collection left would otherwise add up over the whole log.
         Keyspace?.Reclaim(long.MaxValue);
@@ -125,7 +130,8 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
         return SystemSnapshot.Parser.ParseFrom(bytes.WrittenSpan);
     }
 
-    private KeyspaceState? ReadKeyspace(IEnumerable<ReadOnlyMemory<byte>> pieces, KeyspaceArena arena, KeyspaceOptions options)
+    private KeyspaceState? ReadKeyspace(
+        IEnumerable<ReadOnlyMemory<byte>> pieces, KeyspaceArena arena, KeyspaceOptions options, Action progressed)
     {
         using var loader = new KeyspaceLoader(arena, options);
         loader.PostponeOrder();
@@ -139,6 +145,7 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
                 }
 
                 loader.Feed(piece.Span);
+                progressed();
             }
 
             return loader.Complete();

@@ -10,10 +10,14 @@ namespace Holdfast.Runtime.Durability.Startup;
 internal sealed class KeyspaceShape(Manifest manifest, EngineOptions options)
 {
     private readonly KeyspaceOptions? _options = manifest.Map is { } map ? options.KeyspaceOptions(map, (int)manifest.Formation.Settings.MaxValueBytes) : null;
+    private readonly long _maxMemoryBytes = manifest.Map is null ? options.MaxMemoryBytes : options.MaxMemoryBytesIn(manifest.Map);
 
     /// <summary>Their limits and hasher.</summary>
     public KeyspaceOptions Options => _options ?? throw Invariant.Unreachable("a partition has data only once the map is on record");
 
     /// <summary>How much of their histories they keep, in bytes.</summary>
     public long HistoryBytes { get; } = UnwatchedMark.IsIn(manifest) ? WatchInterest.UnwatchedBytes : long.MaxValue;
+
+    /// <inheritdoc cref="EngineOptions.CheckMemory"/>
+    public void CheckMemory() => options.CheckMemory?.Invoke(_maxMemoryBytes);
 }

@@ -18,9 +18,11 @@ internal static class LoadPlan
     /// <param name="manifest">Says who is to lead.</param>
     /// <param name="partitions">What there is to load, with the number of its engine.</param>
     /// <param name="threads">How many shares are loaded at once.</param>
-    public static List<(int Engine, List<GroupLoad> Groups)> Deal(Manifest manifest, IReadOnlyList<(int Engine, GroupLoad Group)> partitions, int threads)
+    /// <param name="maxBytes">See <see cref="EngineOptions.MaxLoadingBytes"/>.</param>
+    public static List<(int Engine, List<GroupLoad> Groups)> Deal(
+        Manifest manifest, IReadOnlyList<(int Engine, GroupLoad Group)> partitions, int threads, long maxBytes)
     {
-        long shareBytes = partitions.Sum(static partition => partition.Group.Bytes) / (threads * SharesOfThread);
+        long shareBytes = Math.Min(partitions.Sum(static partition => partition.Group.Bytes) / SharesOfThread, maxBytes) / threads;
         List<(int Engine, List<GroupLoad> Groups)> shares = [];
         Dictionary<(int Engine, int Rank), (List<GroupLoad> Groups, long Bytes)> open = [];
         foreach ((int engine, GroupLoad group) in partitions.OrderBy(partition => RankOf(manifest, partition.Group.Group)).ThenByDescending(static partition => partition.Group.Bytes))

@@ -11,11 +11,14 @@ namespace Holdfast.Runtime.Durability.Startup;
 /// </summary>
 public sealed class StateLoad
 {
+    private const long MemoryCheckBytes = 1 << 20;
+
     private readonly IDisk _disk;
     private readonly KeyspaceShape _shape;
     private readonly KeptRecords _records;
     private readonly KeyspaceArena _branch = KeyspaceArena.Branch();
     private ExceptionDispatchInfo? _failure;
+    private long _checkedBytes;
 
     internal StateLoad(IDisk disk, EngineIndex seat, KeyspaceShape shape, KeptRecords records, IEnumerable<GroupLoad> groups)
     {
@@ -34,7 +37,9 @@ public sealed class StateLoad
     {
         try
         {
-            Array.ForEach(Groups, group => group.Begin(_disk, _branch, _shape));
+            // After an earlier load ran out of memory, this one must take no more.
+            CheckMemory(isDue: true);
+            Array.ForEach(Groups, group => group.Begin(_disk, _branch, _shape, CheckMemory));
             ApplyLog();
             foreach (GroupLoad group in Groups.Where(static group => group.IsWanted))
             {
@@ -77,6 +82,18 @@ public sealed class StateLoad
         return groups;
     }
 
+    private void CheckMemory() => CheckMemory(isDue: false);
+
+    /// <summary>A check takes a system call, so it runs only after a large record, or when the states have changed in size.</summary>
+    private void CheckMemory(bool isDue)
+    {
+        if (isDue || Math.Abs(_branch.AllocatedBytes - _checkedBytes) >= MemoryCheckBytes)
+        {
+            _checkedBytes = _branch.AllocatedBytes;
+            _shape.CheckMemory();
+        }
+    }
+
     private void ApplyLog()
     {
         GroupLoad[] owners = [.. Groups.SelectMany(static group => group.Places.Select(_ => group))];
@@ -88,6 +105,7 @@ public sealed class StateLoad
             if (owners[next++] is { IsWanted: true } group)
             {
                 group.Apply(record);
+                CheckMemory(isDue: record.Length >= MemoryCheckBytes / 2);
             }
             else if (!Array.Exists(Groups, static other => other.IsWanted))
             {

@@ -149,6 +149,19 @@ public sealed class GroupReplayTests
         Assert.Equal([Id(6, 12), Id(6, 13)], replay.Groups[GroupId.System].Entries.Select(entry => entry.Id));
     }
 
+    [Fact]
+    public void Large_entries_are_not_copied_while_the_log_is_scanned()
+    {
+        GroupReplay replay = NewReplay();
+        Append(replay, commit: 0, new Entry(Id(1, 1), EntryKind.Command, new byte[100_000]));
+        Append(replay, commit: 0, new Entry(Id(1, 2), EntryKind.Command, new byte[100_000]));
+        Append(replay, commit: 0, new Entry(Id(2, 2), EntryKind.Command, new byte[200_000]));
+
+        RecoveredGroup group = replay.Groups[GroupId.System];
+        Assert.Equal([(Id(1, 1), 0), (Id(2, 2), 0)], group.Entries.Select(entry => (entry.Id, entry.Data.Length)));
+        Assert.Equal(300_000 + (2 * Holdfast.Consensus.Entry.Overhead), group.KeptBytes);
+    }
+
     private static void Snapshot(GroupReplay replay, EntryId id)
     {
         var meta = new SnapshotMeta(id, new Configuration([new ReplicaId(1)]));

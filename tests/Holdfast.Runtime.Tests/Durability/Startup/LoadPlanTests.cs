@@ -20,8 +20,15 @@ public sealed class LoadPlanTests
     public void Those_that_the_node_is_to_lead_come_first_and_a_share_is_of_one_engine() =>
         Assert.Equal([[1, 4], [3], [2], [0]], Deal(threads: 1, (0, 2, 1_000), (0, 0, 10), (0, 1, 10), (1, 0, 10), (0, 0, 10)));
 
+    [Fact]
+    public void A_node_with_little_memory_loads_one_partition_at_a_time() =>
+        Assert.All(Deal(threads: 1, maxBytes: 1_200, [.. Enumerable.Repeat((0, 0, 1_000), 16)]), share => Assert.Single(share));
+
+    private static uint[][] Deal(int threads, params (int Engine, int Rank, int Bytes)[] partitions) =>
+        Deal(threads, long.MaxValue, partitions);
+
     /// <summary>The shares of node 0, which has the given rank among the replicas of each partition.</summary>
-    private static uint[][] Deal(int threads, params (int Engine, int Rank, int Bytes)[] partitions)
+    private static uint[][] Deal(int threads, long maxBytes, (int Engine, int Rank, int Bytes)[] partitions)
     {
         var manifest = new Manifest { Self = new Member(), Map = new ClusterMap() };
         List<(int Engine, GroupLoad Group)> loads = [];
@@ -32,6 +39,7 @@ public sealed class LoadPlanTests
             manifest.Map.Partitions.Add(new PartitionPlacement { Replicas = { Enumerable.Range(0, 3).Select(place => (ulong)((place + 3 - rank) % 3)) } });
         }
 
-        return [.. LoadPlan.Deal(manifest, loads, threads).Select(share => share.Groups.Select(load => load.Group.Partition.Value).ToArray())];
+        return [.. LoadPlan.Deal(manifest, loads, threads, maxBytes)
+            .Select(share => share.Groups.Select(load => load.Group.Partition.Value).ToArray())];
     }
 }
