@@ -23,9 +23,6 @@ internal sealed class MemoryGuard(long limitBytes, Func<(long Resident, long Nat
     /// <summary>Stacks, the runtime's own data, stored results and free space between keys.</summary>
     private const long OverheadBytes = 48 << 20;
 
-    /// <summary>What is left of the container for the heap and the code when no limit for keys can justify more data.</summary>
-    private const long ReservedBytes = 56 << 20;
-
     private readonly Lock _lock = new();
     private long _releasedToBytes;
 
@@ -49,7 +46,7 @@ internal sealed class MemoryGuard(long limitBytes, Func<(long Resident, long Nat
             release();
             (resident, long native) = measure();
             long keyBytes = maxKeyBytes == 0 ? limitBytes / 2 : Math.Min(maxKeyBytes, limitBytes);
-            long allowedBytes = Math.Min(keyBytes + (keyBytes / 4) + OverheadBytes, limitBytes - ReservedBytes);
+            long allowedBytes = keyBytes + (keyBytes / 4) + OverheadBytes;
             if (resident >= limitBytes - MarginBytes - StepBytes && native > allowedBytes)
             {
                 throw new NodeStoppedException(string.Create(

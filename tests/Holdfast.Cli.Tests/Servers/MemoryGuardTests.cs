@@ -30,8 +30,7 @@ public sealed class MemoryGuardTests
 
     [Theory]
     [InlineData(58, 170)]
-    [InlineData(0, 205)]
-    [InlineData(4096, 205)]
+    [InlineData(0, 210)]
     public void Data_that_does_not_fit_stops_the_node_with_the_cause_and_the_remedy(long keysMiB, long nativeMiB)
     {
         (_nativeMiB, _otherMiB) = (nativeMiB, 65);
@@ -40,12 +39,14 @@ public sealed class MemoryGuardTests
         Assert.Contains("start the node with more memory", message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Keys_within_their_limit_neither_stop_the_node_nor_make_it_collect_all_the_time()
+    [Theory]
+    [InlineData(128, 175)]
+    [InlineData(4096, 205)]
+    public void Keys_within_their_limit_neither_stop_the_node_nor_make_it_collect_all_the_time(long keysMiB, long nativeMiB)
     {
-        (_nativeMiB, _otherMiB) = (175, 70);
-        _guard.Check(128 << 20);
-        _guard.Check(128 << 20);
+        (_nativeMiB, _otherMiB) = (nativeMiB, 70);
+        _guard.Check(keysMiB << 20);
+        _guard.Check(keysMiB << 20);
         Assert.Equal(1, _releases);
     }
 }
