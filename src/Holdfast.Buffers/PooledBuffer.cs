@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Buffers;
@@ -18,6 +19,7 @@ public sealed class PooledBuffer(int leastBytes, int keptBytes) : IBufferWriter<
     public int Capacity => _bytes.Length;
 
     /// <inheritdoc/>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Advance(int count)
     {
         Invariant.Require(count >= 0 && count <= _bytes.Length - _count, "a writer advances within the span that it was given");

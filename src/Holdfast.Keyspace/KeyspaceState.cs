@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -165,7 +166,11 @@ public sealed class KeyspaceState : IDisposable
     public ulong OldestChangeMs => Store.History.OldestMs;
 
     /// <summary>The steps of all commands and queries so far, without long calls (<see cref="KeyspaceOptions.SliceSteps"/>).</summary>
-    public long Steps => Scope.Meter.Steps + Batches.Steps + (Store.StoredBytes / WorkMeter.BytesPerStep);
+    public long Steps
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => Scope.Meter.Steps + Batches.Steps + (Store.StoredBytes / WorkMeter.BytesPerStep);
+    }
 
     /// <summary>A lower bound of the nanoseconds that commands have taken. It limits scripts, and is not replicated.</summary>
     public long Cost => (Scope.Meter.Steps * 8) + ((Store.TouchedBytes + Store.StoredBytes) / 8);
@@ -194,9 +199,7 @@ public sealed class KeyspaceState : IDisposable
     {
         if (!CommandCodec.TryDecode(command, out Command decoded, out CommandError error))
         {
-            Invariant.Require(
-                error is not (CommandError.Truncated or CommandError.TrailingBytes), $"a stored command is whole; this one is {error}");
-            throw new UnreadableCommandException($"a command that this version does not support ({error})");
+            throw Unreadable(error);
         }
 
         Apply(decoded, ref result, batchResults);
@@ -227,7 +230,11 @@ public sealed class KeyspaceState : IDisposable
         Effects.KeepReceipts();
         store.Marks.RemoveEnded();
         Lookahead.Clear();
-        Observers.Notify(store.History, firstChange);
+        if (!Observers.IsEmpty)
+        {
+            Observers.Notify(store.History, firstChange);
+        }
+
         store.History.Trim(store.Clock.TimeMs);
     }
 
@@ -342,6 +349,13 @@ public sealed class KeyspaceState : IDisposable
         while (Reclaim(long.MaxValue))
         {
         }
+    }
+
+    private static UnreadableCommandException Unreadable(CommandError error)
+    {
+        Invariant.Require(
+            error is not (CommandError.Truncated or CommandError.TrailingBytes), $"a stored command is whole; this one is {error}");
+        return new UnreadableCommandException($"a command that this version does not support ({error})");
     }
 
     private static SessionTable NewSessions(KeyspaceArena arena, KeyspaceOptions options) =>

@@ -14,12 +14,21 @@ public static class Crc32C
     {
         uint crc = ~seed;
         ReadOnlySpan<ulong> words = MemoryMarshal.Cast<byte, ulong>(data);
+        int wordBytes = words.Length * sizeof(ulong);
+
+        // Four words per step, because the loop takes more instructions than a word does.
+        for (; words.Length >= 4; words = words[4..])
+        {
+            crc = BitOperations.Crc32C(BitOperations.Crc32C(crc, words[0]), words[1]);
+            crc = BitOperations.Crc32C(BitOperations.Crc32C(crc, words[2]), words[3]);
+        }
+
         foreach (ulong word in words)
         {
             crc = BitOperations.Crc32C(crc, word);
         }
 
-        foreach (byte b in data[(words.Length * sizeof(ulong))..])
+        foreach (byte b in data[wordBytes..])
         {
             crc = BitOperations.Crc32C(crc, b);
         }

@@ -76,19 +76,20 @@ public ref struct Reply
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly void WriteHeader(Span<byte> span)
     {
-        BinaryPrimitives.WriteUInt32LittleEndian(span, (uint)(HeaderBytes + Payload.Length - sizeof(uint)));
-        span[4] = FormatVersion;
-        span[5] = (byte)Fault;
-        span[6] = (byte)Outcome;
-        span[7] = (byte)(StalenessMs is null ? Flags : Flags | ReplyFlags.HasStaleness);
-        BinaryPrimitives.WriteUInt64LittleEndian(span[8..], Id);
-        BinaryPrimitives.WriteUInt64LittleEndian(span[16..], Revision.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(span[24..], Number);
-        BinaryPrimitives.WriteUInt64LittleEndian(span[32..], TimeToLiveMs);
-        BinaryPrimitives.WriteUInt32LittleEndian(span[40..], ServedBy.Value);
-        BinaryPrimitives.WriteUInt32LittleEndian(span[44..], Partition.Value);
-        BinaryPrimitives.WriteUInt32LittleEndian(span[48..], StalenessMs ?? RetryAfterMs);
-        BinaryPrimitives.WriteUInt32LittleEndian(span[52..], (uint)Payload.Length);
+        Span<byte> header = span[..HeaderBytes];
+        BinaryPrimitives.WriteUInt32LittleEndian(header, (uint)(HeaderBytes + Payload.Length - sizeof(uint)));
+        header[4] = FormatVersion;
+        header[5] = (byte)Fault;
+        header[6] = (byte)Outcome;
+        header[7] = (byte)(StalenessMs is null ? Flags : Flags | ReplyFlags.HasStaleness);
+        BinaryPrimitives.WriteUInt64LittleEndian(header[8..], Id);
+        BinaryPrimitives.WriteUInt64LittleEndian(header[16..], Revision.Value);
+        BinaryPrimitives.WriteInt64LittleEndian(header[24..], Number);
+        BinaryPrimitives.WriteUInt64LittleEndian(header[32..], TimeToLiveMs);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[40..], ServedBy.Value);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[44..], Partition.Value);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[48..], StalenessMs ?? RetryAfterMs);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[52..], (uint)Payload.Length);
     }
 
     /// <summary>Reads the first reply of <paramref name="input"/>; the statuses are those of <see cref="Request.TryRead"/>.</summary>
@@ -118,22 +119,23 @@ public ref struct Reply
 
     private static bool Decode(ReadOnlySpan<byte> frame, ref Reply reply)
     {
-        uint payloadLength = BinaryPrimitives.ReadUInt32LittleEndian(frame[52..]);
-        if (frame[4] != FormatVersion || HeaderBytes + (long)payloadLength != frame.Length)
+        ReadOnlySpan<byte> header = frame[..HeaderBytes];
+        uint payloadLength = BinaryPrimitives.ReadUInt32LittleEndian(header[52..]);
+        if (header[4] != FormatVersion || HeaderBytes + (long)payloadLength != frame.Length)
         {
             return false;
         }
 
-        reply.Fault = (FaultCode)frame[5];
-        reply.Outcome = (Outcome)frame[6];
-        reply.Flags = (ReplyFlags)frame[7];
-        reply.Id = BinaryPrimitives.ReadUInt64LittleEndian(frame[8..]);
-        reply.Revision = new Revision(BinaryPrimitives.ReadUInt64LittleEndian(frame[16..]));
-        reply.Number = BinaryPrimitives.ReadInt64LittleEndian(frame[24..]);
-        reply.TimeToLiveMs = BinaryPrimitives.ReadUInt64LittleEndian(frame[32..]);
-        reply.ServedBy = new NodeId(BinaryPrimitives.ReadUInt32LittleEndian(frame[40..]));
-        reply.Partition = new PartitionId(BinaryPrimitives.ReadUInt32LittleEndian(frame[44..]));
-        uint delay = BinaryPrimitives.ReadUInt32LittleEndian(frame[48..]);
+        reply.Fault = (FaultCode)header[5];
+        reply.Outcome = (Outcome)header[6];
+        reply.Flags = (ReplyFlags)header[7];
+        reply.Id = BinaryPrimitives.ReadUInt64LittleEndian(header[8..]);
+        reply.Revision = new Revision(BinaryPrimitives.ReadUInt64LittleEndian(header[16..]));
+        reply.Number = BinaryPrimitives.ReadInt64LittleEndian(header[24..]);
+        reply.TimeToLiveMs = BinaryPrimitives.ReadUInt64LittleEndian(header[32..]);
+        reply.ServedBy = new NodeId(BinaryPrimitives.ReadUInt32LittleEndian(header[40..]));
+        reply.Partition = new PartitionId(BinaryPrimitives.ReadUInt32LittleEndian(header[44..]));
+        uint delay = BinaryPrimitives.ReadUInt32LittleEndian(header[48..]);
         bool hasStaleness = (reply.Flags & ReplyFlags.HasStaleness) != ReplyFlags.None;
         reply.RetryAfterMs = hasStaleness ? 0 : delay;
         reply.StalenessMs = hasStaleness ? delay : null;

@@ -103,22 +103,27 @@ public ref struct Request
         int extension = RequestExtension.SizeOf(this);
         int size = HeaderBytes + extension + Key.Length + Value.Length + Messages.Length;
         Span<byte> span = output.GetSpan(size);
-        BinaryPrimitives.WriteUInt32LittleEndian(span, (uint)(size - sizeof(uint)));
-        span[4] = FormatVersion;
-        span[5] = (byte)Operation;
-        BinaryPrimitives.WriteUInt16LittleEndian(span[6..], (ushort)Flags);
-        BinaryPrimitives.WriteUInt64LittleEndian(span[8..], Id);
-        BinaryPrimitives.WriteUInt32LittleEndian(span[16..], TimeoutMs);
-        BinaryPrimitives.WriteUInt32LittleEndian(span[20..], Partition.Value);
-        BinaryPrimitives.WriteUInt64LittleEndian(span[24..], Revision.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(span[32..], Argument);
-        BinaryPrimitives.WriteUInt16LittleEndian(span[40..], (ushort)Key.Length);
-        BinaryPrimitives.WriteUInt16LittleEndian(span[42..], (ushort)extension);
-        BinaryPrimitives.WriteUInt32LittleEndian(span[44..], (uint)(Value.Length + Messages.Length));
+        Span<byte> header = span[..HeaderBytes];
+        BinaryPrimitives.WriteUInt32LittleEndian(header, (uint)(size - sizeof(uint)));
+        header[4] = FormatVersion;
+        header[5] = (byte)Operation;
+        BinaryPrimitives.WriteUInt16LittleEndian(header[6..], (ushort)Flags);
+        BinaryPrimitives.WriteUInt64LittleEndian(header[8..], Id);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[16..], TimeoutMs);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[20..], Partition.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(header[24..], Revision.Value);
+        BinaryPrimitives.WriteInt64LittleEndian(header[32..], Argument);
+        BinaryPrimitives.WriteUInt16LittleEndian(header[40..], (ushort)Key.Length);
+        BinaryPrimitives.WriteUInt16LittleEndian(header[42..], (ushort)extension);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[44..], (uint)(Value.Length + Messages.Length));
         RequestExtension.Write(this, span.Slice(HeaderBytes, extension));
         Key.CopyTo(span[(HeaderBytes + extension)..]);
         Value.CopyTo(span[(HeaderBytes + extension + Key.Length)..]);
-        Messages.CopyTo(span[(size - Messages.Length)..]);
+        if (!Messages.IsEmpty)
+        {
+            Messages.CopyTo(span[(size - Messages.Length)..]);
+        }
+
         output.Advance(size);
     }
 
@@ -217,28 +222,31 @@ public ref struct Request
 
     private static bool Decode(ReadOnlySpan<byte> frame, ref Request request)
     {
-        int keyLength = BinaryPrimitives.ReadUInt16LittleEndian(frame[40..]);
-        int extensionLength = BinaryPrimitives.ReadUInt16LittleEndian(frame[42..]);
-        uint valueLength = BinaryPrimitives.ReadUInt32LittleEndian(frame[44..]);
-        if (frame[4] != FormatVersion || HeaderBytes + (long)extensionLength + keyLength + valueLength != frame.Length)
+        // A slice of constant length needs no bounds check for each field.
+        ReadOnlySpan<byte> header = frame[..HeaderBytes];
+        int keyLength = BinaryPrimitives.ReadUInt16LittleEndian(header[40..]);
+        int extensionLength = BinaryPrimitives.ReadUInt16LittleEndian(header[42..]);
+        uint valueLength = BinaryPrimitives.ReadUInt32LittleEndian(header[44..]);
+        if (header[4] != FormatVersion || HeaderBytes + (long)extensionLength + keyLength + valueLength != frame.Length)
         {
             return false;
         }
 
-        request.Operation = (Operation)frame[5];
-        request.Flags = (RequestFlags)BinaryPrimitives.ReadUInt16LittleEndian(frame[6..]);
-        request.Id = BinaryPrimitives.ReadUInt64LittleEndian(frame[8..]);
-        request.TimeoutMs = BinaryPrimitives.ReadUInt32LittleEndian(frame[16..]);
-        request.Partition = new PartitionId(BinaryPrimitives.ReadUInt32LittleEndian(frame[20..]));
-        request.Revision = new Revision(BinaryPrimitives.ReadUInt64LittleEndian(frame[24..]));
-        request.Argument = BinaryPrimitives.ReadInt64LittleEndian(frame[32..]);
+        request.Operation = (Operation)header[5];
+        request.Flags = (RequestFlags)BinaryPrimitives.ReadUInt16LittleEndian(header[6..]);
+        request.Id = BinaryPrimitives.ReadUInt64LittleEndian(header[8..]);
+        request.TimeoutMs = BinaryPrimitives.ReadUInt32LittleEndian(header[16..]);
+        request.Partition = new PartitionId(BinaryPrimitives.ReadUInt32LittleEndian(header[20..]));
+        request.Revision = new Revision(BinaryPrimitives.ReadUInt64LittleEndian(header[24..]));
+        request.Argument = BinaryPrimitives.ReadInt64LittleEndian(header[32..]);
         request.Key = frame.Slice(HeaderBytes + extensionLength, keyLength);
         request.Value = frame[(HeaderBytes + extensionLength + keyLength)..];
         request.Messages = default;
         request.Token = default;
         (request.Expiry, request.Session, request.IsInOrder, request.Fingerprint) = (default, default, false, 0);
         (request.MaxStalenessMs, request.Cut, request.Collections, request.ReplyLimit) = (null, default, null, 0);
-        return RequestExtension.TryRead(frame.Slice(HeaderBytes, extensionLength), ref request)
-            && (request.IsInOrder || extensionLength <= RequestExtension.MaxBytes);
+        return extensionLength == 0
+            || (RequestExtension.TryRead(frame.Slice(HeaderBytes, extensionLength), ref request)
+                && (request.IsInOrder || extensionLength <= RequestExtension.MaxBytes));
     }
 }

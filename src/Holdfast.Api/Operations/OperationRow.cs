@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Holdfast.Api;
 
 /// <summary>What an operation's request says of keys.</summary>
@@ -101,5 +103,9 @@ public sealed record OperationRow(string Name, OperationPlace Place, KeyUse Keys
     public bool IsOfBatch => (Place & OperationPlace.Batch) != OperationPlace.None;
 
     /// <summary>Whether it concerns a key, or several; the others name their partition.</summary>
-    public bool HasKey => Keys is KeyUse.One or KeyUse.Two;
+    public bool HasKey
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => Keys is KeyUse.One or KeyUse.Two;
+    }
 }

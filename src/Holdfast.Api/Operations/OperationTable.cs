@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Api;
@@ -99,6 +100,7 @@ public static class OperationTable
         new(name, OperationPlace.Request, KeyUse.None) { IsStep = true, IsWrite = true, IsAdmin = true, NeedsTime = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Transactions };
 
     /// <summary>What is general about an operation.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static OperationRow Row(this Operation operation) => (int)operation < Rows.Length ? Rows[(int)operation] : Unknown;
 
     /// <summary>What is general about what a request asks: of a call, about the function that it names.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Consensus;
@@ -26,7 +27,11 @@ internal sealed class RaftLog
     public EntryId Base { get; private set; }
 
     /// <summary>The first entry in memory, when there is one.</summary>
-    public LogIndex First => Base.Index.Next;
+    public LogIndex First
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => Base.Index.Next;
+    }
 
     /// <summary>The last entry.</summary>
     public EntryId Last { get; private set; }
@@ -51,8 +56,10 @@ internal sealed class RaftLog
     {
         get
         {
-            Invariant.Require(index >= First && index <= Last.Index, "only entries in memory are read");
-            return ref _entries[_head + (int)(index - First)];
+            // An index before the first wraps around to a huge offset.
+            ulong offset = index.Value - First.Value;
+            Invariant.Require(offset < (ulong)_count, "only entries in memory are read");
+            return ref _entries[_head + (int)offset];
         }
     }
 

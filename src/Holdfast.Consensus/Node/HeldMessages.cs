@@ -16,12 +16,13 @@ internal sealed class HeldMessages
     /// </summary>
     public void Add(in Message message, PersistToken token)
     {
-        if (_held.Count > 0 && _held[^1].Token == token && IsConfirmation(message) && IsConfirmation(_held[^1].Message))
+        if (_held.Count > 0 && IsConfirmation(message))
         {
-            Message before = _held[^1].Message;
-            if (before.To == message.To && before.LogPosition.Index <= message.LogPosition.Index)
+            ref (Message Message, PersistToken Token) last = ref CollectionsMarshal.AsSpan(_held)[^1];
+            if (last.Token == token && IsConfirmation(last.Message) && last.Message.To == message.To
+                && last.Message.LogPosition.Index <= message.LogPosition.Index)
             {
-                _held[^1] = (message, token);
+                last.Message = message;
                 return;
             }
         }

@@ -206,8 +206,9 @@ public sealed class RaftNode
     public Ready TakeReady()
     {
         Ready ready = _replica.TakeEffects();
-        ready.RoleChanged = _shown != Standing;
-        _shown = Standing;
+        (RoleKind, Term, ReplicaId?) standing = Standing;
+        ready.RoleChanged = _shown != standing;
+        _shown = standing;
         return ready;
     }
 

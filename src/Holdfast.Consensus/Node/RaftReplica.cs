@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Consensus;
@@ -97,7 +98,11 @@ internal sealed class RaftReplica
     /// <summary>The tick that it is.</summary>
     public long Now => Clock.Ticks;
 
-    public HardState HardState => new(Term, Vote);
+    public HardState HardState
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => new(Term, Vote);
+    }
 
     /// <summary>
     /// Whether it may begin an election: it has a vote, or had one before a configuration that may not be committed. The
@@ -390,9 +395,14 @@ internal sealed class RaftReplica
             return false;
         }
 
+        AppendConfiguration(id, data);
+        return true;
+    }
+
+    private void AppendConfiguration(EntryId id, ReadOnlySpan<byte> data)
+    {
         bool decoded = Configuration.TryDecode(data, out Configuration? configuration);
         Invariant.Require(decoded && configuration?.Voters.Count > 0, $"entry {id} is a configuration of a version that is known");
         Membership.Append(id.Index, configuration);
-        return true;
     }
 }

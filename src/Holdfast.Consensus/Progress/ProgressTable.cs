@@ -17,14 +17,14 @@ internal sealed class ProgressTable
         int high = _peers.Count - 1;
         while (low <= high)
         {
-            int middle = (low + high) / 2;
-            int order = _peers[middle].Id.CompareTo(id);
-            if (order == 0)
+            int middle = (low + high) >> 1;
+            PeerProgress peer = _peers[middle];
+            if (peer.Id == id)
             {
-                return _peers[middle];
+                return peer;
             }
 
-            (low, high) = order < 0 ? (middle + 1, high) : (low, middle - 1);
+            (low, high) = peer.Id.Value < id.Value ? (middle + 1, high) : (low, middle - 1);
         }
 
         return null;

@@ -5,15 +5,12 @@ namespace Holdfast.Consensus;
 /// <summary>
 /// Asks for votes in a new term (Ongaro §3.4). Its requests leave, and its own vote counts, when term and vote are durable.
 /// </summary>
-internal sealed class Candidate(RaftReplica replica, bool transfer) : Role(replica)
+internal sealed class Candidate(RaftReplica replica, bool transfer) : Role(replica, RoleKind.Candidate)
 {
     private readonly Ballot _ballot = new();
     private readonly bool _transfer = transfer;
     private ElectionTimer _timer;
     private bool _hasBegun;
-
-    /// <inheritdoc/>
-    public override RoleKind Kind => RoleKind.Candidate;
 
     /// <inheritdoc/>
     public override long Due => _hasBegun ? _timer.Deadline : long.MaxValue;

@@ -3,13 +3,10 @@ using Holdfast.Primitives;
 namespace Holdfast.Consensus;
 
 /// <summary>Takes what the leader sends, and begins an election when it hears nothing for too long. A learner does not.</summary>
-internal sealed class Follower(RaftReplica replica) : Role(replica)
+internal sealed class Follower(RaftReplica replica) : Role(replica, RoleKind.Follower)
 {
     private ElectionTimer _timer;
     private bool _inTouch;
-
-    /// <inheritdoc/>
-    public override RoleKind Kind => RoleKind.Follower;
 
     /// <inheritdoc/>
     public override long Due => IsAlone && Replica.MayCampaign ? Replica.Now : _timer.Deadline;

@@ -3,7 +3,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Consensus;
 
 /// <summary>Orders the log, sends it to all, and decides what is committed (Ongaro §3.5, §3.6).</summary>
-internal sealed partial class Leader(RaftReplica replica) : Role(replica)
+internal sealed partial class Leader(RaftReplica replica) : Role(replica, RoleKind.Leader)
 {
     private readonly ReadRounds _reads = new(replica.Options, replica.Clock);
     private readonly Replicator _replicator = new(replica);
@@ -12,9 +12,6 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica)
     private bool _hasWork;
     private bool _commitIsNews;
     private bool _committedInTerm;
-
-    /// <inheritdoc/>
-    public override RoleKind Kind => RoleKind.Leader;
 
     /// <inheritdoc/>
     public override long Due => _commitIsNews || _holdsBackEntries || _holdsBackRound || _reads.WaitsToOverlap

@@ -6,13 +6,10 @@ namespace Holdfast.Consensus;
 /// Asks whether a quorum would vote for it, before it raises its term: so a replica that was cut off does not disturb a leader
 /// when it comes back (Ongaro §9.6).
 /// </summary>
-internal sealed class PreCandidate(RaftReplica replica) : Role(replica)
+internal sealed class PreCandidate(RaftReplica replica) : Role(replica, RoleKind.PreCandidate)
 {
     private readonly Ballot _ballot = new();
     private ElectionTimer _timer;
-
-    /// <inheritdoc/>
-    public override RoleKind Kind => RoleKind.PreCandidate;
 
     /// <inheritdoc/>
     public override long Due => _timer.Deadline;

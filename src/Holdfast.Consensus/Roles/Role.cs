@@ -6,10 +6,10 @@ namespace Holdfast.Consensus;
 /// What a replica does while it has one role. A message reaches a role only when its term is the replica's (a pre-vote's answer
 /// aside) and, if it comes from a leader, when the replica follows that leader. What a role does not override it ignores.
 /// </summary>
-internal abstract class Role(RaftReplica replica)
+internal abstract class Role(RaftReplica replica, RoleKind kind)
 {
     /// <summary>Which role it is.</summary>
-    public abstract RoleKind Kind { get; }
+    public RoleKind Kind => kind;
 
     /// <summary>The tick before which <see cref="Tick"/> has nothing to do, unless something happens before.</summary>
     public abstract long Due { get; }

@@ -65,10 +65,11 @@ public static partial class CommandCodec
         CommandOrigin origin = default;
         if (flags == (CommandFlags.HasStamp | CommandFlags.HasSession) && rest.Length >= StampAndSessionBytes)
         {
-            stampMs = BinaryPrimitives.ReadUInt64LittleEndian(rest);
-            ulong session = BinaryPrimitives.ReadUInt64LittleEndian(rest[8..]);
-            ulong sequence = BinaryPrimitives.ReadUInt64LittleEndian(rest[16..]);
-            ulong lowestOpen = BinaryPrimitives.ReadUInt64LittleEndian(rest[24..]);
+            ReadOnlySpan<byte> blocks = rest[..StampAndSessionBytes];
+            stampMs = BinaryPrimitives.ReadUInt64LittleEndian(blocks);
+            ulong session = BinaryPrimitives.ReadUInt64LittleEndian(blocks[8..]);
+            ulong sequence = BinaryPrimitives.ReadUInt64LittleEndian(blocks[16..]);
+            ulong lowestOpen = BinaryPrimitives.ReadUInt64LittleEndian(blocks[24..]);
             rest = rest[StampAndSessionBytes..];
             if (stampMs == 0 || !CommandOrigin.TryMakeSession(session, sequence, lowestOpen, out origin))
             {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
@@ -36,7 +37,11 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
     public int MaxReplyBytes => Frame.ResultLimit == 0 ? store.MaxReplyBytes : Frame.ResultLimit;
 
     /// <summary>The size of the buffers that are kept for the next call.</summary>
-    public long BufferBytes => Frame.Result.Capacity + (long)_buffer.Length;
+    public long BufferBytes
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => Frame.Result.Capacity + (long)_buffer.Length;
+    }
 
     private BlockHeap Blocks => (Frame.Owner?.Table ?? store.Table).Records.Blocks;
 

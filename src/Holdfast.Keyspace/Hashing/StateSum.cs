@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 namespace Holdfast.Keyspace;
 
@@ -61,15 +62,13 @@ internal static class StateSum
     private static ulong OfPiece(ulong seed, ReadOnlySpan<byte> piece)
     {
         ulong state = Fold((ulong)piece.Length ^ PieceMark, seed);
-        while (piece.Length >= 16)
+        foreach (WordPair pair in MemoryMarshal.Cast<byte, WordPair>(piece))
         {
-            state = Fold(
-                state ^ BinaryPrimitives.ReadUInt64LittleEndian(piece),
-                seed ^ BinaryPrimitives.ReadUInt64LittleEndian(piece[8..]));
-            piece = piece[16..];
+            state = Fold(state ^ pair.First, seed ^ pair.Second);
         }
 
-        return piece.IsEmpty ? Fold(state, seed) : FoldRest(state, seed, piece);
+        ReadOnlySpan<byte> rest = piece[(piece.Length & ~15)..];
+        return rest.IsEmpty ? Fold(state, seed) : FoldRest(state, seed, rest);
     }
 
     private static ulong FoldRest(ulong state, ulong seed, ReadOnlySpan<byte> piece)
@@ -91,4 +90,7 @@ internal static class StateSum
         ulong high = Math.BigMul(left, right, out _);
         return (left * right ^ left) ^ (high ^ right);
     }
+
+    /// <summary>Sixteen bytes of a value. All supported processors are little-endian.</summary>
+    private readonly record struct WordPair(ulong First, ulong Second);
 }

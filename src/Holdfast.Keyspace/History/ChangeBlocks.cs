@@ -40,7 +40,7 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
     }
 
     /// <summary>The change at a position before the end.</summary>
-    public Change At(long position) => new(BlockOf(position / Page.Size).Page + (position % Page.Size));
+    public Change At(long position) => new(BlockOf(NumberOf(position)).Page + OffsetOf(position));
 
     /// <summary>The position after a change of that size.</summary>
     public long After(long position, int size) => Settle(position + size);
@@ -48,8 +48,8 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
     /// <summary>The same place, named by the page that has the change there, once there is one.</summary>
     public long Settle(long position)
     {
-        long block = position / Page.Size;
-        bool isPassed = block < _next - 1 && (block < _first || position % Page.Size >= BlockOf(block).Used);
+        long block = NumberOf(position);
+        bool isPassed = block < _next - 1 && (block < _first || OffsetOf(position) >= BlockOf(block).Used);
         return isPassed ? PositionOf(Math.Max(block + 1, _first), 0) : position;
     }
 
@@ -85,9 +85,9 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
 
         FreeRingIfEmpty();
 
-        if (_next > _first && end / Page.Size == _next - 1)
+        if (_next > _first && NumberOf(end) == _next - 1)
         {
-            BlockOf(_next - 1).Used = (int)(end % Page.Size);
+            BlockOf(_next - 1).Used = OffsetOf(end);
         }
     }
 
@@ -103,6 +103,11 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
     }
 
     private static long PositionOf(long block, int offset) => (block * Page.Size) + offset;
+
+    // Positions are never negative, and an unsigned division is a single shift.
+    private static long NumberOf(long position) => (long)((ulong)position / Page.Size);
+
+    private static int OffsetOf(long position) => (int)((ulong)position % Page.Size);
 
     private ref Block BlockOf(long number) => ref _ring[number & (_ringSize - 1)];
 

@@ -27,11 +27,15 @@ internal sealed unsafe partial class ChangeHistory
         long budget = LetGoAtOnce + (2 * _added);
         _added = 0;
         LetGo(budget, timeMs);
-        Free(budget + LetGoAtOnce);
+        if (_oldest < _first)
+        {
+            Free(budget + LetGoAtOnce);
+        }
+
         if (Count > 0)
         {
             // The next command looks at it, and it was written long ago.
-            CacheLine.Fetch(_blocks.At(_blocks.Settle(_first)).Address);
+            CacheLine.Fetch(_blocks.At(_first).Address);
         }
     }
 

@@ -18,6 +18,8 @@ public sealed class KeyObservers
 {
     private readonly List<IKeyObserver> _observers = [];
 
+    internal bool IsEmpty => _observers.Count == 0;
+
     /// <summary>Adds an observer, unless it was already added.</summary>
     public void Add(IKeyObserver observer)
     {

@@ -20,6 +20,24 @@ internal sealed class CommandRunner(
     {
         KeyspaceClock clock = store.Clock;
         Revision before = clock.Revision;
+        if (command.Kind is CommandKind.Put or CommandKind.Append or CommandKind.Delete or CommandKind.Increment)
+        {
+            operations.Apply(command, ref result);
+        }
+        else
+        {
+            ExecuteOther(command, ref result, batchResults);
+        }
+
+        result.Changed = clock.Revision != before;
+        Invariant.Require(store.History.Last == clock.Revision, "the history has a change for each revision");
+    }
+
+    // A method of its own, because the locals of all its cases are cleared on each call.
+    private void ExecuteOther(in Command command, ref ApplyResult result, IBufferWriter<byte>? batchResults)
+    {
+        KeyspaceClock clock = store.Clock;
+        Revision before = clock.Revision;
         switch (command.Kind)
         {
             case CommandKind.Clear:
@@ -86,9 +104,6 @@ internal sealed class CommandRunner(
                 operations.Apply(command, ref result);
                 break;
         }
-
-        result.Changed = clock.Revision != before;
-        Invariant.Require(store.History.Last == clock.Revision, "the history has a change for each revision");
     }
 
     private void RaiseLevel(uint level)

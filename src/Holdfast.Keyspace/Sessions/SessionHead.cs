@@ -25,16 +25,21 @@ internal record struct SessionHead
     /// <summary>No block or result can be freed before the lowest open number is above this.</summary>
     public ulong FirstToFree;
 
-    public static SessionHead Read(ReadOnlySpan<byte> value) => new()
+    public static SessionHead Read(ReadOnlySpan<byte> value)
     {
-        LowestOpen = BinaryPrimitives.ReadUInt64LittleEndian(value),
-        Birth = new Revision(BinaryPrimitives.ReadUInt64LittleEndian(value[8..])),
-        Highest = BinaryPrimitives.ReadUInt64LittleEndian(value[16..]),
-        FirstToFree = BinaryPrimitives.ReadUInt64LittleEndian(value[24..]),
-    };
+        value = value[..Size];
+        return new()
+        {
+            LowestOpen = BinaryPrimitives.ReadUInt64LittleEndian(value),
+            Birth = new Revision(BinaryPrimitives.ReadUInt64LittleEndian(value[8..])),
+            Highest = BinaryPrimitives.ReadUInt64LittleEndian(value[16..]),
+            FirstToFree = BinaryPrimitives.ReadUInt64LittleEndian(value[24..]),
+        };
+    }
 
     public readonly void Write(Span<byte> value)
     {
+        value = value[..Size];
         BinaryPrimitives.WriteUInt64LittleEndian(value, LowestOpen);
         BinaryPrimitives.WriteUInt64LittleEndian(value[8..], Birth.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(value[16..], Highest);

@@ -296,8 +296,11 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
 
     private static void Put(scoped ReadOnlySpan<byte> bytes, ref Span<byte> output)
     {
-        bytes.CopyTo(output);
-        output = output[bytes.Length..];
+        if (!bytes.IsEmpty)
+        {
+            bytes.CopyTo(output);
+            output = output[bytes.Length..];
+        }
     }
 
     private void Replace(KeyPlace place, Record old, Record replacement, bool hasSum = false)

@@ -38,7 +38,7 @@ public static class SlotHash
     // Takes eight bytes per step ("slicing-by-8"), whose lookups don't depend on each other.
     internal static ushort Crc16(ReadOnlySpan<byte> data)
     {
-        ushort[] table = Table;
+        ReadOnlySpan<ushort> table = Table.AsSpan(0, 256 * SliceBytes);
         int crc = 0;
         for (; data.Length >= SliceBytes; data = data[SliceBytes..])
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 
 namespace Holdfast.Primitives;
 
@@ -43,6 +44,7 @@ public readonly record struct LogIndex(ulong Value) : IComparable<LogIndex>
     public static LogIndex operator +(LogIndex left, ulong count) => new(left.Value + count);
 
     /// <summary>How many entries the left is ahead of the right, which must not be the later one.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong operator -(LogIndex left, LogIndex right)
     {
         Invariant.Require(left.Value >= right.Value, "a distance between indexes is not negative");

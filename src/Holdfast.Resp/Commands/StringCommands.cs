@@ -13,8 +13,11 @@ internal static class StringCommands
     public static ReadOnlySpan<byte> NotAnInteger => "ERR value is not an integer or out of range"u8;
 
     /// <summary>GET key.</summary>
-    public static void Get(RespSession session, in RespCommand command) =>
-        session.Ask(ReplyShape.Value, new Request { Operation = Operation.Get, Key = command[1] });
+    public static void Get(RespSession session, in RespCommand command)
+    {
+        var request = new Request { Operation = Operation.Get, Key = command[1] };
+        session.Ask(ReplyShape.Value, ref request);
+    }
 
     /// <summary>GETDEL key.</summary>
     public static void GetDel(RespSession session, in RespCommand command) =>
@@ -47,9 +50,15 @@ internal static class StringCommands
         if (command.Count == 3)
         {
             Put(session, ReplyShape.Ok, command, RequestFlags.None);
-            return;
         }
+        else
+        {
+            SetWithOptions(session, command);
+        }
+    }
 
+    private static void SetWithOptions(RespSession session, in RespCommand command)
+    {
         bool isPlain = SetOptions.TryParse(command, out SetOptions options);
         if (!isPlain && SetOptions.HasComparison(command))
         {
@@ -146,7 +155,8 @@ internal static class StringCommands
     {
         if (FitsValue(session, value))
         {
-            session.Ask(shape, new Request { Operation = Operation.Put, Flags = flags, Expiry = expiry, Key = key, Value = value });
+            var request = new Request { Operation = Operation.Put, Flags = flags, Expiry = expiry, Key = key, Value = value };
+            session.Ask(shape, ref request);
         }
     }
 

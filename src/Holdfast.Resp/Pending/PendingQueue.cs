@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Resp.Pending;
@@ -21,10 +22,11 @@ internal sealed class PendingQueue
     /// <summary>A pending command. The reference holds until the next <see cref="Add"/>.</summary>
     public ref PendingCommand this[ulong number]
     {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
         {
             Invariant.Require(number - _head < _tail - _head, "a reply belongs to a pending command");
-            return ref _items[number & (ulong)(_items.Length - 1)];
+            return ref _items[(int)number & (_items.Length - 1)];
         }
     }
 

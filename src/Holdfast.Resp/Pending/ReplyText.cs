@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
@@ -15,9 +16,7 @@ internal static class ReplyText
     {
         if (reply.Fault == FaultCode.None && shape is ReplyShape.ItemResult or ReplyShape.ItemTaken)
         {
-            ReadOnlySpan<byte> items = reply.Payload;
-            Invariant.Require(BatchItem.TryRead(ref items, out BatchItem item), "a batch that was done has an item for each operation");
-            Write(writer, shape == ReplyShape.ItemTaken ? ReplyShape.Taken : ReplyShape.Result, isWrite, ItemReply.Of(item, Operation.Call));
+            WriteItem(writer, shape, isWrite, reply.Payload);
         }
         else if (reply.Fault == FaultCode.None)
         {
@@ -38,6 +37,16 @@ internal static class ReplyText
         }
     }
 
+    private static void WriteItem(RespWriter writer, ReplyShape shape, bool isWrite, ReadOnlySpan<byte> items)
+    {
+        Invariant.Require(BatchItem.TryRead(ref items, out BatchItem item), "a batch that was done has an item for each operation");
+        Write(writer, shape == ReplyShape.ItemTaken ? ReplyShape.Taken : ReplyShape.Result, isWrite, ItemReply.Of(item, Operation.Call));
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static void WriteWrongType(RespWriter writer) =>
+        FaultText.Write(writer, new Reply { Fault = FaultCode.WrongType }, isWrite: false);
+
     private static void WriteDone(RespWriter writer, ReplyShape shape, in Reply reply)
     {
         bool found = (reply.Flags & ReplyFlags.Found) != ReplyFlags.None;
@@ -53,7 +62,7 @@ internal static class ReplyText
                 writer.Integer(found ? 1 : 0);
                 break;
             case ReplyShape.Length when !reply.Payload.IsEmpty:
-                FaultText.Write(writer, new Reply { Fault = FaultCode.WrongType }, isWrite: false);
+                WriteWrongType(writer);
                 break;
             case ReplyShape.Length:
                 writer.Integer(found ? reply.Number : 0);

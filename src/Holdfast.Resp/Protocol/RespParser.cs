@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
@@ -204,7 +205,7 @@ internal sealed class RespParser
 
         if (input[_position] != '$')
         {
-            return Fail($"Protocol error: expected '$', got '{(char)input[_position]}'");
+            return Fail(DescribeUnexpected(input[_position]));
         }
 
         if (status != ParseStatus.Command || length is < 0 or > MaxSkippedBytes)
@@ -216,9 +217,20 @@ internal sealed class RespParser
         _position = next;
         _bulkLength = (int)length;
         _state = State.Body;
-        Error = refusal ?? Refusal(input, length);
+        if ((refusal ?? Refusal(input, length)) is { } error)
+        {
+            Error = error;
+        }
+
         return ParseStatus.Command;
     }
+
+    // These two are not inlined, because their callers would clear the room for formatting on each call.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static string DescribeUnexpected(byte found) => $"Protocol error: expected '$', got '{(char)found}'";
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static string DescribeTooLong(long maxBytes) => $"command exceeds maximum allowed size of {maxBytes} bytes";
 
     // The payload of RESTORE holds a whole collection, or a string and its checksum.
     private bool IsAtRestorePayload(ReadOnlySpan<byte> input) =>
@@ -226,7 +238,7 @@ internal sealed class RespParser
 
     private string? Refusal(ReadOnlySpan<byte> input, long length) => length > MaxBulkBytes && !IsAtRestorePayload(input)
         ? "string exceeds maximum allowed size (proto-max-bulk-len)"
-        : _commandBytes > MaxCommandBytes ? $"command exceeds maximum allowed size of {MaxCommandBytes} bytes"
+        : _commandBytes > MaxCommandBytes ? DescribeTooLong(MaxCommandBytes)
         : _commandBytes > MaxBufferedBytes ? BufferBudget.DescribeTooLarge("the command", MaxBufferedBytes)
         : null;
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Clients;
@@ -29,7 +30,11 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     internal Transaction? Transaction => _transactions?.Current;
 
     /// <summary>Whether the connection is between MULTI and EXEC.</summary>
-    internal bool InTransaction => Transaction is { IsOpen: true };
+    internal bool InTransaction
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => Transaction is { IsOpen: true };
+    }
 
     /// <summary>The transaction that captures the current command's requests and reply; null if the command runs directly.</summary>
     internal Transaction? QueuingInto => Transaction is { IsTaking: true } transaction ? transaction : null;

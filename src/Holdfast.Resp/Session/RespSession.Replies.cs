@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Buffers;
@@ -35,7 +36,10 @@ public sealed partial class RespSession
     private bool MayReadStale => Tracking is null && Router.MayReadStale(Transaction);
 
     /// <summary>Sends the current command's only request. In a transaction, the request is queued.</summary>
-    internal void Ask(ReplyShape shape, Request request)
+    internal void Ask(ReplyShape shape, Request request) => Ask(shape, ref request);
+
+    /// <summary>The same without a copy of the request, which it changes.</summary>
+    internal void Ask(ReplyShape shape, ref Request request)
     {
         if (QueuingInto is { } transaction)
         {
@@ -222,7 +226,8 @@ public sealed partial class RespSession
         && (_requests.Packer is not null || Replies.Count == 0 || (Replies.First >= _firstPlain && _requests.HoldsAllFrom(Replies.First)));
 
     // A sequential batch reports a failure with the operation's own error text.
-    private void AskAsItem(ReplyShape shape, Request request)
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void AskAsItem(ReplyShape shape, in Request request)
     {
         BatchBuilder batch = new();
         batch.Add(request);

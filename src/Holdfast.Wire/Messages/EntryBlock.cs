@@ -29,10 +29,11 @@ public static class EntryBlock
     {
         foreach (ref readonly Entry entry in entries)
         {
-            BinaryPrimitives.WriteUInt64LittleEndian(output, entry.Id.Term.Value);
-            BinaryPrimitives.WriteUInt64LittleEndian(output[8..], entry.Id.Index.Value);
-            BinaryPrimitives.WriteUInt32LittleEndian(output[16..], (byte)entry.Kind);
-            BinaryPrimitives.WriteUInt32LittleEndian(output[20..], (uint)entry.Data.Length);
+            Span<byte> header = output[..EntryHeaderBytes];
+            BinaryPrimitives.WriteUInt64LittleEndian(header, entry.Id.Term.Value);
+            BinaryPrimitives.WriteUInt64LittleEndian(header[8..], entry.Id.Index.Value);
+            BinaryPrimitives.WriteUInt32LittleEndian(header[16..], (byte)entry.Kind);
+            BinaryPrimitives.WriteUInt32LittleEndian(header[20..], (uint)entry.Data.Length);
             entry.Data.Span.CopyTo(output[EntryHeaderBytes..]);
             output = output[(EntryHeaderBytes + entry.Data.Length)..];
         }
@@ -48,12 +49,12 @@ public static class EntryBlock
                 return false;
             }
 
-            ReadOnlySpan<byte> span = block.Span;
+            ReadOnlySpan<byte> header = block.Span[..EntryHeaderBytes];
             var id = new EntryId(
-                new Term(BinaryPrimitives.ReadUInt64LittleEndian(span)),
-                new LogIndex(BinaryPrimitives.ReadUInt64LittleEndian(span[8..])));
-            uint kind = BinaryPrimitives.ReadUInt32LittleEndian(span[16..]);
-            uint length = BinaryPrimitives.ReadUInt32LittleEndian(span[20..]);
+                new Term(BinaryPrimitives.ReadUInt64LittleEndian(header)),
+                new LogIndex(BinaryPrimitives.ReadUInt64LittleEndian(header[8..])));
+            uint kind = BinaryPrimitives.ReadUInt32LittleEndian(header[16..]);
+            uint length = BinaryPrimitives.ReadUInt32LittleEndian(header[20..]);
             if (length > block.Length - EntryHeaderBytes || kind is < (byte)EntryKind.NoOp or > (byte)EntryKind.Piece)
             {
                 return false;

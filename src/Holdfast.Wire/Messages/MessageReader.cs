@@ -30,10 +30,10 @@ public sealed class MessageReader
     public bool TryRead(out GroupId group, out Message message, out bool malformed)
     {
         group = default;
-        message = default;
         malformed = false;
         if (_rest.IsEmpty)
         {
+            message = default;
             return false;
         }
 
@@ -46,6 +46,7 @@ public sealed class MessageReader
         (ulong x, ulong y, uint length) = (reader.UInt64(), reader.UInt64(), reader.UInt32());
         if (reader.Failed || length > reader.Remaining)
         {
+            message = default;
             malformed = true;
             return false;
         }

@@ -27,7 +27,8 @@ internal sealed class EarlyRuns(PartitionReplica replica)
     private long _nextNoticeMicros;
 
     /// <summary>Whether <see cref="RunSlice"/> has something to do. It has not while earlier entries are still to be applied.</summary>
-    public bool NeedsSlices => Current is { } run && IsLeading && (run.After is not { } after || replica.StateIndex >= after);
+    public bool NeedsSlices =>
+        _runs.Count > 0 && Current is { } run && IsLeading && (run.After is not { } after || replica.StateIndex >= after);
 
     private Run? Current => _runs.Find(static run => !run.IsDone);
 
@@ -39,14 +40,13 @@ internal sealed class EarlyRuns(PartitionReplica replica)
     /// <summary>A quick check that spares most writes from <see cref="MustWait"/>.</summary>
     /// <param name="request">The write.</param>
     /// <param name="replica">Has the keys that the queries of a batch show; null to leave those out.</param>
-    public static bool MayBeLong(in Request request, PartitionReplica? replica)
-    {
-        if (request.Operation != Operation.Batch)
-        {
-            return request.Operation == Operation.Call && CommandLookahead.MayBeLong(request.Value);
-        }
+    public static bool MayBeLong(in Request request, PartitionReplica? replica) => request.Operation == Operation.Batch
+        ? MayAnyBeLong(request.Value, replica)
+        : request.Operation == Operation.Call && CommandLookahead.MayBeLong(request.Value);
 
-        ReadOnlySpan<byte> rest = request.Value;
+    private static bool MayAnyBeLong(ReadOnlySpan<byte> operations, PartitionReplica? replica)
+    {
+        ReadOnlySpan<byte> rest = operations;
         while (Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done)
         {
             if ((operation.Operation == Operation.Call && CommandLookahead.MayBeLong(operation.Value))

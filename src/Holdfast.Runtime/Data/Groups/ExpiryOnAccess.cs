@@ -41,13 +41,10 @@ internal sealed class ExpiryOnAccess(PartitionReplica replica, ClusterClock cloc
     /// If a read would see something overdue, proposes an advance of group time, at most one per ms. Returns the entry that the read
     /// must wait for; zero if there is none, or if the log takes no entry now.
     /// </summary>
-    public LogIndex AdvanceFor(in Request read)
-    {
-        if (!MayBeOverdue || !SeesOverdue(read))
-        {
-            return LogIndex.Zero;
-        }
+    public LogIndex AdvanceFor(in Request read) => MayBeOverdue && SeesOverdue(read) ? Advance() : LogIndex.Zero;
 
+    private LogIndex Advance()
+    {
         if (_advance.Entry.Term != replica.Raft.Term || _advance.StampMs < clock.UnixMs)
         {
             _command.ResetWrittenCount();

@@ -141,14 +141,19 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             Machine.State.Prefetch(next);
             for (int i = 0; i < next.Length; i++)
             {
-                Entry entry = Machine.State.Pieces.Resolve(next[i]);
+                bool isCommand = next[i].Kind == EntryKind.Command;
+                Entry entry = isCommand ? next[i] : Machine.State.Pieces.Resolve(next[i]);
                 if (!LongWork.MayApply(entry, isAssembled: entry.Kind != next[i].Kind))
                 {
                     return;
                 }
 
                 (long steps, Revision revision) = (Machine.State.Steps, Machine.State.Revision);
-                Machine.State.Pieces.Update(next[i], HasRoomForPieces);
+                if (!isCommand)
+                {
+                    Machine.State.Pieces.Update(next[i], HasRoomForPieces);
+                }
+
                 base.Apply(new ReadOnlySpan<Entry>(in entry));
                 Locks.Reached(entry.Id.Index);
                 AppliedWrites += IsCurrent && Machine.State.Revision != revision ? 1 : 0;
@@ -199,8 +204,12 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             }
         }
 
-        // Also for a write that has timed out.
-        WriteReplies.Applied(entry.Id, replyBytes: null);
+        if (!WriteReplies.IsEmpty)
+        {
+            // Also for a write that has timed out.
+            WriteReplies.Applied(entry.Id, replyBytes: null);
+        }
+
         Messages?.OnApplied(entry.Id);
         if (_taken.Count > 0)
         {
@@ -317,7 +326,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public void Answer(in PendingRequest read)
     {
         Invariant.Require(IsSound, "a state that differs from the other replicas' is not read");
-        Request request = read.Decode();
+        read.Decode(out Request request);
         if (Machine.IsReadable(request))
         {
             Answer(read.Session, request, read.Slot ?? SlotOf(request));
@@ -335,8 +344,10 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     }
 
     /// <inheritdoc/>
-    public bool IsBlocked(in PendingRequest read) => !Machine.State.Locks.IsEmpty && read.Session.IsOrdered
-        && read.Decode() is var request && ClientKey.IsOrdered(request) && !Machine.IsReadable(request);
+    public bool IsBlocked(in PendingRequest read) => !Machine.State.Locks.IsEmpty && read.Session.IsOrdered && WaitsForLock(read);
+
+    private bool WaitsForLock(in PendingRequest read) =>
+        read.Decode() is var request && ClientKey.IsOrdered(request) && !Machine.IsReadable(request);
 
     /// <summary>Fails a read whose place before a later write is lost. A node that forwarded it may still have a way to answer it.</summary>
     public void FailOvertaken(in PendingRequest read)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
@@ -25,7 +26,11 @@ internal sealed class ReadQueue
     private bool _hasUnwitnessed;
 
     /// <summary>How many wait.</summary>
-    public int Count => _plain.Count + _ordered.Count + _stranded.Count;
+    public int Count
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => _plain.Count + _ordered.Count + _stranded.Count;
+    }
 
     /// <summary>Whether reads from before a loss of leadership are still here.</summary>
     public bool HasStranded => _stranded.Count > 0;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
@@ -24,7 +25,11 @@ internal sealed class WriteQueue
     private LogIndex _last;
 
     /// <summary>How many wait.</summary>
-    public int Count => _current.Count + _superseded.Count;
+    public int Count
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => _current.Count + _superseded.Count;
+    }
 
     /// <summary>Adds a proposal that was accepted.</summary>
     public void Add(in PendingWrite write)
@@ -65,7 +70,11 @@ internal sealed class WriteQueue
         }
 
         Invariant.Require(!_current.TryPeek(out PendingWrite next) || next.Entry.Index > committed.Index, "no proposal is passed over by apply");
-        write = earlier ?? write;
+        if (earlier is not null)
+        {
+            write = earlier.Value;
+        }
+
         return isCurrent || earlier is not null;
     }
 

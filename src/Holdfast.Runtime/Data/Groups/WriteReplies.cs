@@ -38,6 +38,9 @@ internal sealed class WriteReplies(PartitionMachine machine)
     private Term _term;
     private long _bytes;
 
+    /// <summary>Whether no proposal in flight has an estimate.</summary>
+    public bool IsEmpty => _inFlight.Count == 0;
+
     /// <summary>The expected bytes of the replies to the writes that were proposed in a term.</summary>
     public long BytesIn(Term term) => term == _term ? _bytes : 0;
 

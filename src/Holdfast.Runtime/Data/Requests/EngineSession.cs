@@ -19,6 +19,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     // Each may end in the longest reply, whether or not the caller takes it.
     private const int MaxLongReads = 2;
 
+    private readonly PostponedReads _postponedReads = router.Postponed;
     private Queue<(PooledBuffer? Buffer, ReadOnlyMemory<byte> Shared)>? _whole;
     private PooledBuffer _replies = NewPiece();
     private PooledBuffer? _spare;
@@ -76,7 +77,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>Whether there is room for what another read shows. A caller that is gone takes none, and must not be asked.</summary>
     public bool HasRoom =>
         IsClosed || (_whole is null or { Count: 0 } && LongReads < (isForwarder ? 4 * MaxLongReads : MaxLongReads)
-            && router.Postponed.HasRoom(sink));
+            && _postponedReads.HasRoom(sink));
 
     /// <summary>Whether the caller has taken enough of the replies before.</summary>
     public bool TakesReplies => IsClosed || sink.HasRoom;
@@ -97,7 +98,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     public Func<long>? QueuedBytes { get; init; }
 
     /// <summary>Whether a large read must fail if it can't wait, because a later write forces it to run now.</summary>
-    public bool IsSaturated => !IsClosed && router.Postponed.IsSaturated(QueuedBytes?.Invoke() ?? 0);
+    public bool IsSaturated => !IsClosed && _postponedReads.IsSaturated(QueuedBytes?.Invoke() ?? 0);
 
     /// <summary>When the forwarding node or proxy was last found to be silent; negative if never. Its earlier waits are dropped.</summary>
     public long SilentAtMicros { get; private set; } = -1;
@@ -316,7 +317,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     }
 
     /// <summary>A read took work besides copying its reply, in bytes that it went through.</summary>
-    public void CountWork(long bytes) => router.Postponed.CountWork(bytes);
+    public void CountWork(long bytes) => _postponedReads.CountWork(bytes);
 
     /// <summary>Answers a read that may be answered, or lets it wait until there is room: then it is answered by <paramref name="source"/> too.</summary>
     public void Answer(IReadSource source, in PendingRequest read)
@@ -327,7 +328,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         }
         else
         {
-            router.Postponed.Add(this, source, read);
+            _postponedReads.Add(this, source, read);
         }
     }
 
@@ -338,7 +339,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     {
         if (Postponed is { Count: > 0 })
         {
-            router.Postponed.AnswerBeforeWrite(this, source);
+            _postponedReads.AnswerBeforeWrite(this, source);
         }
     }
 
@@ -387,14 +388,14 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
             _replies = NewPiece();
         }
 
-        router.Postponed.CountWork(size);
-        router.Postponed.UndeliveredBytes += size;
+        _postponedReads.CountWork(size);
+        _postponedReads.UndeliveredBytes += size;
         return _replies;
     }
 
     private void Deliver(ReadOnlySpan<byte> replies)
     {
-        router.Postponed.UndeliveredBytes -= replies.Length;
+        _postponedReads.UndeliveredBytes -= replies.Length;
         if (replies.Length > 0 && !IsClosed)
         {
             if (_pacer is { } pacer)

@@ -44,6 +44,9 @@ internal readonly struct PendingRequest
     /// <summary>The encoded request.</summary>
     public Span<byte> Bytes => _bytes.AsSpan(_offset, _length);
 
+    /// <summary>The length of <see cref="Bytes"/>.</summary>
+    public int Length => _length;
+
     /// <summary>Keeps an encoded request: a copy, unless it is shared.</summary>
     public static PendingRequest Keep(EngineSession session, ReadOnlySpan<byte> encoded, in Request request, long deadlineMicros)
     {
@@ -69,9 +72,15 @@ internal readonly struct PendingRequest
     /// <summary>The request, read in place: valid until <see cref="Release"/>.</summary>
     public Request Decode()
     {
-        OperationStatus status = Request.TryRead(Bytes, out Request request, out _);
-        Invariant.Require(status == OperationStatus.Done, "a request that was routed once can be read again");
+        Decode(out Request request);
         return request;
+    }
+
+    /// <summary>The same without a copy of the result.</summary>
+    public void Decode(out Request request)
+    {
+        OperationStatus status = Request.TryRead(Bytes, out request, out _);
+        Invariant.Require(status == OperationStatus.Done, "a request that was routed once can be read again");
     }
 
     /// <summary>Gives the array back. Once.</summary>

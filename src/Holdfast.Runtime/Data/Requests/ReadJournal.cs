@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Runtime.Data.Routing;
@@ -35,7 +36,8 @@ internal sealed class ReadJournal : IDisposable
             }
 
             Clear();
-            first = IsRepeatableAlone(operation, requests[at..end]) ? at : end;
+            bool mayOnlyRead = operation is Operation.Batch or Operation.List or Operation.Scan;
+            first = mayOnlyRead && IsRepeatableAlone(requests[at..end]) ? at : end;
         }
 
         int length = requests.Length - first;
@@ -108,15 +110,11 @@ internal sealed class ReadJournal : IDisposable
     private static PooledBuffer NewBuffer() => new(leastBytes: 256, keptBytes: 1024);
 
     // A page of a kept snapshot can't be read twice: the last page ends the snapshot.
-    private static bool IsRepeatableAlone(Operation operation, ReadOnlySpan<byte> encoded)
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static bool IsRepeatableAlone(ReadOnlySpan<byte> encoded)
     {
-        if (operation is not (Operation.Batch or Operation.List or Operation.Scan))
-        {
-            return false;
-        }
-
         _ = Request.TryRead(encoded, out Request request, out _);
-        return operation == Operation.Batch ? BatchCheck.OnlyReads(request) : request.Cut.IsNone;
+        return request.Operation == Operation.Batch ? BatchCheck.OnlyReads(request) : request.Cut.IsNone;
     }
 
     /// <summary>Keeps the reads from the first open one on, up to half the journal. False if the new bytes don't fit.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
@@ -26,6 +27,8 @@ internal static class Replies
     }
 
     /// <summary>Refuses a request; of a write, says whether it may have been applied.</summary>
+    /// <remarks>Not inlined: its callers would clear room for the reply on each call, also when they refuse nothing.</remarks>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Refuse(
         this EngineSession session, NodeId self, ulong id, FaultCode fault, Outcome outcome, string detail, uint retryAfterMs = 0) =>
         session.Reply(new Reply
@@ -40,6 +43,7 @@ internal static class Replies
         });
 
     /// <summary>Refuses a request that was not carried out since another node leads; tells a node that forwarded it which, as far as is known.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static void RefuseNotLeader(this EngineSession session, NodeId self, ulong id, NodeId? leader, string detail) =>
         session.Reply(new Reply
         {

@@ -285,7 +285,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         reply.Outcome == Outcome.Done || (reply.Fault.Row().IsResult && !GuardedPop.IsDeclined(reply));
 
     // The reply to a request in pieces takes long, and the partition serves others meanwhile.
-    private static int WindowBytesOf(Forwarded forwarded) => forwarded.NeedsPieces ? 0 : forwarded.Request.Bytes.Length;
+    private static int WindowBytesOf(Forwarded forwarded) => forwarded.NeedsPieces ? 0 : forwarded.Request.Length;
 
     private ForwardVerdict JudgeWrite(Forwarded forwarded, in Reply reply, long nowMicros)
     {

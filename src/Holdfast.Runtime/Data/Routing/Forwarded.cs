@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers;
@@ -92,7 +93,11 @@ internal sealed class Forwarded
     public bool IsInFlight => AttemptId != 0;
 
     /// <summary>Whether it is too large for an ordinary frame.</summary>
-    public bool NeedsPieces => FrameBuilder.NeedsPieces(Request.Bytes.Length + ExtensionBytes);
+    public bool NeedsPieces
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => FrameBuilder.NeedsPieces(Request.Length + ExtensionBytes);
+    }
 
     /// <summary>Whether it can be sent again although an earlier attempt may be executed.</summary>
     public bool IsRepeatable => Kind is ForwardKind.Read or ForwardKind.InSession;
@@ -100,10 +105,18 @@ internal sealed class Forwarded
     /// <summary>Starts over with another request.</summary>
     public Forwarded Reset(in PendingRequest request, ForwardKind kind, ForwardLane lane)
     {
+        Clear();
         (Request, Kind, Lane) = (request, kind, lane);
+        return this;
+    }
+
+    /// <summary>Forgets its request, so that an unused instance keeps nothing alive.</summary>
+    public void Clear()
+    {
+        Request = default;
+        Kind = default;
         (Order, AttemptId, Retry, SentMicros, AppliedMicros, Frame, Session, Sequence) = (0, 0, 0, 0, null, 0, 0, 0);
         (MayBeApplied, IsOvertaken, ParkedReply, Line, Earlier, Later) = (false, false, null, null, null, null);
-        return this;
     }
 }
 

@@ -56,7 +56,7 @@ internal sealed partial class Forwarder(
     private long _resumedMicros;
 
     /// <summary>How many wait for an answer, or to be sent again.</summary>
-    public int Count => _inFlight.Count + _returnedCount + Guard.ParkedCount;
+    public int Count => _inFlight.Count + _returnedCount + (_guard?.ParkedCount ?? 0);
 
     /// <summary>How many of them are polls for changes, which wait by intent.</summary>
     public int AsideCount { get; private set; }
@@ -294,7 +294,8 @@ internal sealed partial class Forwarder(
         forwarded.Request.Release();
         if (_spare.Count < MaxSpare)
         {
-            _spare.Push(forwarded.Reset(default, default, forwarded.Lane));
+            forwarded.Clear();
+            _spare.Push(forwarded);
         }
     }
 
@@ -321,7 +322,7 @@ internal sealed partial class Forwarder(
         }
 
         bool isInPieces = peer is not null && forwarded.Lane.SendsInPieces(forwarded, peer);
-        if (isInPieces || forwarded.Request.Bytes.Length >= LargeBytes)
+        if (isInPieces || forwarded.Request.Length >= LargeBytes)
         {
             // It gets a frame of its own.
             peer?.Requests.Flush();
@@ -391,14 +392,9 @@ internal sealed partial class Forwarder(
         SessionNumber session = forwarded.Kind == ForwardKind.InSession
             ? forwarded.Lane.Session.NumberOf(forwarded.Session, forwarded.Sequence)
             : default;
-        if (forwarded.MayBeApplied && request.Operation == Operation.Script)
+        if (forwarded.MayBeApplied)
         {
-            Request.SetArgument(request.Bytes, 1);
-        }
-        else if (forwarded.MayBeApplied && GuardedPop.IsGuarded(request.Decode()))
-        {
-            // Only the log can tell whether an earlier attempt has taken an element.
-            Request.SetArgument(request.Bytes, 0);
+            MarkAsRetry(request);
         }
 
         if (_limitsReplies && ReplyLimits.Of(options, request) is > 0 and int limit)
@@ -415,6 +411,19 @@ internal sealed partial class Forwarder(
 
         Request.Forward(request.Bytes, number, timeoutMs, session, output);
         return default;
+    }
+
+    private static void MarkAsRetry(in PendingRequest write)
+    {
+        if (write.Operation == Operation.Script)
+        {
+            Request.SetArgument(write.Bytes, 1);
+        }
+        else if (GuardedPop.IsGuarded(write.Decode()))
+        {
+            // Only the log can tell whether an earlier attempt has taken an element.
+            Request.SetArgument(write.Bytes, 0);
+        }
     }
 
     private static void EncodeWithLimit(

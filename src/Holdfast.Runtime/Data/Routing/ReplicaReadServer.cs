@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
@@ -23,6 +24,11 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
 
     /// <summary>Whether leaders have replied since the last <see cref="ServeWaiting"/>.</summary>
     public bool HasReplies { get; private set; }
+
+    /// <summary>False for a request that only the leader may answer.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static bool MayServe(in Request request) =>
+        request.MaxStalenessMs is not null || (request.Flags & RequestFlags.Stale) != RequestFlags.None;
 
     /// <summary>
     /// Whether a request polls any replica for changes. It may wait for seconds and needs no order: if no replica is reachable it is

@@ -134,7 +134,7 @@ internal sealed class Router : IRequestRouter
         while (Request.TryRead(requests, out call.Request, out int consumed) == OperationStatus.Done)
         {
             call.Encoded = requests[..consumed];
-            if (RefuseForSmallerNode(session, request) is { } tooLarge)
+            if (_admission.Buffers.MayExceedOthers(request) && RefuseForSmallerNode(session, request) is { } tooLarge)
             {
                 session.Asked(request, _nowMicros);
                 session.Refuse(_options.Self, request.Id, tooLarge.Code, tooLarge.Outcome, tooLarge.Detail);
@@ -343,7 +343,8 @@ internal sealed class Router : IRequestRouter
 
         PartitionReplica? replica = _table.LocalReplica(partition);
         replica?.HasLeaderRequests |= replica.IsLeader;
-        if (_replicaReads.TryRead(session, replica, encoded, request, partition, slot, deadlineMicros))
+        bool isForAnyReplica = ReplicaReadServer.MayServe(request);
+        if (isForAnyReplica && _replicaReads.TryRead(session, replica, encoded, request, partition, slot, deadlineMicros))
         {
             return;
         }
@@ -351,6 +352,7 @@ internal sealed class Router : IRequestRouter
         // What a transaction asks for must not wait behind others: they may wait for the transaction.
         bool isOfTransaction = request.Operation.Row().IsStep || session.IsOfTransactions;
         bool waitsForKey = request.Operation is Operation.Await or Operation.AwaitAbsence;
+        NodeId? server = session.IsForwarder ? null : ServerOf(partition);
         if (waitsForKey && replica is { Serves: true })
         {
             replica.Elements.Await(session, encoded, request, slot, _nowMicros, deadlineMicros);
@@ -359,14 +361,13 @@ internal sealed class Router : IRequestRouter
         {
             Execute(ref call, replica, slot, isSpread);
         }
-        else if ((waitsForKey || ReplicaReadServer.IsPoll(request) || isOfTransaction) && !session.IsForwarder)
+        else if ((waitsForKey || (isForAnyReplica && ReplicaReadServer.IsPoll(request)) || isOfTransaction) && !session.IsForwarder)
         {
             // It may wait for seconds, so nothing else must wait behind it.
-            Forwarder.ForwardAside(ServerOf(partition), partition, PendingRequest.Keep(session, encoded, request, deadlineMicros));
+            Forwarder.ForwardAside(server, partition, PendingRequest.Keep(session, encoded, request, deadlineMicros));
         }
         else if (replica is { HasLeftovers: true }
-            || (!session.IsForwarder
-                && (_held.HasBefore(partition) || Forwarder.HoldsBack(partition, ServerOf(partition), encoded.Length))))
+            || (!session.IsForwarder && (_held.HasBefore(partition) || Forwarder.HoldsBack(partition, server, encoded.Length))))
         {
             // Others wait already, perhaps of this session: they go first, even if a leader is known by now.
             _deferrals.Defer(session, encoded, request, partition, deadlineMicros);
@@ -380,7 +381,7 @@ internal sealed class Router : IRequestRouter
 
             Execute(ref call, replica, slot, isSpread);
         }
-        else if (!session.IsForwarder && ServerOf(partition) is { } leader)
+        else if (server is { } leader)
         {
             // Reads that wait here for room must not see what the leader does next.
             if (replica is not null)
@@ -416,7 +417,7 @@ internal sealed class Router : IRequestRouter
     /// <summary>A request that is too large for a smaller node is refused where it enters, so that node never has to receive it.</summary>
     private Fault? RefuseForSmallerNode(EngineSession session, in Request request)
     {
-        if (!_admission.Buffers.MayExceedOthers(request) || _table.Ranges is not { } ranges || session.IsForwarder)
+        if (_table.Ranges is not { } ranges || session.IsForwarder)
         {
             return null;
         }

@@ -105,11 +105,14 @@ internal sealed class HeartbeatReceiver(ITransport transport, PeerHandle peer, P
         }
 
         _plain.Clear();
-        if (_open.Count == 0 && _answers.Count == 0)
+        if (_open.Count > 0 || _answers.Count > 0)
         {
-            return;
+            FlushOpen(single);
         }
+    }
 
+    private void FlushOpen(Action<GroupId, Message> single)
+    {
         foreach (ulong epoch in _open)
         {
             if (_known.Find(epoch) is { } list && AreAnsweredPlainly(list.Heartbeats))

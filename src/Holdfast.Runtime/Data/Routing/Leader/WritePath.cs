@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
@@ -164,7 +165,7 @@ internal sealed class WritePath(
 
     private Disposition? WaitForKeys(in LeaderRequest write, long nowMicros)
     {
-        if (write.Request.Operation == Operation.Resolve && transactions.WithholdsOutcome(StepRequest.BodyOf(write.Request).Id))
+        if (write.Request.Operation == Operation.Resolve && IsOutcomeWithheld(write.Request))
         {
             return Refuse(write, FaultCode.Overloaded, "the transaction is still in progress");
         }
@@ -172,6 +173,9 @@ internal sealed class WritePath(
         bool isFree = write.Replica.Locks.IsIdle && scripts.Reservations.IsEmpty;
         return !isFree && locks.TryQueueForLocks(write, nowMicros) ? Disposition.Taken : null;
     }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private bool IsOutcomeWithheld(in Request resolve) => transactions.WithholdsOutcome(StepRequest.BodyOf(resolve).Id);
 
     private Disposition? CheckReplySize(in LeaderRequest write) => ReplySizeEstimate.IsTooLarge(write.Replica.Machine, write.Request)
         ? Refuse(write, FaultCode.ValueTooLarge, LimitErrors.ReplyTooLong)

@@ -198,6 +198,11 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             return Append(replica, request, slot, out id);
         }
 
+        return AppendInParts(replica, request, slot, out id);
+    }
+
+    private ProposeResult AppendInParts(PartitionReplica replica, in Request request, Slot slot, out EntryId id)
+    {
         ProposeResult result = default;
         id = default;
         Request part = request;
