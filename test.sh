@@ -206,13 +206,23 @@ print_result() {
   fi
 }
 
-# run_job JOB PROJECT FILTER [HANG TIMEOUT]
+# stop_if_hung PID LOG: xunit names the running tests in the log when none has started or finished for too long. The option
+# --blame-hang-timeout would start one more process for each job, and report every test to it.
+stop_if_hung() { grep -q -F '[Long Running Test]' < <(tail -n +1 -f --pid="$1" "$2") && kill "$1"; }
+
+# run_job JOB PROJECT FILTER [HANG TIMEOUT IN SECONDS]
 run_job() {
-  local started=$SECONDS
-  # Given the project instead of its assembly, MSBuild would evaluate all references again.
-  dotnet test "$(assembly_of "$2")" --filter "$3" --blame-hang-timeout "${4:-8min}" --results-directory "$results" \
-    --logger "trx;LogFileName=$1.trx" --logger 'console;verbosity=minimal' >"$results/$1.log" 2>&1 </dev/null &&
-    [ -f "$results/$1.trx" ] && touch "$results/$1.ok"
+  local started=$SECONDS log=$results/$1.log runner
+  # shellcheck disable=SC2094 # the log is followed while it is written
+  (
+    # The tests run in the foreground, or they would inherit an ignored SIGINT.
+    runner=$BASHPID
+    stop_if_hung "$runner" "$log" &
+    # Given the project instead of its assembly, MSBuild would evaluate all references again. The session's timeout ends a hung fixture.
+    exec dotnet test "$(assembly_of "$2")" --filter "$3" --results-directory "$results" \
+      --logger "trx;LogFileName=$1.trx" --logger 'console;verbosity=minimal' \
+      -- xUnit.DiagnosticMessages=true "xUnit.LongRunningTestSeconds=${4:-480}" RunConfiguration.TestSessionTimeout=3600000
+  ) >"$log" 2>&1 </dev/null && [ -f "$results/$1.trx" ] && touch "$results/$1.ok"
   print_result "$1" "$started"
 }
 
@@ -256,7 +266,7 @@ run_background() {
   while includes_extended && [ ! -d "$results/claimed/$end_to_end.Extended.Tools" ]; do sleep 1; done
   for project in "${background[@]}"; do
     [ "$project" != "$simulator" ] || optimize_hot_code
-    ! is_in "$project" "${projects[@]}" || run_job "$project" "$project" "$(filter_of "$project")" 20min
+    ! is_in "$project" "${projects[@]}" || run_job "$project" "$project" "$(filter_of "$project")" 1200
   done
 }
 
