@@ -55,7 +55,7 @@ public class MassExpiryTests
 
         public int Entries { get; private set; }
 
-        public string? Check(World world, SimHost host, IReadOnlyList<GroupFacts> groups)
+        public string? Check(World world, SimHost host, ReadOnlySpan<GroupFacts> groups)
         {
             if (host != leader || scene.Of(leader) is not { } facts || facts.Applied == _before.Applied)
             {

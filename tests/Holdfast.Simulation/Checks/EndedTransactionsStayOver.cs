@@ -12,7 +12,7 @@ public sealed class EndedTransactionsStayOver : IWorldInvariant
     private readonly Dictionary<(GroupId Group, TransactionId Id), LogIndex> _ended = [];
 
     /// <inheritdoc/>
-    public string? Check(World world, SimHost stepped, IReadOnlyList<GroupFacts> groups)
+    public string? Check(World world, SimHost stepped, ReadOnlySpan<GroupFacts> groups)
     {
         // Where most clocks were wrong at once, the end of a transaction is not the same time for all who name it.
         if (world.ClocksLostAt != long.MaxValue)

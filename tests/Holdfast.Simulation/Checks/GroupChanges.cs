@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Holdfast.Simulation;
 
 /// <summary>Finds the replicas of a node that a step changed. Most steps change few or none, and what held for the others still holds.</summary>
@@ -9,7 +11,7 @@ internal sealed class GroupChanges
     private int _boot;
 
     /// <summary>The facts that are not what they were at the last call; all of them for a process that just started.</summary>
-    public IReadOnlyList<GroupFacts> Read(int boot, ISimNode node)
+    public ReadOnlySpan<GroupFacts> Read(int boot, ISimNode node)
     {
         (_before, _now) = (_now, _before);
         if (_boot != boot)
@@ -29,6 +31,6 @@ internal sealed class GroupChanges
             }
         }
 
-        return _changed;
+        return CollectionsMarshal.AsSpan(_changed);
     }
 }

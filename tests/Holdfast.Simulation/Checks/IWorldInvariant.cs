@@ -7,5 +7,5 @@ public interface IWorldInvariant
     /// Called after each step of a node that is up, with the facts of those of its replicas that the step changed: what is broken, in a
     /// sentence, or null.
     /// </summary>
-    string? Check(World world, SimHost stepped, IReadOnlyList<GroupFacts> groups);
+    string? Check(World world, SimHost stepped, ReadOnlySpan<GroupFacts> groups);
 }

@@ -11,7 +11,7 @@ public sealed class LevelsInOrder : IWorldInvariant
     private uint _noted;
 
     /// <inheritdoc/>
-    public string? Check(World world, SimHost stepped, IReadOnlyList<GroupFacts> groups)
+    public string? Check(World world, SimHost stepped, ReadOnlySpan<GroupFacts> groups)
     {
         if (_noted == FeatureLevels.Newest && stepped.MaxFeatureLevel == FeatureLevels.Newest)
         {
@@ -28,7 +28,15 @@ public sealed class LevelsInOrder : IWorldInvariant
             _noted = facts.Group.IsSystem ? Math.Max(_noted, facts.FeatureLevel ?? 0) : _noted;
         }
 
-        return groups.Select(facts => CheckEntries(stepped, facts)).FirstOrDefault(broken => broken is not null);
+        foreach (GroupFacts facts in groups)
+        {
+            if (CheckEntries(stepped, facts) is { } broken)
+            {
+                return broken;
+            }
+        }
+
+        return null;
     }
 
     private string? CheckEntries(SimHost host, GroupFacts facts)

@@ -24,7 +24,7 @@ internal sealed class MergedRounds : IWorldInvariant
     }
 
     /// <inheritdoc/>
-    public string? Check(World world, SimHost stepped, IReadOnlyList<GroupFacts> groups)
+    public string? Check(World world, SimHost stepped, ReadOnlySpan<GroupFacts> groups)
     {
         foreach (GroupFacts facts in groups)
         {

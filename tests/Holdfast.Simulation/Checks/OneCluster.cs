@@ -6,7 +6,7 @@ public sealed class OneCluster : IWorldInvariant
     private readonly Dictionary<SimHost, (ulong Cluster, int Wipes)> _clusters = [];
 
     /// <inheritdoc/>
-    public string? Check(World world, SimHost stepped, IReadOnlyList<GroupFacts> groups)
+    public string? Check(World world, SimHost stepped, ReadOnlySpan<GroupFacts> groups)
     {
         (ulong Cluster, int Wipes) now = (stepped.Node!.Cluster, stepped.Disk.Wipes);
         if (now.Cluster == 0 || (_clusters.TryGetValue(stepped, out (ulong Cluster, int Wipes) before) && before == now))
@@ -15,9 +15,11 @@ public sealed class OneCluster : IWorldInvariant
         }
 
         _clusters[stepped] = now;
-        return _clusters
-            .Where(other => other.Value.Wipes == other.Key.Disk.Wipes && other.Value.Cluster != now.Cluster)
-            .Select(other => $"n{stepped.Index} belongs to cluster {now.Cluster:x16}, and n{other.Key.Index} to {other.Value.Cluster:x16}")
-            .FirstOrDefault();
+        return FindOtherCluster(stepped, now.Cluster);
     }
+
+    private string? FindOtherCluster(SimHost host, ulong cluster) => _clusters
+        .Where(other => other.Value.Wipes == other.Key.Disk.Wipes && other.Value.Cluster != cluster)
+        .Select(other => $"n{host.Index} belongs to cluster {cluster:x16}, and n{other.Key.Index} to {other.Value.Cluster:x16}")
+        .FirstOrDefault();
 }

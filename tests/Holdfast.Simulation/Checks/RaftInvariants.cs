@@ -8,7 +8,7 @@ public sealed class ElectionSafety : IWorldInvariant
     private readonly Dictionary<(GroupId Group, Term Term), ReplicaId> _leaders = [];
 
     /// <inheritdoc/>
-    public string? Check(World world, SimHost stepped, IReadOnlyList<GroupFacts> groups)
+    public string? Check(World world, SimHost stepped, ReadOnlySpan<GroupFacts> groups)
     {
         foreach (GroupFacts facts in groups)
         {
@@ -30,7 +30,7 @@ public sealed class NothingGoesBack : IWorldInvariant
     private readonly Dictionary<(int Host, GroupId Group), (int Boot, GroupFacts Facts)> _last = [];
 
     /// <inheritdoc/>
-    public string? Check(World world, SimHost stepped, IReadOnlyList<GroupFacts> groups)
+    public string? Check(World world, SimHost stepped, ReadOnlySpan<GroupFacts> groups)
     {
         foreach (GroupFacts facts in groups)
         {
@@ -74,7 +74,7 @@ public sealed class CommittedEntriesStay : IWorldInvariant
     private readonly Dictionary<(int Host, GroupId Group), (int Boot, ReplicaId Replica, LogIndex Checked, Term Led)> _seen = [];
 
     /// <inheritdoc/>
-    public string? Check(World world, SimHost stepped, IReadOnlyList<GroupFacts> groups)
+    public string? Check(World world, SimHost stepped, ReadOnlySpan<GroupFacts> groups)
     {
         foreach (GroupFacts facts in groups)
         {
@@ -174,7 +174,7 @@ public sealed class CommittedEntriesStay : IWorldInvariant
 public sealed class LearnersFollowTheCommit : IWorldInvariant
 {
     /// <inheritdoc/>
-    public string? Check(World world, SimHost stepped, IReadOnlyList<GroupFacts> groups)
+    public string? Check(World world, SimHost stepped, ReadOnlySpan<GroupFacts> groups)
     {
         foreach (GroupFacts facts in groups)
         {
@@ -194,7 +194,7 @@ public sealed class EqualStates : IWorldInvariant
     private readonly Dictionary<(GroupId Group, LogIndex Applied), (ulong Hash, int Host)> _hashes = [];
 
     /// <inheritdoc/>
-    public string? Check(World world, SimHost stepped, IReadOnlyList<GroupFacts> groups)
+    public string? Check(World world, SimHost stepped, ReadOnlySpan<GroupFacts> groups)
     {
         foreach (GroupFacts facts in groups)
         {

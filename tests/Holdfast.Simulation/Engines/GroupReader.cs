@@ -28,7 +28,7 @@ internal sealed class GroupReader
 
     private void Read(IReadOnlyList<Replica> replicas, int before, List<GroupFacts> groups)
     {
-        for (int i = before; i < before + replicas.Count; i++)
+        for (int i = before, end = before + replicas.Count; i < end; i++)
         {
             Replica replica = replicas[i - before];
             Sight sight = Look(replica);
@@ -38,7 +38,7 @@ internal sealed class GroupReader
             }
 
             ref (Sight Sight, GroupFacts Facts) read = ref CollectionsMarshal.AsSpan(_read)[i];
-            if (read.Sight != sight)
+            if (!read.Sight.IsSameAs(sight))
             {
                 read = (sight, FactsOf(replica, sight));
             }
@@ -138,5 +138,13 @@ internal sealed class GroupReader
         LogIndex Last,
         LogIndex Commit,
         LogIndex Applied,
-        LogIndex? HeldByLearners);
+        LogIndex? HeldByLearners)
+    {
+        /// <summary>Far cheaper than the generated equality, which compares the members one by one.</summary>
+        public bool IsSameAs(in Sight other) =>
+            ReferenceEquals(Replica, other.Replica) && ReferenceEquals(State, other.State) && ReferenceEquals(Members, other.Members)
+            && Checksum == other.Checksum && IsSound == other.IsSound && IsLoading == other.IsLoading && StateAt == other.StateAt
+            && MembersAt == other.MembersAt && Role == other.Role && Term == other.Term && Last == other.Last
+            && Commit == other.Commit && Applied == other.Applied && HeldByLearners == other.HeldByLearners;
+    }
 }

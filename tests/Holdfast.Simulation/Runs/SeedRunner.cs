@@ -279,7 +279,7 @@ public sealed class SeedRunner : IDisposable
         Expect("a session that never began is not taken for new", taken is null, () => $"{taken}");
 
         IEnumerable<ClientOperation> registers = _history.Operations.Where(o => SharedKeys.IsRegister(o.Key)).TakenApart();
-        LinearizabilityResult result = LinearizabilityChecker.Check(DeadlineBound.Apply(registers, _world.ClocksLostAt));
+        LinearizabilityResult result = LinearizabilityChecker.Check(ToSearch(registers));
         if (result.Broken is not null)
         {
             _world.Fail("linearizability", result.Broken);
@@ -299,10 +299,14 @@ public sealed class SeedRunner : IDisposable
 
         string? wentBack = RevisionOrder.Check(history.Where(o => o.Operation == Operation.Query));
         Expect(nameof(RevisionOrder), wentBack is null, () => wentBack!);
-        LinearizabilityResult result = LinearizabilityChecker.CheckCollections(DeadlineBound.Apply(history, _world.ClocksLostAt));
+        LinearizabilityResult result = LinearizabilityChecker.CheckCollections(ToSearch(history));
         Expect("linearizability of collections", result.Broken is null, () => result.Broken!);
         return result;
     }
+
+    /// <summary>Only the first violation is reported, and the search for an order takes longest in a history that has none.</summary>
+    private IEnumerable<ClientOperation> ToSearch(IEnumerable<ClientOperation> history) =>
+        _world.Violation is null ? DeadlineBound.Apply(history, _world.ClocksLostAt) : [];
 
     private int PartitionOf(string key) => (int)new SlotRanges(_options.World.Partitions)
         .PartitionOf(SlotHash.Of(Encoding.Latin1.GetBytes(key), PartitionBy.Key)).Value;

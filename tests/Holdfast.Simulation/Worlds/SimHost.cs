@@ -14,7 +14,12 @@ public sealed class SimHost
     private readonly Queue<Action<ISimNode>> _held = [];
     private readonly List<Action<SimHost>> _toldOfEnd = [];
     private readonly List<GroupFacts> _groups = [];
+    private readonly Action<ISimNode> _tickInput;
     private (int Boot, long Steps) _groupsAsOf;
+
+    // Most events are ticks and flushes, so each process allocates theirs once.
+    private Action? _tickEvent;
+    private Action? _flushEvent;
     private long _steps;
     private bool _flushScheduled;
     private bool _knewMap;
@@ -29,6 +34,7 @@ public sealed class SimHost
         Joins = joins;
         IsKnown = !joins;
         Clock = new SimClock(world, random, world.Options.MaxClockDrift);
+        _tickInput = node => node.OnTick(Clock.MonotonicMicros);
         Disk = new SimDisk(world, Index, world.Options.DiskBytes, random.Fork());
         Disk.SyncsLie = world.Options.Bug == PlantedBug.AcknowledgesBeforeSync;
     }
@@ -115,6 +121,8 @@ public sealed class SimHost
         }
 
         int boot = ++Boot;
+        _tickEvent = () => Tick(boot);
+        _flushEvent = () => Flush(boot);
         Budget = _world.Limits is null ? null : SmallLimits.DrawBudget(_random);
         SimDiskLanes lanes = new(_world, this, _random.Fork());
 
@@ -179,7 +187,7 @@ public sealed class SimHost
         }
 
         _world.Record(TraceKind.Start, Index, Boot);
-        _world.After(1, () => Tick(boot));
+        _world.After(1, _tickEvent);
     }
 
     /// <summary>The machine loses power: the process ends at once, and with it what its disk had not synced.</summary>
@@ -300,10 +308,10 @@ public sealed class SimHost
         if (!IsPaused)
         {
             _world.Record(TraceKind.Tick, Index);
-            Input(boot, node => node.OnTick(Clock.MonotonicMicros));
+            Input(boot, _tickInput);
         }
 
-        _world.After(Clock.ToWorld(TickMicros) + _random.Next(200), () => Tick(boot));
+        _world.After(Clock.ToWorld(TickMicros) + _random.Next(200), _tickEvent!);
     }
 
     private void ResumeIfDue()
@@ -332,8 +340,7 @@ public sealed class SimHost
         }
 
         _flushScheduled = true;
-        int boot = Boot;
-        _world.After(_random.Chance(0.5) ? 0 : _random.Next(200), () => Flush(boot));
+        _world.After(_random.Chance(0.5) ? 0 : _random.Next(200), _flushEvent!);
     }
 
     private void Flush(int boot)
@@ -382,9 +389,10 @@ public sealed class SimHost
         }
 
         _world.AfterStep(this, node);
-        IsKnown |= node.Map is not null;
-        _knewMap |= node.Map is not null;
-        IsReturning = _knewMap && node.Map is null;
+        bool knowsMap = node.Map is not null;
+        IsKnown |= knowsMap;
+        _knewMap |= knowsMap;
+        IsReturning = _knewMap && !knowsMap;
         HasLeft |= node.HasLeft;
         if (node.HasStopped)
         {

@@ -13,6 +13,7 @@ public sealed class World : IDisposable
 {
     private readonly EventQueue _events = new();
     private readonly List<SimHost> _hosts = [];
+    private readonly List<IWorldInvariant> _invariants = [];
 
     /// <summary>A world in which nothing runs yet.</summary>
     public World(ulong seed, WorldOptions options, ISimNodeFactory factory)
@@ -94,7 +95,7 @@ public sealed class World : IDisposable
     public FaultCounts Faults { get; } = new();
 
     /// <summary>The rules that are checked after every step.</summary>
-    public IList<IWorldInvariant> Invariants { get; } = [];
+    public IList<IWorldInvariant> Invariants => _invariants;
 
     /// <summary>The first rule that was broken; the world stands still from then on.</summary>
     public Violation? Violation { get; private set; }
@@ -195,13 +196,13 @@ public sealed class World : IDisposable
 
     internal void AfterStep(SimHost host, ISimNode node)
     {
-        if (Invariants.Count == 0)
+        if (_invariants.Count == 0)
         {
             return;
         }
 
-        IReadOnlyList<GroupFacts> changed = host.Changes.Read(host.Boot, node);
-        foreach (IWorldInvariant invariant in Invariants)
+        ReadOnlySpan<GroupFacts> changed = host.Changes.Read(host.Boot, node);
+        foreach (IWorldInvariant invariant in _invariants)
         {
             if (invariant.Check(this, host, changed) is { } broken)
             {
