@@ -8,9 +8,6 @@ public sealed class Browser : IAsyncLifetime
     /// <summary>The full browser builds its whole user interface for each profile, even without a window.</summary>
     internal const string Program = "chromium-headless-shell";
 
-    /// <summary>No test uses more. An open page keeps polling the cluster, which slows down all later tests.</summary>
-    private const int MaxOpenPages = 2;
-
     /// <summary>Without these it looks for its maker's servers at each start.</summary>
     private static readonly string[] Quiet =
         ["--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"];
@@ -30,15 +27,29 @@ public sealed class Browser : IAsyncLifetime
         _playwright?.Dispose();
     }
 
-    /// <summary>Opens a page. An error in its scripts fails the test at the next step that it takes.</summary>
+    /// <summary>Opens a page instead of the earlier ones, which would keep polling the cluster and slow down all later tests.</summary>
     internal async Task<IPage> OpenAsync(string address)
     {
-        _browser ??= await LaunchAsync();
-        if (_pages.Count == MaxOpenPages && _pages.Dequeue() is { IsClosed: false } oldest)
+        while (_pages.TryDequeue(out IPage? earlier))
         {
-            await oldest.CloseAsync();
+            await (earlier.IsClosed ? Task.CompletedTask : earlier.CloseAsync());
         }
 
+        return await AddPageAsync(address);
+    }
+
+    /// <summary>Opens a node's console at a screen, such as <c>keys?prefix=users/</c>.</summary>
+    internal Task<IPage> OpenAsync(Cluster cluster, int node, string screen = "overview") => OpenAsync(AddressOf(cluster, node, screen));
+
+    /// <summary>Opens a node's console, and leaves the earlier pages open.</summary>
+    internal Task<IPage> OpenAnotherAsync(Cluster cluster, int node, string screen) => AddPageAsync(AddressOf(cluster, node, screen));
+
+    private static string AddressOf(Cluster cluster, int node, string screen) => $"http://{cluster.AddressOf(node)}/console/#/{screen}";
+
+    /// <summary>An error in the page's scripts fails the test at the next step that it takes.</summary>
+    private async Task<IPage> AddPageAsync(string address)
+    {
+        _browser ??= await LaunchAsync();
         IPage page = await _browser.NewPageAsync();
         _pages.Enqueue(page);
         page.SetDefaultTimeout((float)Patience.Bound.TotalMilliseconds);
@@ -46,9 +57,6 @@ public sealed class Browser : IAsyncLifetime
         await page.GotoAsync(address);
         return page;
     }
-
-    /// <summary>Opens a node's console at a screen, such as <c>keys?prefix=users/</c>.</summary>
-    internal Task<IPage> OpenAsync(Cluster cluster, int node, string screen = "overview") => OpenAsync($"http://{cluster.AddressOf(node)}/console/#/{screen}");
 
     private async Task<IBrowser> LaunchAsync()
     {

@@ -87,7 +87,7 @@ public sealed class KeysTests(SteadyCluster steady, Browser browser)
         }
 
         IPage changes = await browser.OpenAsync(Cluster, 1, "changes?prefix=events/");
-        IPage page = await browser.OpenAsync(Cluster, 0, "keys?key=events/orders");
+        IPage page = await browser.OpenAnotherAsync(Cluster, 0, "keys?key=events/orders");
         ILocator dialog = page.GetByRole(AriaRole.Dialog);
         await Expect(page.Locator("a.key .badge")).ToHaveTextAsync("stream");
         await Expect(Rows(page, "Entries")).ToHaveTextAsync(["3-1itemsalt", "2-1itemrice", "1-1item<b>tea</b>"]);
