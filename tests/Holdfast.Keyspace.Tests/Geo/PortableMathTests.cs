@@ -56,6 +56,9 @@ public sealed class PortableMathTests
     private static void AssertNear(double expected, double actual, double of)
     {
         long apart = BitConverter.DoubleToInt64Bits(expected) - BitConverter.DoubleToInt64Bits(actual);
-        Assert.True(Math.Abs(apart) <= 1, $"of {of:R}: {actual:R} is {apart} units from {expected:R}");
+        if (Math.Abs(apart) > 1)
+        {
+            Assert.Fail($"of {of:R}: {actual:R} is {apart} units from {expected:R}");
+        }
     }
 }

@@ -8,13 +8,14 @@ public sealed class SessionLimitTests : IDisposable
     private const ulong Now = 1_700_000_000_000;
     private const int Big = 1 << 20;
     private static readonly Slot Slot = new(5);
+    private static readonly byte[] BigValue = new byte[Big];
     private readonly KeyspaceArena _arena = new();
     private readonly KeyspaceState _keyspace;
 
     public SessionLimitTests()
     {
         _keyspace = new KeyspaceState(_arena, Collect.Options);
-        _keyspace.Put(Slot, "k"u8, new byte[Big]);
+        _keyspace.Put(Slot, "k"u8, BigValue);
     }
 
     public void Dispose()
@@ -111,7 +112,7 @@ public sealed class SessionLimitTests : IDisposable
         return sequence - 1;
     }
 
-    private static Command PutBig() => Command.Put(Slot, "k"u8, new byte[Big], flags: CommandFlags.ReturnOldValue);
+    private static Command PutBig() => Command.Put(Slot, "k"u8, BigValue, flags: CommandFlags.ReturnOldValue);
 
     private static byte[] Guid(ulong number)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
@@ -12,8 +13,8 @@ internal sealed class Model
 
     public ulong Revision { get; private set; }
 
-    /// <summary>Every change there ever was.</summary>
-    public List<Told> Changes { get; private init; } = [];
+    /// <summary>Every change there ever was. Clones share the list, because each batch makes one.</summary>
+    public ImmutableList<Told> Changes { get; private set; } = [];
 
     public ulong Time { get; private set; }
 
@@ -26,7 +27,7 @@ internal sealed class Model
         Entries = new(Entries, ByteOrder.Instance),
         Revision = Revision,
         Time = Time,
-        Changes = [.. Changes],
+        Changes = Changes,
     };
 
     public void Stamp(ulong time) => Time = Math.Max(Time, time);
@@ -58,7 +59,7 @@ internal sealed class Model
             }
 
             Entries[key] = new(slot, ++Revision, deadline, value);
-            Changes.Add(new(ChangeKind.Put, Revision, deadline, key, value));
+            Changes = Changes.Add(new(ChangeKind.Put, Revision, deadline, key, value));
         }
     }
 
@@ -172,14 +173,15 @@ internal sealed class Model
     /// <summary>What changed after a revision belongs together, unless it is one change alone. A key that expired does so by itself.</summary>
     public void Join(ulong after)
     {
-        int[] joined = [.. Enumerable.Range(0, Changes.Count).Reverse().TakeWhile(i => Changes[i].Revision > after).Where(i => Changes[i].Kind != ChangeKind.Expire)];
+        int first = Changes.FindLastIndex(change => change.Revision <= after) + 1;
+        int[] joined = [.. Enumerable.Range(first, Changes.Count - first).Where(i => Changes[i].Kind != ChangeKind.Expire)];
         foreach (int i in joined.Length > 1 ? joined : [])
         {
-            Changes[i] = Changes[i] with { Transaction = new TransactionId(0, after + 1) };
+            Changes = Changes.SetItem(i, Changes[i] with { Transaction = new TransactionId(0, after + 1) });
         }
     }
 
-    private void Tell(ChangeKind kind, ulong revision, byte[] key) => Changes.Add(new(kind, revision, 0, key, []));
+    private void Tell(ChangeKind kind, ulong revision, byte[] key) => Changes = Changes.Add(new(kind, revision, 0, key, []));
 
     public sealed record Entry(Slot Slot, ulong Revision, ulong Deadline, byte[] Value);
 }

@@ -37,8 +37,8 @@ public class PlacementPlannerTests
                 try
                 {
                     PlannerChecks.AssertSound(nodes, next, replicas);
-                    Assert.Equal(next, PlacementPlanner.Of(nodes, replicas, next));
-                    Assert.Equal(next, PlacementPlanner.Of([.. nodes.AsEnumerable().Reverse()], replicas, plan));
+                    PlannerChecks.AssertSame(next, PlacementPlanner.Of(nodes, replicas, next));
+                    PlannerChecks.AssertSame(next, PlacementPlanner.Of([.. nodes.AsEnumerable().Reverse()], replicas, plan));
                 }
                 catch (Exception failure)
                 {

@@ -35,6 +35,15 @@ internal static class PlannerChecks
         }
     }
 
+    /// <summary>Fails unless the plans are equal. Xunit compares nested lists slowly, so it only describes a difference.</summary>
+    public static void AssertSame(IReadOnlyList<IReadOnlyList<NodeId>> expected, IReadOnlyList<IReadOnlyList<NodeId>> actual)
+    {
+        if (expected.Count != actual.Count || expected.Zip(actual).Any(pair => !pair.First.SequenceEqual(pair.Second)))
+        {
+            Assert.Equal(expected, actual);
+        }
+    }
+
     /// <summary>How many replicas are on nodes that didn't hold them before.</summary>
     public static int Moved(IReadOnlyList<IReadOnlyList<NodeId>> before, IReadOnlyList<IReadOnlyList<NodeId>> after) =>
         after.Zip(before, (now, then) => now.Except(then).Count()).Sum();

@@ -111,5 +111,8 @@ public sealed class FakeConnection : IRespOutput, IDisposable
 
     /// <summary>A command as an array of bulk strings.</summary>
     public static string Encode(params string[] arguments) =>
-        $"*{arguments.Length}\r\n" + string.Concat(arguments.Select(argument => $"${argument.Length}\r\n{argument}\r\n"));
+        string.Concat((string[])[$"*{arguments.Length}\r\n", .. arguments.SelectMany(PartsOf)]);
+
+    // Arguments can have many megabytes, so they are copied only once.
+    private static string[] PartsOf(string argument) => [$"${argument.Length}\r\n", argument, "\r\n"];
 }

@@ -11,6 +11,8 @@ internal sealed class TestNetwork
     private readonly HashSet<string> _cutOff = [];
     private readonly PriorityQueue<Transit, (long DueMicros, int Order)> _delayed = new();
     private readonly Dictionary<(string From, string To), long> _partlySent = [];
+    private readonly Dictionary<(string From, string To), long> _arrivedInStep = [];
+    private readonly HashSet<(string From, string To)> _busyInStep = [];
     private long _nowMicros;
 
     /// <summary>How much longer than a step a frame takes from one address to another.</summary>
@@ -105,27 +107,27 @@ internal sealed class TestNetwork
             _frames.Enqueue(_delayed.Dequeue());
         }
 
-        var arrived = new Dictionary<(string From, string To), long>();
-        var busy = new HashSet<(string From, string To)>();
+        _arrivedInStep.Clear();
+        _busyInStep.Clear();
         for (int remaining = _frames.Count; remaining > 0; remaining--)
         {
             Transit transit = _frames.Dequeue();
             (TestMachine from, string to, _, byte[] frame) = transit;
-            long before = arrived.GetValueOrDefault((from.Address, to));
+            long before = _arrivedInStep.GetValueOrDefault((from.Address, to));
             if (IsConnected(from.Address, to)
-                && ((frame.Length > SlowBytes && before >= Bandwidth(from.Address, to)) || !TrySendRest(transit, busy)))
+                && ((frame.Length > SlowBytes && before >= Bandwidth(from.Address, to)) || !TrySendRest(transit)))
             {
                 _frames.Enqueue(transit);
             }
             else if (IsConnected(from.Address, to))
             {
-                arrived[(from.Address, to)] = before + frame.Length;
+                _arrivedInStep[(from.Address, to)] = before + frame.Length;
                 Find(to)!.Receive(frame, nowMicros);
             }
         }
     }
 
-    private bool TrySendRest(Transit transit, HashSet<(string From, string To)> busy)
+    private bool TrySendRest(Transit transit)
     {
         (string From, string To) link = (transit.From.Address, transit.To);
         if (BytesPerStep is not { } bytes || transit.Lane == TransportLane.Liveness)
@@ -133,9 +135,9 @@ internal sealed class TestNetwork
             return true;
         }
 
-        if (transit.Frame.Length <= SlowBytes || !busy.Add(link))
+        if (transit.Frame.Length <= SlowBytes || !_busyInStep.Add(link))
         {
-            return !busy.Contains(link);
+            return !_busyInStep.Contains(link);
         }
 
         _partlySent[link] = _partlySent.GetValueOrDefault(link) + bytes;

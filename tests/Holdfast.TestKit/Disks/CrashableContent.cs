@@ -1,27 +1,20 @@
-using System.Runtime.InteropServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.TestKit;
 
 /// <summary>The bytes of a file: as readers see them, as the disk has them, and the changes in between.</summary>
-internal sealed class CrashableContent
+internal sealed class CrashableContent(ZeroPaddedBytes bytes)
 {
     private const int SectorBytes = 512;
     private readonly List<(long Offset, byte[]? Data)> _unsynced = [];
-    private readonly List<byte> _durable;
-    private List<byte> _visible;
+    private readonly ZeroPaddedBytes _durable = bytes.Copy();
 
-    public CrashableContent(ReadOnlySpan<byte> bytes)
-    {
-        _visible = [.. bytes];
-        _durable = [.. bytes];
-    }
+    public long Length => Visible.Length;
 
-    public long Length => _visible.Count;
+    public ZeroPaddedBytes Visible { get; private set; } = bytes;
 
-    public ReadOnlySpan<byte> Visible => CollectionsMarshal.AsSpan(_visible);
-
-    public void Write(long offset, ReadOnlySpan<byte> data) => Change(offset, data.ToArray());
+    /// <summary>Keeps the array, which the caller must not change.</summary>
+    public void Write(long offset, byte[] data) => Change(offset, data);
 
     public void SetLength(long length) => Change(length, data: null);
 
@@ -40,8 +33,8 @@ internal sealed class CrashableContent
 
     public void Corrupt(long offset, byte mask)
     {
-        _visible[(int)offset] ^= mask;
-        _durable[(int)offset] ^= mask;
+        Visible.Flip(offset, mask);
+        _durable.Flip(offset, mask);
     }
 
     /// <summary>Of what was not synced, each change survives whole, not at all, up to some byte, or in some of its sectors.</summary>
@@ -66,7 +59,7 @@ internal sealed class CrashableContent
         }
 
         _unsynced.Clear();
-        _visible = [.. _durable];
+        Visible = _durable.Copy();
     }
 
     private void ApplySomeSectors(long offset, byte[]? data, SeededRandom random)
@@ -82,17 +75,19 @@ internal sealed class CrashableContent
 
     private void Change(long offset, byte[]? data)
     {
-        Apply(_visible, offset, data);
+        Apply(Visible, offset, data);
         _unsynced.Add((offset, data));
     }
 
-    private static void Apply(List<byte> bytes, long offset, byte[]? data)
+    private static void Apply(ZeroPaddedBytes file, long offset, byte[]? data)
     {
-        int oldLength = bytes.Count;
-        int length = checked((int)(data is null ? offset : Math.Max(oldLength, offset + data.Length)));
-        CollectionsMarshal.SetCount(bytes, length);
-        Span<byte> content = CollectionsMarshal.AsSpan(bytes);
-        content[Math.Min(oldLength, length)..].Clear();
-        data.AsSpan().CopyTo(content[(int)offset..]);
+        if (data is null)
+        {
+            file.SetLength(offset);
+        }
+        else
+        {
+            file.Write(offset, data);
+        }
     }
 }

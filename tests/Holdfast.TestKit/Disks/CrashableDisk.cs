@@ -82,19 +82,14 @@ public sealed class CrashableDisk : IDisk
         var copy = new CrashableDisk();
         foreach (string name in Names)
         {
-            copy.Plant(name, _names[name].Visible);
+            copy.Plant(name, new CrashableContent(_names[name].Visible.Copy()));
         }
 
         return copy;
     }
 
     /// <summary>Puts a file there as if it had always been there.</summary>
-    public void Plant(string name, ReadOnlySpan<byte> bytes)
-    {
-        var content = new CrashableContent(bytes);
-        _names[name] = content;
-        _durableNames[name] = content;
-    }
+    public void Plant(string name, ReadOnlySpan<byte> bytes) => Plant(name, new CrashableContent(new ZeroPaddedBytes(bytes)));
 
     /// <summary>Takes a file away as if it had never been there.</summary>
     public void Lose(string name)
@@ -113,7 +108,7 @@ public sealed class CrashableDisk : IDisk
         }
 
         RequireRoom(name, allocate);
-        var content = new CrashableContent([]);
+        var content = new CrashableContent(new ZeroPaddedBytes([]));
         content.SetLength(allocate);
         Change(new NameChange(name, content));
         return new CrashableFile(this, name, content);
@@ -196,6 +191,12 @@ public sealed class CrashableDisk : IDisk
         }
 
         content.Sync();
+    }
+
+    private void Plant(string name, CrashableContent content)
+    {
+        _names[name] = content;
+        _durableNames[name] = content;
     }
 
     private CrashableContent Content(string name, string operation) =>

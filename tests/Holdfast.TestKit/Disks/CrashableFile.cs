@@ -17,34 +17,16 @@ internal sealed class CrashableFile(CrashableDisk disk, string name, CrashableCo
         }
     }
 
-    public void Write(long offset, ReadOnlySpan<byte> data)
-    {
-        RequireOpen();
-        disk.RequireRoom(name, offset + data.Length - content.Length);
-        try
-        {
-            disk.Step();
-        }
-        catch (PowerLossException)
-        {
-            // The write was on its way: some of it may have come down.
-            content.Write(offset, data);
-            throw;
-        }
+    public void Write(long offset, ReadOnlySpan<byte> data) => WriteCopy(offset, data.ToArray());
 
-        content.Write(offset, data);
-    }
-
-    public void WriteAround(long offset, ReadOnlySpan<byte> data) => Write(offset, AlignedWrite.Pad(offset, data, Length));
+    public void WriteAround(long offset, ReadOnlySpan<byte> data) => WriteCopy(offset, AlignedWrite.Pad(offset, data, Length));
 
     public void Prewrite() => disk.Prewrites++;
 
     public int Read(long offset, Span<byte> buffer)
     {
         RequireOpen();
-        int count = (int)Math.Clamp(content.Length - offset, 0, buffer.Length);
-        content.Visible.Slice((int)Math.Min(offset, content.Length), count).CopyTo(buffer);
-        return count;
+        return content.Visible.Read(offset, buffer);
     }
 
     public void SetLength(long length)
@@ -62,6 +44,24 @@ internal sealed class CrashableFile(CrashableDisk disk, string name, CrashableCo
     }
 
     public void Dispose() => _closed = true;
+
+    private void WriteCopy(long offset, byte[] data)
+    {
+        RequireOpen();
+        disk.RequireRoom(name, offset + data.Length - content.Length);
+        try
+        {
+            disk.Step();
+        }
+        catch (PowerLossException)
+        {
+            // The write was on its way: some of it may have come down.
+            content.Write(offset, data);
+            throw;
+        }
+
+        content.Write(offset, data);
+    }
 
     private void RequireOpen() =>
         Invariant.Require(!_closed && _openedAfter == disk.Stops, $"{name} is used while it is open");

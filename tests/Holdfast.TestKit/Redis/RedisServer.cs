@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text;
@@ -102,7 +103,7 @@ public sealed class RedisServer : IDisposable
             catch (SocketException) when (!_process.HasExited && waited.Elapsed < TimeSpan.FromSeconds(30))
             {
                 socket.Dispose();
-                Thread.Yield();
+                Thread.Sleep(5);
             }
         }
     }
@@ -111,19 +112,19 @@ public sealed class RedisServer : IDisposable
     public static string Exchange(Socket socket, string input, string end)
     {
         socket.Send(Encoding.Latin1.GetBytes(input));
-        StringBuilder output = new();
-        byte[] buffer = new byte[65536];
-        while (end.Length == 0 || !output.ToString().EndsWith(end, StringComparison.Ordinal))
+        byte[] endBytes = Encoding.Latin1.GetBytes(end);
+        ArrayBufferWriter<byte> output = new();
+        while (end.Length == 0 || !output.WrittenSpan.EndsWith(endBytes))
         {
-            int read = socket.Receive(buffer);
+            int read = socket.Receive(output.GetSpan(1024));
             if (read == 0)
             {
-                return output + "<closed>";
+                return Encoding.Latin1.GetString(output.WrittenSpan) + "<closed>";
             }
 
-            output.Append(Encoding.Latin1.GetString(buffer, 0, read));
+            output.Advance(read);
         }
 
-        return output.ToString()[..^end.Length];
+        return Encoding.Latin1.GetString(output.WrittenSpan[..^end.Length]);
     }
 }

@@ -143,9 +143,9 @@ public sealed class GrowingTests : IDisposable
 
     /// <summary>Whether the cluster has so many nodes, and each partition so many replicas, all of them well and where they should be.</summary>
     private bool IsSettled(int nodes, int replicas) =>
-        View.Nodes.Count == nodes
-        && View.Placement is { Moves.Count: 0 }
-        && View.Partitions.All(partition => partition.State == PartitionState.Ok && partition.Replicas.Count == replicas);
+        View is { Placement.Moves.Count: 0 } view
+        && view.Nodes.Count == nodes
+        && view.Partitions.All(partition => partition.State == PartitionState.Ok && partition.Replicas.Count == replicas);
 
     private void Write(int count)
     {

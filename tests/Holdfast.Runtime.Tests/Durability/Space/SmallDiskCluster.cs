@@ -143,7 +143,11 @@ internal sealed class SmallDiskCluster : IDisposable
         foreach (string key in keys)
         {
             KeptReply reply = Ask(1, id => Fakes.Requests.Get(id, key));
-            Assert.True(reply.IsDone, $"{key}: {reply.Fault}; {this}");
+            if (!reply.IsDone)
+            {
+                Assert.Fail($"{key}: {reply.Fault}; {this}");
+            }
+
             Assert.Equal(ValueOf(key), reply.Payload);
         }
     }
