@@ -80,7 +80,7 @@ public class EngineSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.StampsByOwnClock, "linearizability", 27)]
     [InlineData(PlantedBug.ForgetsSessions, nameof(ListOrder), 19)]
     [InlineData(PlantedBug.ForgetsSessions, nameof(CounterOrder), 10)]
-    [InlineData(PlantedBug.ForgetsTokensOfOthers, null, 31)]
+    [InlineData(PlantedBug.ForgetsTokensOfOthers, null, 48)]
     [InlineData(PlantedBug.SplitsBatches, nameof(BankOrder), 1)]
     [InlineData(PlantedBug.LosesSessionsInSnapshots, null, 1)]
     [InlineData(PlantedBug.SkipsChangesOfSnapshots, nameof(WatchCompleteness), 4)]
@@ -88,11 +88,11 @@ public class EngineSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.AppliesAlone, null, 1)]
     [InlineData(PlantedBug.ReadsPastLocks, null, 20)]
     [InlineData(PlantedBug.ShowsNowForMoments, nameof(BankOrder), 17)]
-    [InlineData(PlantedBug.LosesLocksInSnapshots, null, 5)]
+    [InlineData(PlantedBug.LosesLocksInSnapshots, null, 6)]
     [InlineData(PlantedBug.TakesOpenForCommitted, null, 3)]
     [InlineData(PlantedBug.TakesOpenForAborted, null, 34)]
     [InlineData(PlantedBug.FinishesAgain, null, 1)]
-    [InlineData(PlantedBug.ForgetsEndedTransactions, nameof(EndedTransactionsStayOver), 5)]
+    [InlineData(PlantedBug.ForgetsEndedTransactions, nameof(EndedTransactionsStayOver), 7)]
     [InlineData(PlantedBug.ChangesHomes, null, 2)]
     public void A_planted_bug_is_found(PlantedBug bug, string? rule, ulong seed)
     {

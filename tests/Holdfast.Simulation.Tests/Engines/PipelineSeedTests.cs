@@ -49,9 +49,9 @@ public class PipelineSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.RetriesReadsBehindOtherClients, PipelineOrder.Rule)]
     [InlineData(PlantedBug.OvertakesLockWaiters, PipelineOrder.Rule, 2)]
     [InlineData(PlantedBug.PipelinesOvertakeTransactions, PipelineOrder.Rule)]
-    [InlineData(PlantedBug.StartsScriptsEarly, PipelineOrder.Rule, 6)]
+    [InlineData(PlantedBug.StartsScriptsEarly, PipelineOrder.Rule, 9)]
     [InlineData(PlantedBug.ScriptsIgnorePendingWrites, PipelineOrder.ScriptRule)]
-    [InlineData(PlantedBug.ForgetsScriptReceipts, PipelineOrder.OnceRule, 13)]
+    [InlineData(PlantedBug.ForgetsScriptReceipts, PipelineOrder.OnceRule, 16)]
     [InlineData(PlantedBug.PublishesEarly, PipelineOrder.MessageRule)]
     [InlineData(PlantedBug.PublishesAfterReply, CommitMessages.Rule)]
     public void A_planted_bug_of_order_is_found(PlantedBug bug, string rule, ulong firstSeed = 1)

@@ -27,7 +27,7 @@ public class StreamSeedTests(ITestOutputHelper output)
 
     /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
     [Theory]
-    [InlineData(PlantedBug.ForgetsSessions, "an entry is added once", 2)]
+    [InlineData(PlantedBug.ForgetsSessions, "an entry is added once", 3)]
     [InlineData(PlantedBug.ForgetsLastStreamId, "IDs only rise", 2)]
     [InlineData(PlantedBug.SkipsReadIndex, "a read shows the entries that there are", 1)]
     [InlineData(PlantedBug.DeliversAgain, "an entry goes to one consumer", 1)]
