@@ -103,7 +103,7 @@ public sealed class RedisServer : IDisposable
             catch (SocketException) when (!_process.HasExited && waited.Elapsed < TimeSpan.FromSeconds(30))
             {
                 socket.Dispose();
-                Thread.Sleep(5);
+                _process.WaitForExit(5);
             }
         }
     }
