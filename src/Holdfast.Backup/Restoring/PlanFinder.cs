@@ -53,8 +53,19 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
             .LastOrDefaultAsync(
                 point => name == BackupNames.PointName(point.Id) || name == $"before-{BackupNames.CauseOf(point.Id)}", cancellation)
             ?? throw new NoBackupException($"cluster {cluster} has no restore point '{name}': see holdfast backup list");
-        return await PlanOfAsync(found, cancellation)
-            ?? throw new NoBackupException($"{store.Place} has no complete backup from before the restore point '{name}'");
+        if (await PlanOfAsync(found, cancellation) is { } plan)
+        {
+            return plan;
+        }
+
+        // The earlier state may be hours old, so the operator has to choose it.
+        DateTimeOffset time = (await ManifestFiles.ReadAsync(store, found.Name, cancellation)).Time;
+        RestorePlan? earlier = await FollowAsync(time, static part => !part.IsForUndo, [], null, cancellation);
+        throw new NoBackupException(earlier is null
+            ? $"{store.Place} has no complete backup from before the restore point '{name}'"
+            : $"the backups have a gap before the restore point '{name}', because changes were lost and no new full backup was complete; "
+                + $"the last state before the gap is that of {earlier.Time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}: to restore it, "
+                + "pass this time to --at");
     }
 
     /// <summary>The plan for the named restore point of exactly this time, as copied from the list; null when there is none.</summary>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
@@ -246,6 +247,28 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
         await Assert.ThrowsAsync<ChangesLostException>(() => _work.StepAsync(default));
         Assert.False(Assert.Single(await PointsAsync()).IsExact);
         Assert.Equal(["a=1"], await RestoreElsewhereAsync(new RestoreOptions { Point = "before-clear" }));
+    }
+
+    [Fact]
+    public async Task A_point_in_a_gap_of_the_backups_names_the_last_state_before_the_gap()
+    {
+        _cluster.Put("a", "1");
+        await _work.StepAsync(default);
+        _cluster.Put("b", "2");
+        _cluster.LoseHistory();
+        await Assert.ThrowsAsync<ChangesLostException>(() => _work.StepAsync(default));
+        _store.BeforeWrite =
+            name => name.Contains("/pairs/", StringComparison.Ordinal) ? new TaskCompletionSource().Task : Task.CompletedTask;
+        await _work.BeginCopyAsync(default);
+        _cluster.Clear("");
+        await _work.StepAsync(default);
+
+        NoBackupException refused =
+            await Assert.ThrowsAsync<NoBackupException>(() => RestoreElsewhereAsync(new RestoreOptions { Point = "before-clear" }));
+
+        string offered = refused.Message.Split("is that of ")[1].Split(": ")[0];
+        var at = DateTimeOffset.Parse(offered, CultureInfo.InvariantCulture);
+        Assert.Equal(["a=1"], await RestoreElsewhereAsync(new RestoreOptions { At = at }));
     }
 
     [Theory]
