@@ -163,24 +163,12 @@ public sealed class SeedRunner : IDisposable
             () => $"{_history.Acknowledged} of {_history.Operations.Count} operations acknowledged\n{ExplainNodes()}");
         _clients.ForEach(c => c.Stop());
         _world.RunUntil(() => _clients.TrueForAll(c => c.IsIdle), _world.Now + (8 * VirtualTime.Second));
-
-        // A copy then takes many seconds, and one write can exceed all the log that the budget keeps for it.
-        bool copiesNeedQuiet = _world.Options is { HasMixedTiming: true, HasSmallLimits: true };
-        if (copiesNeedQuiet)
-        {
-            _sides.ForEach(side => side.End());
-        }
-
         Expect(
             "all nodes and replicas are in their places in calm",
             !_world.Factory.Supports(FaultKind.ReplicaMove) || _world.RunUntil(() => Membership.Missing(_world) is null, _world.Now + _options.MendMicros, every: 100 * VirtualTime.Millisecond),
             () => $"{Membership.Missing(_world)}\n{ExplainNodes()}");
 
-        if (!copiesNeedQuiet)
-        {
-            _sides.ForEach(side => side.End());
-        }
-
+        _sides.ForEach(side => side.End());
         CheckWaiting();
         string[] keys = _history.Operations.SelectMany(KeysToRead).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToArray();
         SimClient reader = new(_world, _history, _options.Clients, new ReadEach(_options.Clients, keys), _world.Random.Fork());
