@@ -218,7 +218,9 @@ public sealed class RaftNode
     /// <summary>The state machine is at <paramref name="index"/>.</summary>
     /// <param name="index">The last entry that was applied.</param>
     /// <param name="maxBytesForVoters">Raises <see cref="RaftOptions.MaxLogBytes"/>, unless the log is kept for a copy.</param>
-    public void AppliedTo(LogIndex index, long maxBytesForVoters = 0) => _replica.AppliedTo(index, maxBytesForVoters);
+    /// <param name="keepAfter">The entries after this one stay, whatever their size. The caller must then limit its proposals.</param>
+    public void AppliedTo(LogIndex index, long maxBytesForVoters = 0, LogIndex? keepAfter = null) =>
+        _replica.AppliedTo(index, maxBytesForVoters, keepAfter);
 
     /// <summary>
     /// Forgets the entries in memory up to <paramref name="upTo"/>, which must be applied. A follower that needs them gets a

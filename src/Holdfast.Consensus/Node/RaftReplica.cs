@@ -280,13 +280,14 @@ internal sealed class RaftReplica
     }
 
     /// <summary>The state machine is at <paramref name="index"/>; the log in memory stays within its bounds.</summary>
-    public void AppliedTo(LogIndex index, long maxBytesForVoters)
+    public void AppliedTo(LogIndex index, long maxBytesForVoters, LogIndex? keepAfter)
     {
         Log.AppliedTo(index);
 
         // The size of the log decides whether writers are throttled for a copy, so a voter that is down must not add to it then.
         long maxBytes = Math.Max(Options.MaxLogBytes, HeldByCopies is null ? maxBytesForVoters : 0);
-        Compact(Log.IndexToForget(HeldByAll, Options.MinLogBytes, maxBytes, HeldByCopies, Options.MaxLogBytesForCopies));
+        LogIndex upTo = Log.IndexToForget(HeldByAll, Options.MinLogBytes, maxBytes, HeldByCopies, Options.MaxLogBytesForCopies);
+        Compact(LogIndex.Min(upTo, keepAfter ?? upTo));
     }
 
     /// <summary>Forgets entries in memory.</summary>

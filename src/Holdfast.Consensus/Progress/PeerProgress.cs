@@ -60,8 +60,8 @@ internal sealed class PeerProgress
     /// <summary>Whether it has a vote in the configuration in force.</summary>
     public bool IsVoter { get; set; }
 
-    /// <summary>Whether it is a voter that needs one snapshot after another, because the log moves on during each.</summary>
-    public bool IsOutrun => IsVoter && _snapshotAttempts >= OutrunAttempts;
+    /// <summary>Whether it needs one snapshot after another, because the log moves on during each.</summary>
+    public bool IsOutrun => _snapshotAttempts >= OutrunAttempts;
 
     /// <summary>Whether it is sent to at once (<see cref="PromptPeers"/>).</summary>
     public bool IsPrompt { get; set; }
@@ -157,8 +157,8 @@ internal sealed class PeerProgress
         return true;
     }
 
-    /// <summary>It has been sent the whole log.</summary>
-    public void CaughtUp() => _snapshotAttempts = 0;
+    /// <summary>It has been sent the whole log. A learner's copy isn't finished until it votes.</summary>
+    public void CaughtUp() => _snapshotAttempts = IsVoter ? 0 : _snapshotAttempts;
 
     /// <summary>
     /// It refused an append after <paramref name="refused"/>; the logs could meet at <paramref name="meeting"/>. Late answers to

@@ -71,7 +71,7 @@ internal sealed class ProgressTable
     {
         foreach (PeerProgress peer in _peers)
         {
-            if (peer.IsOutrun && peer.HeardAt > heardAfter)
+            if (peer is { IsVoter: true, IsOutrun: true } && peer.HeardAt > heardAfter)
             {
                 return true;
             }

@@ -25,7 +25,8 @@ public enum ProgressState : byte
 /// <param name="IsVoter">Whether it has a vote.</param>
 /// <param name="RecentlyActive">Whether it was heard from within the longest election timeout.</param>
 /// <param name="SnapshotOffset">While it gets a snapshot: how many bytes of it are there.</param>
-/// <param name="IsOutrun">Whether it is a voter that needs one snapshot after another, because the log moves on during each.</param>
+/// <param name="IsOutrun">Whether it needs one snapshot after another, because the log moves on during each.</param>
+/// <param name="SnapshotIndex">The last entry of the snapshot that it gets; null until one is chosen.</param>
 public readonly record struct ReplicaProgress(
     ReplicaId Replica,
     ProgressState State,
@@ -36,7 +37,8 @@ public readonly record struct ReplicaProgress(
     bool IsVoter,
     bool RecentlyActive,
     ulong SnapshotOffset,
-    bool IsOutrun = false)
+    bool IsOutrun = false,
+    LogIndex? SnapshotIndex = null)
 {
     /// <summary>One line: <c>2 Replicate match=7 next=8 commit=6 inflight=0</c>, then what is out of the ordinary.</summary>
     public override string ToString() =>

@@ -41,7 +41,8 @@ internal sealed class Replicator(RaftReplica replica)
         }
 
         // Without the log after it, another snapshot would be sent in vain, unless the group is idle or needs this voter for its quorum.
-        bool lacksLog = request.Meta is null && peer is { IsOutrun: true, State: ProgressState.Snapshot } && !replica.ServesOutrunVoters;
+        bool lacksLog = request.Meta is null && !replica.ServesOutrunVoters
+            && peer is { IsVoter: true, IsOutrun: true, State: ProgressState.Snapshot };
         if (!lacksLog || !peer.TryPostponeSnapshot(log.Commit, replica.Now))
         {
             ready.SnapshotReadList.Add(request);

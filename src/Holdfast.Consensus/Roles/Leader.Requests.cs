@@ -88,7 +88,8 @@ internal sealed partial class Leader
         peer.IsVoter,
         IsActive(peer),
         peer.Snapshot?.Offset ?? 0,
-        peer.IsOutrun))];
+        peer.IsOutrun,
+        peer.Snapshot?.Meta?.Id.Index))];
 
     /// <summary>Whether a voter that replies is outrun.</summary>
     public bool HasOutrunVoter => Peers.HasOutrunVoter(heardAfter: Replica.Now - Replica.Options.CopySilenceTicks);

@@ -7,7 +7,8 @@ namespace Holdfast.Runtime.Control.Membership;
 
 /// <summary>
 /// Throttles the writers of a partition that outrun a replica's copy of it. The log after the copy's snapshot is kept only up to a limit,
-/// and beyond that the copy would restart, perhaps forever. Writes are applied at once, but their replies are delayed (docs/adr/0031).
+/// and beyond that the copy restarts. Writes are applied at once, but their replies are delayed. If a copy restarts again and again all
+/// the same, its log is kept, and writes stop at the limit (docs/adr/0031).
 /// </summary>
 /// <param name="clock">The time.</param>
 /// <param name="maxLogBytes">The most log that is kept for copies.</param>
@@ -26,10 +27,16 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     private long? _heldBackMicros;
 
     /// <summary>Whether writers had to wait lately.</summary>
-    public bool SlowsWriters => clock.Micros - _heldBackMicros < ToldMicros;
+    public bool SlowsWriters => StopsWrites || clock.Micros - _heldBackMicros < ToldMicros;
 
-    /// <summary>Whether so many answers are held back that writes have to wait before they are proposed.</summary>
-    public bool IsFull => _bytesPerSecond is { } rate && OwedBytes(rate) > rate * MostOwedSeconds;
+    /// <summary>Whether writes that can be queued have to wait before they are proposed.</summary>
+    public bool IsFull => StopsWrites || (_bytesPerSecond is { } rate && OwedBytes(rate) > rate * MostOwedSeconds);
+
+    /// <summary>Whether the log for an outrun replica has exceeded its limit, so that no write may start until it has caught up.</summary>
+    public bool StopsWrites { get; private set; }
+
+    /// <summary>The first position of an outrun replica whose copy advances. The log after it must not be dropped.</summary>
+    public LogIndex? KeepsLogAfter { get; private set; }
 
     /// <summary>Whether a copy advanced at the last look.</summary>
     public bool HasAdvancingCopy { get; private set; }
@@ -41,7 +48,9 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     public void Look(PartitionReplica replica, SnapshotTaker taker)
     {
         bool servesVoters = replica.Raft is { ServesOutrunVoters: true, HasOutrunVoter: true };
-        HasAdvancingCopy = HasAdvancingVoter = false;
+        bool wasStopped = StopsWrites;
+        HasAdvancingCopy = HasAdvancingVoter = StopsWrites = false;
+        KeepsLogAfter = null;
         if (!replica.IsLeader || (replica.Raft.Configuration.Learners.Count == 0 && !servesVoters))
         {
             End();
@@ -62,9 +71,18 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
                 _speeds.Add(follower.Replica, speed = new CopySpeed());
             }
 
-            speed.See(CopyStep.Of(replica, follower, taker), clock.Micros);
-            HasAdvancingCopy |= speed.IsAdvancing(clock.Micros);
-            HasAdvancingVoter |= follower.IsVoter && speed.IsAdvancing(clock.Micros);
+            CopyStep? step = CopyStep.Of(replica, follower, taker);
+            speed.See(step, clock.Micros);
+            if (speed.IsAdvancing(clock.Micros))
+            {
+                HasAdvancingCopy = true;
+                HasAdvancingVoter |= follower.IsVoter;
+                if (follower.IsOutrun)
+                {
+                    KeepLogFor(step!.Value, replica.Raft, wasStopped);
+                }
+            }
+
             double? left = speed.LeftToWriters(maxLogBytes, _bytesPerSecond is not null, clock.Micros);
             least = least < left ? least : left ?? least;
         }
@@ -72,6 +90,15 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
         _owedBytes = _bytesPerSecond is { } before && least is not null ? OwedBytes(before) : 0;
         _settledMicros = clock.Micros;
         _bytesPerSecond = least;
+    }
+
+    /// <summary>Updates <see cref="KeepsLogAfter"/> before a full log is trimmed: a copy may have started since the last look.</summary>
+    public void LookIfLogIsFull(PartitionReplica replica, SnapshotTaker taker)
+    {
+        if (_speeds.Count > 0 && replica.Raft.LogBytes > maxLogBytes)
+        {
+            Look(replica, taker);
+        }
     }
 
     /// <summary>A write was done: for how long its answer is to be held back, in ms.</summary>
@@ -90,6 +117,22 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
         uint delayMs = (uint)Math.Min(1e3 * _owedBytes / rate, leftMs * 3 / 4);
         _heldBackMicros = delayMs > 0 ? clock.Micros : _heldBackMicros;
         return delayMs;
+    }
+
+    private void KeepLogFor(in CopyStep step, RaftNode raft, bool wasStopped)
+    {
+        LogIndex dropped = raft.FirstIndex.Previous;
+        if (step.NeedsLogAfter < dropped)
+        {
+            // This attempt has failed already.
+            return;
+        }
+
+        KeepsLogAfter = LogIndex.Min(KeepsLogAfter ?? step.NeedsLogAfter, step.NeedsLogAfter);
+
+        // If writes resumed as soon as there is room, they could keep the replica a whole log behind for good.
+        bool isOverLimit = step.NeedsLogAfter == dropped && raft.LogBytes - raft.UncommittedBytes > maxLogBytes;
+        StopsWrites |= isOverLimit || (wasStopped && !step.HasCaughtUp);
     }
 
     private void End()

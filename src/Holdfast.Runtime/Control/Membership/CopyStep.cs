@@ -27,6 +27,9 @@ internal enum CopyStage
 /// <param name="HasCaughtUp">Whether it is as far as it has to be.</param>
 internal readonly record struct CopyStep(CopyStage Stage, long Done, double UnitBytes, long LeftBytes, long KeptBytes, bool HasCaughtUp = false)
 {
+    /// <summary>The copy needs the log after this entry.</summary>
+    public LogIndex NeedsLogAfter { get; init; }
+
     /// <summary>How far a follower is; null while its copy waits to begin, and needs no log.</summary>
     public static CopyStep? Of(PartitionReplica replica, in ReplicaProgress follower, SnapshotTaker taker)
     {
@@ -40,14 +43,23 @@ internal readonly record struct CopyStep(CopyStage Stage, long Done, double Unit
 
             double entryBytes = (double)raft.LogBytes / Math.Max(1, raft.LastIndex.Next - raft.FirstIndex);
             ulong behind = raft.Commit > follower.Match ? raft.Commit - follower.Match : 0;
-            return new CopyStep(
-                CopyStage.Following, (long)follower.Match.Value, entryBytes, (long)(behind * entryBytes), raft.LogBytes,
-                !follower.IsOutrun && MemberPlan.HasCaughtUp(follower, raft.Commit));
+            bool hasCaughtUp = !follower.IsVoter && MemberPlan.HasCaughtUp(follower, raft.Commit);
+            return new(CopyStage.Following, (long)follower.Match.Value, entryBytes, (long)(behind * entryBytes), raft.LogBytes, hasCaughtUp)
+            {
+                NeedsLogAfter = follower.Match,
+            };
         }
 
+        // The follower gets the newest snapshot if the log after it is still there. Otherwise it waits for the next one.
         long left = Math.Max(0, replica.SnapshotBytes - (long)follower.SnapshotOffset);
-        return follower.SnapshotOffset > 0 ? new CopyStep(CopyStage.Sending, (long)follower.SnapshotOffset, 1, left, raft.LogBytes)
-            : taker.FindProgress(replica) is var (written, logged) ? new CopyStep(CopyStage.Taking, written, 1, left + Math.Max(0, left - written), logged)
+        LogIndex? sent = follower.SnapshotIndex ?? (replica.SnapshotIndex.Next >= raft.FirstIndex ? replica.SnapshotIndex : null);
+        if (sent is { } snapshot)
+        {
+            return new(CopyStage.Sending, (long)follower.SnapshotOffset, 1, left, raft.LogBytes) { NeedsLogAfter = snapshot };
+        }
+
+        return taker.FindProgress(replica) is var (index, written, logged)
+            ? new(CopyStage.Taking, written, 1, left + Math.Max(0, left - written), logged) { NeedsLogAfter = index }
             : null;
     }
 }

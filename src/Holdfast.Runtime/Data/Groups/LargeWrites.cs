@@ -107,7 +107,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
         int length = write.IsAbandoned ? 0 : Math.Min(write.PieceBytes, write.Command.Length - write.SentBytes);
         PieceKind kind = write.IsAbandoned ? PieceKind.Drop : PieceKind.Data;
-        _isRefused = Propose(write, kind, length, out EntryId entry) != ProposeResult.Accepted;
+        EntryId entry = default;
+        _isRefused = replica.Pace.StopsWrites || Propose(write, kind, length, out entry) != ProposeResult.Accepted;
         if (_isRefused)
         {
             return false;

@@ -189,7 +189,8 @@ internal sealed class ReplicaDriver(
         bool hasRejectedReads = !ready.RejectedReads.IsEmpty;
         if (applied > LogIndex.Zero)
         {
-            replica.Raft.AppliedTo(applied, node.Options.MaxLogBytesOfState(replica.StateBytes));
+            partition?.Pace.LookIfLogIsFull(partition, storage.Snapshots);
+            replica.Raft.AppliedTo(applied, node.Options.MaxLogBytesOfState(replica.StateBytes), partition?.Pace.KeepsLogAfter);
         }
         else if (ready.InstallSnapshot is { } installed)
         {

@@ -40,10 +40,11 @@ internal sealed class SnapshotTaker(
     /// <summary>The bytes of the snapshots under way that are written, or on their way to the disk.</summary>
     public long WrittenBytes => _taking.Values.Sum(taking => taking.Writer.Length);
 
-    /// <summary>Of the snapshot of a group that is being taken, if one is: the bytes written, and those logged since it began.</summary>
-    public (long Written, long Logged)? FindProgress(Replica replica) => _taking.TryGetValue(replica.Group, out Taking? taking)
-        ? (taking.Writer.Length, Math.Max(0, replica.LoggedBytes - taking.LoggedBytes))
-        : null;
+    /// <summary>The snapshot of a group that is being taken: its last entry, the bytes written, and those logged since it began.</summary>
+    public (LogIndex Index, long Written, long Logged)? FindProgress(Replica replica) =>
+        _taking.TryGetValue(replica.Group, out Taking? taking)
+            ? (taking.Index, taking.Writer.Length, Math.Max(0, replica.LoggedBytes - taking.LoggedBytes))
+            : null;
 
     /// <summary>Wants a snapshot of a group, soon; nothing happens when one is under way or there is nothing new.</summary>
     public void Want(Replica replica)

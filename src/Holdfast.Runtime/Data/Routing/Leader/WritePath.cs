@@ -160,7 +160,9 @@ internal sealed class WritePath(
     {
         // A timestamp can't be taken back. Most nodes have just elected this one, so their clocks are about to be known.
         bool needsClock = !setup.WallClock.IsSettled && CommandTranslator.SpeaksOfTime(write.Request);
-        return needsClock || !proposer.HasRoomFor(write) ? Defer(write) : null;
+        return needsClock || !proposer.HasRoomFor(write) ? Defer(write)
+            : write.Replica.Pace.StopsWrites && WriteProposer.IsPaced(write) ? OnNotProposed(write, ProposeResult.TooMuchUncommitted)
+            : null;
     }
 
     private Disposition? WaitForKeys(in LeaderRequest write, long nowMicros)

@@ -25,14 +25,17 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     /// Whether a write of this node's own clients may be proposed. They get only half of the room. Otherwise the retries of forwarded
     /// writes would hardly ever come between those that wait here.
     /// </summary>
-    public bool HasRoomForLocal(PartitionReplica replica) =>
-        !replica.Pace.IsFull
-        && replica.Raft.UncommittedBytes < setup.Options.Raft.MaxUncommittedBytes / 2
-        && replica.Copying.BytesAfter(replica.Raft.Applied) < MaxCopiedBytes / 2;
+    public bool HasRoomForLocal(PartitionReplica replica) => !replica.Pace.IsFull && IsBelowLocalLimits(replica);
 
     /// <summary>Whether a write may go on now. A forwarded write that can't be retried in its old order always may.</summary>
     public bool HasRoomFor(in LeaderRequest write) =>
-        write.Session.IsForwarder ? !(write.Request.IsInOrder && write.Replica.Pace.IsFull) : HasRoomForLocal(write.Replica);
+        write.Session.IsForwarder
+            ? !(write.Replica.Pace.IsFull && write.Request.IsInOrder && IsPaced(write))
+            : !(write.Replica.Pace.IsFull && IsPaced(write)) && IsBelowLocalLimits(write.Replica);
+
+    /// <summary>Whether a write waits for a replica's copy. A transaction's last steps don't, or its keys would stay locked.</summary>
+    public static bool IsPaced(in LeaderRequest write) =>
+        write.Request.Operation is not (Operation.Decide or Operation.Finish or Operation.Resolve);
 
     /// <summary>
     /// Whether a long write is a retry that needs only its stored result. If it were replicated or computed again, each copy could take
@@ -141,6 +144,10 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
 
         return result;
     }
+
+    private bool IsBelowLocalLimits(PartitionReplica replica) =>
+        replica.Raft.UncommittedBytes < setup.Options.Raft.MaxUncommittedBytes / 2
+        && replica.Copying.BytesAfter(replica.Raft.Applied) < MaxCopiedBytes / 2;
 
     /// <summary>Proposes a small batch with a retry's session number or token. It is not executed, and returns the stored result.</summary>
     private ProposeResult AppendStandIn(in LeaderRequest retry, out EntryId id)
