@@ -9,17 +9,23 @@ internal sealed unsafe class ArenaMemory
     // The top 16 bits of an address are free for the indexes' own use.
     private const ulong AddressLimit = 1UL << 48;
 
+    private const long AnnouncedBytes = 1 << 20;
+
     private Chunk* _withFreePages;
     private Chunk* _spare;
     private long _largeBytes;
     private long _mostLargeBytes;
     private long _strandedBytes;
+    private long _unannouncedBytes;
 
     /// <summary>The bytes taken from the operating system.</summary>
     public long AllocatedBytes { get; private set; }
 
     /// <inheritdoc cref="KeyspaceArena.IsRestoring"/>
     public bool IsRestoring { get; init; }
+
+    /// <inheritdoc cref="KeyspaceArena.BeforeGrowth"/>
+    public Action<long>? BeforeGrowth { get; set; }
 
     /// <summary>Gives the chunk back that is kept though it is free.</summary>
     public void FreeSpare()
@@ -111,6 +117,7 @@ internal sealed unsafe class ArenaMemory
 
     public byte* TakeLarge(nuint size)
     {
+        Announce((long)size);
         byte* memory = (byte*)NativeMemory.Alloc(size);
         if (size >= LargeCopies.MinBytes)
         {
@@ -123,6 +130,7 @@ internal sealed unsafe class ArenaMemory
 
     public byte* ResizeLarge(byte* memory, nuint from, nuint to)
     {
+        Announce(Math.Max(0, (long)to - (long)from));
         memory = (byte*)NativeMemory.Realloc(memory, to);
         CountLarge((long)to - (long)from);
         return Checked(memory);
@@ -133,6 +141,16 @@ internal sealed unsafe class ArenaMemory
         _strandedBytes += wasRestored && !IsRestoring ? (long)size : 0;
         CountLarge(-(long)size);
         NativeMemory.Free(memory);
+    }
+
+    private void Announce(long bytes)
+    {
+        _unannouncedBytes += bytes;
+        if (_unannouncedBytes >= AnnouncedBytes)
+        {
+            _unannouncedBytes = 0;
+            BeforeGrowth?.Invoke(bytes);
+        }
     }
 
     private void CountLarge(long bytes)
@@ -150,6 +168,7 @@ internal sealed unsafe class ArenaMemory
 
     private Chunk* NewChunk()
     {
+        Announce(Chunk.Size);
         var chunk = (Chunk*)NativeMemory.AllocZeroed((nuint)sizeof(Chunk));
         chunk->Memory = Checked(HugeMemory.Take());
         AllocatedBytes += Chunk.Size;

@@ -13,6 +13,13 @@ public sealed unsafe class KeyspaceArena : IDisposable
     /// <summary>The bytes taken from the operating system.</summary>
     public long AllocatedBytes => _memory.AllocatedBytes;
 
+    /// <summary>Called with the size of an allocation before it is made, at least once per MiB.</summary>
+    public Action<long>? BeforeGrowth
+    {
+        get => _memory.BeforeGrowth;
+        set => _memory.BeforeGrowth = value;
+    }
+
     /// <summary>The clock by which its keyspaces note that keys are used.</summary>
     public UseClock Uses { get; private set; } = new();
 

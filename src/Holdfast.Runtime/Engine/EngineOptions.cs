@@ -148,9 +148,10 @@ public sealed record EngineOptions
 
     /// <summary>
     /// Called while the node takes in data that its own limit has not admitted: from its disk, from a snapshot, or far above the limit.
-    /// It gets the limit for keys, on any thread, and throws a <see cref="NodeStoppedException"/> if the process has no memory left.
+    /// It gets the limit for keys and the bytes that are about to be allocated, on any thread. If they don't fit, it ends the process,
+    /// because an entry may be half applied.
     /// </summary>
-    public Action<long>? CheckMemory { get; init; }
+    public Action<long, long>? CheckMemory { get; init; }
 
     /// <summary>
     /// How long the log waits at most, in µs, for company before it syncs, while many write; never more than half a sync. Zero is not

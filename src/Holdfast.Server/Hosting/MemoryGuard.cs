@@ -12,9 +12,10 @@ namespace Holdfast.Server.Hosting;
 /// <param name="limitBytes">The container's limit.</param>
 /// <param name="measure">Returns the resident size, and its part that is neither code nor the .NET heap.</param>
 /// <param name="release">Returns free memory to the system.</param>
-internal sealed class MemoryGuard(long limitBytes, Func<(long Resident, long Native)> measure, Action release)
+/// <param name="exit">Logs a failure and ends the process.</param>
+internal sealed class MemoryGuard(long limitBytes, Func<(long Resident, long Native)> measure, Action release, Action<Exception> exit)
 {
-    /// <summary>Room for what the process takes until the next check: a large value, and the buffer that it is read from.</summary>
+    /// <summary>Room for what the process takes until the next check, such as the buffer that a large entry is read into.</summary>
     private const long MarginBytes = 24 << 20;
 
     /// <summary>A process that stays near the limit releases memory again only after it has grown by this much.</summary>
@@ -27,18 +28,19 @@ internal sealed class MemoryGuard(long limitBytes, Func<(long Resident, long Nat
     private long _releasedToBytes;
 
     /// <summary>The guard of this process; null if it may use the whole machine.</summary>
-    public static MemoryGuard? OfProcess() => NodeBudget.FindContainerBytes() is { } limit ? new(limit, Measure, Release) : null;
+    public static MemoryGuard? OfProcess(Action<Exception> exit) =>
+        NodeBudget.FindContainerBytes() is { } limit ? new(limit, Measure, Release, exit) : null;
 
-    /// <summary>Frees memory if the process is near its limit, and fails if that doesn't help because there is too much data.</summary>
+    /// <summary>Frees memory if the process is near its limit, and exits if that doesn't help because there is too much data.</summary>
     /// <param name="maxKeyBytes">The node's limit for keys; zero if it has none. Keys within it don't count as too much.</param>
-    /// <exception cref="NodeStoppedException">The data doesn't fit.</exception>
-    public void Check(long maxKeyBytes)
+    /// <param name="comingBytes">The size of an allocation for keys that is about to be made.</param>
+    public void Check(long maxKeyBytes, long comingBytes)
     {
         lock (_lock)
         {
             long resident = measure().Resident;
             _releasedToBytes = Math.Min(_releasedToBytes, resident);
-            if (resident < Math.Max(limitBytes - MarginBytes, _releasedToBytes + StepBytes))
+            if (resident + comingBytes < Math.Max(limitBytes - MarginBytes, _releasedToBytes + StepBytes))
             {
                 return;
             }
@@ -47,12 +49,12 @@ internal sealed class MemoryGuard(long limitBytes, Func<(long Resident, long Nat
             (resident, long native) = measure();
             long keyBytes = maxKeyBytes == 0 ? limitBytes / 2 : Math.Min(maxKeyBytes, limitBytes);
             long allowedBytes = keyBytes + (keyBytes / 4) + OverheadBytes;
-            if (resident >= limitBytes - MarginBytes - StepBytes && native > allowedBytes)
+            if (resident + comingBytes >= limitBytes - MarginBytes - StepBytes && native + comingBytes > allowedBytes)
             {
-                throw new NodeStoppedException(string.Create(
+                exit(new NodeStoppedException(string.Create(
                     CultureInfo.InvariantCulture,
                     $"the node's data does not fit into the {limitBytes >> 20} MiB of memory that its container or service allows; "
-                        + $"no acknowledged write was lost; start the node with more memory, and delete keys before you lower it again"));
+                        + $"no acknowledged write was lost; start the node with more memory, and delete keys before you lower it again")));
             }
 
             _releasedToBytes = resident;

@@ -35,7 +35,9 @@ internal sealed class NodeHost : IHost, IEngineChannel
     private readonly FrontEnds _front;
     private readonly TlsKeeper? _tls;
 
-    private NodeHost(NodeId self, ServerOptions options, Endpoint address, ClusterSecret? secret, TlsKeeper? tls, ClientLimit clients, NodeLog log)
+    private NodeHost(
+        NodeId self, ServerOptions options, Endpoint address, ClusterSecret? secret, TlsKeeper? tls, ClientLimit clients, NodeLog log,
+        MemoryGuard? guard)
     {
         _tls = tls;
         _options = options;
@@ -47,7 +49,10 @@ internal sealed class NodeHost : IHost, IEngineChannel
         var random = new SeededRandom(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
         var arena = new KeyspaceArena();
         BufferBudget budget = NodeBudget.Of(options);
-        EngineOptions engineOptions = NodeSettings.EngineOptionsOf(self, options, address, _disk.TotalBytes, budget);
+        EngineOptions engineOptions = NodeSettings.EngineOptionsOf(self, options, address, _disk.TotalBytes, budget) with
+        {
+            CheckMemory = guard is null ? null : guard.Check,
+        };
         var workers = new PoolWorkers(NodeSettings.RecoveryThreadsOf(Environment.ProcessorCount, budget.Bytes, engineOptions.Engines));
         long segmentBytes = NodeSettings.SegmentBytesFor(_disk.FreeBytes / engineOptions.Engines);
         RecoveredNode recovered = NodeRecovery.Open(disk, engineOptions, arena, segmentBytes, options.Fsync, random, workers);
@@ -89,16 +94,19 @@ internal sealed class NodeHost : IHost, IEngineChannel
     private Engine First => _engines[0].Engine;
 
     /// <summary>Opens a node and starts it. Nodes of one process share the limit of clients.</summary>
+    /// <remarks><paramref name="exit"/> logs a failure and ends the process, on any thread.</remarks>
     /// <exception cref="NodeStoppedException">It can't start.</exception>
     /// <exception cref="DiskException">Its directory can't be used.</exception>
     /// <exception cref="SocketException">Its port can't be bound.</exception>
-    public static async Task<NodeHost> StartAsync(NodeId self, ServerOptions options, ClientLimit clients, NodeLog log)
+    public static async Task<NodeHost> StartAsync(
+        NodeId self, ServerOptions options, ClientLimit clients, NodeLog log, Action<Exception> exit)
     {
+        MemoryGuard? guard = options.NodesInProcess == 1 ? MemoryGuard.OfProcess(exit) : null;
         ClusterSecret? secret = SecretFile.Read(options, makes: !options.Joins, log);
         TlsKeeper? tls = TlsKeeper.Start(options.Tls, log);
         try
         {
-            var host = new NodeHost(self, options, await OwnAddress.OfAsync(options), secret, tls, clients, log);
+            var host = new NodeHost(self, options, await OwnAddress.OfAsync(options), secret, tls, clients, log, guard);
             await host._front.StartAsync();
             Array.ForEach(host._engines, static engine => engine.Start());
             return host;

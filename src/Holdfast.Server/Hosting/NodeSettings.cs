@@ -68,7 +68,6 @@ internal static class NodeSettings
             MaxMemoryBytes = options.MaxMemoryBytes ?? 0,
             OlderClusterMaxMemoryBytes = options.OlderClusterMaxMemoryBytes,
             MaxLoadingBytes = budget.Bytes,
-            CheckMemory = options.NodesInProcess == 1 && MemoryGuard.OfProcess() is { } guard ? guard.Check : null,
             EvictionPolicy = options.EvictionPolicy,
             EvictionSamples = options.EvictionSamples,
             MaxHistoryBytes = history.Bytes,

@@ -46,7 +46,7 @@ public static class DevProgram
             ClientLimit clients = DescriptorBudget.ClientsOf(nodes);
             for (int id = 0; id < nodes.Length; id++)
             {
-                if (await StartAsync(id, nodes[id], clients, logs[id]) is { } host)
+                if (await StartAsync(id, nodes[id], clients, output, logs[id]) is { } host)
                 {
                     hosts.Add(host);
                     logOf.Add(host, logs[id]);
@@ -96,11 +96,12 @@ public static class DevProgram
     }
 
     /// <summary>Starts a node, unless it was removed from the cluster.</summary>
-    private static async Task<NodeHost?> StartAsync(int id, ServerOptions options, ClientLimit clients, NodeLog log)
+    private static async Task<NodeHost?> StartAsync(int id, ServerOptions options, ClientLimit clients, ProcessLog output, NodeLog log)
     {
         try
         {
-            return await NodeHost.StartAsync(new NodeId((uint)id), options, clients, log);
+            return await NodeHost.StartAsync(
+                new NodeId((uint)id), options, clients, log, failure => ServerProgram.Exit(output, log, failure));
         }
         catch (NodeStoppedException removed) when (removed.IsRemoved)
         {

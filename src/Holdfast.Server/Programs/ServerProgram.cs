@@ -67,7 +67,7 @@ public static class ServerProgram
                 log.MaxClientsLowered(options.MaxClients.Value, clients.Most);
             }
 
-            host = await NodeHost.StartAsync(self, options, clients, log);
+            host = await NodeHost.StartAsync(self, options, clients, log, failure => Exit(output, log, failure));
         }
         catch (NodeStoppedException removed) when (removed.IsRemoved)
         {
@@ -129,11 +129,7 @@ public static class ServerProgram
             }
             else
             {
-                LogFailure(log, failure);
-
-                // What is in memory can't be trusted any more, or the disk can't: end at once, as in a crash.
-                output.Dispose();
-                Environment.Exit(1);
+                Exit(output, log, failure);
             }
         }
         else
@@ -146,7 +142,8 @@ public static class ServerProgram
         return 0;
     }
 
-    private static void LogFailure(ILogger log, Exception failure)
+    /// <summary>Logs a failure and ends the process at once, as in a crash: the memory or the disk can't be trusted any more.</summary>
+    internal static void Exit(ProcessLog output, ILogger log, Exception failure)
     {
         if (failure is NodeStoppedException or DiskException)
         {
@@ -156,6 +153,9 @@ public static class ServerProgram
         {
             log.Crashed(failure);
         }
+
+        output.Dispose();
+        Environment.Exit(1);
     }
 
     private static int Fail(ProcessLog output, uint? id, string message)

@@ -120,6 +120,7 @@ internal sealed class SnapshotReceiver(
             return;
         }
 
+        checkMemory(_incoming.Values.Sum(static each => each.Writer.Length) + bytes);
         if (!incoming.State.Feed(request.Data.Span, out _))
         {
             // A leader verifies its file as it reads it, so that bytes which can't be a state are not chance.
@@ -127,7 +128,6 @@ internal sealed class SnapshotReceiver(
             return;
         }
 
-        checkMemory(_incoming.Values.Sum(static each => each.Writer.Length) + bytes);
         ulong next = request.Offset + (ulong)bytes;
         bool last = request.Last;
         incoming.OnDisk++;

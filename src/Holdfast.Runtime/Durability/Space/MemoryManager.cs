@@ -22,6 +22,8 @@ internal sealed class MemoryManager
     private readonly IdlePartitions _idle = new();
     private readonly HistoryPool _histories;
     private volatile EngineMemory _measured = new();
+    private long _tickArenaBytes;
+    private long _receivedBytes;
 
     public MemoryManager(EngineOptions options, GroupSet groups, KeyspaceArena arena, RaftClock clock)
     {
@@ -33,6 +35,7 @@ internal sealed class MemoryManager
         _histories = new HistoryPool(options);
         EntryBlocks = new EntryBlockPool(Math.Min(options.MaxLogBytes, options.LogBudgetOf(groups: 1)) / 4, options.LogBlockBytes);
         Settings = new MemorySettings(options.MaxMemoryBytes, options.EvictionPolicy, options.EvictionSamples);
+        arena.BeforeGrowth = CheckGrowth;
     }
 
     public MemoryBudget Budget { get; }
@@ -74,19 +77,15 @@ internal sealed class MemoryManager
     public void Tick()
     {
         Budget.Tick();
-        if (Budget.IsFarAboveLimit(addedBytes: 0))
-        {
-            _options.CheckMemory?.Invoke(Budget.MaxBytes);
-        }
+        (_tickArenaBytes, _receivedBytes) = (_arena.AllocatedBytes, 0);
+        CheckGrowth(comingBytes: 0);
     }
 
-    /// <summary>Called after each piece of a snapshot, with the bytes of all snapshots that are being received.</summary>
+    /// <summary>Called before each piece of a snapshot, with the bytes of all snapshots that are being received.</summary>
     public void CheckReceived(long bytes)
     {
-        if (Budget.MaxBytes == 0 || Budget.IsFarAboveLimit(bytes))
-        {
-            _options.CheckMemory?.Invoke(Budget.MaxBytes);
-        }
+        _receivedBytes = bytes;
+        CheckGrowth(comingBytes: 0);
     }
 
     /// <summary>Notes whether clients watch this engine's partitions. Returns true if they do, and none was known to lately.</summary>
@@ -186,5 +185,15 @@ internal sealed class MemoryManager
         Budget.Forget(partition);
         Evictor.ForgetReplica();
         _idle.Forget(partition);
+    }
+
+    /// <summary>One entry, or the entries of one tick, can add more than the node has room for.</summary>
+    private void CheckGrowth(long comingBytes)
+    {
+        long addedBytes = _receivedBytes + Math.Max(0, _arena.AllocatedBytes - _tickArenaBytes) + comingBytes;
+        if (Budget.MaxBytes == 0 ? _receivedBytes > 0 : Budget.IsFarAboveLimit(addedBytes))
+        {
+            _options.CheckMemory?.Invoke(Budget.MaxBytes, comingBytes);
+        }
     }
 }

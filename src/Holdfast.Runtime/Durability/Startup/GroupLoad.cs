@@ -62,9 +62,9 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
     /// <summary>Breaks the work off. Any thread may.</summary>
     public void Abandon() => _isAbandoned = true;
 
-    /// <summary>Begins with the snapshot, or with nothing. Calls <paramref name="progressed"/> after each piece of the snapshot.</summary>
+    /// <summary>Begins with the snapshot, or with nothing.</summary>
     /// <exception cref="NodeStoppedException">It is a newer program's.</exception>
-    public void Begin(IDisk disk, KeyspaceArena arena, KeyspaceShape shape, Action progressed)
+    public void Begin(IDisk disk, KeyspaceArena arena, KeyspaceShape shape)
     {
         if (group.IsSystem)
         {
@@ -79,7 +79,7 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
         }
         else
         {
-            Keyspace = ReadKeyspace(snapshot.ReadAll(disk), arena, shape.Options, progressed);
+            Keyspace = ReadKeyspace(snapshot.ReadAll(disk), arena, shape.Options);
         }
 
         PeakBytes = Keyspace?.UsedBytes ?? 0;
@@ -130,8 +130,7 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
         return SystemSnapshot.Parser.ParseFrom(bytes.WrittenSpan);
     }
 
-    private KeyspaceState? ReadKeyspace(
-        IEnumerable<ReadOnlyMemory<byte>> pieces, KeyspaceArena arena, KeyspaceOptions options, Action progressed)
+    private KeyspaceState? ReadKeyspace(IEnumerable<ReadOnlyMemory<byte>> pieces, KeyspaceArena arena, KeyspaceOptions options)
     {
         using var loader = new KeyspaceLoader(arena, options);
         loader.PostponeOrder();
@@ -145,7 +144,6 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
                 }
 
                 loader.Feed(piece.Span);
-                progressed();
             }
 
             return loader.Complete();

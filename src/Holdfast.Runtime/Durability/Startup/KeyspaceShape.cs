@@ -19,5 +19,5 @@ internal sealed class KeyspaceShape(Manifest manifest, EngineOptions options)
     public long HistoryBytes { get; } = UnwatchedMark.IsIn(manifest) ? WatchInterest.UnwatchedBytes : long.MaxValue;
 
     /// <inheritdoc cref="EngineOptions.CheckMemory"/>
-    public void CheckMemory() => options.CheckMemory?.Invoke(_maxMemoryBytes);
+    public void CheckMemory(long comingBytes) => options.CheckMemory?.Invoke(_maxMemoryBytes, comingBytes);
 }

@@ -11,19 +11,19 @@ namespace Holdfast.Runtime.Durability.Startup;
 /// </summary>
 public sealed class StateLoad
 {
-    private const long MemoryCheckBytes = 1 << 20;
+    private const long LargeRecordBytes = 512 << 10;
 
     private readonly IDisk _disk;
     private readonly KeyspaceShape _shape;
     private readonly KeptRecords _records;
     private readonly KeyspaceArena _branch = KeyspaceArena.Branch();
     private ExceptionDispatchInfo? _failure;
-    private long _checkedBytes;
 
     internal StateLoad(IDisk disk, EngineIndex seat, KeyspaceShape shape, KeptRecords records, IEnumerable<GroupLoad> groups)
     {
         (_disk, EngineIndex, _shape, _records) = (disk, seat, shape, records);
         Groups = [.. groups];
+        _branch.BeforeGrowth = shape.CheckMemory;
     }
 
     /// <summary>The engine that it is for.</summary>
@@ -37,9 +37,7 @@ public sealed class StateLoad
     {
         try
         {
-            // After an earlier load ran out of memory, this one must take no more.
-            CheckMemory(isDue: true);
-            Array.ForEach(Groups, group => group.Begin(_disk, _branch, _shape, CheckMemory));
+            Array.ForEach(Groups, group => group.Begin(_disk, _branch, _shape));
             ApplyLog();
             foreach (GroupLoad group in Groups.Where(static group => group.IsWanted))
             {
@@ -82,18 +80,6 @@ public sealed class StateLoad
         return groups;
     }
 
-    private void CheckMemory() => CheckMemory(isDue: false);
-
-    /// <summary>A check takes a system call, so it runs only after a large record, or when the states have changed in size.</summary>
-    private void CheckMemory(bool isDue)
-    {
-        if (isDue || Math.Abs(_branch.AllocatedBytes - _checkedBytes) >= MemoryCheckBytes)
-        {
-            _checkedBytes = _branch.AllocatedBytes;
-            _shape.CheckMemory();
-        }
-    }
-
     private void ApplyLog()
     {
         GroupLoad[] owners = [.. Groups.SelectMany(static group => group.Places.Select(_ => group))];
@@ -105,7 +91,11 @@ public sealed class StateLoad
             if (owners[next++] is { IsWanted: true } group)
             {
                 group.Apply(record);
-                CheckMemory(isDue: record.Length >= MemoryCheckBytes / 2);
+                if (record.Length >= LargeRecordBytes)
+                {
+                    // Reading it has left garbage, even if no key has grown.
+                    _shape.CheckMemory(comingBytes: 0);
+                }
             }
             else if (!Array.Exists(Groups, static other => other.IsWanted))
             {

@@ -75,7 +75,7 @@ public sealed class GroupLoadTests
 
         using var arena = new KeyspaceArena();
         var load = new GroupLoad(Group, replay.Groups[Group], snapshot: null);
-        load.Begin(new CrashableDisk(), arena, new KeyspaceShape(_manifest, Options), static () => { });
+        load.Begin(new CrashableDisk(), arena, new KeyspaceShape(_manifest, Options));
         using KeyspaceState state = load.Keyspace!;
         Array.ForEach([.. load.Places], place => load.Apply(log[place.Offset]));
         Assert.Equal(((ulong)expected.Length, expected.Length), (state.Revision.Value, (int)state.Count));

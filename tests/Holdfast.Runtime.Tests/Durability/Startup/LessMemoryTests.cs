@@ -9,10 +9,10 @@ namespace Holdfast.Runtime.Tests.Durability.Startup;
 /// <summary>Nodes that start with less memory than their data was written with.</summary>
 public sealed class LessMemoryTests
 {
-    private const string NoMemory = "no memory";
     private const long SmallLimit = 100_000;
+    private const long LargeBytes = 5 << 20;
 
-    private int _passingChecks = int.MaxValue;
+    private readonly List<long> _announced = [];
 
     [Fact]
     public void Large_entries_at_the_end_of_the_log_are_read_again_after_the_scan()
@@ -30,37 +30,31 @@ public sealed class LessMemoryTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_node_whose_data_does_not_fit_stops_while_it_loads_and_has_all_of_it_with_more_memory(bool isInSnapshot)
+    public void A_loading_node_checks_its_memory_before_it_allocates_a_large_value(bool isInSnapshot)
     {
         using var scene = new LoadingScene(nodes: 1, partitions: 1);
-        Grow(scene, "large", 2 << 20);
+        Grow(scene, "large", LargeBytes);
         if (isInSnapshot)
         {
             Snapshot(scene, 0);
         }
 
         scene.Cluster.Crash(0);
-        TestNode small = StartSmall(scene, 0, nodes: 1);
+        StartSmall(scene, 0, nodes: 1).Load();
 
-        // Those at the start of the load and after its first allocation, which come before the large value.
-        _passingChecks = 2;
-        Assert.Equal(NoMemory, Assert.Throws<NodeStoppedException>(() => small.Load()).Message);
-
-        scene.Cluster.Crash(0);
-        scene.Cluster.Start(0, scene.Cluster.Options(0, nodes: 1, partitions: 1));
         scene.AssertWhole(0, partition: 0);
-        Assert.InRange(scene.Of(0).MemoryBytes, 2 << 20, long.MaxValue);
+        Assert.InRange(scene.Of(0).MemoryBytes, LargeBytes, _announced.Sum());
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_node_stops_if_the_data_that_it_catches_up_with_does_not_fit(bool needsSnapshot)
+    public void A_node_that_catches_up_checks_its_memory_before_it_allocates_a_large_value(bool needsSnapshot)
     {
         using var scene = new LoadingScene(nodes: 3, partitions: 1);
         scene.Cluster.Crash(2);
         scene.Cluster.Until(() => scene.Cluster.LeaderOf(0) is 0 or 1);
-        Grow(scene, "large", 500_000);
+        Grow(scene, "large", LargeBytes);
         for (uint node = 0; needsSnapshot && node < 2; node++)
         {
             Snapshot(scene, node);
@@ -68,9 +62,9 @@ public sealed class LessMemoryTests
         }
 
         StartSmall(scene, 2, nodes: 3).Load();
-        _passingChecks = 0;
-        Assert.Equal(NoMemory, Assert.Throws<NodeStoppedException>(() => scene.Cluster.Until(static () => false)).Message);
-        Assert.Equal(needsSnapshot, scene.Of(2).MemoryBytes < SmallLimit);
+        _announced.Clear();
+        scene.Cluster.Until(() => scene.Of(2).MemoryBytes >= LargeBytes);
+        Assert.InRange(_announced.Sum(), LargeBytes, long.MaxValue);
     }
 
     [Theory]
@@ -137,12 +131,9 @@ public sealed class LessMemoryTests
             CheckMemory = CheckMemory,
         });
 
-    private void CheckMemory(long maxKeyBytes)
+    private void CheckMemory(long maxKeyBytes, long comingBytes)
     {
         Assert.Equal(SmallLimit, maxKeyBytes);
-        if (_passingChecks-- <= 0)
-        {
-            throw new NodeStoppedException(NoMemory);
-        }
+        _announced.Add(comingBytes);
     }
 }
