@@ -63,9 +63,9 @@ public sealed class BackupService(
         BackupManifest copy = work.Copy!;
         progress.Report(new BackupProgress("checking", copy.Files.Count, null, "files"));
         var content = new KeyCounter(new RestoredKeys(new RestoreOptions()), clock.GetUtcNow());
-        await work.CheckAsync(content, ending.Token);
+        RestorePlan plan = await work.CheckAsync(content, ending.Token);
         return new BackupCopy(
-            work.CopyId!, copy.Time, work.Until!.Value, work.Keys ?? copy.Count, copy.Bytes + work.ChangedBytes, IsChecked: true)
+            work.CopyId!, plan.Earliest, work.Until!.Value, work.Keys ?? copy.Count, copy.Bytes + work.ChangedBytes, IsChecked: true)
         {
             Spaces = content.SpaceNames,
         };

@@ -100,6 +100,10 @@ public sealed record ClusterView
 /// <param name="Checked">When a backup was last read back and found whole; null before that.</param>
 public sealed record BackupView(DateTimeOffset? Until, DateTimeOffset? Checked)
 {
+    /// <summary>When changes were lost that no new full backup has replaced yet; null while the backups have no such gap.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? GapSince { get; init; }
+
     /// <summary>Why none can be taken; null when they can. Nodes tell it as a problem.</summary>
     [JsonIgnore]
     public string? Problem { get; init; }

@@ -100,6 +100,11 @@ public sealed record BackupManifest
     public long? TotalBytes { get; init; }
 
     /// <summary>
+    /// Of changes: the time since which this part and its predecessors were written without a gap; null in backups of older versions.
+    /// </summary>
+    public DateTimeOffset? UnbrokenSince { get; init; }
+
+    /// <summary>
     /// Of changes: the earlier moments that they can be restored to, in order. Older versions restore only the last moment.
     /// </summary>
     public IReadOnlyList<BackupMoment>? Moments { get; init; }

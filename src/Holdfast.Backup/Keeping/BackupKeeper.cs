@@ -34,7 +34,6 @@ internal sealed class BackupKeeper : IAsyncDisposable
     private readonly HistoryGauge _gauge;
     private readonly BackupWork _work;
     private readonly FailureStreak _steps;
-    private readonly FailureStreak _losses;
     private readonly FailureStreak _copies;
     private readonly FailureStreak _listings;
     private readonly FailureStreak _checks;
@@ -66,7 +65,6 @@ internal sealed class BackupKeeper : IAsyncDisposable
         _gauge = new HistoryGauge(new ClusterCalls(cluster, clock), clock);
         _work = new BackupWork(cluster, store, clock) { Sampler = _sampler, OnPart = OnPart };
         _steps = new FailureStreak("the backup", log);
-        _losses = new FailureStreak("backing up the changes", notice => log(notice with { Kind = BackupNoticeKind.ChangesLost }));
         _copies = new FailureStreak("the full backup", log);
         _listings = new FailureStreak("listing the backup's files", log);
         _checks = new FailureStreak("verifying the backup", log);
@@ -78,14 +76,11 @@ internal sealed class BackupKeeper : IAsyncDisposable
     /// <summary>How the backups stand. Any thread may read it.</summary>
     public BackupStatus Status { get; private set; }
 
-    /// <summary>
-    /// One failed copy or check isn't a problem yet while an earlier copy can be restored. A restore causes one loss of changes.
-    /// </summary>
+    /// <summary>One failed copy or check isn't a problem yet while an earlier copy can be restored.</summary>
     private string? Problem => _steps.Cause ?? _listings.Cause
         ?? (_copies.Count > 1 || !_work.IsRestorable ? _copies.Cause : null)
         ?? (_checks.Count > 1 || !_work.IsRestorable ? _checks.Cause : null)
-        ?? (_damage.Cause is { } damage ? $"{damage}; a new full backup replaces the damaged one" : null)
-        ?? (_losses.Count > 1 ? _losses.Cause : null);
+        ?? (_damage.Cause is { } damage ? $"{damage}; a new full backup replaces the damaged one" : null);
 
     private bool IsFailing => _steps.Count + _copies.Count > 0;
 
@@ -182,14 +177,15 @@ internal sealed class BackupKeeper : IAsyncDisposable
         }
         catch (ChangesLostException lost)
         {
-            _losses.Add(lost);
+            _log(new BackupNotice(BackupNoticeKind.ChangesLost, lost.Message));
+            Status = Status with { GapSince = Status.GapSince ?? _clock.GetUtcNow() };
             _hasOverflowed = true;
         }
 
         DateTimeOffset now = _clock.GetUtcNow();
         if (_work.IsRestorable)
         {
-            _losses.Reset();
+            Status = Status with { GapSince = null };
             await (_audit?.CopyId == _work.CopyId ? Task.CompletedTask : EndAuditAsync());
             _audit ??= new ChainAudit(_cluster, _store, _clock, _work.CopyId!);
             _audit.Confirm(_work.Reached!);

@@ -9,11 +9,17 @@ public sealed record BackupStatus
     /// <summary>Backups count as stalled after this time and three intervals of the schedule without progress.</summary>
     private static readonly TimeSpan StallGrace = TimeSpan.FromMinutes(1);
 
+    /// <summary>A gap that a new full backup closes within this time is not a problem.</summary>
+    private static readonly TimeSpan GapGrace = TimeSpan.FromMinutes(1);
+
     /// <summary>All that was acknowledged before can be restored; null before the first backup is whole.</summary>
     public DateTimeOffset? Until { get; init; }
 
     /// <summary>When a backup was last read back and found whole.</summary>
     public DateTimeOffset? Checked { get; init; }
+
+    /// <inheritdoc cref="BackupView.GapSince"/>
+    public DateTimeOffset? GapSince { get; init; }
 
     /// <summary>Why backups fail; null when they don't.</summary>
     public string? Problem { get; init; }
@@ -28,6 +34,17 @@ public sealed record BackupStatus
         string? stall = idle > (3 * schedule.Every) + StallGrace
             ? string.Create(CultureInfo.InvariantCulture, $"nothing has been backed up since {Progressed.UtcDateTime:u}")
             : null;
-        return new BackupView(Until, Checked) { IsPaused = schedule.IsPaused, Problem = schedule.IsPaused ? null : Problem ?? stall };
+        string? gap = GapSince is { } since && now - since > GapGrace
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"changes left the history at {since.UtcDateTime:u} before the backup could read them, and no new full backup is complete")
+                + "; to keep more history, raise --watch-history"
+            : null;
+        return new BackupView(Until, Checked)
+        {
+            GapSince = GapSince,
+            IsPaused = schedule.IsPaused,
+            Problem = schedule.IsPaused ? null : Problem ?? gap ?? stall,
+        };
     }
 }

@@ -25,8 +25,7 @@ internal sealed class FailureStreak(string activity, Action<BackupNotice> log)
     /// <summary>Records a failure, and logs it unless the last one had the same cause.</summary>
     public void Add(Exception failure)
     {
-        bool isExpected = failure is BackupStoreException or BackupRefusedException or DamagedBackupException or NoBackupException
-            or ChangesLostException;
+        bool isExpected = failure is BackupStoreException or BackupRefusedException or DamagedBackupException or NoBackupException;
         string cause = isExpected ? failure.Message : $"unexpected {failure.GetType().Name}: {failure.Message}";
         if (cause != Cause)
         {

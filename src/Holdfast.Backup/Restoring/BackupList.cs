@@ -5,16 +5,14 @@ namespace Holdfast.Backup.Restoring;
 
 /// <summary>What backups there are of a cluster.</summary>
 /// <param name="Cluster">The cluster's id.</param>
-/// <param name="Copies">The copies of all pairs, the newest first.</param>
+/// <param name="Copies">The time ranges that can be restored, the newest first.</param>
 /// <param name="Points">The most recent named restore points, the newest first.</param>
-public sealed record BackupList(string Cluster, IReadOnlyList<BackupCopy> Copies, IReadOnlyList<RestorePoint> Points)
+/// <param name="MissingPoints">The recent points that can't be restored, because the backups have a gap there.</param>
+/// <remarks><see cref="PlanFinder"/> decides what is listed, as it decides what is restored.</remarks>
+public sealed record BackupList(
+    string Cluster, IReadOnlyList<BackupCopy> Copies, IReadOnlyList<RestorePoint> Points, IReadOnlyList<RestorePoint> MissingPoints)
 {
     private const int MaxPointsPerCause = 20;
-
-    /// <summary>A range can have thousands of parts. Its size comes from the running totals in a few at each end.</summary>
-    private const int MaxPartsPerEnd = 16;
-
-    private static readonly TimeSpan TailLength = TimeSpan.FromMinutes(5);
 
     /// <summary>The backups of each cluster in a place.</summary>
     public static async Task<IReadOnlyList<BackupList>> ReadAsync(IBackupStore store, CancellationToken cancellation)
@@ -22,8 +20,12 @@ public sealed record BackupList(string Cluster, IReadOnlyList<BackupCopy> Copies
         var lists = new List<BackupList>();
         foreach (string cluster in await ClustersAsync(store, cancellation))
         {
+            // The points come first, so that the reader's cached listings have all files that they need.
+            List<NamedPart> named = await ManifestFiles.ListAsync(store, cluster, BackupKind.Points, from: null, to: null, cancellation);
+            var finder = new PlanFinder(store, cluster) { SharedReader = new ChainReader(store, cluster) { Skims = true } };
+            ILookup<bool, RestorePoint> points = await ReadPointsAsync(store, finder, named, cancellation);
             lists.Add(new BackupList(
-                cluster, await ReadCopiesAsync(store, cluster, cancellation), await ReadPointsAsync(store, cluster, cancellation)));
+                cluster, await ReadCopiesAsync(store, cluster, finder, cancellation), [.. points[true]], [.. points[false]]));
         }
 
         return lists;
@@ -73,7 +75,8 @@ public sealed record BackupList(string Cluster, IReadOnlyList<BackupCopy> Copies
         return clusters;
     }
 
-    private static async Task<IReadOnlyList<BackupCopy>> ReadCopiesAsync(IBackupStore store, string cluster, CancellationToken cancellation)
+    private static async Task<IReadOnlyList<BackupCopy>> ReadCopiesAsync(
+        IBackupStore store, string cluster, PlanFinder finder, CancellationToken cancellation)
     {
         HashSet<string?> good = [];
         foreach (NamedPart check in await ManifestFiles.ListAsync(store, cluster, BackupKind.Check, from: null, to: null, cancellation))
@@ -82,87 +85,100 @@ public sealed record BackupList(string Cluster, IReadOnlyList<BackupCopy> Copies
         }
 
         var copies = new List<BackupCopy>();
-        DateTimeOffset? next = null;
-        foreach (NamedPart part
-            in Enumerable.Reverse(await ManifestFiles.ListAsync(store, cluster, BackupKind.Pairs, null, null, cancellation)))
+        RestorePlan? later = null;
+        DateTimeOffset? writtenBy = null;
+        while (true)
         {
-            if (await ManifestFiles.TryReadAsync(store, part.Name, cancellation) is not { IsForUndo: false } copy)
+            RestorePlan plan;
+            try
             {
+                plan = await finder.FindWrittenByAsync(writtenBy, cancellation);
+            }
+            catch (DamagedBackupException damage) when (BackupNames.TimeOf(damage.File) is { } time)
+            {
+                (later, writtenBy) = (null, time.AddMilliseconds(-1));
                 continue;
             }
-
-            (BackupManifest? last, long bytes) = await MeasureAsync(store, cluster, part.Time, next, cancellation);
-            DateTimeOffset until = next
-                ?? (last is null ? part.Time : DateTimeOffset.FromUnixTimeMilliseconds(last.Time.ToUnixTimeMilliseconds()));
-            copies.Add(new BackupCopy(
-                part.Id, part.Time, until, last?.Keys ?? copy.Keys ?? copy.Count, copy.Bytes + bytes, good.Contains(part.Id)));
-            next = part.Time;
-        }
-
-        return copies;
-    }
-
-    /// <summary>The last part with changes in a range of time, and the bytes of all of them.</summary>
-    private static async Task<(BackupManifest? Last, long Bytes)> MeasureAsync(
-        IBackupStore store, string cluster, DateTimeOffset from, DateTimeOffset? to, CancellationToken cancellation)
-    {
-        DateTimeOffset recently = new[] { from, (to ?? DateTimeOffset.UtcNow) - TailLength }.Max();
-        List<NamedPart> tail = await ManifestFiles.ListAsync(store, cluster, BackupKind.Changes, recently, to, cancellation);
-        tail = tail.Count > 0 || recently == from
-            ? tail : await ManifestFiles.ListAsync(store, cluster, BackupKind.Changes, from, to, cancellation);
-        List<BackupManifest> newest = await ReadUntilTotalAsync(store, Enumerable.Reverse(tail).ToAsyncEnumerable(), cancellation);
-        if (newest is not [.., { TotalBytes: { } total } end])
-        {
-            return (newest.FirstOrDefault(), newest.Sum(static part => part.Bytes));
-        }
-
-        List<BackupManifest> oldest = await ReadUntilTotalAsync(
-            store, ManifestFiles.EnumerateAsync(store, cluster, BackupKind.Changes, from, cancellation), cancellation);
-        long before = oldest is [.., { TotalBytes: { } first } start] ? first - start.Bytes : 0;
-        return (newest[0], Math.Max(total - before, end.Bytes));
-    }
-
-    private static async Task<List<BackupManifest>> ReadUntilTotalAsync(
-        IBackupStore store, IAsyncEnumerable<NamedPart> parts, CancellationToken cancellation)
-    {
-        var read = new List<BackupManifest>();
-        await foreach (NamedPart part in parts.Take(MaxPartsPerEnd))
-        {
-            if (await ManifestFiles.TryReadAsync(store, part.Name, cancellation) is { IsForUndo: false } manifest)
+            catch (NoBackupException)
             {
-                read.Add(manifest);
-                if (manifest.TotalBytes is not null)
-                {
-                    break;
-                }
+                return copies;
+            }
+
+            if (copies is [.., var last] && last.Id == plan.Copy.Id)
+            {
+                // Another writer's parts completed the same copy earlier.
+                copies[^1] = last with { Time = plan.Earliest };
+            }
+            else
+            {
+                copies.Add(Describe(plan, later, good.Contains(plan.Copy.Id)));
+            }
+
+            (later, writtenBy) = (plan, plan.Earliest.AddMilliseconds(-1));
+        }
+    }
+
+    /// <summary>The range of a plan. It ends where the next one starts, unless changes are missing in between.</summary>
+    private static BackupCopy Describe(RestorePlan plan, RestorePlan? later, bool isChecked)
+    {
+        bool isContinued = later?.Parts.Any(part => part.Manifest.From.AreUpTo(plan.Positions)) == true;
+        DateTimeOffset until = isContinued ? later!.Earliest : plan.Parts.Max(static part => part.Part.Time);
+
+        // The plan may lack the parts in its middle, so their bytes come from the running totals.
+        BackupManifest[] own =
+            [.. plan.Changes.Where(part => !(part.Part.Time >= later?.Copy.Part.Time)).Select(static part => part.Manifest)];
+        BackupManifest[] scheduled = Array.FindAll(own, static part => part.TotalBytes is not null);
+        long total = scheduled.Length == 0 ? 0 : scheduled[^1].TotalBytes!.Value - scheduled[0].TotalBytes!.Value + scheduled[0].Bytes;
+        BackupManifest copy = plan.Copy.Manifest;
+        return new BackupCopy(
+            plan.Copy.Id, plan.Earliest, until, plan.Parts.Last().Manifest.Keys ?? copy.Keys ?? copy.Count,
+            copy.Bytes + Math.Max(total, own.Sum(static part => part.Bytes)), isChecked);
+    }
+
+    /// <summary>The recent points, by whether they can be restored.</summary>
+    private static async Task<ILookup<bool, RestorePoint>> ReadPointsAsync(
+        IBackupStore store, PlanFinder finder, List<NamedPart> all, CancellationToken cancellation)
+    {
+        NamedPart[] recent =
+        [
+            .. all.GroupBy(static point => BackupNames.CauseOf(point.Id), StringComparer.Ordinal)
+                .SelectMany(static ofCause => ofCause.TakeLast(MaxPointsPerCause))
+                .OrderByDescending(static point => point.Time),
+        ];
+        BackupManifest?[] manifests =
+            await Task.WhenAll(recent.Select(named => ManifestFiles.TryReadAsync(store, named.Name, cancellation)));
+        var points = new List<(bool CanRestore, RestorePoint Point)>();
+        foreach ((NamedPart named, BackupManifest? manifest) in recent.Zip(manifests))
+        {
+            if (manifest?.Point is { } point)
+            {
+                string name = BackupNames.PointName(named.Id);
+                points.Add((
+                    await CanRestoreAsync(finder, named, cancellation),
+                    new RestorePoint(name, BackupNames.CauseOf(named.Id), point.Scope, manifest.Time, manifest.Keys, point.IsExact)));
             }
         }
 
-        return read;
+        return points.ToLookup(static one => one.CanRestore, static one => one.Point);
     }
 
-    private static async Task<IReadOnlyList<RestorePoint>> ReadPointsAsync(
-        IBackupStore store, string cluster, CancellationToken cancellation)
+    private static async Task<bool> CanRestoreAsync(PlanFinder finder, NamedPart point, CancellationToken cancellation)
     {
-        IEnumerable<NamedPart> recent =
-            (await ManifestFiles.ListAsync(store, cluster, BackupKind.Points, from: null, to: null, cancellation))
-            .GroupBy(static point => BackupNames.CauseOf(point.Id), StringComparer.Ordinal)
-            .SelectMany(static ofCause => ofCause.TakeLast(MaxPointsPerCause))
-            .OrderByDescending(static point => point.Time);
-        RestorePoint?[] points = await Task.WhenAll(recent.Select(async named =>
-            await ManifestFiles.TryReadAsync(store, named.Name, cancellation) is { Point: { } point } manifest
-                ? new RestorePoint(
-                    BackupNames.PointName(named.Id), BackupNames.CauseOf(named.Id), point.Scope, manifest.Time, manifest.Keys,
-                    point.IsExact)
-                : null));
-        return [.. points.OfType<RestorePoint>()];
+        try
+        {
+            return await finder.PlanOfAsync(point, cancellation) is not null;
+        }
+        catch (DamagedBackupException)
+        {
+            return false;
+        }
     }
 }
 
-/// <summary>A copy of all pairs, which with the changes after it gives all moments until some time.</summary>
+/// <summary>A copy of all pairs, which with the changes after it gives all moments of a time range.</summary>
 /// <param name="Id">Its id.</param>
-/// <param name="Time">When it began.</param>
-/// <param name="Until">The next copy, or the last moment at which something had changed.</param>
+/// <param name="Time">The start of the range.</param>
+/// <param name="Until">The start of the next range, or else the last moment at which something had changed.</param>
 /// <param name="Pairs">The number of keys at that last moment. For backups of older versions: in the copy.</param>
 /// <param name="Bytes">The bytes of the copy and the changes.</param>
 /// <param name="IsChecked">Whether it was read back, and is whole.</param>

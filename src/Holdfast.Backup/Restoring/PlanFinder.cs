@@ -10,10 +10,9 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
 {
     /// <summary>A moment is in a part that was written after it. Parts of a concurrent <c>backup now</c> may come first.</summary>
     private const int MaxLaterParts = 32;
-    private const int MaxInFlight = 16;
 
-    /// <summary>The maximum difference between the clocks of nodes that take backups.</summary>
-    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(1);
+    /// <summary>The reader that all searches share. Without one, each search reads all its manifests from the store.</summary>
+    public ChainReader? SharedReader { get; init; }
 
     /// <summary>The plan for the newest moment up to a time, or for the newest of all.</summary>
     /// <exception cref="DamagedBackupException">A manifest that is needed is damaged.</exception>
@@ -41,7 +40,7 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
     }
 
     /// <summary>As <see cref="FindAsync"/>, without any part that was written after the time.</summary>
-    public async Task<RestorePlan> FindWrittenByAsync(DateTimeOffset at, CancellationToken cancellation) =>
+    public async Task<RestorePlan> FindWrittenByAsync(DateTimeOffset? at, CancellationToken cancellation) =>
         await FollowAsync(at, static part => !part.IsForUndo, [], null, cancellation) ?? throw NoneUpTo(at);
 
     /// <summary>
@@ -75,24 +74,8 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
             ? await PlanOfAsync(point, cancellation)
             : null;
 
-    /// <summary>The changes of a part up to an earlier moment. Users and libraries are those of the last of the given moments.</summary>
-    private static ReadPart Truncate(ReadPart part, BackupMoment end, IReadOnlyList<BackupMoment> moments) => part with
-    {
-        Manifest = part.Manifest with
-        {
-            Time = end.Time,
-            To = end.To,
-            Flushed = end.Flushed ?? new ulong[end.To.Count],
-            Users = moments.LastOrDefault(static moment => moment.Users is not null)?.Users,
-            Libraries = moments.LastOrDefault(static moment => moment.Libraries is not null)?.Libraries,
-        },
-    };
-
-    private NoBackupException NoneUpTo(DateTimeOffset? at) => new(at is { } time
-        ? $"{store.Place} has no complete backup of cluster {cluster} from {time:u} or earlier"
-        : $"{store.Place} has no complete backup of cluster {cluster}");
-
-    private async Task<RestorePlan?> PlanOfAsync(NamedPart named, CancellationToken cancellation)
+    /// <summary>The plan for a named restore point; null when it is in a gap of the backups.</summary>
+    public async Task<RestorePlan?> PlanOfAsync(NamedPart named, CancellationToken cancellation)
     {
         BackupManifest point = await ManifestFiles.ReadAsync(store, named.Name, cancellation);
         DateTimeOffset writtenBy = point.Time;
@@ -118,15 +101,30 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
             ? null : plan with { Time = point.Time, Point = BackupNames.PointName(named.Id), IsExact = point.Point is { IsExact: true } };
     }
 
+    /// <summary>The changes of a part up to an earlier moment. Users and libraries are those of the last of the given moments.</summary>
+    private static ReadPart Truncate(ReadPart part, BackupMoment end, IReadOnlyList<BackupMoment> moments) => part with
+    {
+        Manifest = part.Manifest with
+        {
+            Time = end.Time,
+            To = end.To,
+            Flushed = end.Flushed ?? new ulong[end.To.Count],
+            Users = moments.LastOrDefault(static moment => moment.Users is not null)?.Users,
+            Libraries = moments.LastOrDefault(static moment => moment.Libraries is not null)?.Libraries,
+        },
+    };
+
+    private NoBackupException NoneUpTo(DateTimeOffset? at) => new(at is { } time
+        ? $"{store.Place} has no complete backup of cluster {cluster} from {time:u} or earlier"
+        : $"{store.Place} has no complete backup of cluster {cluster}");
+
     /// <summary>Tries the copies from the newest on, each with the usable parts up to a time and the truncated ones.</summary>
     private async Task<RestorePlan?> FollowAsync(
         DateTimeOffset? writtenBy, Func<BackupManifest, bool> isUsable, IReadOnlyList<ReadPart> truncated, IReadOnlyList<ulong>? goal,
         CancellationToken cancellation)
     {
-        var changes = new Dictionary<string, ReadPart>(StringComparer.Ordinal);
-        var damaged = new List<(DateTimeOffset Time, DamagedBackupException Damage)>();
-        foreach (NamedPart named
-            in Enumerable.Reverse(await ManifestFiles.ListAsync(store, cluster, BackupKind.Pairs, null, writtenBy, cancellation)))
+        ChainReader reader = SharedReader ?? new ChainReader(store, cluster);
+        foreach (NamedPart named in await reader.ListCopiesAsync(writtenBy, cancellation))
         {
             var copy = new ReadPart(named, await ManifestFiles.ReadAsync(store, named.Name, cancellation));
             if (!isUsable(copy.Manifest))
@@ -134,26 +132,9 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
                 continue;
             }
 
-            List<NamedPart> names =
-                await ManifestFiles.ListAsync(store, cluster, BackupKind.Changes, named.Time - MaxClockSkew, writtenBy, cancellation);
-            foreach (NamedPart[] some in names.Where(part => !changes.ContainsKey(part.Id)).Chunk(MaxInFlight))
-            {
-                foreach ((NamedPart part, Task<BackupManifest> reading)
-                    in some.Select(part => (part, ManifestFiles.ReadAsync(store, part.Name, cancellation))).ToArray())
-                {
-                    try
-                    {
-                        // The moments inside whole parts aren't needed, and a day has over 100,000.
-                        changes[part.Id] = new ReadPart(part, await reading with { Moments = null });
-                    }
-                    catch (DamagedBackupException damage)
-                    {
-                        damaged.Add((part.Time, damage));
-                    }
-                }
-            }
-
-            var plan = RestorePlan.Follow(copy, [.. changes.Values.Where(part => isUsable(part.Manifest)), .. truncated]);
+            (List<ReadPart> changes, List<(DateTimeOffset Time, DamagedBackupException Damage)> damaged) =
+                await reader.ReadAsync(copy, writtenBy, cancellation);
+            var plan = RestorePlan.Follow(copy, [.. changes.Where(part => isUsable(part.Manifest)), .. truncated]);
             if (plan is not null && goal?.AreUpTo(plan.Positions) == true)
             {
                 return plan;

@@ -33,6 +33,11 @@ internal sealed record RestorePlan
     /// <summary>The moment: all that was acknowledged before is restored.</summary>
     public DateTimeOffset Time { get; init; }
 
+    /// <summary>The earliest time that can be restored from this copy: when the changes had reached the copy's end.</summary>
+    public DateTimeOffset Earliest => Copy.Manifest.To.AreUpTo(Copy.Manifest.From)
+        ? Copy.Part.Time
+        : Parts.Take(2 + Changes.Count(part => !Copy.Manifest.To.AreUpTo(part.Manifest.To))).Max(static part => part.Part.Time);
+
     /// <summary>The name of the restore point; null for a plan that was chosen by time.</summary>
     public string? Point { get; init; }
 

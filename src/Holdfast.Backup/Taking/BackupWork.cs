@@ -73,6 +73,7 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
             BackupManifest newest = last ?? copy.Manifest;
             Start(new Moment(newest.Time, [.. last?.To ?? copy.Manifest.From], ClusterMs: 0) { Keys = newest.Keys });
             _changes!.TotalBytes = last?.TotalBytes ?? 0;
+            _changes.UnbrokenSince = last?.UnbrokenSince ?? copy.Manifest.Time;
             (Copy, CopyId) = (copy.Manifest, copy.Id);
             return null;
         }
@@ -174,13 +175,14 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
         return BackupNames.PointName(id);
     }
 
-    /// <summary>Reads the last copy back, with the changes that it needs, and notes that it is good.</summary>
+    /// <summary>Reads the last copy back, with the changes that it needs, and notes that it is good. Returns what it read.</summary>
     /// <exception cref="DamagedBackupException">It isn't.</exception>
-    public async Task CheckAsync(KeyCounter? keys, CancellationToken cancellation)
+    public async Task<RestorePlan> CheckAsync(KeyCounter? keys, CancellationToken cancellation)
     {
         RestorePlan plan = await new PlanFinder(store, cluster.View.Id!).FindAsync(Until, cancellation);
         await BackupCheck.RunAsync(store, plan, keys, edited: null, new Stints(clock), progress: null, cancellation);
         await BackupCheck.RecordAsync(cluster, store, plan, clock.GetUtcNow(), cancellation);
+        return plan;
     }
 
     /// <summary>Waits until the copy that is being made has ended, up to a timeout, and takes it over if it has.</summary>

@@ -36,6 +36,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     /// <summary>See <see cref="BackupManifest.TotalBytes"/>.</summary>
     public long TotalBytes { get; set; }
 
+    /// <summary>See <see cref="BackupManifest.UnbrokenSince"/>.</summary>
+    public DateTimeOffset UnbrokenSince { get; set; } = start.Time;
+
     /// <summary>Writes what has changed until now. Null when nothing has.</summary>
     /// <exception cref="ChangesLostException">The cluster no longer has all of it.</exception>
     public async Task<BackupManifest?> AdvanceAsync(CancellationToken cancellation)
@@ -131,6 +134,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             Libraries = libraries,
             Moments = samples.Count == 0 ? null : Describe(samples, part),
             IsForUndo = IsForUndo,
+            UnbrokenSince = UnbrokenSince,
             Files = await writer.CompleteAsync(cancellation),
             Format = Math.Max(writer.Format, overflows.Partitions.Count > 0 ? BackupManifest.WholePartitionsFormat : 0),
         };

@@ -69,6 +69,10 @@ internal sealed class BackupListCommand : BackupCommand
             call.Say(status.Problem is { } problem ? $"the last attempt failed: {problem}"
                 : status.Until is { } until
                     ? $"all writes acknowledged before {TextOf(until)} can be restored" : "the first backup is being taken");
+            if (status.GapSince is { } gap)
+            {
+                call.Say($"the backups have had a gap since {TextOf(gap)}; a new full backup will close it");
+            }
         }
 
         Table table = TableOf("cluster", "from (UTC)", "until (UTC)", "keys", "size", "verified");
@@ -83,6 +87,14 @@ internal sealed class BackupListCommand : BackupCommand
 
         Write(ConsoleOf(call.Host.Out, call.Host.OutputIsTerminal), call.Host.Out, table);
         WritePoints(call, all.Clusters);
+        foreach (BackedUpClusterBody cluster in all.Clusters)
+        {
+            foreach (MissingPointBody point in cluster.MissingPoints ?? [])
+            {
+                call.Say($"{point.Name} of cluster {cluster.Id} can't be restored: the backups have a gap there");
+            }
+        }
+
         return ExitStatus.Done;
     }
 

@@ -60,6 +60,10 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
                 ? $"backed up until "
                     + $"{until.UtcDateTime:u}{(backup.Checked is { } good ? $"; a backup was last verified at {good.UtcDateTime:u}" : "")}"
                 : "the first backup is being taken");
+            if (backup.GapSince is { } gap)
+            {
+                output.WriteLine($"the backups have had a gap since {gap.UtcDateTime:u}; a new full backup will close it");
+            }
         }
 
         if (Nodes.Select(static node => node.MaxmemoryPolicy).OfType<string>().Distinct().ToArray() is { Length: > 0 } policies)

@@ -69,7 +69,11 @@ public sealed record JoiningInfo(string Tls, bool Authority, string? PeerCertifi
 /// <summary>How the backups of a cluster stand.</summary>
 /// <param name="Until">All that was acknowledged before can be restored; null before the first backup is whole.</param>
 /// <param name="Checked">When a backup was last read back and found whole; null before that.</param>
-public sealed record BackupInfo(DateTimeOffset? Until, DateTimeOffset? Checked);
+public sealed record BackupInfo(DateTimeOffset? Until, DateTimeOffset? Checked)
+{
+    /// <summary>When changes were lost that no new full backup has replaced yet; null while the backups have no such gap.</summary>
+    public DateTimeOffset? GapSince { get; init; }
+}
 
 /// <summary>The cluster's feature level: it rises by itself once all nodes support the next, and never falls.</summary>
 /// <param name="Active">The level.</param>

@@ -169,10 +169,11 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
         new(Durations.Write(schedule.Every), Durations.Write(schedule.CopyEvery), Durations.Write(schedule.Keep), schedule.IsPaused);
 
     private static BackupStatusBody? Describe(BackupView? status) =>
-        status is null ? null : new(status.Until, status.Checked, status.Problem);
+        status is null ? null : new(status.Until, status.Checked, status.Problem, status.GapSince);
 
-    private static BackedUpClusterBody Describe(BackupList list, User reader) =>
-        new(list.Cluster, [.. list.Copies.Select(Describe)], [.. list.Points.Select(point => Describe(point, reader))]);
+    private static BackedUpClusterBody Describe(BackupList list, User reader) => new(
+        list.Cluster, [.. list.Copies.Select(Describe)], [.. list.Points.Select(point => Describe(point, reader))],
+        list.MissingPoints.Count > 0 ? [.. list.MissingPoints.Select(static point => new MissingPointBody(point.Name))] : null);
 
     private static BackupBody Describe(BackupCopy copy) =>
         new(copy.Id, copy.Time, copy.Until, copy.Pairs, copy.Bytes, copy.IsChecked, copy.Spaces.Count > 0 ? copy.Spaces : null);

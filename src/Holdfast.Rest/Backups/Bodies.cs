@@ -27,11 +27,18 @@ public sealed record BackupScheduleBody(
 /// <param name="Until">All that was acknowledged before can be restored.</param>
 /// <param name="Checked">When a backup was last read back and found whole.</param>
 /// <param name="Problem">What failed last; null when nothing did.</param>
-public sealed record BackupStatusBody(DateTimeOffset? Until, DateTimeOffset? Checked, string? Problem);
+/// <param name="GapSince">When changes were lost that no new full backup has replaced yet.</param>
+public sealed record BackupStatusBody(
+    DateTimeOffset? Until, DateTimeOffset? Checked, string? Problem,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? GapSince = null);
 
-/// <summary>The backups of one cluster.</summary>
+/// <summary>The backups of one cluster. Its missing points are those that can't be restored.</summary>
 public sealed record BackedUpClusterBody(
-    string Id, IReadOnlyList<BackupBody> Backups, [property: AlwaysSent] IReadOnlyList<RestorePointBody>? Points);
+    string Id, IReadOnlyList<BackupBody> Backups, [property: AlwaysSent] IReadOnlyList<RestorePointBody>? Points,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<MissingPointBody>? MissingPoints = null);
+
+/// <summary>A deletion or restore whose restore point is in a gap of the backups.</summary>
+public sealed record MissingPointBody(string Name);
 
 /// <summary>A named restore point, as <see cref="Backup.Restoring.RestorePoint"/> describes it.</summary>
 public sealed record RestorePointBody(string Name, string Cause, string Scope, DateTimeOffset Time, long? Keys, bool Exact);

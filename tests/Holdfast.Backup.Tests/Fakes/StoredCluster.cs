@@ -214,6 +214,10 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         }
     }
 
+    /// <summary>Reports older nodes, so that each overflow of a history leaves a gap in the backups.</summary>
+    public void LowerLevel() =>
+        ChangeView = static view => view with { FeatureLevel = view.FeatureLevel! with { Active = FeatureLevels.PartitionBackups - 1 } };
+
     /// <summary>All pairs, each as <c>key=value</c>; a collection as its type and elements, in an order that doesn't depend on the cluster.</summary>
     public IReadOnlyList<string> All()
     {

@@ -176,6 +176,26 @@ public sealed class ScheduledBackupTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_gap_is_shown_at_once_and_is_a_problem_if_it_lasts()
+    {
+        _cluster.LowerLevel();
+        _service.Start();
+        await UntilHealthyAsync();
+        var release = new TaskCompletionSource();
+        _store.BeforeWrite = name => name.Contains("/pairs/", StringComparison.Ordinal) ? release.Task : Task.CompletedTask;
+        _cluster.LoseHistory(0);
+
+        await UntilAsync(() => Latest?.Problem?.StartsWith("changes left the history", StringComparison.Ordinal) == true);
+        BackupView shown = Latest!;
+        Assert.True(shown.Until < shown.GapSince);
+        var status = new BackupStatus { GapSince = shown.GapSince, Progressed = shown.GapSince!.Value };
+        Assert.True(status.Describe(status.Progressed.AddSeconds(2), new BackupSchedule()) is { GapSince: not null, Problem: null });
+
+        release.SetResult();
+        await UntilAsync(() => Latest is { GapSince: null, Problem: null } && Latest.Until > shown.GapSince);
+    }
+
+    [Fact]
     public async Task Changes_are_written_before_they_fill_the_history()
     {
         _cluster.ChangeView = static view => view with { Backups = "86400 864000 8640000" };

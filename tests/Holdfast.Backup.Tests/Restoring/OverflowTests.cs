@@ -78,8 +78,7 @@ public sealed class OverflowTests : IDisposable
     [Fact]
     public async Task A_cluster_with_older_nodes_takes_a_full_backup_instead()
     {
-        _cluster.ChangeView = static view =>
-            view with { FeatureLevel = view.FeatureLevel! with { Active = FeatureLevels.PartitionBackups - 1 } };
+        _cluster.LowerLevel();
         await using var work = new BackupWork(_cluster, _store, _clock);
         await work.CopyAsync(progress: null, default);
         _cluster.LoseHistory(1);

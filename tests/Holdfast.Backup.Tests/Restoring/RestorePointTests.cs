@@ -269,6 +269,9 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
         string offered = refused.Message.Split("is that of ")[1].Split(": ")[0];
         var at = DateTimeOffset.Parse(offered, CultureInfo.InvariantCulture);
         Assert.Equal(["a=1"], await RestoreElsewhereAsync(new RestoreOptions { At = at }));
+        BackupList list = Assert.Single(await _service.ListAsync(default));
+        Assert.Empty(list.Points);
+        Assert.Equal(("clear", at), (Assert.Single(list.MissingPoints).Cause, Assert.Single(list.Copies).Until));
     }
 
     [Theory]

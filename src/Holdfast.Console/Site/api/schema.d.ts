@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: c8e6c9c863e077f3df6a4567a01ce5924f806034a991627f7914b5291fbbd00e
+// Checksum: b542941e895f761f8e7cf8c1dd83d677a605960026662ad08c1ed9fb27ea2a3e
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -128,6 +128,8 @@ export interface components {
                 /** Format: date-time */
                 readonly checked: string | null;
                 readonly problem: string | null;
+                /** @default null */
+                readonly gap_since?: unknown;
             };
             readonly clusters: readonly {
                 readonly id: string;
@@ -151,6 +153,10 @@ export interface components {
                     readonly time: string;
                     readonly keys: number | null;
                     readonly exact: boolean;
+                }[];
+                /** @default null */
+                readonly missing_points?: readonly {
+                    readonly name: string;
                 }[];
             }[];
         };
@@ -272,6 +278,8 @@ export interface components {
                 readonly until: string | null;
                 /** Format: date-time */
                 readonly checked: string | null;
+                /** Format: date-time */
+                readonly gap_since?: string;
             };
         };
         readonly ClusterName: {

@@ -14,6 +14,7 @@ internal static class NodeReports
     {
         UntilMs = backup.Until?.ToUnixTimeMilliseconds() ?? 0,
         CheckedMs = backup.Checked?.ToUnixTimeMilliseconds() ?? 0,
+        GapSinceMs = backup.GapSince?.ToUnixTimeMilliseconds() ?? 0,
     };
 
     /// <summary>The problem that a node reports about backups; null when there is none.</summary>
@@ -37,7 +38,7 @@ internal static class NodeReports
     /// <summary>How the backups stand that any of these nodes takes; null when none does.</summary>
     public static BackupView? FindBackup(IEnumerable<NodeReport?> reports) =>
         reports.Select(static report => report?.Backup).OfType<BackupReport>().MaxBy(static backup => backup.UntilMs) is { } found
-            ? new BackupView(InstantOf(found.UntilMs), InstantOf(found.CheckedMs))
+            ? new BackupView(InstantOf(found.UntilMs), InstantOf(found.CheckedMs)) { GapSince = InstantOf(found.GapSinceMs) }
             : null;
 
     private static DateTimeOffset? InstantOf(long unixMs) => unixMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(unixMs) : null;

@@ -35,10 +35,13 @@ export function momentPanels(cluster: Cluster, { clusters }: BackupsBody, restor
   });
   const own = momentsOf(id ?? '', clusters.find((one) => one.id === id)?.backups ?? []);
   const points = clusters.find((one) => one.id === id)?.points ?? [];
+  const missing = clusters.find((one) => one.id === id)?.missing_points ?? [];
   return [
     panel('Available backups',
       {}, own.length > 0 ? rows(own, restore) : blank('wait', 'Nothing yet', 'The first full backup appears here when it is complete.')),
     points.length > 0 && panel('Restore points', {}, pointRows(id ?? '', true, points, restore)),
+    missing.length > 0 && panel('Missing restore points', { text: 'The backups have a gap there, so these points can’t be restored.' },
+      h('div.in.stack', missing.map(({ name }) => h('div', h('code', name))))),
     clusters.filter((one) => one.id !== id && one.backups.length > 0).map((one) => [
       panel('Backups of another cluster', { text: h('code', one.id) }, rows(momentsOf(one.id, one.backups), restore)),
       one.points && one.points.length > 0

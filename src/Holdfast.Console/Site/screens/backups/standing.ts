@@ -34,6 +34,8 @@ function judge({ about: { backup }, problems }: Cluster, isPaused: boolean): rea
   if (!backup) return ['warn', 'No node is taking backups',
     'Backups run on the leader of the system group, which stores the cluster’s metadata. '
     + 'Either that group has no leader, or its leader was started without --backups.'];
+  if (backup.gap_since) return ['wait', 'The backups have a gap',
+    'Writes came faster than they could be backed up. A new full backup will close the gap.'];
   if (!backup.until) return ['wait', 'The first backup is being taken', null];
   return ['ok', 'The cluster is backed up', backup.checked ? null : 'No backup has been verified yet. Verification runs automatically.'];
 }
