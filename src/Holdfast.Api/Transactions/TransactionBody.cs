@@ -12,7 +12,7 @@ namespace Holdfast.Api;
 /// </code>
 /// If the highest bit of the participants' count is set, the members of a merged round (u32+bytes) come before the operations.
 /// If the second highest bit is set, the size of the other partitions' results (u32) comes right before the operations. The third
-/// highest bit is <see cref="LocksOnlyDatabase"/>.
+/// highest bit is <see cref="LocksOnlyDatabase"/>. If the fourth highest bit is set, <see cref="OtherDatabases"/> (u16) follows the count.
 /// </summary>
 public ref struct TransactionBody
 {
@@ -21,6 +21,7 @@ public ref struct TransactionBody
     private const ushort HasMembersBit = 0x8000;
     private const ushort HasOtherResultsBit = 0x4000;
     private const ushort LocksOnlyDatabaseBit = 0x2000;
+    private const ushort HasOtherDatabasesBit = 0x1000;
 
     /// <summary>The attempt.</summary>
     public TransactionId Id;
@@ -40,7 +41,10 @@ public ref struct TransactionBody
     /// <summary>With <see cref="TransactionFlags.OfDatabase"/>: which.</summary>
     public byte Database;
 
-    /// <summary>Whether a flush of <see cref="Database"/> leaves the other databases unlocked. False below level 18.</summary>
+    /// <summary>One bit for each further database that is flushed with <see cref="Database"/>. Zero below level 18.</summary>
+    public ushort OtherDatabases;
+
+    /// <summary>Whether a flush leaves the databases unlocked that it doesn't empty. False below level 18.</summary>
     public bool LocksOnlyDatabase;
 
     /// <summary>Of a decision: the partitions that have prepared, each a u32.</summary>
@@ -61,7 +65,7 @@ public ref struct TransactionBody
     /// <summary>The bytes that <see cref="Write(IBufferWriter{byte})"/> produces.</summary>
     public readonly int EncodedBytes => FixedBytes + (Is(TransactionFlags.OfDatabase) ? 1 : 0) + Participants.Length
         + Answer.Length + (Members.IsEmpty ? 0 : sizeof(uint) + Members.Length)
-        + (OtherResultBytes == 0 ? 0 : sizeof(uint)) + Operations.Length;
+        + (OtherDatabases == 0 ? 0 : sizeof(ushort)) + (OtherResultBytes == 0 ? 0 : sizeof(uint)) + Operations.Length;
 
     /// <summary>Whether a flag is set.</summary>
     public readonly bool Is(TransactionFlags flag) => (Flags & flag) != TransactionFlags.None;
@@ -92,8 +96,13 @@ public ref struct TransactionBody
         }
 
         int parts = (Members.IsEmpty ? 0 : HasMembersBit) | (OtherResultBytes == 0 ? 0 : HasOtherResultsBit)
-            | (LocksOnlyDatabase ? LocksOnlyDatabaseBit : 0);
+            | (LocksOnlyDatabase ? LocksOnlyDatabaseBit : 0) | (OtherDatabases == 0 ? 0 : HasOtherDatabasesBit);
         writer.UInt16(checked((ushort)(ParticipantCount + parts)));
+        if (OtherDatabases != 0)
+        {
+            writer.UInt16(OtherDatabases);
+        }
+
         writer.Bytes(Participants);
         writer.Bytes32(Answer);
         if (!Members.IsEmpty)
@@ -125,7 +134,8 @@ public ref struct TransactionBody
         body.Database = body.Is(TransactionFlags.OfDatabase) ? reader.Byte() : default;
         ushort participants = reader.UInt16();
         body.LocksOnlyDatabase = (participants & LocksOnlyDatabaseBit) != 0;
-        body.Participants = reader.Bytes((ulong)(participants % LocksOnlyDatabaseBit) * sizeof(uint));
+        body.OtherDatabases = (participants & HasOtherDatabasesBit) != 0 ? reader.UInt16() : default;
+        body.Participants = reader.Bytes((ulong)(participants % HasOtherDatabasesBit) * sizeof(uint));
         body.Answer = reader.Bytes32();
         body.Members = participants >= HasMembersBit ? reader.Bytes32() : default;
         body.OtherResultBytes = (participants & HasOtherResultsBit) != 0 ? reader.UInt32() : 0;
@@ -162,7 +172,7 @@ public enum TransactionFlags : byte
     /// <summary>All keys of the partition are deleted, after the checks among the operations and before the others.</summary>
     Flushes = 32,
 
-    /// <summary>Only the keys of one numbered database are deleted.</summary>
+    /// <summary>Only the keys of the step's numbered databases are deleted.</summary>
     OfDatabase = 64,
 
     /// <summary>

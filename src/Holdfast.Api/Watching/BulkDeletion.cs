@@ -21,7 +21,7 @@ public enum BulkDeletionKind : byte
 /// reply to <see cref="Operation.Changes"/> with <see cref="RequestFlags.FromNow"/> and <see cref="Query"/>; older versions list none.
 /// </summary>
 /// <param name="Kind">The command.</param>
-/// <param name="Scope">The start of the prefix, or the number of the database as text.</param>
+/// <param name="Scope">The start of the prefix, or the numbers of the databases as text.</param>
 /// <param name="Before">The partition's revision just before it.</param>
 /// <param name="TimeMs">Group time, in ms since the Unix epoch.</param>
 /// <param name="Keys">The number of keys in the partition just before it.</param>

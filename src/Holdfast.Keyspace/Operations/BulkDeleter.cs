@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
@@ -72,29 +71,29 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
     /// <summary>
     /// Applies a flush of this partition only. Its changes are a transaction in the history, so that a restore point can't split them.
     /// </summary>
-    public void FlushAlone(int? database, ref ApplyResult result)
+    public void FlushAlone(DatabaseSet databases, ref ApplyResult result)
     {
         if (store.FeatureLevel < FeatureLevels.PendingFlushes)
         {
-            Flush(database, step: default, ref result);
+            Flush(databases, step: default, ref result);
             return;
         }
 
         store.BeginTransaction();
-        Flush(database, step: default, ref result);
+        Flush(databases, step: default, ref result);
         store.History.EndTransaction(isWhole: !IsFlushing);
     }
 
-    /// <summary>Deletes the keys of one database, or of all if it is null. It may leave some of them to <see cref="Continue"/>.</summary>
-    /// <param name="database">The database.</param>
+    /// <summary>Deletes the keys of some databases. It may leave some of them to <see cref="Continue"/>.</summary>
+    /// <param name="databases">The databases.</param>
     /// <param name="step">The transaction, whose operations follow the flush; default if there is none.</param>
     /// <param name="result">Gets the number of keys, including those that are left.</param>
-    public void Flush(int? database, scoped TransactionBody step, ref ApplyResult result)
+    public void Flush(DatabaseSet databases, scoped TransactionBody step, ref ApplyResult result)
     {
         (Revision before, long keys) = (_clock.Revision, store.Table.VisibleCount);
 
         // The table can be replaced in one step if no record has to stay.
-        if (KeysIn(database) == store.Table.Count)
+        if (KeysIn(databases) == store.Table.Count)
         {
             result.Deleted = keys;
             if (keys > 0)
@@ -106,13 +105,13 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
         {
             long budget = store.FeatureLevel >= FeatureLevels.PendingFlushes ? MaxFlushedAtOnce : long.MaxValue;
             TransactionId transaction = store.History.CurrentTransaction;
-            var start = new FlushPosition(database ?? 0, FlushesAll: database is null, before, transaction, NextKey: []);
+            var start = new FlushPosition(databases.First, databases, before, transaction, NextKey: []);
             long deleted = 0;
             if (DeleteKeys(start, budget, ref deleted) is { } rest)
             {
-                deleted += KeysIn(database);
+                deleted += KeysIn(databases);
                 pending.MoveTo(rest);
-                var named = new NamedKeyDeleter(this, database);
+                var named = new NamedKeyDeleter(this, databases);
                 StoredNames.Visit(step, ref named);
             }
 
@@ -120,8 +119,8 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
         }
 
         result.Revision = _clock.Revision;
-        byte[] scope = Encoding.ASCII.GetBytes(database?.ToString(CultureInfo.InvariantCulture) ?? "");
-        AddRecent(database is null ? BulkDeletionKind.FlushAll : BulkDeletionKind.FlushDatabase, scope, before, keys, step.Id);
+        byte[] scope = Encoding.ASCII.GetBytes(databases.IsAll ? "" : string.Join(", ", databases.Enumerate()));
+        AddRecent(databases.IsAll ? BulkDeletionKind.FlushAll : BulkDeletionKind.FlushDatabase, scope, before, keys, step.Id);
     }
 
     /// <summary>Deletes up to so many more keys of the pending flush, if there is one.</summary>
@@ -136,14 +135,15 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
         }
     }
 
-    private long KeysIn(int? database) => database is { } one ? store.Table.Databases.KeysIn(one) : store.Table.VisibleCount;
+    private long KeysIn(DatabaseSet databases) =>
+        databases.IsAll ? store.Table.VisibleCount : databases.Enumerate().Sum(database => store.Table.Databases.KeysIn(database));
 
     // By database and in key order, each key with its own revision. Returns where to continue; null at the end.
     private FlushPosition? DeleteKeys(FlushPosition position, long budget, ref long deleted)
     {
-        for (int database = position.Database; database <= position.LastDatabase; database++)
+        foreach (int database in position.Databases.Enumerate().Where(database => database >= position.Database))
         {
-            foreach ((byte[] start, byte[] end) in KeysIn(database) > 0 ? DatabaseRanges.Of(database) : [])
+            foreach ((byte[] start, byte[] end) in store.Table.Databases.KeysIn(database) > 0 ? DatabaseRanges.Of(database) : [])
             {
                 bool hasBegun = database == position.Database && position.NextKey.AsSpan().SequenceCompareTo(start) > 0;
                 if (DeleteRange(hasBegun ? position.NextKey : start, end, position.Bound, ref budget, ref deleted) is { } next)
@@ -221,11 +221,11 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
     }
 
     // The operations that follow a flush in its transaction must not find their keys.
-    private readonly struct NamedKeyDeleter(BulkDeleter deleter, int? database) : INameVisitor
+    private readonly struct NamedKeyDeleter(BulkDeleter deleter, DatabaseSet databases) : INameVisitor
     {
         public void Visit(ReadOnlySpan<byte> name, bool isWritten)
         {
-            if (database is null || database == KeyDatabase.Of(name))
+            if (databases.Contains(KeyDatabase.Of(name)))
             {
                 deleter.DeleteIfStored(name);
             }

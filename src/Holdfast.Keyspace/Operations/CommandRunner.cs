@@ -44,10 +44,10 @@ internal sealed class CommandRunner(
                 deleter.Clear(command, ref result);
                 break;
             case CommandKind.Flush:
-                deleter.FlushAlone(database: null, ref result);
+                deleter.FlushAlone(DatabaseSet.All, ref result);
                 break;
             case CommandKind.FlushDatabase:
-                deleter.FlushAlone((int)command.Limit - 1, ref result);
+                deleter.FlushAlone(DatabaseSet.Of((int)command.Limit - 1), ref result);
                 break;
             case CommandKind.Advance:
                 expiry.Advance(command.Limit, ref result);

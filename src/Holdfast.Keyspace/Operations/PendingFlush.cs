@@ -50,13 +50,13 @@ internal sealed class PendingFlush
 
     private void Lock(FlushPosition flush)
     {
-        if (flush.FlushesAll)
+        if (flush.Databases.IsAll)
         {
             _locks.HoldRange(Holder, age: default, start: default, end: default, isWritten: true);
             return;
         }
 
-        foreach ((byte[] start, byte[] end) in DatabaseRanges.Of(flush.Database))
+        foreach ((byte[] start, byte[] end) in DatabaseRanges.Of(flush.Databases))
         {
             _locks.HoldRange(Holder, age: default, start, end, isWritten: true);
         }

@@ -10,6 +10,10 @@ internal static class DatabaseRanges
     /// <summary>In key order. An empty end is the end of all keys.</summary>
     public static ReadOnlySpan<(byte[] Start, byte[] End)> Of(int database) => All[database];
 
+    /// <summary>The ranges of several databases.</summary>
+    public static IEnumerable<(byte[] Start, byte[] End)> Of(DatabaseSet databases) =>
+        databases.Enumerate().SelectMany(static database => All[database]);
+
     private static (byte[] Start, byte[] End)[] Compute(int database)
     {
         if (database > 0)

@@ -11,7 +11,7 @@ public static class StepScope
     {
         if (step.LocksOnlyDatabase)
         {
-            foreach ((byte[] start, byte[] end) in DatabaseRanges.Of(step.Database))
+            foreach ((byte[] start, byte[] end) in DatabaseRanges.Of(DatabaseSet.Of(step)))
             {
                 visitor.VisitRange(start, end, isWritten: true);
             }

@@ -256,7 +256,7 @@ internal sealed class TransactionParticipant(
         store.BeginTransaction(body.Id);
         if (body.Is(TransactionFlags.Flushes) && use != BatchUse.Trial)
         {
-            deleter.Flush(body.Is(TransactionFlags.OfDatabase) ? body.Database : null, body, ref result);
+            deleter.Flush(DatabaseSet.Of(body), body, ref result);
             (use, output) = (BatchUse.Flushed, null);
         }
 

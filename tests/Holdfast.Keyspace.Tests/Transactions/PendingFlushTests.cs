@@ -92,6 +92,21 @@ public sealed class PendingFlushTests : IDisposable
     }
 
     [Fact]
+    public void A_flush_of_several_databases_locks_and_empties_them_all_even_after_a_snapshot()
+    {
+        Fill(database: 1);
+        _keyspace.Put(default, Key(15, 0), "v"u8);
+        Step(CommandKind.Decide, TransactionFlags.Flushes | TransactionFlags.OfDatabase, otherDatabases: 1 << 15);
+        using KeyspaceState original = _keyspace;
+
+        _keyspace = Collect.Load(_arena, original.SnapshotAll());
+        Assert.Equal((false, true), (_keyspace.IsReadable(Key(15, 0)), _keyspace.IsReadable(Other)));
+        Apply(Command.Advance(stampMs: 0, limit: Keys));
+
+        Assert.Equal((1, 1, true), (_keyspace.Count, _keyspace.CountIn(10), _keyspace.Locks.IsEmpty));
+    }
+
+    [Fact]
     public void Long_values_count_as_several_keys()
     {
         Apply(Command.Level(FeatureLevels.PendingFlushes));
@@ -177,7 +192,7 @@ public sealed class PendingFlushTests : IDisposable
         return result.Deleted;
     }
 
-    private ApplyStatus Step(CommandKind kind, TransactionFlags flags, StoredBatch? batch = null)
+    private ApplyStatus Step(CommandKind kind, TransactionFlags flags, StoredBatch? batch = null, ushort otherDatabases = 0)
     {
         var operations = new ArrayBufferWriter<byte>();
         if (batch is not null)
@@ -186,7 +201,8 @@ public sealed class PendingFlushTests : IDisposable
         }
 
         var body = new ArrayBufferWriter<byte>();
-        new TransactionBody { Id = Id, EndMs = Now + 10_000, Flags = flags, Database = 1, Operations = operations.WrittenSpan }.Write(body);
+        var step = new TransactionBody { Id = Id, EndMs = Now + 10_000, Flags = flags, Database = 1, OtherDatabases = otherDatabases };
+        (step with { Operations = operations.WrittenSpan }).Write(body);
         ApplyResult result = default;
         _keyspace.Apply(Command.Step(kind, body.WrittenSpan) with { StampMs = Now }, ref result);
         return result.Status;

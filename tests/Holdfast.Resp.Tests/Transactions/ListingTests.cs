@@ -36,8 +36,8 @@ public sealed class ListingTests : IDisposable
         string[] templates =
         [
             "SET K 1", "SET K 1", "DEL K K", "RPUSH K 1", "LPOP K", "SADD K 1", "RENAME K K", "LMOVE K K LEFT LEFT", "SUNIONSTORE K K K",
-            "MOVE K D", "SELECT D", "PEXPIRE K 0", "FLUSH", "DBSIZE", "DBSIZE", "KEYS *", "KEYS k1*", "KEYS *[0-4]", "RANDOMKEY",
-            "SCAN 0 COUNT 100", "SCAN 0 COUNT 100 TYPE list", "SCAN 0 COUNT 100 MATCH k1* TYPE string",
+            "MOVE K D", "SELECT D", "PEXPIRE K 0", "FLUSH", "FLUSHDB SYNC", "DBSIZE", "DBSIZE", "KEYS *", "KEYS k1*", "KEYS *[0-4]",
+            "RANDOMKEY", "SCAN 0 COUNT 100", "SCAN 0 COUNT 100 TYPE list", "SCAN 0 COUNT 100 MATCH k1* TYPE string",
         ];
         string[] scripts = ["CALL SET K 2", "CALL DEL K K", "CALL SADD K 2", "CALL RPUSH K 2", "CALL TYPE K", "CALL KEYS *", "SWAPDB 0 1"];
         templates = hasScripts ? [.. templates, .. scripts] : templates;
@@ -46,7 +46,7 @@ public sealed class ListingTests : IDisposable
         string Choose(string word) => word switch
         {
             "K" => random.Next(15) is > 0 and int number ? $"k{number}" : "\"\"",
-            "D" => $"{random.Next(2)}",
+            "D" => $"{random.Next(3)}",
             "FLUSH" => random.Next(2) == 0 ? "FLUSHDB" : "FLUSHALL",
             "CALL" => "EVAL return(redis.pcall(unpack(ARGV))) 0",
             _ => word,
@@ -203,6 +203,25 @@ public sealed class ListingTests : IDisposable
         Exec(other, "FLUSHDB");
 
         Assert.Single(_users.Told, static told => told.Event == "flush");
+    }
+
+    [Theory]
+    [InlineData(Plain)]
+    [InlineData(Scripted)]
+    public void A_transaction_flushes_several_databases_and_keeps_the_others(string other)
+    {
+        string SizeOf(int database) => $"{Exec($"SELECT {database}", "DBSIZE").Items[1].Number}";
+        foreach (int database in new[] { 0, 1, 2, 10, 15 })
+        {
+            Run(_client, $"SELECT {database}");
+            Fill(20);
+        }
+
+        RedisReply replies = Exec(
+            "FLUSHDB", "SELECT 0", other, "FLUSHDB", "SELECT 2", "DBSIZE", "FLUSHDB", "GET k1", "SET k1 new", "SET new 1", "DBSIZE");
+
+        Assert.Equal((20, true, 2), (replies.Items[5].Number, replies.Items[7].IsNull, replies.Items[10].Number));
+        Assert.Equal("0 20 2 20 0", string.Join(' ', SizeOf(0), SizeOf(1), SizeOf(2), SizeOf(10), SizeOf(15)));
     }
 
     [Fact]

@@ -62,7 +62,7 @@ internal static class LevelCheck
             uint level = IsOfDatabase(request) ? FeatureLevels.Collections : LevelOf(request);
             return !request.Operation.Row().IsStep ? level
                 : StepRequest.BodyOf(request) is var body && !body.Members.IsEmpty ? FeatureLevels.MergedRounds
-                : body.LocksOnlyDatabase ? FeatureLevels.DatabaseLocks
+                : body.LocksOnlyDatabase || body.OtherDatabases != 0 ? FeatureLevels.DatabaseLocks
                 : body.Is(TransactionFlags.HomePrepared) ? FeatureLevels.PreparedHome
                 : body.Is(TransactionFlags.OfDatabase) ? FeatureLevels.Collections
                 : body.IsAboutAll ? FeatureLevels.WholeTransactions

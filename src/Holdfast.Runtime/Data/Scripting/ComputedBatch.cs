@@ -44,8 +44,8 @@ internal sealed class ComputedBatch : DraftJob
     /// <summary>What the last run does to all keys, before its other changes.</summary>
     public TransactionFlags Scope { get; private set; }
 
-    /// <summary>The database that <see cref="Scope"/> is about, if it is about one.</summary>
-    public byte Database { get; private set; }
+    /// <summary>The databases that the last run flushes, if any.</summary>
+    public FlushScope? Flush { get; private set; }
 
     /// <summary>The listings of the last run. The partitions run them before its changes.</summary>
     public List<ListingMerge> Listings { get; } = [];
@@ -91,7 +91,7 @@ internal sealed class ComputedBatch : DraftJob
 
         _items.ResetWrittenCount();
         Listings.Clear();
-        (_done, Scope, Database) = (0, TransactionFlags.None, 0);
+        (_done, Scope, Flush) = (0, TransactionFlags.None, null);
         Reply reply = Execute(workspace, Batch);
         if (reply is { Fault: FaultCode.ValueTooLarge, Outcome: Outcome.Done } || _items.WrittenCount > workspace.MaxReplyBytes)
         {
@@ -108,7 +108,7 @@ internal sealed class ComputedBatch : DraftJob
             Listings.AddRange(workspace.OnDatabases?.Listings ?? []);
             if (workspace.OnDatabases?.Flush is { } flush)
             {
-                (Scope, Database) = (Scope | flush.Flags, flush.Database);
+                (Scope, Flush) = (Scope | flush.Flags, flush);
             }
         }
         else

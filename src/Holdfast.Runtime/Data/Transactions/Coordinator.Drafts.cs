@@ -76,7 +76,7 @@ internal sealed partial class Coordinator
         }
 
         transaction.NextMicros = Math.Min(_nowMicros + transaction.AttemptMicros, DeadlineOf(transaction));
-        transaction.Compute(operations, job.Scope, job.EncodedReply, job.Database);
+        transaction.Compute(operations, job.Scope, job.EncodedReply, job.Flush);
         Prepare(transaction);
     }
 

@@ -21,7 +21,7 @@ internal sealed class SpreadBatch
     // By the index that the parts know them by.
     private Dictionary<int, ListingMerge>? _listings;
     private int _count;
-    private int _flushIndex;
+    private List<int>? _flushIndexes;
 
     private SpreadBatch()
     {
@@ -87,7 +87,8 @@ internal sealed class SpreadBatch
             }
             else if (operation.Operation == Operation.Flush && BatchCheck.HasEffects(batch))
             {
-                (spread.Flush, spread._flushIndex) = (FlushScope.Of(operation), spread._count++);
+                spread.Flush = FlushScope.Of(operation).Union(spread.Flush);
+                (spread._flushIndexes ??= []).Add(spread._count++);
             }
             else if (KeysPlace.Of(operation, ranges, partitionBy) is { } partition)
             {
@@ -220,11 +221,11 @@ internal sealed class SpreadBatch
             _cuts.ForEach(index => items[index] = moment.WrittenMemory);
         }
 
-        if (Flush is not null)
+        if (_flushIndexes is not null)
         {
             var flushed = new ArrayBufferWriter<byte>(BatchItem.HeaderBytes);
             default(BatchItem).Write(flushed);
-            items[_flushIndex] = flushed.WrittenMemory;
+            _flushIndexes.ForEach(index => items[index] = flushed.WrittenMemory);
         }
 
         _parts.ForEach(part => Place(part, part.Items, items));

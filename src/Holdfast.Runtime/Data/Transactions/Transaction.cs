@@ -82,8 +82,8 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public TransactionFlags Scope { get; private set; } =
         batch?.Flush?.Flags ?? (batch is { Cuts: true } ? TransactionFlags.Cuts : TransactionFlags.None);
 
-    /// <summary>The numbered database that <see cref="Scope"/> is about, if it is about one.</summary>
-    public byte Database { get; private set; } = batch?.Flush?.Database ?? 0;
+    /// <summary>The databases that the present attempt flushes, if any.</summary>
+    public FlushScope? Flush { get; private set; } = batch?.Flush;
 
     /// <summary>Whether its request has <see cref="Api.Request.Messages"/>.</summary>
     public bool HasMessages { get; } = !request.Decode().Messages.IsEmpty;
@@ -124,7 +124,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>When the next attempt begins, or what is not answered is asked again, in the engine's time.</summary>
     public long NextMicros { get; set; }
 
-    /// <summary>Whether it flushes one database, and the others stay available meanwhile.</summary>
+    /// <summary>Whether it flushes some databases, and the others stay available meanwhile.</summary>
     public bool LocksOnlyDatabase =>
         Scope == (TransactionFlags.Flushes | TransactionFlags.OfDatabase) && Level >= FeatureLevels.DatabaseLocks;
 
@@ -205,18 +205,19 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public static TransactionId TicketOf(TransactionAge age) => new(age.Ms, age.Tie);
 
     /// <summary>The operations of the present attempt were computed, with what it does to all keys and the reply to the whole.</summary>
-    public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, byte database = 0) =>
-        (Batch, Scope, Computed, Database) = (operations, scope, reply, database);
+    public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, FlushScope? flush = null) =>
+        (Batch, Scope, Computed, Flush) = (operations, scope, reply, flush);
 
     /// <summary>What each step of the present attempt says of it.</summary>
-    public TransactionBody Describe(TransactionFlags flags = TransactionFlags.None) => new()
+    public TransactionBody Describe(TransactionFlags flags = TransactionFlags.None)
     {
-        Id = Id,
-        EndMs = EndMs,
-        Home = home.Group.Partition,
-        Age = age,
-        Flags = flags,
-        Database = Database,
-        LocksOnlyDatabase = LocksOnlyDatabase && (flags & TransactionFlags.Flushes) != TransactionFlags.None,
-    };
+        var step = new TransactionBody { Id = Id, EndMs = EndMs, Home = home.Group.Partition, Age = age, Flags = flags };
+        if (step.Is(TransactionFlags.Flushes))
+        {
+            Flush!.Value.Describe(ref step);
+            step.LocksOnlyDatabase = LocksOnlyDatabase;
+        }
+
+        return step;
+    }
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Placement;
+using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Data.Transactions;
 
@@ -10,7 +11,7 @@ namespace Holdfast.Runtime.Data.Scripting.Copies;
 /// The flushes and listings of a transaction that runs on a draft. A draft holds only the keys that it has used, so the partitions do
 /// this work in the commit: first the listings, then the checks, the flush and the changes (docs/adr/0078).
 /// </summary>
-internal sealed class DatabaseOperations(Workspace workspace)
+internal sealed class DatabaseOperations(Workspace workspace, uint featureLevel)
 {
     // Each listing goes through the keys that the run has used before it, without a pause.
     private const long MaxListedKeys = 1 << 22;
@@ -35,7 +36,7 @@ internal sealed class DatabaseOperations(Workspace workspace)
             commit.Write(listing.EncodeStep());
         }
 
-        Flush?.ToRequest().Write(commit);
+        Flush?.WriteRequests(commit);
     }
 
     /// <summary>Returns an item for each listing, from the items of that commit.</summary>
@@ -52,13 +53,14 @@ internal sealed class DatabaseOperations(Workspace workspace)
 
     private Reply Add(FlushScope flush, int index)
     {
-        if (Flush is { IsOfAll: false } earlier && !flush.IsOfAll && flush != earlier)
+        FlushScope both = flush.Union(Flush);
+        if (featureLevel < FeatureLevels.DatabaseLocks && both.Databases is { IsAll: false, Others.Bits: > 0 })
         {
-            ReadOnlySpan<byte> detail = "a transaction can flush either one database or all databases"u8;
+            ReadOnlySpan<byte> detail = "a transaction can't flush several databases until all nodes have been upgraded"u8;
             return new Reply { Fault = FaultCode.BadRequest, Outcome = Outcome.NotApplied, Number = index, Payload = detail };
         }
 
-        Flush = Flush is { IsOfAll: true } ? Flush : flush;
+        Flush = both;
         workspace.DeleteOpenKeys(flush);
         return default;
     }

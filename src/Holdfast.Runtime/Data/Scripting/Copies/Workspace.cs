@@ -280,7 +280,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public Reply ExecuteOnDatabases(scoped Request operation, int index)
     {
         NeedsCommit = true;
-        return (OnDatabases ??= new DatabaseOperations(this)).Execute(operation, index);
+        return (OnDatabases ??= new DatabaseOperations(this, _services.FeatureLevel())).Execute(operation, index);
     }
 
     /// <summary>As <see cref="Execute"/>, for a request on keys. A remote key is fetched if the request needs more than its copy.</summary>
