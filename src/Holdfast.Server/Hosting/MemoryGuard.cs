@@ -38,17 +38,18 @@ internal sealed class MemoryGuard(long limitBytes, Func<(long Resident, long Nat
     {
         lock (_lock)
         {
-            long resident = measure().Resident;
+            long keyBytes = maxKeyBytes == 0 ? limitBytes / 2 : Math.Min(maxKeyBytes, limitBytes);
+            long allowedBytes = keyBytes + (keyBytes / 4) + OverheadBytes;
+            (long resident, long native) = measure();
             _releasedToBytes = Math.Min(_releasedToBytes, resident);
-            if (resident + comingBytes < Math.Max(limitBytes - MarginBytes, _releasedToBytes + StepBytes))
+            bool mayHelp = resident >= _releasedToBytes + StepBytes || native + comingBytes > allowedBytes;
+            if (resident + comingBytes < limitBytes - MarginBytes || !mayHelp)
             {
                 return;
             }
 
             release();
-            (resident, long native) = measure();
-            long keyBytes = maxKeyBytes == 0 ? limitBytes / 2 : Math.Min(maxKeyBytes, limitBytes);
-            long allowedBytes = keyBytes + (keyBytes / 4) + OverheadBytes;
+            (resident, native) = measure();
             if (resident + comingBytes >= limitBytes - MarginBytes - StepBytes && native + comingBytes > allowedBytes)
             {
                 exit(new NodeStoppedException(string.Create(

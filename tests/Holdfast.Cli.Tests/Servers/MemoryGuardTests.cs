@@ -58,7 +58,7 @@ public sealed class MemoryGuardTests
     {
         (_nativeMiB, _otherMiB) = (nativeMiB, 70);
         _guard.Check(keysMiB << 20, comingBytes: 0);
-        _guard.Check(keysMiB << 20, comingBytes: 0);
+        _guard.Check(keysMiB << 20, comingBytes: 8 << 20);
         Assert.Equal(1, _releases);
     }
 }
