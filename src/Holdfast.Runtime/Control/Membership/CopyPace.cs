@@ -20,10 +20,14 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     /// <summary>For so long after an answer was held back, people are told.</summary>
     private const long ToldMicros = 2_000_000;
 
+    /// <summary>Reads wait behind queued writes, so writes queue only this long for a copy.</summary>
+    private const long MaxQueuingMicros = 1_000_000;
+
     private readonly Dictionary<ReplicaId, CopySpeed> _speeds = [];
     private double? _bytesPerSecond;
     private double _owedBytes;
     private long _settledMicros;
+    private long _stoppedMicros;
     private long? _heldBackMicros;
 
     /// <summary>Whether writers had to wait lately.</summary>
@@ -35,7 +39,10 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     /// <summary>Whether the log for an outrun replica has exceeded its limit, so that no write may start until it has caught up.</summary>
     public bool StopsWrites { get; private set; }
 
-    /// <summary>The first position of an outrun replica whose copy advances. The log after it must not be dropped.</summary>
+    /// <summary>Whether writes have been stopped for so long that they are refused instead of queued.</summary>
+    public bool RefusesWrites => StopsWrites && clock.Micros - _stoppedMicros >= MaxQueuingMicros;
+
+    /// <summary>Outrun replicas whose copies advance need the log after this entry. Null if there is none.</summary>
     public LogIndex? KeepsLogAfter { get; private set; }
 
     /// <summary>Whether a copy advanced at the last look.</summary>
@@ -49,6 +56,7 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     {
         bool servesVoters = replica.Raft is { ServesOutrunVoters: true, HasOutrunVoter: true };
         bool wasStopped = StopsWrites;
+        _stoppedMicros = wasStopped ? _stoppedMicros : clock.Micros;
         HasAdvancingCopy = HasAdvancingVoter = StopsWrites = false;
         KeepsLogAfter = null;
         if (!replica.IsLeader || (replica.Raft.Configuration.Learners.Count == 0 && !servesVoters))

@@ -4,7 +4,10 @@ namespace Holdfast.Runtime.Control.Membership;
 internal sealed class CopySpeed
 {
     /// <summary>A copy that has stood still for so long is not waited for.</summary>
-    private const long StillMicros = 3_000_000;
+    private const long MinStallMicros = 3_000_000;
+
+    /// <summary>That time doubles up to this when a copy restarts after a stall: syncing its snapshot may simply take longer.</summary>
+    private const long MaxStallMicros = 48_000_000;
 
     /// <summary>Nor is one that would take longer, in seconds: writers can't live on what would be left to them.</summary>
     private const double LongestSeconds = 1_800;
@@ -26,6 +29,7 @@ internal sealed class CopySpeed
     private double _bytesPerSecond;
     private int _setbacks;
     private long _retryMicros;
+    private long _stallMicros = MinStallMicros;
 
     /// <summary>Notes how far the copy is; null while it waits to begin.</summary>
     public void See(CopyStep? step, long nowMicros)
@@ -43,7 +47,12 @@ internal sealed class CopySpeed
         _last = step;
         if (step is not { } now || now.Stage != before?.Stage || now.Done < before.Value.Done)
         {
-            _setbacks += before is null || step?.Stage > before.Value.Stage ? 0 : 1;
+            if (before is not null && !(step?.Stage > before.Value.Stage))
+            {
+                _setbacks++;
+                _stallMicros = before.Value.Done > 0 && HasStalled(nowMicros) ? Math.Min(2 * _stallMicros, MaxStallMicros) : _stallMicros;
+            }
+
             _movedMicros = nowMicros;
         }
         else if (now.Done > before.Value.Done)
@@ -58,7 +67,7 @@ internal sealed class CopySpeed
 
     /// <summary>Whether the copy has started, and is worth waiting for.</summary>
     public bool IsAdvancing(long nowMicros) =>
-        _last is { } step && _setbacks <= MostSetbacks && nowMicros - _movedMicros <= StillMicros && SecondsLeft(step) <= LongestSeconds;
+        _last is { } step && _setbacks <= MostSetbacks && !HasStalled(nowMicros) && SecondsLeft(step) <= LongestSeconds;
 
     /// <summary>How many bytes a second may be written, so that the copy ends; null while the writers need not care.</summary>
     /// <param name="maxLogBytes">How much of the log is kept for it at most.</param>
@@ -81,6 +90,8 @@ internal sealed class CopySpeed
 
         return Math.Max(rate, Share * maxLogBytes / LongestSeconds);
     }
+
+    private bool HasStalled(long nowMicros) => nowMicros - _movedMicros > _stallMicros;
 
     private double SecondsLeft(in CopyStep step) => _bytesPerSecond == 0 ? 0 : step.LeftBytes / _bytesPerSecond;
 }

@@ -30,7 +30,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
     private bool _isRefused;
 
     /// <summary>Whether <see cref="RunSlice"/> has something to do.</summary>
-    public bool NeedsSlices => _writes.Count > 0 && !_isRefused && IsLeading && Next is not null
+    public bool NeedsSlices => _writes.Count > 0 && !_isRefused && !replica.Pace.StopsWrites && IsLeading && Next is not null
         && (_recentPieces.Count < MaxUncommittedPieces || _recentPieces.Peek() <= replica.Raft.Commit);
 
     /// <summary>The size of the commands that it holds.</summary>
@@ -107,8 +107,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
         int length = write.IsAbandoned ? 0 : Math.Min(write.PieceBytes, write.Command.Length - write.SentBytes);
         PieceKind kind = write.IsAbandoned ? PieceKind.Drop : PieceKind.Data;
-        EntryId entry = default;
-        _isRefused = replica.Pace.StopsWrites || Propose(write, kind, length, out entry) != ProposeResult.Accepted;
+        _isRefused = Propose(write, kind, length, out EntryId entry) != ProposeResult.Accepted;
         if (_isRefused)
         {
             return false;

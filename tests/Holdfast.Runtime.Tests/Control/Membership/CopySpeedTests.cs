@@ -69,6 +69,22 @@ public sealed class CopySpeedTests
         Assert.NotNull(Look(step));
     }
 
+    [Fact]
+    public void A_copy_that_restarted_after_a_stall_may_pause_twice_as_long()
+    {
+        var step = new CopyStep(CopyStage.Sending, Megabyte, 1, 0, MaxLogBytes / 2);
+        Look(step);
+        _now += 5_000_000;
+        Assert.Null(Look(step));
+
+        Look(null);
+        Look(step);
+        _now += 5_000_000;
+        Assert.NotNull(Look(step));
+        _now += 1_000_000;
+        Assert.Null(Look(step));
+    }
+
     private double? Look(CopyStep? step, bool isLimited = false)
     {
         _now += LookMicros;

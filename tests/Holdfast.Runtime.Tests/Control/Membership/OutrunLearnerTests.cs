@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
@@ -66,23 +67,31 @@ public sealed class OutrunLearnerTests : IDisposable
             return HasMoved;
         });
 
+        Assert.Equal(ProgressState.Replicate, Leader.Raft.Progress.Single(follower => follower.Replica.Node.Value == _target).State);
         int before = _writes.Replies.Count;
         WriteUntil(() => _writes.Replies.Skip(before).Any(static reply => reply.IsDone));
     }
 
-    [Fact]
-    public void Reads_are_served_while_writes_are_stopped()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_long_stop_refuses_writes_so_that_reads_do_not_wait_behind_them(bool isForwarded)
     {
-        StartMove(writerNode: _target);
+        uint node = isForwarded ? _target : Leader.Raft.Id.Node.Value;
+        StartMove(writerNode: node);
         WriteUntil(() => Leader.Pace.StopsWrites);
+        _cluster[_target].StepsPerDiskWork = 20;
 
-        var reads = new RecordingSink();
-        using IRequestSession reader = _cluster[Leader.Raft.Id.Node.Value].Engine.Open(reads);
-        reader.Submit(Requests.Get(1, "key1"));
-        WriteUntil(() => reads.Replies.Count == 1);
+        var replies = new RecordingSink();
+        using IRequestSession client = _cluster[node].Engine.Open(replies);
+        client.Submit(Requests.Put(1, "key1", "new"));
+        client.Submit(Requests.Get(2, "key1"));
+        long startMs = _cluster.NowMs;
+        WriteUntil(() => replies.Replies.Count == 2);
 
-        Assert.Equal(ValueBytes, reads.Replies[0].Payload.Length);
-        Assert.True(Leader.Pace.StopsWrites);
+        Assert.InRange(_cluster.NowMs - startMs, 900, 1_500);
+        Assert.Equal((FaultCode.Overloaded, Outcome.NotApplied), (replies.Replies[0].Fault, replies.Replies[0].Outcome));
+        Assert.Equal(ValueBytes, replies.Replies[1].Payload.Length);
     }
 
     [Fact]

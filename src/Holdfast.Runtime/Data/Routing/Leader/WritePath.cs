@@ -160,10 +160,15 @@ internal sealed class WritePath(
     {
         // A timestamp can't be taken back. Most nodes have just elected this one, so their clocks are about to be known.
         bool needsClock = !setup.WallClock.IsSettled && CommandTranslator.SpeaksOfTime(write.Request);
-        return needsClock || !proposer.HasRoomFor(write) ? Defer(write)
-            : write.Replica.Pace.StopsWrites && WriteProposer.IsPaced(write) ? OnNotProposed(write, ProposeResult.TooMuchUncommitted)
+        return write.Replica.Pace.StopsWrites && WriteProposer.IsPaced(write) ? WaitForCopy(write)
+            : needsClock || !proposer.HasRoomFor(write) ? Defer(write)
             : null;
     }
+
+    private Disposition WaitForCopy(in LeaderRequest write) =>
+        write.Replica.Pace.RefusesWrites && !write.Replica.Machine.IsRetry(write.Request)
+            ? Refuse(write, FaultCode.Overloaded, "the partition takes no writes until one of its replicas has caught up; retry later", 100)
+            : OnNotProposed(write, ProposeResult.TooMuchUncommitted);
 
     private Disposition? WaitForKeys(in LeaderRequest write, long nowMicros)
     {
