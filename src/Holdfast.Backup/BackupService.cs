@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
+using Holdfast.Backup.Deleting;
 using Holdfast.Backup.Format;
 using Holdfast.Backup.Keeping;
 using Holdfast.Backup.Restoring;
@@ -35,7 +36,10 @@ public sealed class BackupService(
     public BackupSchedule Schedule => BackupSchedule.Parse(cluster.View.Backups);
 
     /// <summary>How the backups stand; null at a node that doesn't take them by the schedule.</summary>
-    public BackupView? Status => _supervisor?.Keeper?.Status.Describe(clock.GetUtcNow(), Schedule);
+    public BackupView? Status => _supervisor?.Keeper?.Describe();
+
+    /// <summary>Front ends wait here before a flush or a deletion by prefix.</summary>
+    public DeletionGate Deletions => field ??= new DeletionGate(cluster, _supervisor, clock, _stopping.Token);
 
     /// <summary>Begins to keep the schedule.</summary>
     public void Start() => _work = _supervisor?.RunAsync(_stopping.Token) ?? Task.CompletedTask;

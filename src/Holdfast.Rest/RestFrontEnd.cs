@@ -73,7 +73,7 @@ internal sealed class RestFrontEnd : IDisposable
             new KeyWrites(gate, _calls),
             new ListingCalls(gate, _calls),
             new CountCalls(gate, _calls),
-            new ClearCalls(gate, _calls),
+            new ClearCalls(gate, _calls, backups.Deletions),
             new LockCalls(_calls, _isStopping),
             new BatchCalls(gate, _calls),
             new SetCalls(gate, routes, _calls),

@@ -19,6 +19,9 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     /// <summary>How many partitions there are.</summary>
     public int Partitions => cluster.View.Partitions.Count;
 
+    /// <summary>Keeps the reply empty where the changes themselves aren't needed.</summary>
+    private static ReadOnlySpan<byte> UnlikelyPrefix => [0, 0xFF, 0, 0xFF];
+
     /// <summary>The revision of each partition, which is that of the last write that was acknowledged, or later.</summary>
     public Task<ulong[]> ReadPositionsAsync(CancellationToken cancellation) => AskAllAsync(
         partition => new Request { Operation = Operation.Changes, Flags = RequestFlags.FromNow, Partition = partition },
@@ -42,12 +45,25 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             static answer => ((ulong)ReplyOf(answer).Number, BulkDeletion.ReadAll(ReplyOf(answer).Payload)),
             cancellation);
 
-    /// <summary>How much each partition's leader has added to its history.</summary>
-    public Task<HistoryUse[]> ReadHistoryUseAsync(CancellationToken cancellation) => AskAllAsync(
+    /// <summary>Each partition's revision, and how much its leader has added to its history.</summary>
+    public Task<(ulong Position, HistoryUse Use)[]> ReadHistoryUseAsync(CancellationToken cancellation) => AskAllAsync(
         static partition =>
             new Request { Operation = Operation.Changes, Flags = RequestFlags.FromNow, Partition = partition, Value = HistoryUse.Query },
-        static answer => HistoryUse.Read(ReplyOf(answer).Payload),
+        static answer => ((ulong)ReplyOf(answer).Number, HistoryUse.Read(ReplyOf(answer).Payload)),
         cancellation);
+
+    /// <summary>Whether all partitions still have their changes after the given revisions.</summary>
+    public async Task<bool> HasChangesAfterAsync(ulong[] positions, CancellationToken cancellation) => !(await AskAllAsync(
+        partition => new Request
+        {
+            Operation = Operation.Changes,
+            Flags = RequestFlags.Stale,
+            Partition = partition,
+            Revision = new Revision(positions[partition.Value]),
+            Key = UnlikelyPrefix,
+        },
+        static answer => (ReplyOf(answer).Flags & ReplyFlags.Gap) != ReplyFlags.None,
+        cancellation)).Contains(true);
 
     /// <summary>One moment of all partitions: their revisions, the cluster's time and, on request, the number of keys.</summary>
     public async Task<Moment> TakeMomentAsync(bool countKeys, CancellationToken cancellation)

@@ -1,4 +1,6 @@
+using Holdfast.Api;
 using Holdfast.Backup.Cluster;
+using Holdfast.Backup.Deleting;
 using Holdfast.Backup.Format;
 using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Stores;
@@ -32,6 +34,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
     private readonly Action<BackupNotice> _log;
     private readonly MomentSampler _sampler;
     private readonly HistoryGauge _gauge;
+    private readonly HeldDeletions _deletions;
     private readonly BackupWork _work;
     private readonly FailureStreak _steps;
     private readonly FailureStreak _copies;
@@ -50,6 +53,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
     private bool _hasOverflowed;
     private bool _followsGauge = true;
     private volatile bool _isStepRequested;
+    private volatile TaskCompletionSource _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Creates a keeper, which does nothing before <see cref="RunAsync"/>.</summary>
     /// <param name="cluster">The cluster.</param>
@@ -63,7 +67,8 @@ internal sealed class BackupKeeper : IAsyncDisposable
         (_cluster, _store, _schedule, _clock, _log) = (cluster, store, schedule, clock, log);
         _sampler = new MomentSampler(new ClusterCalls(cluster, clock), clock);
         _gauge = new HistoryGauge(new ClusterCalls(cluster, clock), clock);
-        _work = new BackupWork(cluster, store, clock) { Sampler = _sampler, OnPart = OnPart };
+        _deletions = new HeldDeletions(new ClusterCalls(cluster, clock), clock, () => _wake.TrySetResult());
+        _work = new BackupWork(cluster, store, clock) { Sampler = _sampler, Releases = _deletions.ReleasesLike, OnPart = OnPart };
         _steps = new FailureStreak("the backup", log);
         _copies = new FailureStreak("the full backup", log);
         _listings = new FailureStreak("listing the backup's files", log);
@@ -73,8 +78,8 @@ internal sealed class BackupKeeper : IAsyncDisposable
         Status = new BackupStatus { Progressed = clock.GetUtcNow() };
     }
 
-    /// <summary>How the backups stand. Any thread may read it.</summary>
-    public BackupStatus Status { get; private set; }
+    /// <summary>Any thread may read it.</summary>
+    private BackupStatus Status { get; set; }
 
     /// <summary>One failed copy or check isn't a problem yet while an earlier copy can be restored.</summary>
     private string? Problem => _steps.Cause ?? _listings.Cause
@@ -83,6 +88,22 @@ internal sealed class BackupKeeper : IAsyncDisposable
         ?? (_damage.Cause is { } damage ? $"{damage}; a new full backup replaces the damaged one" : null);
 
     private bool IsFailing => _steps.Count + _copies.Count > 0;
+
+    /// <summary>How the backups stand. Thread-safe.</summary>
+    public BackupView Describe() =>
+        (Status with { Problem = Status.Problem ?? _deletions.Problem }).Describe(_clock.GetUtcNow(), _schedule());
+
+    /// <summary>Completes when a deletion may go ahead: its restore point is safe, or backups are paused or failing. Thread-safe.</summary>
+    public Task HoldAsync(PlannedDeletion deletion)
+    {
+        if (Describe() is { IsPaused: false, Problem: null })
+        {
+            return _deletions.HoldAsync(deletion);
+        }
+
+        _deletions.ReleaseAll();
+        return Task.CompletedTask;
+    }
 
     /// <summary>Has the changes written now, ahead of the schedule. Thread-safe.</summary>
     public void RequestStep() => _isStepRequested = true;
@@ -98,6 +119,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
         Task[] running = [.. loops.Select(static start => start())];
         while (true)
         {
+            _wake = _wake.Task.IsCompleted ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _wake;
             for (int i = 0; i < loops.Length; i++)
             {
                 if (running[i].Exception?.InnerException is { } failure)
@@ -117,7 +139,8 @@ internal sealed class BackupKeeper : IAsyncDisposable
                 Status = Status with { Problem = Problem };
             }
 
-            await Task.Delay(PollInterval, _clock, cancellation);
+            await Task.WhenAny(_wake.Task, Task.Delay(PollInterval, _clock, cancellation));
+            cancellation.ThrowIfCancellationRequested();
         }
     }
 
@@ -137,7 +160,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
         {
             (_stepped, _isStepRequested, _hasOverflowed) = (_clock.GetTimestamp(), false, false);
             _gauge.Reset();
-            await _steps.TryAsync(() => StepAsync(cancellation), cancellation);
+            await _steps.TryAsync(() => _deletions.StepAsync(() => StepAsync(cancellation), cancellation), cancellation);
 
             // If even an early step comes too late, more of them would only copy the same keys more often.
             _followsGauge = isDue || !_hasOverflowed;
@@ -155,11 +178,18 @@ internal sealed class BackupKeeper : IAsyncDisposable
             return true;
         }
 
+        // After a small deletion, a bulk load could push the earlier writes out of the history.
+        if (Problem is null && (_deletions.AreWaiting || (_deletions.HasReleasedSmall && HasPassed(_stepped, MinEarlyStepInterval))))
+        {
+            return true;
+        }
+
         bool needsRetry = IsFailing || _listings.Count + _checks.Count + _damage.Count > 0;
         return (_isStepRequested && !IsFailing) || HasPassed(_stepped, needsRetry && RetryInterval < every ? RetryInterval : every);
     }
 
-    private async Task StepAsync(CancellationToken cancellation)
+    /// <summary>Returns the moment that can be restored afterwards; null if a full backup is needed first.</summary>
+    private async Task<Moment?> StepAsync(CancellationToken cancellation)
     {
         if (!_hasResumed)
         {
@@ -169,6 +199,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
             }
 
             _hasResumed = true;
+            Status = Status with { GapSince = _work.Copy is null ? _work.Until : null };
         }
 
         try
@@ -198,6 +229,7 @@ internal sealed class BackupKeeper : IAsyncDisposable
         }
 
         await StartDueWorkAsync(now, cancellation);
+        return _work.IsRestorable ? _work.Reached : null;
     }
 
     private void OnPart(string name, BackupManifest part)

@@ -67,7 +67,7 @@ internal sealed class BackupSupervisor(
             while (IsLeader && !keeping.IsCompleted)
             {
                 // After a crash the problem stays until the new keeper has a backup.
-                BackupView view = keeper.Status.Describe(clock.GetUtcNow(), Schedule);
+                BackupView view = keeper.Describe();
                 publish(view.Until is null ? view with { Problem = view.Problem ?? _crashes.Cause } : view);
                 await Task.WhenAny(keeping, Task.Delay(PollInterval, clock, cancellation));
                 cancellation.ThrowIfCancellationRequested();

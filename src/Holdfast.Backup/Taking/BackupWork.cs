@@ -23,6 +23,9 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
     /// <summary>Supplies the moments between steps; null outside the schedule.</summary>
     public MomentSampler? Sampler { get; init; }
 
+    /// <inheritdoc cref="ChangeStream.Releases"/>
+    public ReleaseLookup? Releases { get; init; }
+
     /// <summary>See <see cref="BackupManifest.IsForUndo"/>.</summary>
     public bool IsForUndo { get; init; }
 
@@ -74,7 +77,9 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
             Start(new Moment(newest.Time, [.. last?.To ?? copy.Manifest.From], ClusterMs: 0) { Keys = newest.Keys });
             _changes!.TotalBytes = last?.TotalBytes ?? 0;
             _changes.UnbrokenSince = last?.UnbrokenSince ?? copy.Manifest.Time;
-            (Copy, CopyId) = (copy.Manifest, copy.Id);
+
+            // The last node may have stopped in a gap.
+            (Copy, CopyId) = _changes.UnbrokenSince > copy.Manifest.Time ? (null, null) : (copy.Manifest, copy.Id);
             return null;
         }
         catch (DamagedBackupException damage)
@@ -125,14 +130,12 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
         }
         catch (ChangesLostException)
         {
-            // What was copied meanwhile lacks changes, too.
-            (_changes, Copy, CopyId) = (null, null, null);
-            await DisposeAsync();
-            await _points.WriteAsync(cancellation);
+            await RestartAsync(cancellation);
+            await _points.WriteAsync(Copy, cancellation);
             throw;
         }
 
-        await _points.WriteAsync(cancellation);
+        await _points.WriteAsync(Copy, cancellation);
     }
 
     /// <summary>Copies all pairs, and writes changes until that copy can be restored.</summary>
@@ -171,7 +174,7 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
         Moment now = _changes!.Reached;
         string id = BackupNames.PointId(now.Time, "restore");
         _points.Add(new NamedPoint(id, "", now.Time, now.Positions, now.Keys, IsExact: true), _changes.LastId, flushed: []);
-        await _points.WriteAsync(cancellation);
+        await _points.WriteAsync(Copy, cancellation);
         return BackupNames.PointName(id);
     }
 
@@ -222,8 +225,24 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
         }
     }
 
-    private void Start(Moment moment) =>
-        _changes = new ChangeStream(_calls, store, clock, moment, _points) { Sampler = Sampler, IsForUndo = IsForUndo };
+    /// <summary>Continues from the present after changes were lost. The deletions in between get their points at the last backup.</summary>
+    private async Task RestartAsync(CancellationToken cancellation)
+    {
+        // What was copied meanwhile lacks changes, too.
+        GiveUpCopy();
+        await DisposeAsync();
+        (Moment last, Moment now) = (_changes!.Reached, await _calls.TakeMomentAsync(countKeys: true, cancellation));
+        if (last.Positions.AreUpTo(now.Positions))
+        {
+            List<NamedPoint> named = await DeletionPoints.FindAsync(_calls, [last, now], Releases, cancellation);
+            named.ForEach(point => _points.Add(point.MoveTo(last), part: null, flushed: []));
+        }
+
+        Start(now);
+    }
+
+    private void Start(Moment moment) => _changes =
+        new ChangeStream(_calls, store, clock, moment, _points) { Sampler = Sampler, Releases = Releases, IsForUndo = IsForUndo };
 
     private async Task<ReadPart?> FindNewestAsync(BackupKind kind, DateTimeOffset? from, CancellationToken cancellation)
     {

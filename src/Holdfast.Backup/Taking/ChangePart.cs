@@ -21,11 +21,12 @@ internal sealed class ChangePart(
 
     private readonly IReadOnlyList<ulong>[] _flushes = new IReadOnlyList<ulong>[from.Length];
     private readonly IReadOnlyList<(ulong From, ulong Until)>[] _gaps = new IReadOnlyList<(ulong, ulong)>[from.Length];
+    private long _copiedBytes;
 
     /// <summary>The number of changes written.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Writes all partitions. Returns false when collections have to be read whole, and the moment isn't kept.</summary>
+    /// <summary>Writes all partitions. Returns false when collections or partitions have to be read whole from a kept moment.</summary>
     /// <exception cref="ChangesLostException">The cluster no longer has all the changes.</exception>
     public async Task<bool> TryWriteAsync(CancellationToken cancellation)
     {
@@ -38,7 +39,22 @@ internal sealed class ChangePart(
         foreach (int partition in Enumerable.Range(0, from.Length).Except(overflows.Partitions))
         {
             var changes = new LastChanges();
-            await WriteAsync(changes, partition, cancellation);
+            try
+            {
+                await WriteAsync(changes, partition, cancellation);
+            }
+            catch (ChangesLostException) when (overflows.TryAdd(partition, _copiedBytes))
+            {
+                if (to.Kept.IsNone)
+                {
+                    return false;
+                }
+
+                // The copy replaces the changes that were written of this partition.
+                await WriteWholeAsync(partition, cancellation);
+                continue;
+            }
+
             if (changes.Untold.Count > 0 && to.Kept.IsNone)
             {
                 return false;
@@ -83,7 +99,7 @@ internal sealed class ChangePart(
             await block.WriteAsync(isLast: next is null, cancellation);
         }
 
-        Count += block.Count;
+        (Count, _copiedBytes) = (Count + block.Count, _copiedBytes + block.Bytes);
         (_flushes[partition], _gaps[partition]) = ([], [(from[partition] + 1, end)]);
     }
 

@@ -18,6 +18,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
 {
     private const int MaxAttempts = 10;
 
+    /// <summary>Each attempt copies the partitions that overflowed again.</summary>
+    private const int MaxAttemptsWithOverflows = 4;
+
     private long _usersVersion = -1;
     private ulong _librariesVersion;
 
@@ -29,6 +32,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
 
     /// <summary>Supplies the moments between steps; null outside the schedule.</summary>
     public MomentSampler? Sampler { get; init; }
+
+    /// <summary>Knows how deletions were released; null outside the schedule.</summary>
+    public ReleaseLookup? Releases { get; init; }
 
     /// <summary>See <see cref="BackupManifest.IsForUndo"/>. Such a stream writes a part even if nothing has changed.</summary>
     public bool IsForUndo { get; init; }
@@ -61,12 +67,13 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
                 Enumerable.Range(0, now.Length).First(partition => now[partition] < Reached.Positions[partition]));
         }
 
-        var overflows = new Overflows(calls, clock);
+        Overflows? overflows = null;
         for (int attempt = 1; ; attempt++)
         {
             // A moment that is kept takes memory, and hardly any backup needs it.
             Moment moment =
                 await (attempt == 1 ? calls.TakeMomentAsync(countKeys: true, cancellation) : calls.KeepMomentAsync(cancellation));
+            overflows ??= new Overflows(calls.Cluster.View, ClusterClock.At(moment, clock));
             try
             {
                 if (await WriteAsync(moment, overflows, users, libraries, cancellation) is { } manifest)
@@ -77,6 +84,10 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             catch (BackupRefusedException lost) when (lost.Fault.Code == FaultCode.SnapshotGone && attempt < MaxAttempts)
             {
                 // So much was written meanwhile that it isn't kept any more.
+                if (overflows.Partitions.Count > 0 && attempt >= MaxAttemptsWithOverflows)
+                {
+                    throw new ChangesLostException(overflows.Partitions.First());
+                }
             }
             finally
             {
@@ -91,35 +102,15 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     {
         IReadOnlyList<Sample> samples = Sampler?.Between(Reached, moment) ?? [];
         Moment[] moments = [Reached, .. samples.Select(static sample => new Moment(sample.Time, sample.Positions, ClusterMs: 0)), moment];
-        List<NamedPoint> named = await DeletionPoints.FindAsync(calls, moments, cancellation);
+        List<NamedPoint> named = await DeletionPoints.FindAsync(calls, moments, Releases, cancellation);
         string id = BackupNames.NewId(moment.Time);
         await using var writer = new DataWriter(store, calls.Cluster.View.Id!, id);
         var part = new ChangePart(
             calls, writer, Reached.Positions, moment,
             [.. samples.Select(static one => one.Positions), .. named.Select(static one => one.Positions)], overflows);
-        try
+        if (!await part.TryWriteAsync(cancellation))
         {
-            if (!await part.TryWriteAsync(cancellation))
-            {
-                return null;
-            }
-        }
-        catch (Exception failure) when (failure is ChangesLostException
-            || (failure is BackupRefusedException { Fault.Code: FaultCode.SnapshotGone } && overflows.Partitions.Count > 0))
-        {
-            if (await overflows.TryFindAsync(Reached.Positions, moment, cancellation))
-            {
-                return null;
-            }
-
-            // A large deletion can overflow the history itself. The last backup is then the closest moment before it.
-            named.ForEach(point => points.Add(point.MoveTo(Reached), part: null, flushed: []));
-            if (failure is ChangesLostException)
-            {
-                throw;
-            }
-
-            throw new ChangesLostException(overflows.Partitions.First());
+            return null;
         }
 
         BackupManifest manifest = ManifestFiles.New(calls.Cluster, BackupKind.Changes, moment.Time) with

@@ -14,11 +14,22 @@ namespace Holdfast.Backup.Taking;
 /// <param name="IsExact">Whether it is immediately before the deletion in all partitions.</param>
 internal sealed record NamedPoint(string Id, string Scope, DateTimeOffset Time, ulong[] Positions, long? Keys, bool IsExact)
 {
+    /// <summary>How its deletion was released; null if this node doesn't know.</summary>
+    public DeletionRelease? Release { get; init; }
+
     /// <summary>The same point at an earlier moment, for when its own can't be restored.</summary>
     public NamedPoint MoveTo(Moment earlier) => earlier.Positions.AsSpan().SequenceEqual(Positions)
         ? this
         : this with { Time = earlier.Time, Positions = earlier.Positions, Keys = earlier.Keys, IsExact = false };
 }
+
+/// <summary>What was known when a deletion was allowed to go ahead.</summary>
+/// <param name="Acknowledged">Positions that include every write that was acknowledged before the deletion was sent.</param>
+/// <param name="Saved">The restorable moment at those positions, if the deletion waited for one.</param>
+internal sealed record DeletionRelease(ulong[] Acknowledged, Moment? Saved);
+
+/// <summary>Returns the recent releases of deletions like one that a partition reports, the oldest first.</summary>
+internal delegate IReadOnlyList<DeletionRelease> ReleaseLookup(BulkDeletion report);
 
 /// <summary>
 /// Finds the restore points before flushes and deletions by prefix. Each partition reports where a deletion reached it; this matches the
@@ -30,10 +41,11 @@ internal static class DeletionPoints
     private const int MaxPoints = 16;
 
     /// <summary>Reports without a transaction belong to one deletion if they have the same scope and are at most this far apart.</summary>
-    private const ulong MaxSpreadMs = 2_000;
+    public const ulong MaxSpreadMs = 2_000;
 
     /// <summary>The points of the deletions that started between the first and the last of some consistent moments.</summary>
-    public static async Task<List<NamedPoint>> FindAsync(ClusterCalls calls, IReadOnlyList<Moment> moments, CancellationToken cancellation)
+    public static async Task<List<NamedPoint>> FindAsync(
+        ClusterCalls calls, IReadOnlyList<Moment> moments, ReleaseLookup? releases, CancellationToken cancellation)
     {
         IReadOnlyList<BulkDeletion>[] reports =
             [.. (await calls.ReadDeletionsAsync(since: null, cancellation)).Select(static one => one.Deletions)];
@@ -46,7 +58,11 @@ internal static class DeletionPoints
         {
             Moment before = moments.Last(moment => !deletion.HasStartedBy(moment.Positions));
             Moment after = moments.First(moment => deletion.HasStartedBy(moment.Positions));
-            points.Add(await KeepTransactionsWholeAsync(calls, Place(deletion, before, after, points), before, after, cancellation));
+            NamedPoint point = Place(deletion, before, after, points) with
+            {
+                Release = releases?.Invoke(deletion.First).LastOrDefault(release => !deletion.HasStartedBy(release.Acknowledged)),
+            };
+            points.Add(await KeepTransactionsWholeAsync(calls, point, before, after, cancellation));
         }
 
         return points;

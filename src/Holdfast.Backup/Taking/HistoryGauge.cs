@@ -49,7 +49,7 @@ internal sealed class HistoryGauge(ClusterCalls calls, TimeProvider clock)
             bool isBusy = false;
             try
             {
-                isBusy = !isPaused() && Add(await calls.ReadHistoryUseAsync(cancellation));
+                isBusy = !isPaused() && Add([.. (await calls.ReadHistoryUseAsync(cancellation)).Select(static one => one.Use)]);
             }
             catch (BackupRefusedException)
             {

@@ -9,34 +9,49 @@ namespace Holdfast.Backup.Taking;
 /// </summary>
 internal sealed class PointWriter(IBackupCluster cluster, IBackupStore store)
 {
-    private readonly Queue<(string Id, BackupManifest Manifest)> _pending = new();
+    private readonly Queue<Pending> _pending = new();
 
     /// <summary>Queues a point.</summary>
     /// <param name="point">The point.</param>
     /// <param name="part">See <see cref="BackupPoint.Part"/>.</param>
     /// <param name="flushed">The flushes of that part up to the point.</param>
-    public void Add(NamedPoint point, string? part, IReadOnlyList<ulong> flushed) => _pending.Enqueue((
-        point.Id,
-        ManifestFiles.New(cluster, BackupKind.Points, point.Time) with
-        {
-            To = point.Positions,
-            Flushed = flushed,
-            Keys = point.Keys,
-            Point = new BackupPoint(point.Scope, point.IsExact, part),
-        }));
+    public void Add(NamedPoint point, string? part, IReadOnlyList<ulong> flushed) => _pending.Enqueue(new Pending(point, part, flushed));
 
     /// <summary>Writes the queued points.</summary>
-    public async Task WriteAsync(CancellationToken cancellation)
+    /// <param name="copy">The full backup that the changes follow; null in a gap.</param>
+    /// <param name="cancellation">Cancels it.</param>
+    public async Task WriteAsync(BackupManifest? copy, CancellationToken cancellation)
     {
-        while (_pending.TryPeek(out (string Id, BackupManifest Manifest) next))
+        while (_pending.TryPeek(out Pending? next))
         {
-            // A concurrent backup finds the same deletions, under the same ids.
-            if (await store.ReadAsync(BackupNames.Manifest(next.Manifest.Cluster, next.Id, BackupKind.Points), cancellation) is null)
+            // A gap may have begun between the deletion's release and its execution.
+            if (next.Point.Release?.Saved is { } saved && copy?.To.AreUpTo(next.Point.Positions) != true)
             {
-                await ManifestFiles.WriteAsync(store, next.Manifest, next.Id, cancellation);
+                next = new Pending(next.Point.MoveTo(saved), Part: null, Flushed: []);
+            }
+
+            // A concurrent backup finds the same deletions, under the same ids.
+            if (await store.ReadAsync(BackupNames.Manifest(cluster.View.Id!, next.Point.Id, BackupKind.Points), cancellation) is null)
+            {
+                await ManifestFiles.WriteAsync(store, Describe(next), next.Point.Id, cancellation);
             }
 
             _pending.Dequeue();
         }
     }
+
+    private BackupManifest Describe(Pending pending)
+    {
+        NamedPoint point = pending.Point;
+        bool isExact = point.IsExact || point.Release?.Acknowledged.AreUpTo(point.Positions) == true;
+        return ManifestFiles.New(cluster, BackupKind.Points, point.Time) with
+        {
+            To = point.Positions,
+            Flushed = pending.Flushed,
+            Keys = point.Keys,
+            Point = new BackupPoint(point.Scope, isExact, pending.Part),
+        };
+    }
+
+    private sealed record Pending(NamedPoint Point, string? Part, IReadOnlyList<ulong> Flushed);
 }

@@ -3,7 +3,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Resp.Clients;
 
-/// <summary>The first byte of a broadcast. The numbers are sent between nodes: never change or reuse one.</summary>
+/// <summary>The first byte of a broadcast. The numbers are sent between nodes: never change or reuse one. Backups use 9.</summary>
 internal enum NodeRequestKind : byte
 {
     /// <summary>The arguments of CLIENT LIST. The reply is the clients' lines.</summary>

@@ -50,6 +50,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>Who may do what.</summary>
     public AccessControl Access { get; init; } = AccessControl.Open;
 
+    /// <summary>Lets the backups catch up before a flush; null where there are none.</summary>
+    public FlushGate? FlushGate { get; init; }
+
     /// <summary>How many connections were refused, since there were as many as there may be. Any thread asks.</summary>
     public Func<long> RefusedConnections { get; init; } = static () => 0;
 
@@ -213,6 +216,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Slow = Slow,
             Messages = Messages,
             Access = Access,
+            FlushGate = FlushGate,
             RefusedConnections = RefusedConnections,
             Incidents = Incidents,
             Libraries = Libraries,

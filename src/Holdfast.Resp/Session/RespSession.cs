@@ -24,6 +24,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     private readonly CommandMetrics _metrics;
     private readonly UnreadReplies _unread;
     private NamedKeys? _qualifiedKeys;
+    private FlushWait? _flushWait;
     private bool _waitsForPending;
 
     /// <summary>Opens a session and adds it to CLIENT LIST. A <paramref name="login"/> makes it a call from HTTP or a script.</summary>
@@ -48,13 +49,13 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     /// Whether <see cref="Consume"/> can make progress now. The host stops reading from the connection while it is false,
     /// keeps what was not consumed, and offers that again when it turns true.
     /// </summary>
-    public bool WantsInput => AcceptsCommand && !Access.IsCheckingPassword && !(_waitsForPending && Replies.Count > 0);
+    public bool WantsInput => AcceptsCommand && !WaitsToDispatch && !(_waitsForPending && Replies.Count > 0);
 
     /// <summary>Whether the connection closes once the output is sent (QUIT, protocol error). Nothing more is read or written.</summary>
     public bool CloseAfterFlush => Context.IsClosing && Replies.Count == 0;
 
     /// <summary>Whether every consumed command has its reply, except for one that is blocked.</summary>
-    public bool IsIdle => (Replies.Count == 0 && !Access.IsCheckingPassword) || IsBlocked;
+    public bool IsIdle => (Replies.Count == 0 && !WaitsToDispatch) || IsBlocked;
 
     /// <summary>Whether the current command must not continue once the client is gone: it is blocked, or sends a snapshot.</summary>
     public bool NeedsReader => IsBlocked || (Client.Transfer is not null && Replies.Count > 0);
@@ -85,7 +86,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     public long QueuedRequestBytes => Transaction?.Bytes ?? 0;
 
     /// <summary>Whether a command waits for the node, so that the session continues without further input.</summary>
-    public bool AwaitsServer => Replies.Count > 0 || Client.IsPaused || Access.IsCheckingPassword;
+    public bool AwaitsServer => Replies.Count > 0 || Client.IsPaused || WaitsToDispatch;
 
     /// <summary>The state that all parts of the session share.</summary>
     internal SessionContext Context { get; }
@@ -132,6 +133,9 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
                 && Replies.AcceptsCommand(maxUnsentBytes) && _output.UnsentBytes < maxUnsentBytes;
         }
     }
+
+    // The next command is dispatched again when its wait has ended.
+    private bool WaitsToDispatch => Access.IsCheckingPassword || _flushWait is { IsWaiting: true };
 
     // A call buffers all its replies until the last one is ready.
     private long MaxUnsentBytes => Context.IsCall ? Options.MaxUnsentBytes : _unread.Allowance;
@@ -314,7 +318,8 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         }
 
         HasKeysOverPartitions = spec is not null && SpansPartitions(spec, command);
-        if (WaitsForReplies(spec, command) || Access.BeginsPasswordCheck(spec, command))
+        if (((HasKeysOverPartitions || InTransaction) && WaitsForBackup(spec))
+            || WaitsForReplies(spec, command) || Access.BeginsPasswordCheck(spec, command))
         {
             _waitsForPending = true;
             return false;
@@ -353,6 +358,21 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         Replies.EndCommand();
         _transactions?.ResumeReply();
         return true;
+    }
+
+    /// <summary>The restore point of a flush includes the connection's earlier commands, so those complete first.</summary>
+    private bool WaitsForBackup(CommandSpec? spec)
+    {
+        if (Server.FlushGate is not { } gate || spec is null)
+        {
+            return false;
+        }
+
+        int? flush = !InTransaction ? FlushWait.ArgumentOf(spec, Database)
+            : spec.Handler == TransactionCommands.Exec && !Transaction!.IsDoomed ? Transaction.Queue!.FlushArgument
+            : null;
+        return flush is { } argument && (InTransaction || Access.MayRun(spec))
+            && (Replies.Count > 0 || (_flushWait ??= new(this)).Begins(gate, argument));
     }
 
     /// <summary>Checks that the client may run a command now, or writes the error reply and returns false.</summary>

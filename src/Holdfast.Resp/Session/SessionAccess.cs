@@ -97,6 +97,10 @@ internal sealed class SessionAccess
     /// <summary>Reloads the login after users have changed; false if the client is no longer authenticated.</summary>
     public bool TryRefresh() => _control.Renew(Login) is { IsNobody: false } login && TrySwitchTo(login);
 
+    /// <summary>Whether the client may run a command, leaving its keys aside. Unlike <see cref="Authorize"/>, it writes no error.</summary>
+    public bool MayRun(CommandSpec spec) =>
+        (IsCurrent || TryRefresh()) && (Login.IsUnchecked || (!Login.IsNobody && _allowedCommands[spec.Number]));
+
     /// <summary>Whether the client still has all the permissions that <paramref name="user"/> had.</summary>
     public bool StillHasRightsOf(User user) => IsCurrent || (TryRefresh() && Login.User.HasRightsOf(user));
 

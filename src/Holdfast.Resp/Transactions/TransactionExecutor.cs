@@ -254,6 +254,11 @@ internal sealed class TransactionExecutor(
         Current.Queue!.UsesKeysAfterSwap |= Current.Queue.Swaps is not null && spec.Handler != KeyCommands.SwapDatabases
             && spec is { IsData: true, InTransaction: not TransactionRule.Afterwards };
         _hasFlush |= spec.InTransaction == TransactionRule.ChangesAll;
+        if (spec.InTransaction == TransactionRule.ChangesAll && FlushWait.ArgumentOf(spec, QueuedDatabase) is { } flush)
+        {
+            Current.Queue.FlushArgument = (Current.Queue.FlushArgument ?? flush) == flush ? flush : 0;
+        }
+
         if (spec.Handler == ScriptCommands.Load)
         {
             // A later EVALSHA looks its script up when it is queued.

@@ -57,6 +57,9 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Whether a command on keys follows a SWAPDB, so that the renames can't be added to the end of the batch.</summary>
     public bool UsesKeysAfterSwap { get; set; }
 
+    /// <summary>What its flushes delete together, as <see cref="FlushWait.ArgumentOf"/> encodes it; null if there is none.</summary>
+    public int? FlushArgument { get; set; }
+
     /// <summary>The name of its last flush or SWAPDB, for the audit log; null if there is none.</summary>
     public string? AuditedCommand { get; set; }
 

@@ -30,12 +30,12 @@ public sealed record BackupScheduleBody(
 /// <param name="GapSince">When changes were lost that no new full backup has replaced yet.</param>
 public sealed record BackupStatusBody(
     DateTimeOffset? Until, DateTimeOffset? Checked, string? Problem,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? GapSince = null);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? GapSince);
 
 /// <summary>The backups of one cluster. Its missing points are those that can't be restored.</summary>
 public sealed record BackedUpClusterBody(
     string Id, IReadOnlyList<BackupBody> Backups, [property: AlwaysSent] IReadOnlyList<RestorePointBody>? Points,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<MissingPointBody>? MissingPoints = null);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<MissingPointBody>? MissingPoints);
 
 /// <summary>A deletion or restore whose restore point is in a gap of the backups.</summary>
 public sealed record MissingPointBody(string Name);

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Backup.Deleting;
 using Holdfast.Primitives;
 using Holdfast.Rest.Calls;
 using Holdfast.Rest.Conditions;
@@ -11,7 +12,7 @@ using Holdfast.Rest.Target;
 namespace Holdfast.Rest.Clearing;
 
 /// <summary>Deletes ranges over all partitions. Thread-safe.</summary>
-internal sealed class ClearCalls(IRequestGate gate, GateCallPool calls)
+internal sealed class ClearCalls(IRequestGate gate, GateCallPool calls, DeletionGate deletions)
 {
     /// <summary>
     /// <c>DELETE /v1/kv?prefix=P</c> or <c>?all=true</c>: deletes what matched at its start, in all partitions side by side. The
@@ -27,6 +28,11 @@ internal sealed class ClearCalls(IRequestGate gate, GateCallPool calls)
         if (WriteCallOptions.Read(call, out WriteCallOptions options, inSteps: true) is { } badOptions)
         {
             return badOptions;
+        }
+
+        if (!await deletions.WaitAsync(PlannedDeletion.OfPrefix(prefix), options.TimeoutMs).WaitAsync(call.Aborted))
+        {
+            return Problem.Of(new Fault(FaultCode.Overloaded, Outcome.NotApplied, DeletionGate.TimeoutDetail));
         }
 
         var clear = new Clear(call.Login, prefix, options, calls);

@@ -3,13 +3,14 @@ using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Backup.Deleting;
 using Holdfast.Buffers;
 using Holdfast.Net.Loop;
 
 namespace Holdfast.Server.Connections;
 
 /// <summary>A client of the native protocol: hands whole requests on as they are, and replies back as they come.</summary>
-internal sealed class NativeConnection(ClientLoop loop, AccessControl access)
+internal sealed class NativeConnection(ClientLoop loop, AccessControl access, DeletionGate deletions)
     : IConnectionHandler, IClientSink, IBudgetedSink, IClientConnection
 {
     /// <summary>Shorter requests are limited only by their number, at the engine.</summary>
@@ -26,6 +27,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access)
     private NativeSamples? _samples;
     private bool _hasPreamble;
     private bool _inputEnded;
+    private bool _isClosed;
     private long _unanswered;
     private long _pendingBytes;
     private int _skippedBytes;
@@ -79,7 +81,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access)
     public void OnArrived(LoopConnection connection)
     {
         _session = loop.Gate.Open(this);
-        _user = new NativeUser(access, loop.Gate, connection, _session.Submit);
+        _user = new NativeUser(access, loop.Gate, connection, _session.Submit, SubmitDeletion);
         loop.Clients.Add(this);
     }
 
@@ -166,6 +168,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access)
     public void OnClosed(LoopConnection connection, CloseReason reason)
     {
         loop.RecordClose(connection, reason);
+        _isClosed = true;
 
         // Without a session it has not reached its loop, and this is another's thread.
         if (_session is not null)
@@ -249,6 +252,43 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access)
         {
             _session!.Submit(requests);
         }
+    }
+
+    /// <summary>A deletion may wait for the backups. Later requests don't wait for it, because many callers share a connection.</summary>
+    private void SubmitDeletion(ReadOnlySpan<byte> encoded)
+    {
+        _ = Request.TryRead(encoded, out Request request, out _);
+        uint timeoutMs = request.TimeoutMs == 0 ? Limits.DefaultTimeoutMs : request.TimeoutMs;
+        if (PlannedDeletion.Of(request) is not { } deletion
+            || (deletions.WaitAsync(deletion, timeoutMs) is var release && release.IsCompletedSuccessfully && release.Result))
+        {
+            _session!.Submit(encoded);
+            return;
+        }
+
+        (byte[] held, ulong id) = (encoded.ToArray(), request.Id);
+        _ = release.ContinueWith(
+            ended => Connection.Post(new LoopWork(() => EndWait(held, id, ended is { IsCompletedSuccessfully: true, Result: true }))),
+            TaskScheduler.Default);
+    }
+
+    private void EndWait(byte[] deletion, ulong id, bool isReleased)
+    {
+        if (_isClosed)
+        {
+            return;
+        }
+
+        if (isReleased)
+        {
+            _session!.Submit(deletion);
+            return;
+        }
+
+        var refusal = new ArrayBufferWriter<byte>();
+        byte[] detail = Encoding.UTF8.GetBytes(DeletionGate.TimeoutDetail);
+        new Reply { Id = id, Fault = FaultCode.Overloaded, Outcome = Outcome.NotApplied, Payload = detail }.Write(refusal);
+        OnReplies(refusal.WrittenSpan);
     }
 
     private void CloseWhenAnswered()

@@ -11,7 +11,10 @@ namespace Holdfast.Server.Connections;
 /// <param name="gate">Knows how far the node has started.</param>
 /// <param name="connection">That of the client.</param>
 /// <param name="submit">Asks the store.</param>
-internal sealed class NativeUser(AccessControl access, IRequestGate gate, LoopConnection connection, Action<ReadOnlySpan<byte>> submit)
+/// <param name="submitDeletion">The same for a flush or a step of a deletion by prefix.</param>
+internal sealed class NativeUser(
+    AccessControl access, IRequestGate gate, LoopConnection connection, Action<ReadOnlySpan<byte>> submit,
+    Action<ReadOnlySpan<byte>> submitDeletion)
 {
     private static readonly User WithoutRights = new(User.DefaultName);
 
@@ -23,7 +26,8 @@ internal sealed class NativeUser(AccessControl access, IRequestGate gate, LoopCo
 
     /// <summary>Whether a request may pass as it is.</summary>
     public bool Lets(in Request request) =>
-        Current is { IsUnchecked: true } && request.Operation != Operation.LogIn && RequestAudit.Describe(request) is null && !ReadablePages.MayBeEmpty(request);
+        Current is { IsUnchecked: true } && request.Operation is not (Operation.LogIn or Operation.Clear or Operation.Flush)
+        && RequestAudit.Describe(request) is null && !ReadablePages.MayBeEmpty(request);
 
     /// <summary>Whether replies may pass as they are.</summary>
     public bool LetsReplies => Current is { IsUnchecked: true } && _audited.Count == 0 && _pages.IsIdle;
@@ -69,7 +73,7 @@ internal sealed class NativeUser(AccessControl access, IRequestGate gate, LoopCo
         else if (RequestAudit.Describe(request) is { } deed)
         {
             _audited[request.Id] = (login, deed);
-            submit(encoded);
+            Submit(request, encoded);
             return true;
         }
         else if (ReadablePages.MayBeEmpty(request) || (ReadablePages.IsPage(request.Operation) && !login.User.Keys.AllowsAll))
@@ -79,7 +83,7 @@ internal sealed class NativeUser(AccessControl access, IRequestGate gate, LoopCo
         }
         else
         {
-            submit(encoded);
+            Submit(request, encoded);
             return true;
         }
 
@@ -112,6 +116,9 @@ internal sealed class NativeUser(AccessControl access, IRequestGate gate, LoopCo
 
     /// <summary>The client is gone.</summary>
     public void Leave() => _connectedAs.Disconnect();
+
+    private void Submit(in Request request, ReadOnlySpan<byte> encoded) =>
+        (request.Operation is Operation.Clear or Operation.Flush ? submitDeletion : submit)(encoded);
 
     private void LogIn(in Request request, IBufferWriter<byte> output)
     {

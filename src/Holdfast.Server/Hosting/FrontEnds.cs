@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Backup;
+using Holdfast.Backup.Deleting;
 using Holdfast.Backup.Stores;
 using Holdfast.Buffers;
 using Holdfast.Etcd;
@@ -108,6 +109,11 @@ internal sealed class FrontEnds : IAsyncDisposable
             SyncsWrites = options is not ServerOptions { Fsync: false },
             ClientIdBase = Random.Shared.NextInt64(RespIdentity.MaxClientIdBase),
         };
+        _backups = new BackupService(
+            new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries),
+            options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, log.Report,
+            shown => engine.Backup = shown);
+        DeletionGate deletions = _backups.Deletions;
         var resp = new RespServer(gate, engine.View, clock, identity)
         {
             Access = _access,
@@ -121,6 +127,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             FoundingLevel = () => engine.FoundingLevel,
             Worker = worker,
             Incidents = engine.Requests.Incidents,
+            FlushGate = (database, partition) => deletions.WaitAsync(PlannedDeletion.OfFlush(database, partition)),
             RefusedConnections = () => clients.Refused,
         };
         BudgetUpkeep.Start(budget, options.NodesInProcess, [.. engines.Select(static running => running.Loop)]);
@@ -135,7 +142,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             running.Engine.ScriptLoader = served.Resp.ScriptLoader;
         }
 
-        engine.NodeService = resp.NodeService;
+        engine.NodeService = new BackupBroadcasts(deletions, resp.NodeService);
         var calls = new RespCalls(_respOptions.ForCalls(), resp, address.ToString(), work => loop.Post(new LoopWork(work)));
         var etcd = new EtcdEndpoints(options.EtcdPorts);
         var restOptions = new RestOptions
@@ -155,17 +162,13 @@ internal sealed class FrontEnds : IAsyncDisposable
             Streams = calls.StreamAsync,
             Etcd = etcd.ReadActivity,
         };
-        _backups = new BackupService(
-            new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries),
-            options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, log.Report,
-            shown => engine.Backup = shown);
         _app = HttpHost.Create(_http, gate, _access, engine.View, engine.Routes, engine.Requests, _backups, restOptions, etcd, log);
         _log = log;
         _users = new UserKeeper(options, files?.Directory, gate, engine.View, _access, secret, log);
         IConnectionHandler? Handle(Protocol protocol) => protocol switch
         {
             Protocol.Resp => new RespConnection(_respOptions, _loops, NextEngine(), address.ToString()),
-            Protocol.NativeClient => new NativeConnection(_loops[NextEngine()], _access),
+            Protocol.NativeClient => new NativeConnection(_loops[NextEngine()], _access, deletions),
             Protocol.Peer => new PeerConnectionHandler(frames, secret, tls?.PeerCertificate)
             {
                 Place = PlaceOfPeer,

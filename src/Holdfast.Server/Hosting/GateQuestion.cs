@@ -4,7 +4,7 @@ using Holdfast.Api;
 namespace Holdfast.Server.Hosting;
 
 /// <summary>One request that the program itself makes.</summary>
-internal sealed class GateQuestion : IReplySink
+internal sealed class GateQuestion : IReplySink, IMessageSink
 {
     private readonly TaskCompletionSource<byte[]> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -27,4 +27,16 @@ internal sealed class GateQuestion : IReplySink
 
     /// <inheritdoc/>
     public void OnReplies(ReadOnlySpan<byte> replies) => _answer.TrySetResult(replies.ToArray());
+
+    /// <inheritdoc/>
+    public void OnMessage(in PublishedMessage message)
+    {
+        // Only a message sink may broadcast, but this one subscribes to nothing.
+    }
+
+    /// <inheritdoc/>
+    public void OnUsersChanged()
+    {
+        // The program's own requests have no user.
+    }
 }

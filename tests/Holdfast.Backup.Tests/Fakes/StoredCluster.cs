@@ -45,6 +45,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     /// <summary>Runs when a backup takes a moment.</summary>
     public Action? AtMoment { get; set; }
 
+    /// <summary>Plays the other nodes: takes a broadcast, and writes their replies.</summary>
+    public Action<byte[], IBufferWriter<byte>>? OnBroadcast { get; set; }
+
     /// <summary>Changes the flushes and deletions by prefix that the partitions report.</summary>
     public Func<BulkDeletion, BulkDeletion> ChangeDeletion { get; set; } = static deletion => deletion;
 
@@ -60,6 +63,14 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     {
         cancellation.ThrowIfCancellationRequested();
         Assert.Equal(OperationStatus.Done, Request.TryRead(request.Span, out Request asked, out _));
+        if (asked.Operation == Operation.Broadcast)
+        {
+            (var replies, var encoded) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+            OnBroadcast?.Invoke(asked.Value.ToArray(), replies);
+            new Reply { Id = asked.Id, Outcome = Outcome.Done, Payload = replies.WrittenSpan }.Write(encoded);
+            return Task.FromResult(encoded.WrittenSpan.ToArray());
+        }
+
         lock (_lock)
         {
             WhenAsked?.Invoke();
@@ -87,6 +98,15 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     });
 
     public void Delete(string key) => Done(new Request { Operation = Operation.Delete, Key = Encoding.UTF8.GetBytes(key) });
+
+    /// <summary>Runs several calls without a request of a backup in between.</summary>
+    public void Atomically(Action calls)
+    {
+        lock (_lock)
+        {
+            calls();
+        }
+    }
 
     /// <summary>Lets time pass.</summary>
     public void Pass(TimeSpan time) => _nowMs += (long)time.TotalMilliseconds;

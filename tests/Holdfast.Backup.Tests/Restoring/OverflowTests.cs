@@ -76,6 +76,44 @@ public sealed class OverflowTests : IDisposable
     }
 
     [Fact]
+    public async Task Writes_that_keep_overflowing_all_partitions_leave_no_gap()
+    {
+        var random = new SeededRandom(1);
+        await using var work = new BackupWork(_cluster, _store, _clock);
+        await work.CopyAsync(progress: null, default);
+        Enumerable.Range(0, 4).ToList().ForEach(partition => _cluster.Put(_cluster.KeyIn(partition, "early"), "1"));
+        _cluster.WhenAsked = () =>
+        {
+            Write(random);
+            _cluster.LoseHistory();
+        };
+
+        await work.StepAsync(default);
+
+        Assert.True(work.IsRestorable);
+        using var other = new StoredCluster(2);
+        await RestoreAsync(other, new RestoreOptions());
+        Assert.Equal(_cluster.AtLastMoment, other.All());
+    }
+
+    [Fact]
+    public async Task A_node_that_takes_over_in_a_gap_knows_that_a_full_backup_is_needed()
+    {
+        _cluster.LowerLevel();
+        await using var first = new BackupWork(_cluster, _store, _clock);
+        await first.CopyAsync(progress: null, default);
+        _cluster.LoseHistory(1);
+        await Assert.ThrowsAsync<ChangesLostException>(() => first.StepAsync(default));
+        _cluster.Put("a", "1");
+        await first.StepAsync(default);
+
+        await using var second = new BackupWork(_cluster, _store, _clock);
+        await second.ResumeAsync(default);
+
+        Assert.False(second.IsRestorable);
+    }
+
+    [Fact]
     public async Task A_cluster_with_older_nodes_takes_a_full_backup_instead()
     {
         _cluster.LowerLevel();

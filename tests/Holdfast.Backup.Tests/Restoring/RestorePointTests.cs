@@ -243,6 +243,7 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
         await _work.StepAsync(default);
         _cluster.Put("b", "2");
         _cluster.Clear("");
+        _cluster.LowerLevel();
         _cluster.LoseHistory();
         await Assert.ThrowsAsync<ChangesLostException>(() => _work.StepAsync(default));
         Assert.False(Assert.Single(await PointsAsync()).IsExact);
@@ -255,6 +256,7 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
         _cluster.Put("a", "1");
         await _work.StepAsync(default);
         _cluster.Put("b", "2");
+        _cluster.LowerLevel();
         _cluster.LoseHistory();
         await Assert.ThrowsAsync<ChangesLostException>(() => _work.StepAsync(default));
         _store.BeforeWrite =
@@ -275,10 +277,16 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_restore_can_be_undone_and_its_point_does_not_become_the_newest_backup(bool isHistoryLost)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task A_restore_can_be_undone_and_its_point_does_not_become_the_newest_backup(bool isHistoryLost, bool hasOlderNodes)
     {
+        if (hasOlderNodes)
+        {
+            _cluster.LowerLevel();
+        }
+
         _cluster.Put("a", "1");
         await _work.StepAsync(default);
         _cluster.PutAll("2", "a", "b");

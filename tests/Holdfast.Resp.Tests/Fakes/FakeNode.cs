@@ -59,7 +59,7 @@ public sealed class FakeNode
     public FakeNode(
         int partitions = 4, IClusterViewSource? cluster = null, IRouteMap? routes = null, AccessControl? access = null,
         IMemoryControl? memory = null, long clientIdBase = 0, bool syncsWrites = true, long budgetBytes = BufferBudget.AmpleBytes,
-        ScriptLimits? scriptLimits = null)
+        ScriptLimits? scriptLimits = null, FlushGate? flushGate = null)
     {
         Gate = new FakeGate(partitions) { NowMs = () => Clock.UnixTimeMicroseconds / 1_000 };
         var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000, Memory = memory, ClientIdBase = clientIdBase };
@@ -70,6 +70,7 @@ public sealed class FakeNode
             Budget = new BufferBudget(budgetBytes),
             ScriptLimits = scriptLimits ?? ScriptLimits.Default,
             Routes = routes,
+            FlushGate = flushGate,
             Libraries = () => Gate.Libraries,
             SharedSettings = () => Gate.Settings,
             FoundingLevel = () => FoundingLevel,

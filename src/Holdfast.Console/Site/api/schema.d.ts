@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: b542941e895f761f8e7cf8c1dd83d677a605960026662ad08c1ed9fb27ea2a3e
+// Checksum: b89d113097669a43c50f00ee5f31b9db819a755e1d519379c934dd94ff99d935
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -128,8 +128,8 @@ export interface components {
                 /** Format: date-time */
                 readonly checked: string | null;
                 readonly problem: string | null;
-                /** @default null */
-                readonly gap_since?: unknown;
+                /** Format: date-time */
+                readonly gap_since?: string;
             };
             readonly clusters: readonly {
                 readonly id: string;
@@ -154,7 +154,6 @@ export interface components {
                     readonly keys: number | null;
                     readonly exact: boolean;
                 }[];
-                /** @default null */
                 readonly missing_points?: readonly {
                     readonly name: string;
                 }[];
