@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using System.Globalization;
-using System.IO.Compression;
 using System.Net;
 using System.Reflection;
 using System.Text.Json;
@@ -46,7 +44,8 @@ public sealed class OldDataTests(ITestOutputHelper output)
     {
         output.WriteLine($"a directory with {has}");
         using var folder = new TemporaryFolder();
-        await ExtractAsync(Path.Combine(Repository.Root, "tests", "Holdfast.EndToEnd", "Fixtures", fixture), folder.Path);
+        string archive = Path.Combine(Repository.Root, "tests", "Holdfast.EndToEnd", "Fixtures", fixture);
+        (await Tool.RunAsync("tar", ["-xzf", archive, "-C", folder.Path])).Succeeded();
         int eventsPort = FreePorts.Take(1);
         string[] flags = level >= 17 ? ["--etcd-port", $"events={eventsPort}", "--etcd-history", "off"] : [];
         await using var cluster = new Cluster(null, nodes: 1, flags) { DataFolders = [folder["node"]] };
@@ -73,20 +72,6 @@ public sealed class OldDataTests(ITestOutputHelper output)
 
         int[] missing = [.. Enumerable.Range(0, (int)Release.Newest.Level + 1).Except(levels)];
         Assert.True(missing.Length == 0, $"Level {string.Join(", ", missing)} has no sample directory. See docs/internals/releasing.md.");
-    }
-
-    /// <summary>.NET inflates the fixtures' gigabytes of zeros faster than gzip, but can't extract sparse files.</summary>
-    private static async Task ExtractAsync(string archive, string folder)
-    {
-        using Process tar = Tool.Start("tar", ["-x", "--ignore-zeros", "-f", "-", "-C", folder]);
-        (Task<string> said, Task<string> error) = (tar.StandardOutput.ReadToEndAsync(), tar.StandardError.ReadToEndAsync());
-        await using (var inflated = new GZipStream(File.OpenRead(archive), CompressionMode.Decompress))
-        {
-            await inflated.CopyToAsync(tar.StandardInput.BaseStream);
-        }
-
-        tar.StandardInput.Close();
-        (await Tool.EndOfAsync(tar, said, error)).Succeeded();
     }
 
     private static async Task CheckAsync(NodeClient node, int level, int counter)

@@ -45,4 +45,7 @@ redis DEL "${fillers[@]}" >/dev/null
 
 kill -KILL "$node"
 wait "$node" 2>/dev/null || true
-tar -C "$work" --owner=0 --group=0 --numeric-owner -c node | gzip -9 >"$2"
+# As holes, the zeros also take no time to extract.
+mkdir "$work/sparse"
+cp -a --sparse=always "$work/node" "$work/sparse"
+tar -C "$work/sparse" --sparse --owner=0 --group=0 --numeric-owner -c node | gzip -9 >"$2"
