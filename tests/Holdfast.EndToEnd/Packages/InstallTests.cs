@@ -128,6 +128,10 @@ public sealed partial class InstallTests(PackageFolder packages)
         try
         {
             string Story() => string.Concat(nodes.Select(node => node.Log));
+
+            // A program with the JIT compiler is too expensive to poll with while the nodes start.
+            using var first = new NodeClient(port);
+            await Patience.UntilAsync("a node replies that it is ready", first.IsReadyAsync, Story);
             await Patience.UntilAsync("a node is ready", async () => (await RunAsync("health", "--ready", "--endpoint", addresses[0])).Status == 0, Story);
             (await RunAsync("put", "greeting", "hello", "--endpoint", addresses[1])).Succeeded();
             Assert.Equal("hello\n", (await RunAsync("get", "greeting", "--endpoint", addresses[2])).Out);

@@ -170,8 +170,10 @@ public sealed class KeysTests(SteadyCluster steady, Browser browser)
     [FactNeeding(Browser.Program)]
     public async Task A_million_keys_are_scrolled_through()
     {
-        await Cluster.FillAsync(2, "endless/", commands: 1000, keysEach: 1000);
-        IPage page = await browser.OpenAsync(Cluster, 2, "keys?prefix=endless/");
+        // On the shared cluster, the keys would be written three times, and deleted again.
+        await using Cluster alone = await Cluster.StartAsync(nodes: 1);
+        await alone.FillAsync(0, "endless/", commands: 1000, keysEach: 1000);
+        IPage page = await browser.OpenAsync(alone, 0, "keys?prefix=endless/");
         ILocator list = page.Locator(".keys .rows");
         ILocator rows = list.Locator("a.key");
         await Expect(rows.First).ToContainTextAsync("endless/{0}0");
@@ -186,7 +188,6 @@ public sealed class KeysTests(SteadyCluster steady, Browser browser)
 
         await list.EvaluateAsync("list => { list.scrollTop = 0; }");
         await Expect(rows.First).ToContainTextAsync("endless/{0}0");
-        (await Cluster.HoldfastAsync(null, ["clear", "endless/"])).Succeeded();
     }
 
     private static ILocator Button(IPage page, string name) => page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Deque.AxeCore.Commons;
-using Deque.AxeCore.Playwright;
 using Holdfast.EndToEnd.Harness;
 using Microsoft.Playwright;
+using Xunit.Sdk;
 using static Microsoft.Playwright.Assertions;
 
 namespace Holdfast.EndToEnd.WebConsole;
@@ -11,6 +11,12 @@ namespace Holdfast.EndToEnd.WebConsole;
 [Trait("Tier", "Extended")]
 public sealed class ScreensTests(SteadyCluster steady, Browser browser)
 {
+    // Axe's package for Playwright would load axe into the page and into a second one for each check, which takes longer than the check.
+    private const string FindViolations = """
+        async rules => (await axe.run({ resultTypes: ['violations'], ...(rules.length > 0 && { runOnly: rules }) })).violations
+          .map(found => [`${found.id}: ${found.help}`, ...found.nodes.map(node => node.html)].join('\n  '))
+        """;
+
     /// <summary>Each screen, and something on it that comes from the cluster.</summary>
     private static readonly (string Letter, string Title, string Shows)[] Screens =
     [
@@ -46,6 +52,16 @@ public sealed class ScreensTests(SteadyCluster steady, Browser browser)
             await ExpectFitAsync(page, title, ColorScheme.Light);
             await ExpectFitAsync(page, title, ColorScheme.Dark, "color-contrast", "link-in-text-block");
         }
+    }
+
+    [FactNeeding(Browser.Program)]
+    public async Task The_check_finds_an_image_without_a_description()
+    {
+        IPage page = await browser.OpenAsync("data:text/html,<img src=x>");
+
+        TrueException failure = await Assert.ThrowsAsync<TrueException>(() => ExpectFitAsync(page, "An image", ColorScheme.Light));
+
+        Assert.Contains("image-alt", failure.Message, StringComparison.Ordinal);
     }
 
     [FactNeeding(Browser.Program)]
@@ -94,10 +110,12 @@ public sealed class ScreensTests(SteadyCluster steady, Browser browser)
     internal static async Task ExpectFitAsync(IPage page, string title, ColorScheme scheme, params string[] rules)
     {
         await page.EmulateMediaAsync(new() { ColorScheme = scheme, ReducedMotion = ReducedMotion.Reduce });
-        AxeResult found = await page.RunAxe(new AxeRunOptions { ResultTypes = [ResultType.Violations], RunOnly = rules.Length > 0 ? RunOnlyOptions.Rules(rules) : null });
-        Assert.True(found.Violations.Length == 0, $"{title}, {scheme}: {string.Join('\n', found.Violations.Select(Describe))}");
-    }
+        if (!await page.EvaluateAsync<bool>("'axe' in window"))
+        {
+            await page.EvaluateAsync($"{new BundledAxeScriptProvider().GetScript()}\n;undefined");
+        }
 
-    private static string Describe(AxeResultItem violation) =>
-        $"{violation.Id}: {violation.Help}\n  {string.Join("\n  ", violation.Nodes.Select(static node => node.Html))}";
+        string[] violations = await page.EvaluateAsync<string[]>(FindViolations, rules);
+        Assert.True(violations.Length == 0, $"{title}, {scheme}: {string.Join('\n', violations)}");
+    }
 }
