@@ -4,7 +4,7 @@ set -uo pipefail
 
 usage() {
   cat <<'END'
-usage: ./test.sh [--quick [COMMIT] | --extended | --all] [--analyze | --no-build]
+usage: ./test.sh [--quick [COMMIT] | --extended | --all | --long] [--analyze | --no-build]
        ./test.sh --seed N [SIMULATOR OPTIONS]
        ./test.sh --soak [DURATION] [SIMULATOR OPTIONS]
 
@@ -13,6 +13,7 @@ usage: ./test.sh [--quick [COMMIT] | --extended | --all] [--analyze | --no-build
                COMMIT defaults to where this branch left its upstream, or main
   --extended   the tests that the default tier leaves out
   --all        the default and the extended tier
+  --long       the same with more seeds and inputs, and the tests of the long tier
   --analyze    run the analyzers in the build
   --no-build   use the last build
   --seed N     one seed of the simulator, with its event log
@@ -49,12 +50,16 @@ case "${1:-}" in
   --soak) optimize_hot_code; simulate --soak "${2:-60m}" "${@:3}" ;;
 esac
 
-tier=default build=plain since=
+tier=default build=plain since='' without_long='&Tier!=Long'
 while [ $# -gt 0 ]; do
   case "$1" in
-    --quick | --extended | --all)
-      [ "$tier" = default ] || usage_error "choose one of --quick, --extended and --all"
+    --quick | --extended | --all | --long)
+      [ "$tier" = default ] || usage_error "choose one of --quick, --extended, --all and --long"
       tier=${1#--}
+      if [ "$tier" = long ]; then
+        tier=all without_long=
+        export HOLDFAST_LONG=1
+      fi
       if [ "$tier" = quick ] && [[ ${2:--} != -* ]]; then
         since=$(git rev-parse --quiet --verify "$2^{commit}") || usage_error "'$2' is not a commit"
         shift
@@ -73,7 +78,7 @@ done
 simulator=Holdfast.Simulation.Tests
 end_to_end=Holdfast.EndToEnd
 # These projects only compute, and use no real time.
-background=(Holdfast.Placement.Tests Holdfast.Keyspace.Tests Holdfast.Consensus.Tests "$simulator")
+background=(Holdfast.{Runtime,Keyspace,Placement,Consensus}.Tests "$simulator")
 results=$PWD/.build/test-results/$tier
 packages=$PWD/.build/test-packages
 
@@ -140,15 +145,17 @@ build_projects() {
 # tests use it too, and the smoke test and the tests of the other packages cover the JIT compiler.
 build_packages() {
   rm -rf "$packages"
-  "tests/$end_to_end/Packages/pack.sh" "$packages" && tar -xzf "$packages"/packages/*.tar.gz -C "$packages" --strip-components=1
+  "tests/$end_to_end/Packages/pack.sh" "$packages" native && tar -xzf "$packages"/packages/*.tar.gz -C "$packages" --strip-components=1
 }
+
+build_other_packages() { "tests/$end_to_end/Packages/pack.sh" "$packages" others; }
 
 use_packages() {
   export HOLDFAST_TEST_PACKAGES=$packages
   [ "$(uname -s)-$(uname -m)" != Linux-x86_64 ] || export HOLDFAST_TEST_PROGRAM=$packages/holdfast
 }
 
-build_releases() { "tests/$end_to_end/Upgrades/released.sh" newest && "tests/$end_to_end/Upgrades/released.sh" first; }
+build_release() { "tests/$end_to_end/Upgrades/released.sh" newest; }
 
 is_in() { [[ " ${*:2} " == *" $1 "* ]]; }
 
@@ -174,7 +181,8 @@ list_end_to_end_jobs() {
       chosen+="|FullyQualifiedName~$end_to_end.$folder."
       others+="&FullyQualifiedName!~$end_to_end.$folder."
     done
-    [[ $needs != packages || $group != Upgrades* ]] || needs=releases
+    [[ $needs != packages || $group != Upgrades* ]] || needs=release
+    [[ $needs != packages || $group != Packages* ]] || needs=other_packages
     echo "$1.${group%%,*} $end_to_end $needs $3&(${chosen#|})"
   done
   echo "$1.others $end_to_end $2 $3$others"
@@ -219,14 +227,14 @@ run_job() {
     runner=$BASHPID
     stop_if_hung "$runner" "$log" &
     # Given the project instead of its assembly, MSBuild would evaluate all references again. The session's timeout ends a hung fixture.
-    exec dotnet test "$(assembly_of "$2")" --filter "$3" --results-directory "$results" \
+    exec dotnet test "$(assembly_of "$2")" --filter "($3)$without_long" --results-directory "$results" \
       --logger "trx;LogFileName=$1.trx" --logger 'console;verbosity=minimal' \
       -- xUnit.DiagnosticMessages=true "xUnit.LongRunningTestSeconds=${4:-480}" RunConfiguration.TestSessionTimeout=3600000
   ) >"$log" 2>&1 </dev/null && [ -f "$results/$1.trx" ] && touch "$results/$1.ok"
   print_result "$1" "$started"
 }
 
-# run_build NAME: builds the packages or the releases, and then lets the jobs start that need them.
+# run_build NAME: builds packages or the newest release, and then lets the jobs start that need them.
 run_build() {
   local started=$SECONDS
   "build_$1" >"$results/$1.log" 2>&1 </dev/null && touch "$results/$1.ok"
@@ -253,8 +261,11 @@ run_builds() {
   tune_compilers
   lower_build_priority
   # Built now, while the compiler is warm, and not within a test's timeout. If it fails, the tests that need it say why.
-  run_build releases &
+  run_build release &
   run_build packages
+  # All end-to-end jobs wait for the native executable, but only a late one needs the other packages.
+  renice -n 19 "$BASHPID" >/dev/null
+  run_build other_packages
   wait
 }
 
@@ -295,7 +306,7 @@ run_jobs() {
 # A job that failed without a failed test, because it crashed or hung, counts as one failure.
 count_broken_jobs() {
   local job broken=0
-  ! includes_extended || [ -f "$results/packages.ok" ] || broken=1
+  ! includes_extended || [[ -f $results/packages.ok && -f $results/other_packages.ok ]] || broken=1
   for job in $(cut -d' ' -f1 "$results/jobs") $(printf '%s\n' "${projects[@]}" | grep -Fx "$(printf '%s\n' "${background[@]}")"); do
     [ -f "$results/$job.ok" ] || grep -qs '<UnitTestResult .* outcome="Failed"' "$results/$job.trx" || broken=$((broken + 1))
   done

@@ -20,12 +20,13 @@ jobs:
       matrix:
         script:
           - .ci/run
+          - ./test.sh --long
           - tests/plant.sh
           - HOLDFAST_RELEASES=all dotnet test tests/Holdfast.EndToEnd -c Release -p:RunAnalyzers=false --filter EndToEnd.Upgrades
           # A known vulnerability in any package is an error. Other builds skip the audit, because it needs nuget.org.
           - dotnet restore Holdfast.slnx -p:NuGetAudit=true -p:NuGetAuditMode=all
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     container:
       # Replies are compared with those of Debian 12's Redis 7.0.
       image: debian:bookworm
@@ -49,8 +50,8 @@ jobs:
           init-shell: none
       - run: ${{ matrix.script }}
       - uses: actions/upload-artifact@v4
-        if: ${{ !cancelled() && matrix.script == '.ci/run' }}
+        if: ${{ !cancelled() && (matrix.script == '.ci/run' || matrix.script == './test.sh --long') }}
         with:
-          name: test-results
+          name: test-results-${{ strategy.job-index }}
           path: .build/test-results
           include-hidden-files: true

@@ -25,7 +25,7 @@ public sealed class EtcdComparisonTests(ITestOutputHelper output)
     private async Task CompareAsync(string scheme, string defaultSeeds)
     {
         int[] seeds = [.. (Environment.GetEnvironmentVariable("HOLDFAST_ETCD_SEEDS") ?? defaultSeeds).Split('-').Select(Number)];
-        int steps = Number(Environment.GetEnvironmentVariable("HOLDFAST_ETCD_STEPS") ?? "1500");
+        int steps = Number(Environment.GetEnvironmentVariable("HOLDFAST_ETCD_STEPS") ?? (LongRun.IsOn ? "1500" : "600"));
         await using var etcd = new ReferenceEtcd();
         await using Cluster cluster = await EtcdClusters.StartAsync(output);
         await etcd.ReadyAsync();

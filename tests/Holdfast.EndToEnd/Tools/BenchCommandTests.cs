@@ -25,7 +25,16 @@ public sealed partial class BenchCommandTests : IDisposable
 
     private string Data => PathOf("data");
 
+    [FactNeeding("python3", "setpriv", "redis-server", "redis-benchmark", "redis-cli", Needs.Disk)]
+    public async Task The_main_subcommands_print_their_figures_and_remove_their_data()
+    {
+        await RunAsync(Cases().Where(each => each.Arguments[0] is "commands" or "large" or "memory" or "idle"));
+
+        Assert.Empty(Directory.GetFileSystemEntries(Data));
+    }
+
     [FactNeeding("python3", "setpriv", "redis-server", "redis-benchmark", "redis-cli", "node", "npm", ReferenceEtcd.Program, Needs.Disk)]
+    [Trait("Tier", "Long")]
     public async Task Every_subcommand_prints_its_figures_and_removes_its_data()
     {
         await WriteStandInsAsync();
@@ -36,15 +45,7 @@ public sealed partial class BenchCommandTests : IDisposable
             Subcommand().Matches(help.Out).Select(match => match.Value.Trim()).Order(StringComparer.Ordinal),
             cases.Select(each => each.Arguments[0]).Order(StringComparer.Ordinal));
 
-        // Much of each run is spent waiting, so they overlap.
-        await Parallel.ForEachAsync(cases, new ParallelOptions { MaxDegreeOfParallelism = 3 }, async (each, _) =>
-        {
-            string[] command = [$"PATH={_folder.FullName}:{Environment.GetEnvironmentVariable("PATH")}", Bench, .. each.Arguments];
-            Ended ended = await Tool.RunAsync("env", command, folder: _folder.FullName, patience: TimeSpan.FromMinutes(4));
-            Assert.True(
-                ended.Status == 0 && Regex.IsMatch(ended.Out, each.Output, RegexOptions.Singleline, TimeSpan.FromSeconds(10)),
-                $"bench/run {string.Join(' ', each.Arguments)} exited with {ended.Status}\n{ended.Out}\n{ended.Error}");
-        });
+        await RunAsync(cases);
 
         string page = await ReadAsync("page.md");
         Assert.Matches(@"(?s)^before\n[^\n]+\n\n    bench/run idle [^\n]+\n\n\| Threads .*\| All .*\n<!-- END -->\n$", page);
@@ -87,6 +88,17 @@ public sealed partial class BenchCommandTests : IDisposable
 
     [GeneratedRegex(@"^    [a-z]+\b", RegexOptions.Multiline, 1000)]
     private static partial Regex Subcommand();
+
+    // Much of each run is spent waiting, so they overlap.
+    private Task RunAsync(IEnumerable<Case> cases) =>
+        Parallel.ForEachAsync(cases, new ParallelOptions { MaxDegreeOfParallelism = 3 }, async (each, _) =>
+        {
+            string[] command = [$"PATH={_folder.FullName}:{Environment.GetEnvironmentVariable("PATH")}", Bench, .. each.Arguments];
+            Ended ended = await Tool.RunAsync("env", command, folder: _folder.FullName, patience: TimeSpan.FromMinutes(4));
+            Assert.True(
+                ended.Status == 0 && Regex.IsMatch(ended.Out, each.Output, RegexOptions.Singleline, TimeSpan.FromSeconds(10)),
+                $"bench/run {string.Join(' ', each.Arguments)} exited with {ended.Status}\n{ended.Out}\n{ended.Error}");
+        });
 
     // The longest come first.
     private Case[] Cases() =>

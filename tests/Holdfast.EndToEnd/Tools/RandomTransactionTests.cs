@@ -18,8 +18,8 @@ public sealed class RandomTransactionTests(SteadyCluster steady, ITestOutputHelp
 
     [RedisTheory]
     [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
+    [LongRunData(2)]
+    [LongRunData(3)]
     public async Task Replies_are_those_of_redis_wherever_the_keys_are(int seed)
     {
         int run = 0;

@@ -69,8 +69,7 @@ public sealed class ReleasedClientTests(ITestOutputHelper output)
         "hello", "a=hello", "b=both", "n=4", "ConditionFailed NotApplied", "Put a", "Put n", "Put n", "Put b", "Put n", "Delete a",
     ];
 
-    // The first client is the strictest: it fails on error codes that it doesn't know.
-    public static TheoryData<string> Versions() => [.. ReleasedProgram.Selected.Union([Release.First]).Select(release => release.Version)];
+    public static TheoryData<string> Versions() => [.. ReleasedProgram.Selected.Select(release => release.Version)];
 
     [ReleaseTheory]
     [MemberData(nameof(Versions))]

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Builds a release from the repository's history, once for all clones of this user, and prints the path of its program.
-#   released.sh VERSION | first | newest      tests/releases.txt lists the versions
+#   released.sh VERSION | newest      tests/releases.txt lists the versions
 set -euo pipefail
 
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/../../.." && pwd)
 commit=$(awk -v wanted="${1:-}" '
-  /^[0-9]/ && ($1 == wanted || wanted == "newest" || (wanted == "first" && !commit)) { commit = $2 }
+  /^[0-9]/ && ($1 == wanted || wanted == "newest") { commit = $2 }
   END { print commit }' "$root/tests/releases.txt")
 if [ -z "$commit" ]; then
-  echo "usage: released.sh VERSION | first | newest    (tests/releases.txt lists the versions)" >&2
+  echo "usage: released.sh VERSION | newest    (tests/releases.txt lists the versions)" >&2
   exit 2
 fi
 

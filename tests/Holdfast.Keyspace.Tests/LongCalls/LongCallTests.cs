@@ -31,7 +31,7 @@ public sealed class LongCallTests : IDisposable
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
+    [LongRunData(2)]
     public void A_write_that_runs_ahead_shows_nothing_until_it_is_applied_and_then_has_its_usual_effect(ulong seed)
     {
         var script = new BulkScript(seed);

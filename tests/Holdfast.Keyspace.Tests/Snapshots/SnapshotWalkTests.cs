@@ -14,7 +14,7 @@ public class SnapshotWalkTests
     public void A_snapshot_shows_its_beginning_however_many_writes_go_on_beside_it(ulong seed, int keys, int slots, int flushes)
     {
         using var world = new World(seed, keys, slots) { FlushShare = flushes };
-        for (int round = 0; round < 5; round++)
+        for (int round = 0; round < LongRun.Count(2, 5); round++)
         {
             for (int i = 0; i < 1000; i++)
             {

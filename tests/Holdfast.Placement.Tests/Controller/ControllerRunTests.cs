@@ -10,7 +10,7 @@ public class ControllerRunTests
     [Trait("Tier", "Extended")]
     public void It_converges_after_any_faults_and_breaks_no_rule_on_the_way()
     {
-        for (ulong seed = 1; seed <= 1000; seed++)
+        for (ulong seed = 1; seed <= (ulong)LongRun.Count(150, 1000); seed++)
         {
             try
             {

@@ -5,6 +5,8 @@ namespace Holdfast.Placement.Tests.Plan;
 
 public class PlacementPlannerTests
 {
+    private static readonly int Seeds = LongRun.Count(150, 1000);
+
     [Fact]
     public void A_newly_formed_cluster_is_left_as_it_is()
     {
@@ -23,7 +25,7 @@ public class PlacementPlannerTests
     [Trait("Tier", "Extended")]
     public void Every_plan_of_a_chain_of_changes_keeps_the_rules_and_is_final()
     {
-        for (ulong seed = 1; seed <= 1000; seed++)
+        for (ulong seed = 1; seed <= (ulong)Seeds; seed++)
         {
             var random = new SeededRandom(seed);
             int most = random.Chance(0.01) ? 1000 : random.Chance(0.3) ? 60 : 12;
@@ -56,7 +58,7 @@ public class PlacementPlannerTests
     public void One_of_N_nodes_comes_or_goes_with_its_share_of_the_replicas()
     {
         // The last one has a node that is hard to fill when four are left.
-        foreach (ulong seed in Enumerable.Range(1, 1000).Append(8406).Select(seed => (ulong)seed))
+        foreach (ulong seed in Enumerable.Range(1, Seeds).Append(8406).Select(seed => (ulong)seed))
         {
             var random = new SeededRandom(seed);
             uint newest = 0;

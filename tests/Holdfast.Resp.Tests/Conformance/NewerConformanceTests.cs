@@ -20,7 +20,8 @@ public sealed class NewerConformanceTests
     [MemberData(nameof(Setups))]
     public void Any_commands_on_collections_match_redis_8(string preamble, int partitions) => Comparison.WithRedis8(
         preamble,
-        CollectionCorpus.Random(seed: partitions, count: 20_000, anyScores: true).Where(static line => !HasBlankCursor(line)),
+        CollectionCorpus.Random(seed: partitions, LongRun.Count(6_000, 20_000), anyScores: true)
+            .Where(static line => !HasBlankCursor(line)),
         partitions);
 
     [NewerRedisTheory]

@@ -10,6 +10,8 @@ public sealed class RedisConformanceTests
     private const string Marker = Comparison.Marker;
     private const string MarkerReply = Comparison.MarkerReply;
 
+    private static readonly int Commands = LongRun.Count(2_500, 5_000);
+
     private static readonly string[] Corpus =
     [
         "PING", "PING hello", "PING a b", "ECHO x", "ECHO", "SELECT 0", "SELECT x", "SELECT -1", "SELECT 99999999999",
@@ -106,7 +108,7 @@ public sealed class RedisConformanceTests
     [InlineData("HELLO 3\r\n", 2, 1)]
     [InlineData("", 3, 4)]
     public void Any_commands_on_collections_are_those_of_redis(string preamble, int seed, int partitions) =>
-        Compare(preamble, [.. CollectionCorpus.Lines, .. CollectionCorpus.Random(seed, count: 20_000)], partitions);
+        Compare(preamble, [.. CollectionCorpus.Lines, .. CollectionCorpus.Random(seed, LongRun.Count(6_000, 20_000))], partitions);
 
     [RedisTheory]
     [InlineData("", 1, 1)]
@@ -118,22 +120,22 @@ public sealed class RedisConformanceTests
     [RedisTheory]
     [InlineData("", 1)]
     [InlineData("HELLO 3\r\n", 2)]
-    [InlineData("", 3)]
+    [LongRunData("", 3)]
     public void Counts_of_different_elements_are_those_of_redis(string preamble, int seed) =>
-        Compare(preamble, [.. HyperLogLogCorpus.Lines, .. HyperLogLogCorpus.Random(seed, count: 5_000)], partitions: 1);
+        Compare(preamble, [.. HyperLogLogCorpus.Lines, .. HyperLogLogCorpus.Random(seed, Commands)], partitions: 1);
 
     [RedisTheory]
     [InlineData("", 1)]
     [InlineData("HELLO 3\r\n", 2)]
-    [InlineData("", 3)]
+    [LongRunData("", 3)]
     public void Places_are_those_of_redis(string preamble, int seed) =>
         Comparison.WithRedis7(
-            preamble, [.. GeoCorpus.Lines, .. GeoCorpus.Random(seed, count: 5_000)], partitions: 1, Comparison.LevelOfRedis7);
+            preamble, [.. GeoCorpus.Lines, .. GeoCorpus.Random(seed, Commands)], partitions: 1, Comparison.LevelOfRedis7);
 
     [RedisTheory]
     [InlineData("", 1, 1)]
     [InlineData("HELLO 3\r\n", 2, 4)]
-    [InlineData("", 3, 4)]
+    [LongRunData("", 3, 4)]
     public void Any_commands_in_several_databases_are_those_of_redis(string preamble, int seed, int partitions) =>
         Compare(preamble, [.. DatabaseCorpus.Random(seed, count: 3_000)], partitions);
 
@@ -151,15 +153,15 @@ public sealed class RedisConformanceTests
     [Trait("Tier", "Extended")]
     [InlineData("", 1, 1)]
     [InlineData("HELLO 3\r\n", 2, 4)]
-    [InlineData("", 3, 4)]
+    [LongRunData("", 3, 4)]
     public void Sorted_elements_are_those_of_redis(string preamble, int seed, int partitions) =>
-        Compare(preamble, [.. SortCorpus.Lines, .. SortCorpus.Random(seed, count: 5_000)], partitions);
+        Compare(preamble, [.. SortCorpus.Lines, .. SortCorpus.Random(seed, Commands)], partitions);
 
     [RedisTheory]
     [InlineData(1)]
     [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
+    [LongRunData(3)]
+    [LongRunData(4)]
     public void Any_transactions_of_several_clients_are_those_of_redis(int seed)
     {
         const int Clients = 3;
@@ -183,8 +185,8 @@ public sealed class RedisConformanceTests
     [RedisTheory]
     [InlineData(1, 1)]
     [InlineData(2, 4)]
-    [InlineData(3, 4)]
-    [InlineData(4, 4)]
+    [LongRunData(3, 4)]
+    [LongRunData(4, 4)]
     public void All_keys_are_those_of_redis_anywhere_in_a_transaction(int seed, int partitions)
     {
         FakeNode node = new(partitions, routes: partitions == 4 ? new FakeShards() : null);

@@ -8,7 +8,7 @@ public class ClaimSeedTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
+    [LongRunData(2)]
     public void EXEC_fails_exactly_if_a_watched_key_was_created_with_several_engines_and_proxies(ulong seed)
     {
         SimulationOptions options = Options with { World = Options.World with { Proxies = 1, MostEngines = 2 } };

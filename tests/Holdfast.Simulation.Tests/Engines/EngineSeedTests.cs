@@ -51,7 +51,7 @@ public class EngineSeedTests(ITestOutputHelper output)
     public void Clients_of_proxies_see_what_those_of_nodes_see()
     {
         var options = new SimulationOptions { World = new WorldOptions { Proxies = 3 } };
-        var results = new SeedResult[8];
+        var results = new SeedResult[LongRun.Count(3, 8)];
         Parallel.For(0, results.Length, i => results[i] = SeedRunner.Run(FirstSeed + (ulong)i, options, new EngineFactory()));
         SeedResult? broken = results.FirstOrDefault(result => result.Violation is not null);
         Assert.True(broken is null, broken?.Report);
@@ -70,6 +70,7 @@ public class EngineSeedTests(ITestOutputHelper output)
     /// <summary>Each hunt begins with a seed that is known to find the bug. What changes the course of a world changes that, too: then it goes on to the next ones.</summary>
     [Theory]
     [Trait("Tier", "Extended")]
+    [Trait("Tier", "Long")]
     [InlineData(PlantedBug.ForgetsVote, nameof(ElectionSafety), 76)]
     [InlineData(PlantedBug.AcknowledgesBeforeSync, null, 1)]
     [InlineData(PlantedBug.SkipsReadIndex, null, 1)]

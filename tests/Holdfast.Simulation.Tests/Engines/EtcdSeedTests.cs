@@ -5,7 +5,6 @@ namespace Holdfast.Simulation.Tests;
 /// <summary>As <see cref="EngineSeedTests"/>, with the clients of an etcd keyspace and no others.</summary>
 public class EtcdSeedTests(ITestOutputHelper output)
 {
-    private const int Seeds = 2;
     private const int MostHunted = 10;
 
     private static readonly SimulationOptions Options = new()
@@ -16,22 +15,13 @@ public class EtcdSeedTests(ITestOutputHelper output)
     };
 
     [Fact]
-    public void Seeds_hold_every_rule_of_etcd_and_do_enough()
-    {
-        WorkCounts work = new();
-        for (ulong seed = 1; seed <= Seeds; seed++)
-        {
-            SeedResult result = SeedRunner.Run(seed, Options, new EngineFactory());
-            Assert.True(result.Violation is null, result.Report);
-            work.Add(result.Work);
-        }
-
-        Assert.Empty(work.Missing(WorkKind.EtcdRevision, WorkKind.EtcdWatchCompacted));
-    }
+    public void Seeds_hold_every_rule_of_etcd_and_do_enough() =>
+        SeedSeries.AssertCovers(Options, WorkKind.EtcdRevision, WorkKind.EtcdWatchCompacted, maxSeeds: 2);
 
     /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
     [Theory]
     [Trait("Tier", "Extended")]
+    [Trait("Tier", "Long")]
     [InlineData(PlantedBug.ForgetsSessions, SpaceOrder.UniqueRule, 9)]
     [InlineData(PlantedBug.SkipsReadIndex, SpaceOrder.RealTimeRule, 1)]
     [InlineData(PlantedBug.IgnoresCompares, SpaceOrder.ResultRule, 1)]
@@ -40,8 +30,14 @@ public class EtcdSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.IgnoresRenewals, SpaceLeases.EarlyRule, 1)]
     [InlineData(PlantedBug.SkipsLeaseGrace, SpaceLeases.EarlyRule, 1)]
     [InlineData(PlantedBug.ProlongsLeasesForever, EtcdTraffic.LeasesEndRule, 1)]
+    public void A_planted_bug_is_found(PlantedBug bug, string rule, ulong seed) => AssertFound(bug, rule, seed);
+
+    [Theory]
+    [Trait("Tier", "Extended")]
     [InlineData(PlantedBug.DeletesKeysOfLockRetries, SpaceLocks.ExclusionRule, 1)]
-    public void A_planted_bug_is_found(PlantedBug bug, string rule, ulong seed)
+    public void A_planted_bug_of_locks_is_found(PlantedBug bug, string rule, ulong seed) => AssertFound(bug, rule, seed);
+
+    private void AssertFound(PlantedBug bug, string rule, ulong seed)
     {
         SeedResult? found = BugHunt.Find(bug, Options, new EngineFactory(), seed, MostHunted, rule);
         Assert.True(found is not null, $"{bug} was not found in {MostHunted} seeds");

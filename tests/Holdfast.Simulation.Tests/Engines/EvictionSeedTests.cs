@@ -33,6 +33,7 @@ public class EvictionSeedTests(ITestOutputHelper output)
 
     /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
     [Theory]
+    [Trait("Tier", "Long")]
     [InlineData(PlantedBug.EvictsLocks, "locks and lasting keys are not evicted")]
     [InlineData(PlantedBug.EvictsKeysOfTransactions, "keys of open transactions are not evicted")]
     [InlineData(PlantedBug.TellsEvictionsAsDeletes, "evictions are told as such")]

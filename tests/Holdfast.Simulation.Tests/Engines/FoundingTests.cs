@@ -4,7 +4,7 @@ namespace Holdfast.Simulation.Tests;
 [Trait("Tier", "Extended")]
 public class FoundingTests
 {
-    private const int Seeds = 100;
+    private static readonly int Seeds = LongRun.Count(30, 100);
 
     [Fact]
     public void However_disks_are_lost_while_it_forms_there_is_one_cluster_and_it_serves()

@@ -7,7 +7,8 @@ namespace Holdfast.Simulation.Tests;
 public class LeaseTests
 {
     private const ulong FirstSeed = 1;
-    private const int Seeds = 8;
+
+    private static readonly int Seeds = LongRun.Count(3, 8);
 
     [Fact]
     public void Reads_by_lease_are_linearizable_on_clocks_that_drift_within_the_bound()

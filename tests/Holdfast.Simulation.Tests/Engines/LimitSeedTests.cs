@@ -8,8 +8,8 @@ public class LimitSeedTests(ITestOutputHelper output)
 {
     [Theory]
     [InlineData(1, false)]
-    [InlineData(2, true)]
     [InlineData(3, true)]
+    [LongRunData(2, true)]
     public void A_request_that_exceeds_a_limit_changes_nothing(ulong seed, bool hasCollections)
     {
         var world = new WorldOptions { SpareNodes = 2, Proxies = 1, MostEngines = 2, HasCollections = hasCollections };

@@ -23,6 +23,7 @@ public class LockSeedTests(ITestOutputHelper output)
 
     /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
     [Fact]
+    [Trait("Tier", "Long")]
     public void A_lock_that_anybody_can_release_is_found()
     {
         SeedResult? found = BugHunt.Find(PlantedBug.ReleasesLocksOfOthers, Options, new EngineFactory(), firstSeed: 2, MostHunted, "a lock has one holder");

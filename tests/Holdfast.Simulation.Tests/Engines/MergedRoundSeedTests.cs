@@ -6,8 +6,9 @@ namespace Holdfast.Simulation.Tests;
 [Trait("Tier", "Extended")]
 public class MergedRoundSeedTests(ITestOutputHelper output)
 {
-    private const int Seeds = 4;
     private const int MaxHunted = 30;
+
+    private static readonly int Seeds = LongRun.Count(2, 4);
 
     [Fact]
     public void Merged_transactions_keep_all_guarantees_at_nodes_with_several_engines_and_at_proxies()
@@ -21,6 +22,7 @@ public class MergedRoundSeedTests(ITestOutputHelper output)
     }
 
     [Theory]
+    [Trait("Tier", "Long")]
     [InlineData(PlantedBug.LeaksFailedMembers, 1)]
     [InlineData(PlantedBug.ForgetsMergedRetries, 1)]
     [InlineData(PlantedBug.SkipsReadValidation, 1)]

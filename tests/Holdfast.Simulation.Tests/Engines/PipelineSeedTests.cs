@@ -6,9 +6,9 @@ namespace Holdfast.Simulation.Tests;
 [Trait("Tier", "Extended")]
 public class PipelineSeedTests(ITestOutputHelper output)
 {
-    private const int Seeds = 4;
     private const int MaxHunted = 60;
 
+    private static readonly int Seeds = LongRun.Count(2, 4);
     private static readonly SimulationOptions Options = new SimulationOptions().Pipelining();
 
     [Fact]
@@ -45,6 +45,7 @@ public class PipelineSeedTests(ITestOutputHelper output)
         Assert.Equal(SeedRunner.Run(1, Options, new EngineFactory()).TraceHash, SeedRunner.Run(1, Options, new EngineFactory()).TraceHash);
 
     [Theory]
+    [Trait("Tier", "Long")]
     [InlineData(PlantedBug.RetriesOvertakenReads, PipelineOrder.Rule)]
     [InlineData(PlantedBug.RetriesReadsBehindOtherClients, PipelineOrder.Rule)]
     [InlineData(PlantedBug.OvertakesLockWaiters, PipelineOrder.Rule, 2)]

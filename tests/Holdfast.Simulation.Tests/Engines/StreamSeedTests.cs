@@ -6,27 +6,17 @@ namespace Holdfast.Simulation.Tests;
 [Trait("Tier", "Extended")]
 public class StreamSeedTests(ITestOutputHelper output)
 {
-    private const int Seeds = 3;
     private const int MostHunted = 30;
 
     private static readonly SimulationOptions Options = new() { World = new WorldOptions { SpareNodes = 2, Proxies = 1, HasStreams = true }, Clients = 0, MinOperations = 0 };
 
     [Fact]
-    public void Seeds_hold_every_rule_of_streams_and_do_enough()
-    {
-        WorkCounts work = new();
-        for (ulong seed = 1; seed <= Seeds; seed++)
-        {
-            SeedResult result = SeedRunner.Run(seed, Options, new EngineFactory());
-            Assert.True(result.Violation is null, result.Report);
-            work.Add(result.Work);
-        }
-
-        Assert.Empty(work.Missing(WorkKind.EntryAdded, WorkKind.ReaderWoken));
-    }
+    public void Seeds_hold_every_rule_of_streams_and_do_enough() =>
+        SeedSeries.AssertCovers(Options, WorkKind.EntryAdded, WorkKind.ReaderWoken, maxSeeds: 3);
 
     /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
     [Theory]
+    [Trait("Tier", "Long")]
     [InlineData(PlantedBug.ForgetsSessions, "an entry is added once", 3)]
     [InlineData(PlantedBug.ForgetsLastStreamId, "IDs only rise", 2)]
     [InlineData(PlantedBug.SkipsReadIndex, "a read shows the entries that there are", 1)]

@@ -6,7 +6,7 @@ namespace Holdfast.Simulation.Tests;
 [Trait("Tier", "Extended")]
 public class SpoiledStateTests(ITestOutputHelper output)
 {
-    private const int Seeds = 8;
+    private static readonly int Seeds = LongRun.Count(3, 8);
 
     private static readonly FaultKind[] Faults =
     [

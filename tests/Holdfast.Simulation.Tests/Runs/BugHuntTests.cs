@@ -4,6 +4,7 @@ public class BugHuntTests
 {
     [Theory]
     [Trait("Tier", "Extended")]
+    [Trait("Tier", "Long")]
     [InlineData(PlantedBug.AcknowledgesBeforeSync)]
     [InlineData(PlantedBug.ReadsWithoutRound)]
     public void A_bug_planted_in_the_ledger_is_found_within_ten_seeds(PlantedBug bug)
@@ -16,6 +17,8 @@ public class BugHuntTests
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
+    [Trait("Tier", "Long")]
     public void A_violation_replays_to_the_same_byte()
     {
         SeedResult found = BugHunt.Find(PlantedBug.ReadsWithoutRound, new SimulationOptions(), new LedgerFactory(), 1, 10)!;

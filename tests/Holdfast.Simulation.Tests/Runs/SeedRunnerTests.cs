@@ -17,6 +17,8 @@ public class SeedRunnerTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
+    [Trait("Tier", "Long")]
     public void Fifty_seeds_hold_every_rule_do_enough_and_suffer_every_fault()
     {
         FaultCounts faults = new();

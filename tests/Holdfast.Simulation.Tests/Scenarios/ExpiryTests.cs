@@ -6,13 +6,13 @@ namespace Holdfast.Simulation.Tests;
 /// <summary>What the passing of time does to an otherwise idle cluster.</summary>
 public class ExpiryTests
 {
-    private const ulong Seeds = 5;
-
     /// <summary>By then the nodes have handed leadership over to those that placement prefers.</summary>
     private const long Balancing = 10;
 
     private const long HourMs = 3_600_000;
     private const long DayMs = 24 * HourMs;
+
+    private static readonly ulong Seeds = (ulong)LongRun.Count(2, 5);
 
     [Theory]
     [InlineData(false)]

@@ -60,7 +60,7 @@ public class OldLeaderTests
 
     private static void AssertNothingStale(bool paused, Contact before, Contact after)
     {
-        for (ulong seed = 1; seed <= Seeds; seed++)
+        for (ulong seed = 1; seed <= (LongRun.IsOn ? Seeds : 2); seed++)
         {
             using OldLeader scenario = new(seed, PlantedBug.None);
             scenario.Play(paused, before, after);

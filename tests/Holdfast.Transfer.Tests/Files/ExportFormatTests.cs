@@ -12,7 +12,7 @@ namespace Holdfast.Transfer.Tests.Files;
 public sealed class ExportFormatTests
 {
     [Fact]
-    public void Csv_is_read_as_it_was_written() => Seeds.Each(3_000, random =>
+    public void Csv_is_read_as_it_was_written() => Seeds.Each(LongRun.Count(600, 3_000), random =>
     {
         ListItem[] items = [.. Enumerable.Range(0, random.Next(5)).Select(_ => new ListItem(
             random.Chance(0.3) ? Damage.Bytes(random, 1, 12) : Encoding.UTF8.GetBytes(RecordFile.Text(random, 1) + "\uFFFF"[..random.Next(2)]),

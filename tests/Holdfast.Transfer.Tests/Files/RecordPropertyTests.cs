@@ -11,7 +11,7 @@ namespace Holdfast.Transfer.Tests.Files;
 /// <summary>What holds for any file of records, in every form that <c>import</c> reads, and for what is left of one that was damaged.</summary>
 public sealed class RecordPropertyTests
 {
-    private const int Count = 3_000;
+    private static readonly int Count = LongRun.Count(600, 3_000);
 
     [Fact]
     public void Records_are_read_as_they_were_exported() => Seeds.Each(Count, random =>

@@ -7,7 +7,7 @@ namespace Holdfast.Cli.Tests.Migrate.Randomized;
 /// <summary>Random commands on a real server, which a cluster follows or imports through failures. No difference may remain.</summary>
 internal sealed class RandomMigration(SourceKind kind, ulong seed)
 {
-    private const int CommandsPerRound = 500;
+    private static readonly int CommandsPerRound = LongRun.Count(250, 500);
 
     private readonly SeededRandom _random = new(seed);
 

@@ -17,7 +17,7 @@ public class FormationOrderTests
     [InlineData(5)]
     public void Whatever_is_lost_there_is_one_cluster_in_the_end_and_never_a_second(int nodes)
     {
-        for (ulong seed = 1; seed <= Seeds; seed++)
+        for (ulong seed = 1; seed <= (ulong)LongRun.Count(300, Seeds); seed++)
         {
             string? broken = Run(seed, nodes, PlantedBugs.None);
             Assert.True(broken is null, $"seed {seed}: {broken}");

@@ -11,6 +11,7 @@ public class StoryTests
     private static readonly EngineFactory Factory = new() { MaxBytesPerAppend = 1 };
 
     [Theory]
+    [Trait("Tier", "Long")]
     [MemberData(nameof(Stories))]
     public void A_story_finds_its_bug_in_every_seed(PlantedBug bug, FaultKind story, ulong seed)
     {
@@ -39,7 +40,7 @@ public class StoryTests
     public static TheoryData<PlantedBug, FaultKind, ulong> Stories()
     {
         TheoryData<PlantedBug, FaultKind, ulong> stories = [];
-        for (ulong seed = 1; seed <= 3; seed++)
+        for (ulong seed = 1; seed <= (ulong)LongRun.Count(1, 3); seed++)
         {
             stories.Add(PlantedBug.CommitsOldTermEntry, FaultKind.FigureEight, seed);
             stories.Add(PlantedBug.WipedReplicaVotes, FaultKind.WipedVoter, seed);

@@ -5,12 +5,12 @@ namespace Holdfast.Simulation.Tests;
 public class TransactionStoryTests
 {
     [Fact]
-    public void Whoever_crashes_in_a_transaction_it_is_done_everywhere_or_nowhere() =>
-        AssertHarmless(FaultKind.CrashInTransaction, new SimulationOptions { Faults = [FaultKind.CrashInTransaction] }, seeds: 6);
+    public void Whoever_crashes_in_a_transaction_it_is_done_everywhere_or_nowhere() => AssertHarmless(
+        FaultKind.CrashInTransaction, new SimulationOptions { Faults = [FaultKind.CrashInTransaction] }, LongRun.Count(3, 6));
 
     [Fact]
     public void What_a_silent_partition_left_open_is_finished_as_it_was_decided() =>
-        AssertHarmless(FaultKind.StrandedTransaction, SimulationOptions.Stranding, seeds: 3);
+        AssertHarmless(FaultKind.StrandedTransaction, SimulationOptions.Stranding, LongRun.Count(1, 3));
 
     private static void AssertHarmless(FaultKind story, SimulationOptions options, int seeds)
     {

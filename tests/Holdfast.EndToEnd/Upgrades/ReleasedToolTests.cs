@@ -1,12 +1,13 @@
+using Holdfast.EndToEnd.Collections;
 using Holdfast.EndToEnd.Harness;
-using Holdfast.EndToEnd.Upgrades;
 using StackExchange.Redis;
 using Xunit.Abstractions;
 
-namespace Holdfast.EndToEnd.Collections;
+namespace Holdfast.EndToEnd.Upgrades;
 
 /// <summary>The command line of the first release, which knows only strings, with nodes that have other types.</summary>
 [Trait("Tier", "Extended")]
+[Trait("Tier", "Long")]
 public sealed class ReleasedToolTests(ITestOutputHelper output)
 {
     [ReleaseFact]
