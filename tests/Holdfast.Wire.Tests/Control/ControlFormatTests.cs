@@ -19,6 +19,7 @@ public class ControlFormatTests
         AskedOperation.state=4 UInt32
         AskedOperation.total=5 UInt32
         BackupReport.checked_ms=2 Int64
+        BackupReport.gap_since_ms=3 Int64
         BackupReport.until_ms=1 Int64
         Bootstrap.formation=1 Message Formation
         Bootstrap.map=2 Message ClusterMap
