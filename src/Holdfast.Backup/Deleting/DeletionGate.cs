@@ -17,6 +17,9 @@ public sealed class DeletionGate
     private const byte Wait = 0;
     private const byte Proceed = 1;
 
+    /// <summary>One native connection can send any number of deletions. Those without a timeout come one per connection.</summary>
+    private const int MaxWaiting = 2_048;
+
     private static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Ends the wait even if the backups keep moving to other nodes, each of which starts its own limit.</summary>
@@ -27,21 +30,35 @@ public sealed class DeletionGate
     private readonly BackupSupervisor? _supervisor;
     private readonly TimeProvider _clock;
     private readonly CancellationToken _stopping;
+    private int _waiting;
 
     internal DeletionGate(IBackupCluster cluster, BackupSupervisor? supervisor, TimeProvider clock, CancellationToken stopping) =>
         (_cluster, _calls, _supervisor, _clock, _stopping) = (cluster, new ClusterCalls(cluster, clock), supervisor, clock, stopping);
 
     /// <summary>
-    /// Returns true when the deletion may be sent, and false if the timeout ends first. The task is complete at once if the cluster takes
-    /// no backups, and is cancelled if the node stops.
+    /// Returns true when the deletion may be sent, and false if the timeout ends first or too many wait. The task is complete at once if
+    /// the cluster takes no backups, and is cancelled if the node stops.
     /// </summary>
     /// <param name="deletion">The deletion.</param>
     /// <param name="timeoutMs">The client's timeout; zero if it has none.</param>
     public Task<bool> WaitAsync(PlannedDeletion deletion, uint timeoutMs = 0)
     {
         ClusterView view = _cluster.View;
-        bool isBackedUp = view.Partitions.Count > 0 && (_supervisor is not null || view.Backup is not null);
-        return isBackedUp && !IsPaused(view) ? Task.Run(() => PollAsync(deletion, timeoutMs), _stopping) : Task.FromResult(true);
+
+        // A proxy's own backup location doesn't mean that the nodes have one.
+        bool isBackedUp = view.Partitions.Count > 0 && ((_supervisor is not null && view.Self is not null) || view.Backup is not null);
+        if (!isBackedUp || IsPaused(view))
+        {
+            return Task.FromResult(true);
+        }
+
+        if (Interlocked.Increment(ref _waiting) > MaxWaiting && timeoutMs > 0)
+        {
+            Interlocked.Decrement(ref _waiting);
+            return Task.FromResult(false);
+        }
+
+        return Task.Run(() => PollAsync(deletion, timeoutMs), _stopping);
     }
 
     /// <summary>Replies to another node's broadcast if this node takes the backups. Returns false if it announces no deletion.</summary>
@@ -65,16 +82,23 @@ public sealed class DeletionGate
     private async Task<bool> PollAsync(PlannedDeletion deletion, uint timeoutMs)
     {
         long began = _clock.GetTimestamp();
-        while (!await IsReleasedAsync(deletion, _clock.GetElapsedTime(began)) && _clock.GetElapsedTime(began) < MaxWait)
+        try
         {
-            // The reply must reach the client before it gives up.
-            if (timeoutMs > 0 && _clock.GetElapsedTime(began).TotalMilliseconds >= 0.75 * timeoutMs)
+            while (!await IsReleasedAsync(deletion, _clock.GetElapsedTime(began)) && _clock.GetElapsedTime(began) < MaxWait)
             {
-                return false;
+                // The reply must reach the client before it gives up.
+                if (timeoutMs > 0 && _clock.GetElapsedTime(began).TotalMilliseconds >= 0.75 * timeoutMs)
+                {
+                    return false;
+                }
             }
-        }
 
-        return true;
+            return true;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waiting);
+        }
     }
 
     /// <summary>Polls once. If the deletion has to wait, this takes until the next poll is due.</summary>

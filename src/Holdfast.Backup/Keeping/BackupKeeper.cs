@@ -178,8 +178,11 @@ internal sealed class BackupKeeper : IAsyncDisposable
             return true;
         }
 
+        // No step can release a deletion before the full backup has ended.
+        bool canRelease = _deletions.AreWaiting && (_work.IsRestorable || !_work.IsCopying);
+
         // After a small deletion, a bulk load could push the earlier writes out of the history.
-        if (Problem is null && (_deletions.AreWaiting || (_deletions.HasReleasedSmall && HasPassed(_stepped, MinEarlyStepInterval))))
+        if (Problem is null && (canRelease || (_deletions.HasReleasedSmall && HasPassed(_stepped, MinEarlyStepInterval))))
         {
             return true;
         }

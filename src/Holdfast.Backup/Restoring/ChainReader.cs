@@ -76,7 +76,7 @@ internal sealed class ChainReader(IBackupStore store, string cluster)
         }
 
         List<ReadPart> tail = await ReadAllAsync(names[^MaxInFlight..], cancellation);
-        int bridge = tail.FindIndex(part => !part.Manifest.IsForUndo && !(part.Manifest.UnbrokenSince > complete?.Time));
+        int bridge = tail.FindIndex(part => !part.Manifest.IsForUndo && part.Manifest.UnbrokenSince <= complete?.Time);
         if (complete is not { IsExact: true } || bridge < 0)
         {
             return null;

@@ -49,8 +49,9 @@ internal static class DeletionPoints
     {
         IReadOnlyList<BulkDeletion>[] reports =
             [.. (await calls.ReadDeletionsAsync(since: null, cancellation)).Select(static one => one.Deletions)];
-        IEnumerable<Deletion> started = Match(reports)
-            .Where(deletion => !deletion.HasStartedBy(moments[0].Positions) && deletion.HasStartedBy(moments[^1].Positions))
+        List<Deletion> all = Match(reports).FindAll(deletion => deletion.HasStartedBy(moments[^1].Positions));
+        IEnumerable<Deletion> started = all
+            .Where(deletion => !deletion.HasStartedBy(moments[0].Positions))
             .GroupBy(static deletion => deletion.First.Kind)
             .SelectMany(static ofKind => ofKind.Take(MaxPoints));
         var points = new List<NamedPoint>();
@@ -58,10 +59,7 @@ internal static class DeletionPoints
         {
             Moment before = moments.Last(moment => !deletion.HasStartedBy(moment.Positions));
             Moment after = moments.First(moment => deletion.HasStartedBy(moment.Positions));
-            NamedPoint point = Place(deletion, before, after, points) with
-            {
-                Release = releases?.Invoke(deletion.First).LastOrDefault(release => !deletion.HasStartedBy(release.Acknowledged)),
-            };
+            NamedPoint point = Place(deletion, before, after, points) with { Release = FindRelease(deletion, all, releases) };
             points.Add(await KeepTransactionsWholeAsync(calls, point, before, after, cancellation));
         }
 
@@ -78,6 +76,16 @@ internal static class DeletionPoints
             return report.HasDeleted && pointName.StartsWith($"before-{cause}-", StringComparison.Ordinal)
                 && string.CompareOrdinal(BackupNames.PointName(BackupNames.PointId(earliest, cause)), pointName) > 0;
         });
+
+    /// <summary>A release counts for one deletion. A later one may have come unannounced, through a node of an older version.</summary>
+    private static DeletionRelease? FindRelease(Deletion deletion, List<Deletion> all, ReleaseLookup? releases)
+    {
+        DeletionRelease? release = releases?.Invoke(deletion.First).LastOrDefault(one => !deletion.HasStartedBy(one.Acknowledged));
+        bool isUsed = release is not null && all.TakeWhile(other => !ReferenceEquals(other, deletion)).Any(
+            earlier => earlier.First.Kind == deletion.First.Kind && earlier.First.Scope.AsSpan().SequenceEqual(deletion.First.Scope)
+                && !earlier.HasStartedBy(release.Acknowledged));
+        return isUsed ? null : release;
+    }
 
     private static string CauseOf(BulkDeletionKind kind) => kind switch
     {

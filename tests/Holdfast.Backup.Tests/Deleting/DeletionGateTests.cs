@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Deleting;
 using Holdfast.Backup.Keeping;
 using Holdfast.Backup.Restoring;
@@ -163,6 +164,26 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
         _cluster.OnBroadcast = null;
         Schedule(new BackupSchedule(), hasOlderNodes: true);
         Assert.True(await _otherNode.Deletions.WaitAsync(PlannedDeletion.OfFlush(null)).WaitAsync(Timeout));
+    }
+
+    [Fact]
+    public void A_proxy_with_a_backup_location_does_not_wait_if_the_nodes_take_no_backups()
+    {
+        _cluster.ChangeView = static view => view with { Self = null };
+
+        Assert.True(_otherNode.Deletions.WaitAsync(PlannedDeletion.OfFlush(null)).IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_flush_of_several_databases_gets_the_release_that_was_announced_for_all()
+    {
+        var held = new HeldDeletions(new ClusterCalls(_cluster, _clock), _clock, static () => { });
+        Task release = held.HoldAsync(PlannedDeletion.OfFlush(null));
+        await held.StepAsync(static () => Task.FromResult<Moment?>(new Moment(default, [1, 2], ClusterMs: 0)), default);
+        await release.WaitAsync(Timeout);
+
+        Assert.Single(held.ReleasesLike(new BulkDeletion(BulkDeletionKind.FlushDatabase, "1, 2"u8.ToArray(), 0, 0, 0, default)));
+        Assert.Empty(held.ReleasesLike(new BulkDeletion(BulkDeletionKind.FlushDatabase, "1"u8.ToArray(), 0, 0, 0, default)));
     }
 
     // The interval is so long that only deletions cause steps.
