@@ -14,6 +14,7 @@ public sealed partial class LoopConnection
     private InputBuffer _input;
     private int _awaited;
     private long _receivedBytes;
+    private long _movedBytes;
     private bool _isDelivering;
     private bool _isPaused;
     private bool _isOutputBlocking;
@@ -177,6 +178,18 @@ public sealed partial class LoopConnection
 
     private int ReceiveOwn()
     {
+        if (!_input.TryMakeRoom(_awaited))
+        {
+            // Other connections get a turn between the slices. The socket stays ready, but not for input that the channel holds.
+            _movedBytes += InputBuffer.SliceBytes;
+            if (_channel is { HasInput: true })
+            {
+                QueueRedelivery();
+            }
+
+            return -Errno.Again;
+        }
+
         Memory<byte> room = _input.Room(_awaited);
 
         // The rest of one large message is only copied, so more of it at once starves nobody.
