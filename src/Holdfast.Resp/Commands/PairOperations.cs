@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Commands;
@@ -11,17 +12,17 @@ namespace Holdfast.Resp.Commands;
 internal static class PairOperations
 {
     /// <summary>Encodes the writes, after checks that all keys are absent if <paramref name="ifAbsent"/>. False if too large.</summary>
-    public static bool TryEncode(scoped in RespCommand command, RespServer server, bool ifAbsent, out Request batch, out int count)
+    public static bool TryEncode(scoped in RespCommand command, RespSession session, bool ifAbsent, out Request batch, out int count)
     {
-        count = command.Count / 2 * (ifAbsent ? 2 : 1);
+        count = CountOperations(command, ifAbsent);
         if (count <= Limits.MaxSmallBatchOperations)
         {
             batch = new Request { Operation = Operation.Batch, Key = command[1] };
-            batch.Value = EncodeEach(command, count, headerBytes: batch.EncodedBytes);
+            batch.Value = EncodeEach(command, count, headerBytes: batch.EncodedBytes, session.HugeCopy);
             return !batch.Value.IsEmpty;
         }
 
-        var groups = new KeyGroups(command, server, step: 2);
+        var groups = new KeyGroups(command, session.Server, step: 2);
         var calls = new BatchBuilder();
         bool fits = (!ifAbsent || groups.TryAddCalls(command, Function.Absent, calls))
             && groups.TryAddCalls(command, Function.MSet, calls, withValues: true);
@@ -30,8 +31,25 @@ internal static class PairOperations
         return fits;
     }
 
-    // The values are copied once: huge operations are shared, and the request is encoded around them. Empty if they are too large.
-    private static ArraySegment<byte> EncodeEach(in RespCommand command, int count, int headerBytes)
+    /// <summary>The memory that <see cref="TryEncode"/> fills at once for a command as the client gave it; 0 for other commands.</summary>
+    public static int MemoryFor(in RespCommand given)
+    {
+        CommandSpec? spec = CommandTable.Find(given);
+        int count = CountOperations(given, ifAbsent: spec?.Name == "msetnx");
+        if (spec is not { Name: "mset" or "msetnx" } || given.Count % 2 == 0 || count is 0 or > Limits.MaxSmallBatchOperations)
+        {
+            return 0;
+        }
+
+        // Each key may still get the prefix of a database.
+        long header = new Request { Operation = Operation.Batch, Key = given[1] }.EncodedBytes;
+        long bytes = header + Measure(given, count) + ((count + 1L) * KeyDatabase.EmptyKey.Length);
+        return bytes <= Limits.MaxBatchBytes ? (int)bytes : 0;
+    }
+
+    private static int CountOperations(in RespCommand command, bool ifAbsent) => command.Count / 2 * (ifAbsent ? 2 : 1);
+
+    private static long Measure(in RespCommand command, int count)
     {
         long bytes = 0;
         for (int i = 0; i < count; i++)
@@ -39,12 +57,19 @@ internal static class PairOperations
             bytes += OperationAt(command, count, i).EncodedBytes;
         }
 
+        return bytes;
+    }
+
+    // The values are copied once: huge operations are shared, and the request is encoded around them. Empty if they are too large.
+    private static ArraySegment<byte> EncodeEach(in RespCommand command, int count, int headerBytes, CopyMemory? prepared)
+    {
+        long bytes = Measure(command, count);
         if (bytes > Limits.MaxBatchBytes)
         {
             return default;
         }
 
-        ArraySegment<byte> operations = SharedArrays.Allocate((int)bytes, headerBytes);
+        ArraySegment<byte> operations = prepared?.Take((int)bytes, headerBytes) ?? SharedArrays.Allocate((int)bytes, headerBytes);
         var output = new FixedBuffer(operations);
         for (int i = 0; i < count; i++)
         {

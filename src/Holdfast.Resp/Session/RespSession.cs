@@ -118,6 +118,9 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     /// <summary>Whether the current command's keys are in several partitions.</summary>
     internal bool HasKeysOverPartitions { get; private set; }
 
+    /// <summary>The memory for a copy of the current command, if that is huge.</summary>
+    internal CopyMemory? HugeCopy { get; private set; }
+
     /// <summary>The current command's database.</summary>
     internal int Database => InTransaction ? Transactions.QueuedDatabase : Client.Database;
 
@@ -135,7 +138,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     }
 
     // The next command is dispatched again when its wait has ended.
-    private bool WaitsToDispatch => Access.IsCheckingPassword || _flushWait is { IsWaiting: true };
+    private bool WaitsToDispatch => Access.IsCheckingPassword || _flushWait is { IsWaiting: true } || HugeCopy is { IsWaiting: true };
 
     // A call buffers all its replies until the last one is ready.
     private long MaxUnsentBytes => Context.IsCall ? Options.MaxUnsentBytes : _unread.Allowance;
@@ -161,7 +164,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
                 break;
             }
 
-            if (!TryDispatch(status, rest))
+            if (!(used < SharedArrays.MinBytes ? TryDispatch(status, rest) : TryDispatchHuge(status, rest)))
             {
                 break;
             }
@@ -298,6 +301,18 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
             default:
                 return true;
         }
+    }
+
+    private bool TryDispatchHuge(ParseStatus status, ReadOnlySpan<byte> input)
+    {
+        if (status == ParseStatus.Command && !Context.IsCall)
+        {
+            HugeCopy ??= new CopyMemory(Context, PairOperations.MemoryFor(_parser.Command(input)));
+        }
+
+        bool isDispatched = HugeCopy?.TryPrepare() != false && TryDispatch(status, input);
+        HugeCopy = isDispatched ? null : HugeCopy;
+        return isDispatched;
     }
 
     private void WriteParseError()

@@ -46,7 +46,20 @@ public sealed class FakeConnection : IRespOutput, IDisposable
 
     public long WrittenBytes => SentBytes + UnsentBytes;
 
-    public void Post(Action work) => work();
+    /// <summary>If set, posted work waits here instead of running at once.</summary>
+    public Queue<Action>? Posted { get; set; }
+
+    public void Post(Action work)
+    {
+        if (Posted is null)
+        {
+            work();
+        }
+        else
+        {
+            Posted.Enqueue(work);
+        }
+    }
 
     public void Changed() => Changes++;
 

@@ -50,6 +50,33 @@ public sealed class PipelinePackTests : IDisposable
         Assert.Equal($"+OK\r\n+OK\r\n:{ValueBytes}\r\n:{ValueBytes}\r\n", _client.Send($"STRLEN {_one}\r\nSTRLEN k0\r\n"));
     }
 
+    [Theory]
+    [InlineData("MSET", "+OK\r\n")]
+    [InlineData("MSETNX", ":1\r\n")]
+    public void A_huge_mset_waits_while_its_memory_is_touched_in_slices(string name, string reply)
+    {
+        const int ValueBytes = 1 << 20;
+        string value = new('v', ValueBytes);
+        IEnumerable<string> pairs = Enumerable.Range(0, SharedArrays.MinBytes / ValueBytes).SelectMany(i => (string[])[$"k{i}", value]);
+        byte[] mset = Encoding.Latin1.GetBytes(FakeConnection.Encode([name, .. pairs]));
+        Queue<Action> posted = _client.Posted = new();
+        for (int touched = 0; touched < mset.Length; touched += CopyMemory.SliceBytes)
+        {
+            Assert.Equal(0, _client.Session.Consume(mset));
+            Assert.True(_client.Session is { WantsInput: false, IsIdle: false, AwaitsServer: true });
+            posted.Dequeue()();
+            Assert.True(_client.Session.WantsInput);
+        }
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        long? allocated = null;
+        _node.Gate.OnSubmit = () => allocated ??= GC.GetAllocatedBytesForCurrentThread() - before;
+        Assert.Equal(mset.Length, _client.Session.Consume(mset));
+
+        Assert.InRange(allocated!.Value, 0, mset.Length / 2);
+        Assert.Equal($"{reply}:{ValueBytes}\r\n", _client.Send("STRLEN k1\r\n"));
+    }
+
     [Fact]
     public void A_pipeline_of_100_mixed_commands_is_one_transaction()
     {
