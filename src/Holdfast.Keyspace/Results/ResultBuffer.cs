@@ -9,6 +9,9 @@ namespace Holdfast.Keyspace;
 /// </summary>
 public sealed class ResultBuffer : IBufferWriter<byte>
 {
+    /// <summary>Longer contents pass from buffer to buffer. Shorter ones are copied, because their arrays are kept and reused.</summary>
+    public const int MaxCopiedBytes = 4 << 20;
+
     private const int LeastBytes = 256;
     private const int RoomBytes = 256 << 10;
     private const int CopyChunkBytes = 1 << 20;
@@ -74,7 +77,7 @@ public sealed class ResultBuffer : IBufferWriter<byte>
     public void Insert(int offset, ReadOnlySpan<byte> part, ResultBuffer source)
     {
         int after = WrittenCount - offset;
-        if (part.Length >= LargeCopies.MinBytes && source.WrittenSpan.Overlaps(part, out int at)
+        if (part.Length > MaxCopiedBytes && source.WrittenSpan.Overlaps(part, out int at)
             && offset <= source._start + at && after <= source._bytes.Length - (source._start + at + part.Length))
         {
             int partStart = source._start + at;
@@ -94,7 +97,7 @@ public sealed class ResultBuffer : IBufferWriter<byte>
     /// <summary>Appends the contents to another writer. They must not be used afterwards.</summary>
     internal void MoveTo(IBufferWriter<byte> output)
     {
-        if (WrittenCount >= LargeCopies.MinBytes && output is ResultBuffer next)
+        if (WrittenCount > MaxCopiedBytes && output is ResultBuffer next)
         {
             next.Insert(next.WrittenCount, WrittenSpan, this);
         }
@@ -116,7 +119,7 @@ public sealed class ResultBuffer : IBufferWriter<byte>
     private void Grow(int bytes, WorkMeter? meter)
     {
         long size = Math.Max(LeastBytes, Math.Max(2L * WrittenCount, (long)WrittenCount + bytes));
-        int room = size < LargeCopies.MinBytes ? 0 : RoomBytes;
+        int room = size <= MaxCopiedBytes ? 0 : RoomBytes;
         byte[] larger = GC.AllocateUninitializedArray<byte>((int)Math.Min(size + (2 * room), Array.MaxLength));
         LargeCopies.Prepare(larger);
         for (int copied = 0; copied < WrittenCount; copied += CopyChunkBytes)

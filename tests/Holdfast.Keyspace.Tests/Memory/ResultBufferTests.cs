@@ -10,7 +10,7 @@ public sealed class ResultBufferTests
     [InlineData(10, 1 << 20, false)]
     public void A_large_part_stays_in_place_if_the_other_contents_fit_around_it(int before, int after, bool staysInPlace)
     {
-        byte[] part = new byte[LargeCopies.MinBytes];
+        byte[] part = new byte[ResultBuffer.MaxCopiedBytes + 1];
         byte[] around = new byte[before + after];
         var random = new Random(1);
         random.NextBytes(part.AsSpan(0, 1 << 20));

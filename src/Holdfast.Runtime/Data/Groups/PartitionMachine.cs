@@ -231,7 +231,7 @@ internal sealed partial class PartitionMachine(
     // The payload that makes up most of huge results; empty if there is none.
     private ReadOnlySpan<byte> FindHugePayload(BatchResults results)
     {
-        while (_batchResults.WrittenCount >= LargeCopies.MinBytes && results.TryReadNext(out StoredItem item))
+        while (_batchResults.WrittenCount > ResultBuffer.MaxCopiedBytes && results.TryReadNext(out StoredItem item))
         {
             if (item.Status == ApplyStatus.Applied && item.Payload.Length > _batchResults.WrittenCount / 2)
             {
