@@ -399,10 +399,15 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             return;
         }
 
-        if (reply.Payload.Length > LargeReplyBytes && request.Cut.IsNone && session.IsSaturated)
+        if (reply.Payload.Length > LargeReplyBytes)
         {
-            session.RefuseLargeRead(_self, request.Id);
-            return;
+            if (request.Cut.IsNone && session.IsSaturated)
+            {
+                session.RefuseLargeRead(_self, request.Id);
+                return;
+            }
+
+            PostponedReads.NoteReply(session, request, reply.Payload.Length);
         }
 
         if (Messages?.TryDelay(session, reply) != true)

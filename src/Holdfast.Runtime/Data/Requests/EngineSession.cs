@@ -71,6 +71,9 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>How many of its reads are running in slices.</summary>
     public int LongReads { get; set; }
 
+    /// <summary>Whether a long part of a read across partitions was answered, so that other postponed reads come before the next.</summary>
+    public bool HadLongPart { get; set; }
+
     /// <summary>Whether it is on the list of sessions that have postponed reads.</summary>
     public bool IsInLine { get; set; }
 

@@ -5,13 +5,17 @@ namespace Holdfast.Runtime.Data.Requests;
 /// <summary>
 /// Reads that wait for nothing but room for what they show: in a session whose other side takes replies more slowly than it asks for them, or in a
 /// turn of the engine, which copies so much at most, so that no heartbeat waits behind large values. They are answered from the state as it is
-/// when there is room, those of a session in order, and of several sessions in turns.
+/// when there is room, those of a session in order, and of several sessions in turns. Only the parts of a read across partitions, which
+/// have no order, let the other reads of a forwarding node pass.
 /// </summary>
 /// <param name="budgetBytes">The engine's share of the budget for replies.</param>
 internal sealed class PostponedReads(long budgetBytes)
 {
     /// <summary>How many bytes one turn copies to replies, or goes through for them, before reads wait for the next; one read may exceed it.</summary>
     private const long TurnBytes = 8L << 20;
+
+    /// <summary>After a part with so long a reply, the next parts go to the end of their session's queue.</summary>
+    private const int LongPartBytes = 1 << 20;
 
     private readonly Queue<EngineSession> _sessions = new();
     private long _work;
@@ -48,6 +52,10 @@ internal sealed class PostponedReads(long budgetBytes)
         WaitForTurn = true;
         return false;
     }
+
+    /// <summary>Notes the length of a read's reply.</summary>
+    public static void NoteReply(EngineSession session, in Request read, int bytes) =>
+        session.HadLongPart |= bytes >= LongPartBytes && IsForwardedPart(session, read);
 
     /// <summary>Lets a read of a session wait behind the others of it.</summary>
     public void Add(EngineSession session, IReadSource source, in PendingRequest read)
@@ -158,10 +166,34 @@ internal sealed class PostponedReads(long budgetBytes)
 
     private static bool IsBlocked(in PostponedRead read) => read.Source.IsBlocked(read.Request);
 
+    private static bool IsForwardedPart(EngineSession session, in Request read) =>
+        session.IsForwarder && read.Operation == Operation.ReadBatch && ClientKey.Of(session, read) is null;
+
+    // All clients of a forwarding node share its session. Without this, they would wait for all parts that this node leads.
+    private static void LetOthersPassParts(EngineSession session)
+    {
+        session.HadLongPart = false;
+        Queue<PostponedRead> reads = session.Postponed!;
+        for (int remaining = reads.Count; remaining > 0 && IsForwardedPart(session, reads.Peek().Request.Decode()); remaining--)
+        {
+            reads.Enqueue(reads.Dequeue());
+        }
+    }
+
     private bool TryAnswerFirst(EngineSession session)
     {
         // Its reads may have been late, or answered before a write.
-        if (session.Postponed!.Count == 0 || (!session.IsClosed && (!session.HasRoom || IsBlocked(session.Postponed.Peek()))))
+        if (session.Postponed!.Count == 0 || !session.HasRoom)
+        {
+            return false;
+        }
+
+        if (session.HadLongPart)
+        {
+            LetOthersPassParts(session);
+        }
+
+        if (!session.IsClosed && IsBlocked(session.Postponed.Peek()))
         {
             return false;
         }
