@@ -37,6 +37,8 @@ source .ci/tools.sh
 export UseSharedCompilation=true DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 # Most processes of a run exit before profile-guided or early recompilation pays off.
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400
+# Tests and compilers call new methods all the time, which by default postpones the optimization of their hot ones.
+export DOTNET_TC_CallCountingDelayMs=0
 # Mapping each compiled method twice, for writing and for running, slows down every start.
 export DOTNET_EnableWriteXorExecute=0
 
@@ -123,9 +125,8 @@ lower_build_priority() {
   export SharedCompilationId=holdfast-background-$UID MSBUILDDISABLENODEREUSE=1
 }
 
-# The compilers allocate much and need no short pauses. They also call new methods all the time, which by default postpones the
-# optimization of their hot ones.
-tune_compilers() { export DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 DOTNET_TC_CallCountingDelayMs=0; }
+# The compilers allocate much and need no short pauses.
+tune_compilers() { export DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000; }
 
 build_projects() {
   local solution=Holdfast.slnx analyze=false list
