@@ -86,7 +86,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     public long QueuedRequestBytes => Transaction?.Bytes ?? 0;
 
     /// <summary>Whether a command waits for the node, so that the session continues without further input.</summary>
-    public bool AwaitsServer => Replies.Count > 0 || Client.IsPaused || WaitsToDispatch;
+    public bool AwaitsServer => Replies.Count > 0 || Client.IsPaused || WaitsToDispatch || HugeCopy is not null;
 
     /// <summary>The state that all parts of the session share.</summary>
     internal SessionContext Context { get; }
@@ -305,9 +305,12 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
 
     private bool TryDispatchHuge(ParseStatus status, ReadOnlySpan<byte> input)
     {
-        if (status == ParseStatus.Command && !Context.IsCall)
+        if (HugeCopy is null && status == ParseStatus.Command && !Context.IsCall)
         {
-            HugeCopy ??= new CopyMemory(Context, PairOperations.MemoryFor(_parser.Command(input)));
+            // A command that will be refused or paused must not take the memory.
+            RespCommand command = _parser.Command(input);
+            bool willRun = !Server.Pause.IsOn && CommandTable.Find(command) is { } spec && Access.MayRun(spec);
+            HugeCopy = new CopyMemory(Context, willRun ? PairOperations.MemoryFor(command) : 0);
         }
 
         bool isDispatched = HugeCopy?.TryPrepare() != false && TryDispatch(status, input);
