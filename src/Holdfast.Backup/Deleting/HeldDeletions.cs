@@ -130,10 +130,7 @@ internal sealed class HeldDeletions(ClusterCalls calls, TimeProvider clock, Acti
     {
         lock (_lock)
         {
-            // A flush of several databases is announced as one of all.
-            bool isOfSeveral = report.Kind == BulkDeletionKind.FlushDatabase && report.Scope.Contains((byte)',');
-            (BulkDeletionKind, string) key = isOfSeveral ? KeyOf(BulkDeletionKind.FlushAll, []) : KeyOf(report.Kind, report.Scope);
-            List<Ticket> alike = _tickets.GetValueOrDefault(key) ?? [];
+            List<Ticket> alike = _tickets.GetValueOrDefault(KeyOf(report.Kind, report.Scope)) ?? [];
             return [.. alike.Select(static ticket => ticket.Release).OfType<DeletionRelease>()];
         }
     }

@@ -32,8 +32,12 @@ public sealed class PlannedDeletion
     internal ulong Id { get; }
 
     /// <summary>A flush of one database, or of all if it is null.</summary>
-    public static PlannedDeletion OfFlush(int? database, int? partition = null) => database is { } one
-        ? new(BulkDeletionKind.FlushDatabase, Encoding.ASCII.GetBytes(one.ToString(CultureInfo.InvariantCulture)), partition, id: null)
+    public static PlannedDeletion OfFlush(int? database, int? partition = null) =>
+        OfDatabases(database is { } one ? [one] : [.. Enumerable.Range(0, KeyDatabase.Count)], partition);
+
+    /// <summary>A flush of the databases with these numbers, in ascending order.</summary>
+    public static PlannedDeletion OfDatabases(IReadOnlyList<int> databases, int? partition = null) => databases.Count < KeyDatabase.Count
+        ? new(BulkDeletionKind.FlushDatabase, Encoding.ASCII.GetBytes(string.Join(", ", databases)), partition, id: null)
         : new(BulkDeletionKind.FlushAll, [], partition, id: null);
 
     /// <summary>A deletion by prefix in all partitions.</summary>
@@ -82,14 +86,12 @@ public sealed class PlannedDeletion
     }
 
     /// <summary>The ranges of keys that it deletes. An empty end is the end of all keys.</summary>
-    internal (byte[] Start, byte[] End)[] Ranges()
-    {
-        if (Kind != BulkDeletionKind.FlushDatabase)
-        {
-            return [RangeOf(Scope)];
-        }
+    internal IEnumerable<(byte[] Start, byte[] End)> Ranges() => Kind == BulkDeletionKind.FlushDatabase
+        ? Encoding.ASCII.GetString(Scope).Split(", ").SelectMany(static number => RangesOf(int.Parse(number, CultureInfo.InvariantCulture)))
+        : [RangeOf(Scope)];
 
-        int database = int.Parse(Scope, CultureInfo.InvariantCulture);
+    private static (byte[] Start, byte[] End)[] RangesOf(int database)
+    {
         (byte[] start, byte[] end) = RangeOf(database == 0 ? KeyDatabase.Others : KeyDatabase.Prefix(database));
         return database == 0 ? [([], start), (end, [])] : [(start, end)];
     }

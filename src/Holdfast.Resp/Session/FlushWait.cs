@@ -1,12 +1,13 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 
 namespace Holdfast.Resp;
 
 /// <summary>Completes when the backups allow a flush to be sent. It is cancelled if the node stops.</summary>
-/// <param name="database">The database; null for all.</param>
+/// <param name="databases">The databases that it empties, in ascending order.</param>
 /// <param name="partition">On the cluster port, the first of the partitions that this node flushes; otherwise null.</param>
-public delegate Task FlushGate(int? database, int? partition);
+public delegate Task FlushGate(IReadOnlyList<int> databases, int? partition);
 
 /// <summary>Delays one connection's FLUSHALL, FLUSHDB, or EXEC with a flush, until its restore point is safe (docs/adr/0054).</summary>
 internal sealed class FlushWait(RespSession session)
@@ -16,12 +17,12 @@ internal sealed class FlushWait(RespSession session)
     /// <summary>Whether the connection waits. Its output is notified when that ends.</summary>
     public bool IsWaiting { get; private set; }
 
-    /// <summary>What a command flushes, as <see cref="Operation.Flush"/> encodes it: 0 for all databases. Null if it is no flush.</summary>
-    public static int? ArgumentOf(CommandSpec spec, int database) =>
-        spec.Handler == KeyCommands.FlushAll ? 0 : spec.Handler == KeyCommands.FlushDatabase ? database + 1 : null;
+    /// <summary>One bit for each database that a command flushes.</summary>
+    public static int DatabasesOf(CommandSpec spec, int database) =>
+        spec.Handler == KeyCommands.FlushAll ? (1 << KeyDatabase.Count) - 1 : spec.Handler == KeyCommands.FlushDatabase ? 1 << database : 0;
 
     /// <summary>Whether a flush has to wait. Otherwise it must be executed now.</summary>
-    public bool Begins(FlushGate gate, int argument)
+    public bool Begins(FlushGate gate, int databases)
     {
         if (IsWaiting || _isReleased)
         {
@@ -30,7 +31,8 @@ internal sealed class FlushWait(RespSession session)
         }
 
         int first = session.Router.NextCovered(0, Operation.Flush);
-        Task release = first < 0 ? Task.CompletedTask : gate(argument == 0 ? null : argument - 1, session.IsCluster ? first : null);
+        int[] numbers = [.. Enumerable.Range(0, KeyDatabase.Count).Where(database => (databases & (1 << database)) != 0)];
+        Task release = first < 0 ? Task.CompletedTask : gate(numbers, session.IsCluster ? first : null);
         if (release.IsCompleted)
         {
             return false;

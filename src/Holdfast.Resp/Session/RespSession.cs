@@ -386,11 +386,11 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
             return false;
         }
 
-        int? flush = !InTransaction ? FlushWait.ArgumentOf(spec, Database)
-            : spec.Handler == TransactionCommands.Exec && !Transaction!.IsDoomed ? Transaction.Queue!.FlushArgument
-            : null;
-        return flush is { } argument && (InTransaction || Access.MayRun(spec))
-            && (Replies.Count > 0 || (_flushWait ??= new(this)).Begins(gate, argument));
+        int databases = !InTransaction ? FlushWait.DatabasesOf(spec, Database)
+            : spec.Handler == TransactionCommands.Exec && !Transaction!.IsDoomed ? Transaction.Queue!.FlushedDatabases
+            : 0;
+        return databases != 0 && (InTransaction || Access.MayRun(spec))
+            && (Replies.Count > 0 || (_flushWait ??= new(this)).Begins(gate, databases));
     }
 
     /// <summary>Checks that the client may run a command now, or writes the error reply and returns false.</summary>

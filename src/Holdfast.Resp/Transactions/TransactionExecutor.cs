@@ -254,9 +254,9 @@ internal sealed class TransactionExecutor(
         Current.Queue!.UsesKeysAfterSwap |= Current.Queue.Swaps is not null && spec.Handler != KeyCommands.SwapDatabases
             && spec is { IsData: true, InTransaction: not TransactionRule.Afterwards };
         _hasFlush |= spec.InTransaction == TransactionRule.ChangesAll;
-        if (spec.InTransaction == TransactionRule.ChangesAll && FlushWait.ArgumentOf(spec, QueuedDatabase) is { } flush)
+        if (spec.InTransaction == TransactionRule.ChangesAll)
         {
-            Current.Queue.FlushArgument = (Current.Queue.FlushArgument ?? flush) == flush ? flush : 0;
+            Current.Queue.FlushedDatabases |= FlushWait.DatabasesOf(spec, QueuedDatabase);
         }
 
         if (spec.Handler == ScriptCommands.Load)

@@ -57,8 +57,8 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Whether a command on keys follows a SWAPDB, so that the renames can't be added to the end of the batch.</summary>
     public bool UsesKeysAfterSwap { get; set; }
 
-    /// <summary>What its flushes delete together, as <see cref="FlushWait.ArgumentOf"/> encodes it; null if there is none.</summary>
-    public int? FlushArgument { get; set; }
+    /// <summary>One bit for each database that it flushes.</summary>
+    public int FlushedDatabases { get; set; }
 
     /// <summary>The name of its last flush or SWAPDB, for the audit log; null if there is none.</summary>
     public string? AuditedCommand { get; set; }

@@ -127,7 +127,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             FoundingLevel = () => engine.FoundingLevel,
             Worker = worker,
             Incidents = engine.Requests.Incidents,
-            FlushGate = (database, partition) => deletions.WaitAsync(PlannedDeletion.OfFlush(database, partition)),
+            FlushGate = (databases, partition) => deletions.WaitAsync(PlannedDeletion.OfDatabases(databases, partition)),
             RefusedConnections = () => clients.Refused,
         };
         BudgetUpkeep.Start(budget, options.NodesInProcess, [.. engines.Select(static running => running.Loop)]);

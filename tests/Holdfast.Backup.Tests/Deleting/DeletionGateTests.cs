@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Deleting;
 using Holdfast.Backup.Keeping;
 using Holdfast.Backup.Restoring;
@@ -175,15 +174,17 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_flush_of_several_databases_gets_the_release_that_was_announced_for_all()
+    public async Task A_flush_of_several_databases_waits_only_if_one_of_them_is_large()
     {
-        var held = new HeldDeletions(new ClusterCalls(_cluster, _clock), _clock, static () => { });
-        Task release = held.HoldAsync(PlannedDeletion.OfFlush(null));
-        await held.StepAsync(static () => Task.FromResult<Moment?>(new Moment(default, [1, 2], ClusterMs: 0)), default);
-        await release.WaitAsync(Timeout);
+        _cluster.PutAll("1", [.. Enumerable.Range(0, 2_200).Select(static i => $"shop/{i}")]);
+        await StartAsync();
+        HangStore();
+        _cluster.Put("a", "1");
 
-        Assert.Single(held.ReleasesLike(new BulkDeletion(BulkDeletionKind.FlushDatabase, "1, 2"u8.ToArray(), 0, 0, 0, default)));
-        Assert.Empty(held.ReleasesLike(new BulkDeletion(BulkDeletionKind.FlushDatabase, "1"u8.ToArray(), 0, 0, 0, default)));
+        Assert.True(await _otherNode.Deletions.WaitAsync(PlannedDeletion.OfDatabases([1, 2])).WaitAsync(Timeout));
+        Task<bool> large = _keeper.Deletions.WaitAsync(PlannedDeletion.OfDatabases([0, 2]), timeoutMs: 1_000);
+        await UntilAsync(() => large.IsCompleted, TimeSpan.FromMilliseconds(20));
+        Assert.False(await large);
     }
 
     // The interval is so long that only deletions cause steps.
