@@ -64,6 +64,9 @@ public sealed record ClusterView
     /// <summary>How often that node began to lead a partition since it started.</summary>
     public long LeadershipsBegun { get; init; }
 
+    /// <summary>How often that node started an election in a partition. Transfers of leadership don't count.</summary>
+    public long ElectionsStarted { get; init; }
+
     /// <summary>That node's election timeout and round-trip times, for its metrics and its log. Null for a proxy.</summary>
     [JsonIgnore]
     public TimingView? Timing { get; init; }

@@ -195,6 +195,13 @@ public sealed class RaftNode
     /// <summary>Until <see cref="AllowTransfer"/>, a transfer of leadership stops proposals, but starts no election.</summary>
     public void DelayTransfer() => _replica.IsTransferDelayed = true;
 
+    /// <summary>How many elections it has started since the last call. Transfers of leadership don't count.</summary>
+    public int TakeElections()
+    {
+        (int elections, _replica.Elections) = (_replica.Elections, 0);
+        return elections;
+    }
+
     /// <summary>Ends <see cref="DelayTransfer"/>.</summary>
     public void AllowTransfer()
     {

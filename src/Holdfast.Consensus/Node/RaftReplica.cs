@@ -92,6 +92,9 @@ internal sealed class RaftReplica
     /// <summary>Whether the state machine is busy, and takes no entries for now.</summary>
     public bool IsApplyPaused { get; set; }
 
+    /// <summary>See <see cref="RaftNode.TakeElections"/>.</summary>
+    public int Elections { get; set; }
+
     /// <summary>Whether a transfer of leadership has to wait before it lets its target start the election.</summary>
     public bool IsTransferDelayed { get; set; }
 

@@ -56,6 +56,7 @@ internal sealed class PreCandidate(RaftReplica replica) : Role(replica, RoleKind
         switch (_ballot.Outcome(Replica.Membership.Current))
         {
             case ElectionOutcome.Won:
+                Replica.Elections++;
                 Replica.Become(new Candidate(Replica, transfer: false));
                 break;
             case ElectionOutcome.Lost:

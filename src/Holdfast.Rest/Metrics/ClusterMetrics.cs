@@ -26,6 +26,8 @@ internal static class ClusterMetrics
                 "How far this node's clock is ahead of the clocks of a majority of the nodes.", skew / 1000.0);
             list.Counter("holdfast_leaderships_total", "Number of times this node became a partition leader, by election or by transfer.",
                 view.LeadershipsBegun);
+            list.Counter("holdfast_elections_total", "Number of elections that this node started for partitions that had no leader.",
+                view.ElectionsStarted);
         }
 
         if (view.Timing is { } timing)

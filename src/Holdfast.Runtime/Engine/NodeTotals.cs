@@ -30,6 +30,11 @@ internal sealed class NodeTotals(
 
     public long ElectionsWon => OwnElectionsWon + others.Statuses.Sum(static other => other.ElectionsWon);
 
+    /// <summary>How often one of this engine's partition replicas started an election because it had no leader.</summary>
+    public long OwnElectionsStarted { get; private set; }
+
+    public long ElectionsStarted => OwnElectionsStarted + others.Statuses.Sum(static other => other.ElectionsStarted);
+
     public long EvictedKeys => evictor.EvictedKeys + others.Statuses.Sum(static other => other.EvictedKeys);
 
     /// <summary>How many log entries have changed this engine's partition replicas.</summary>
@@ -70,6 +75,7 @@ internal sealed class NodeTotals(
     public void NoteRoleChange(Replica replica)
     {
         OwnElectionsWon += replica is PartitionReplica { IsLeader: true } ? 1 : 0;
+        OwnElectionsStarted += replica is PartitionReplica ? replica.Raft.TakeElections() : 0;
         others.MarkStatusDue();
     }
 }

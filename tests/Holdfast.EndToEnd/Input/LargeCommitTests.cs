@@ -1,3 +1,4 @@
+using System.Globalization;
 using Holdfast.EndToEnd.Harness;
 using StackExchange.Redis;
 using Xunit.Abstractions;
@@ -10,6 +11,7 @@ public sealed class LargeCommitTests(ITestOutputHelper output)
 {
     private const int Elements = 200;
     private const int ElementBytes = 1_000_000;
+    private const string Elections = "holdfast_elections_total ";
     private const string Fill = "for i = 1, ARGV[1] do redis.call('RPUSH', KEYS[1], ARGV[2]) end";
 
     [Fact]
@@ -18,7 +20,8 @@ public sealed class LargeCommitTests(ITestOutputHelper output)
         // Page faults count as CPU time, and on a virtual machine 200 MB of them can exceed the default limit.
         await using Cluster cluster = await Cluster.StartAsync(output, nodes: 3, "--script-cpu-time", "1m");
         await cluster.SettledAsync();
-        long terms = await CountTermsAsync(cluster);
+        long elections = await CountElectionsAsync(cluster);
+        Assert.NotEqual(0, elections);
         await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(
             $"127.0.0.1:{cluster.PortOf(0)},asyncTimeout=120000");
         IDatabase redis = connection.GetDatabase();
@@ -35,9 +38,16 @@ public sealed class LargeCommitTests(ITestOutputHelper output)
 
         Assert.True(await deleted);
         Assert.Equal(Elements, (await drained).Count(value => element.AsSpan().SequenceEqual((byte[]?)value)));
-        Assert.Equal(terms, await CountTermsAsync(cluster));
+        Assert.Equal(elections, await CountElectionsAsync(cluster));
     }
 
-    private static async Task<long> CountTermsAsync(Cluster cluster) => (await cluster.Clients[0].JsonAsync("/v1/cluster/partitions"))
-        .GetProperty("partitions").EnumerateArray().Sum(partition => partition.GetProperty("term").GetInt64());
+    // Terms would also count the transfers of a node whose disk other tests have slowed down.
+    private static async Task<long> CountElectionsAsync(Cluster cluster)
+    {
+        using var http = new HttpClient();
+        string[] pages = await Task.WhenAll(
+            Enumerable.Range(0, 3).Select(node => http.GetStringAsync(new Uri($"http://127.0.0.1:{cluster.PortOf(node)}/metrics"))));
+        return pages.Select(static page => page.Split('\n').Single(static line => line.StartsWith(Elections, StringComparison.Ordinal)))
+            .Sum(static line => long.Parse(line[Elections.Length..], CultureInfo.InvariantCulture));
+    }
 }

@@ -113,6 +113,7 @@ public sealed partial class MetricsTests : HostedTest
             "holdfast_partitions_at_risk 1",
             "holdfast_clock_offset_seconds -0.25",
             "holdfast_leaderships_total 5",
+            "holdfast_elections_total 2",
             "holdfast_moves{state=\"running\"} 1",
             "holdfast_moves{state=\"waiting\"} 1",
             "holdfast_moves_progress_ratio 0.43",

@@ -21,6 +21,7 @@ internal static class SampleViews
         ClockSkewMs = -250,
         Backup = new BackupView(DateTimeOffset.UnixEpoch.AddDays(2), DateTimeOffset.UnixEpoch.AddDays(1)),
         LeadershipsBegun = 5,
+        ElectionsStarted = 2,
         Timing = new TimingView(new ElectionTimeoutView(600, "elections keep failing"), [new RoundTripView(1, 20_500)]),
         Placement = new PlacementView(false, null, [new MoveView(1, 0, 1, "repair", "running 43 %"), new MoveView(2, 0, 1, "repair", "waiting for node 1")], []),
     };

@@ -50,6 +50,7 @@ internal sealed class NodeViewBuilder(
             Backup = host.Backup is { IsStandby: false } own ? own : view.Backup,
             ClockSkewMs = wallClock.SkewMs,
             LeadershipsBegun = totals.ElectionsWon,
+            ElectionsStarted = totals.ElectionsStarted,
             Timing = totals.Timing,
         };
     }

@@ -60,6 +60,8 @@ internal sealed class EngineStatus : EngineMessage
 
     public long ElectionsWon { get; init; }
 
+    public long ElectionsStarted { get; init; }
+
     public ElectionTimeoutView ElectionTimeout { get; init; }
 
     /// <summary>The latest timestamp in any of its partitions.</summary>

@@ -55,6 +55,7 @@ internal sealed class EngineStatusExchange(
         Replicas = [.. totals.OwnReplicas],
         Groups = role.DescribeGroups(),
         ElectionsWon = totals.OwnElectionsWon,
+        ElectionsStarted = totals.OwnElectionsStarted,
         ElectionTimeout = totals.OwnElectionTimeout,
         StampedMs = requests.WallClock.StampedMs,
         WatchedAgoMs = memory.Watches.AgoMs(clock.Micros),
