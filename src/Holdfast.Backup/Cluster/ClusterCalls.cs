@@ -149,6 +149,14 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     public async Task<(ReadOnlyMemory<byte> Page, ulong Through)> ReadChangesAsync(
         int partition, ulong after, StringFilter filter, CancellationToken cancellation)
     {
+        // A request that may wait does so whenever its page is empty, even if it has passed revisions without visible changes.
+        (ReadOnlyMemory<byte> Page, ulong Through) read = await ReadChangesAsync(partition, after, filter, waitMs: 0, cancellation);
+        return read.Through > after ? read : await ReadChangesAsync(partition, after, filter, WaitMs, cancellation);
+    }
+
+    private async Task<(ReadOnlyMemory<byte> Page, ulong Through)> ReadChangesAsync(
+        int partition, ulong after, StringFilter filter, int waitMs, CancellationToken cancellation)
+    {
         byte[] answer = await AskAsync(
             new Request
             {
@@ -156,7 +164,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
                 Flags = RequestFlags.Stale,
                 Partition = new PartitionId((uint)partition),
                 Revision = new Revision(after),
-                Argument = WaitMs,
+                Argument = waitMs,
                 Value = ChangeItem.AndFieldExpiry(filter.AddTo(ChangeItem.AskForEdits)),
                 Collections = ListPlace.Everything,
             },

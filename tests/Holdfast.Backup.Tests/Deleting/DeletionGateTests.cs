@@ -187,6 +187,16 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
         Assert.False(await large);
     }
 
+    [Fact]
+    public async Task A_step_does_not_wait_for_changes_at_replicas_that_are_current()
+    {
+        await StartAsync();
+        _cluster.PutAll("1", [.. Enumerable.Range(0, 2_200).Select(static i => $"shop/{i}")]);
+
+        Assert.True(await _keeper.Deletions.WaitAsync(PlannedDeletion.OfFlush(database: 0)).WaitAsync(Timeout));
+        Assert.Equal(0, _cluster.WaitingReads);
+    }
+
     // The interval is so long that only deletions cause steps.
     private void Schedule(BackupSchedule schedule, bool hasOlderNodes = false)
     {

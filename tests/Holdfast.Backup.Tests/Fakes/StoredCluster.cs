@@ -78,10 +78,14 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
             AtLastMoment = asked.Operation == Operation.Cut ? All() : AtLastMoment;
             (asked.Operation == Operation.Cut ? AtMoment : null)?.Invoke();
             byte[] answer = Carry(asked);
+            WaitingReads += asked is { Operation: Operation.Changes, Argument: > 0 } ? 1 : 0;
             bool hasDeletions = asked.Operation == Operation.Changes && asked.Value.SequenceEqual(BulkDeletion.Query);
             return Task.FromResult(hasDeletions ? WithChangedDeletions(answer) : answer);
         }
     }
+
+    /// <summary>The reads of changes that a real replica would hold back if it had nothing to show.</summary>
+    public int WaitingReads { get; private set; }
 
     public void Put(string key, string value, long? deadlineMs = null) => Done(new Request
     {
