@@ -15,7 +15,7 @@ internal sealed class HistoryMargin(ClusterCalls calls, ulong[] saved, HistoryUs
     /// <summary>A deletion of more keys in one partition counts as large, so that the check stays cheap.</summary>
     private const int MaxKeys = 1_024;
 
-    /// <summary>What a deletion takes in the history, besides its key.</summary>
+    /// <summary>The size of a deletion in the history, without its key.</summary>
     private const int BytesPerKey = 64;
 
     /// <summary>Returns the present positions if the deletion fits, and otherwise null.</summary>

@@ -100,7 +100,7 @@ public sealed record BackupManifest
     public long? TotalBytes { get; init; }
 
     /// <summary>
-    /// Of changes: the time since which this part and its predecessors were written without a gap; null in backups of older versions.
+    /// The time since which the incremental backups up to this one have no gap; null in backups of older versions.
     /// </summary>
     public DateTimeOffset? UnbrokenSince { get; init; }
 

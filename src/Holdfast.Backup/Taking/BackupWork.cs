@@ -228,7 +228,7 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
     /// <summary>Continues from the present after changes were lost. The deletions in between get their points at the last backup.</summary>
     private async Task RestartAsync(CancellationToken cancellation)
     {
-        // What was copied meanwhile lacks changes, too.
+        // A full backup in progress lacks these changes too.
         GiveUpCopy();
         await DisposeAsync();
         (Moment last, Moment now) = (_changes!.Reached, await _calls.TakeMomentAsync(countKeys: true, cancellation));

@@ -23,7 +23,7 @@ internal sealed record NamedPoint(string Id, string Scope, DateTimeOffset Time, 
         : this with { Time = earlier.Time, Positions = earlier.Positions, Keys = earlier.Keys, IsExact = false };
 }
 
-/// <summary>What was known when a deletion was allowed to go ahead.</summary>
+/// <summary>The state of the backups when a deletion was released.</summary>
 /// <param name="Acknowledged">Positions that include every write that was acknowledged before the deletion was sent.</param>
 /// <param name="Saved">The restorable moment at those positions, if the deletion waited for one.</param>
 internal sealed record DeletionRelease(ulong[] Acknowledged, Moment? Saved);

@@ -138,7 +138,7 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
 
         KeepsLogAfter = LogIndex.Min(KeepsLogAfter ?? step.NeedsLogAfter, step.NeedsLogAfter);
 
-        // If writes resumed as soon as there is room, they could keep the replica a whole log behind for good.
+        // If writes resumed as soon as there is room, they could keep the replica a whole log behind forever.
         bool isOverLimit = step.NeedsLogAfter == dropped && raft.LogBytes - raft.UncommittedBytes > maxLogBytes;
         StopsWrites |= isOverLimit || (wasStopped && !step.HasCaughtUp);
     }
