@@ -24,8 +24,8 @@ internal sealed class RequestSender(IRequestSession gate)
     public PipelinePacker? Packer => _packer is { IsActive: true } ? _packer : null;
 
     /// <summary>
-    /// The lane of the last request. Requests in one lane need no waiting to be ordered as promised. With strict order a lane is a
-    /// partition. Otherwise there is only one, which has all requests except batches over partitions.
+    /// The lane of the last request. Requests in one lane need no waiting to be ordered as promised. With strict order each
+    /// partition is a lane, and commands without keys have their own. Otherwise one lane has all requests except batches over partitions.
     /// </summary>
     public int Lane { get; private set; }
 

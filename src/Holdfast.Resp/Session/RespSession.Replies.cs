@@ -14,6 +14,10 @@ namespace Holdfast.Resp;
 // How command handlers send requests, and how the engine's replies complete their commands.
 public sealed partial class RespSession
 {
+    // With strict order, the lanes of published messages and of the other commands without keys.
+    private const int MessageLane = -1;
+    private const int ServerLane = -2;
+
     // The pending commands from this number on do nothing but send requests on keys.
     private ulong _firstPlain;
     private bool _wasPlain = true;
@@ -216,8 +220,15 @@ public sealed partial class RespSession
                 : _requests.Lane;
         }
 
-        bool isUnordered = !spec.TakesCount(command.Count) || spec.Keys is not { First: > 0, AreKeys: true }
-            || spec.RunsScript || (MayReadStale && !spec.IsWrite && !spec.BeginsWatch);
+        if (spec.Keys is not { First: > 0, AreKeys: true })
+        {
+            // Other clients can't see the effect of commands such as PING, SELECT and MULTI.
+            bool isPrivate = (spec.Topics & (CommandCategories.Connection | CommandCategories.Transaction)) != CommandCategories.None
+                && (spec.Traits & CommandTraits.Admin) == CommandTraits.None;
+            return isPrivate ? _requests.Lane : spec.Channels is { IsFirstAlone: true } ? MessageLane : ServerLane;
+        }
+
+        bool isUnordered = !spec.TakesCount(command.Count) || spec.RunsScript || (MayReadStale && !spec.IsWrite && !spec.BeginsWatch);
         return isUnordered ? _requests.Lane : (int?)Router.PartitionOf(spec, command)?.Value;
     }
 

@@ -62,6 +62,10 @@ public sealed class StrictOrderTests : IDisposable
     [InlineData("MULTI|SET ONE 1|EXEC", "SET TWO 1")]
     [InlineData("SET ONE 1", "WATCH ONE TWO")]
     [InlineData("READONLY|SET ONE 1|GET ONE", "SET TWO 1")]
+    [InlineData("SET ONE 1|PUBLISH news 1", "SET ONE 2")]
+    [InlineData("SET ONE 1|SPUBLISH news 1", "SET ONE 2")]
+    [InlineData("SET ONE 1", "SCRIPT LOAD return")]
+    [InlineData("SET ONE 1", "PUBSUB NUMSUB news")]
     public void A_command_waits_for_requests_that_are_in_flight_to_another_partition(string first, string second)
     {
         _client.Feed(Pipeline(first));
@@ -71,6 +75,31 @@ public sealed class StrictOrderTests : IDisposable
 
         _client.Send("");
         Assert.True(_node.Gate.Requests > sent);
+    }
+
+    [Fact]
+    public void Consecutive_messages_and_commands_that_only_concern_the_connection_do_not_wait()
+    {
+        int sent = _node.Gate.Requests;
+        _client.Feed("PUBLISH news 1\r\nPUBLISH news 2\r\n");
+        Assert.Equal(sent + 2, _node.Gate.Requests);
+
+        _client.Send("");
+        _client.Feed(Pipeline("SET ONE 1|PING|CLIENT ID|SET ONE 2"));
+        Assert.Equal(sent + 4, _node.Gate.Requests);
+    }
+
+    [Fact]
+    public void CLIENT_UNBLOCK_wakes_a_client_only_after_the_earlier_writes()
+    {
+        using FakeConnection worker = _node.Connect();
+        string id = worker.Call("CLIENT", "ID")[1..^2];
+        worker.Send(Pipeline("BLPOP TWO 0"));
+
+        _client.Feed(Pipeline($"SADD ONE queue|CLIENT UNBLOCK {id}"));
+        Assert.True(worker.Session.IsBlocked);
+
+        Assert.Equal(":1\r\n:1\r\n", _client.Send(""));
     }
 
     [Fact]
