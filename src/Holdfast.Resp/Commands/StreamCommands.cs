@@ -73,7 +73,8 @@ internal static class StreamCommands
         }
         else
         {
-            session.ReadStreams(query, milliseconds);
+            bool isBatch = !hasGroup && query.Keys.Length > 1 && command.Bytes <= MaxNameBytesOfCall && !session.SplitsKeys(isWrite: false);
+            session.ReadStreams(query, milliseconds, isBatch);
         }
     }
 

@@ -20,9 +20,12 @@ internal sealed record StreamQuery(byte[][] Keys, byte[][] Ids, byte[]? Group, b
     /// <summary>The call that reads all streams at one moment.</summary>
     public CallArguments ReadAll() => Read(Keys, Ids, Count, Options);
 
-    /// <summary>The call that reads one.</summary>
-    public CallArguments Read(int stream, StreamId after, long count, StreamReadOptions more = StreamReadOptions.None) =>
-        Read([Keys[stream]], [Encoding.ASCII.GetBytes(after.ToString())], count, Options | more);
+    /// <summary>The call that reads one stream as the client wrote it.</summary>
+    public CallArguments Read(int stream) => Read([Keys[stream]], [Ids[stream]], Count, Options);
+
+    /// <summary>The call that reads one stream for a client that has waited for entries after an ID.</summary>
+    public CallArguments ReadAwaited(int stream, StreamId after, long count) =>
+        Read([Keys[stream]], [Encoding.ASCII.GetBytes(after.ToString())], count, Options | StreamReadOptions.HasWaited);
 
     /// <summary>The call that says whether reading one would find something.</summary>
     public CallArguments Peek(int stream) => new(

@@ -3,12 +3,13 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Pending;
 
 /// <summary>
-/// The reply to an XREAD or XREADGROUP that may block, or has streams in several partitions. It peeks at each stream, which finds all mistakes before anything is delivered and
-/// costs no write, then reads those that have something, each by itself.
+/// The reply to an XREAD or XREADGROUP that may block, or has streams in several partitions. Unless it <see cref="IsBatch"/>, it peeks at
+/// each stream, which finds all errors before anything is delivered and costs no write. It then reads those that have entries separately.
 /// </summary>
 internal sealed class StreamReading : WaitingReply
 {
@@ -24,7 +25,7 @@ internal sealed class StreamReading : WaitingReply
     private readonly HeldReply[] _results;
     private (int Stream, bool IsUnknown, byte[] Text)? _error;
     private bool _mayBlock;
-    private bool _isPeeking = true;
+    private bool _isPeeking;
     private int _unanswered;
     private long? _pollMs;
 
@@ -40,11 +41,17 @@ internal sealed class StreamReading : WaitingReply
         (_after, _hasEntries, _results) = (new StreamId[query.Keys.Length], new bool[query.Keys.Length], new HeldReply[query.Keys.Length]);
     }
 
+    /// <summary>Whether it reads all streams in one read-only batch, which is atomic. Only for XREAD.</summary>
+    public required bool IsBatch { get; init; }
+
     /// <inheritdoc/>
     public override bool EndsOnDeletion => _query.Group is not null;
 
     /// <inheritdoc/>
     protected override long? PollMs => _pollMs;
+
+    // The peeks find the IDs to wait for, at the same moment at which the reads find nothing.
+    private bool BatchHasPeeks => _mayBlock && !HasWaited;
 
     private long CountOfWaiter => _query.Count > 0 ? _query.Count : CountAfterWaiting;
 
@@ -53,7 +60,14 @@ internal sealed class StreamReading : WaitingReply
     {
         _mayBlock = milliseconds is not null;
         Arrive(session, milliseconds ?? 0);
-        PeekAll(session);
+        if (IsBatch)
+        {
+            SendBatch(session);
+        }
+        else
+        {
+            PeekAll(session);
+        }
     }
 
     /// <inheritdoc/>
@@ -66,13 +80,17 @@ internal sealed class StreamReading : WaitingReply
     /// <inheritdoc/>
     protected override void UseTurn(RespSession session, int key)
     {
-        // With CLAIM most turns are polls, which should not cost a write.
-        if (_query.MinIdleMs is null)
+        if (IsBatch)
+        {
+            SendBatch(session);
+        }
+        else if (_query.MinIdleMs is null)
         {
             Read(session, _awaited[key]);
         }
         else
         {
+            // With CLAIM most turns are polls, which should not cost a write.
             PeekAll(session);
         }
     }
@@ -80,28 +98,13 @@ internal sealed class StreamReading : WaitingReply
     /// <inheritdoc/>
     protected override void TakeOwn(RespSession session, int part, in Reply reply)
     {
-        var result = new ResultReader(reply.Payload);
-        if (reply.Fault != FaultCode.None)
+        if (IsBatch && reply.Fault == FaultCode.None)
         {
-            NoteError(part, reply);
+            TakeItems(session, reply.Payload);
         }
-        else if (_isPeeking)
+        else
         {
-            _hasEntries[part] = result.TryRead(out _) && result.TryRead(out ResultNode found) && found.Number > 0;
-            _ = result.TryRead(out ResultNode after) && StreamId.TryParse(after.Bytes, out _after[part]);
-            if (result.TryRead(out ResultNode delay))
-            {
-                _pollMs = Math.Min(_pollMs ?? long.MaxValue, delay.Number);
-            }
-            else
-            {
-                // The partition doesn't know CLAIM yet. The read is refused with an error that says so.
-                _hasEntries[part] |= _query.MinIdleMs is not null;
-            }
-        }
-        else if (result.TryRead(out ResultNode streams) && streams.Kind == ResultKind.Array)
-        {
-            _results[part] = session.Hold(reply.Payload[ResultWriter.HeadBytes..]);
+            TakeResult(session, part, reply, _isPeeking);
         }
 
         if (--_unanswered == 0)
@@ -124,6 +127,62 @@ internal sealed class StreamReading : WaitingReply
         foreach (HeldReply result in _results.Where(static result => result.Length > 0))
         {
             ResultText.WriteKeyed(writer, result.Bytes);
+        }
+    }
+
+    private void SendBatch(RespSession session)
+    {
+        BatchBuilder batch = new();
+        for (int stream = 0; stream < _query.Keys.Length; stream++)
+        {
+            if (BatchHasPeeks)
+            {
+                batch.Add(_query.Peek(stream).ToRequest());
+            }
+
+            batch.Add(ReadOf(stream).ToRequest());
+        }
+
+        Request request = batch.ToRequest(_query.Keys[0], sequential: true);
+        request.Id = IdOf(0);
+        request.Flags |= RequestFlags.WithoutRevisions;
+        _unanswered++;
+        session.Send(request, mayBeStale: false);
+    }
+
+    private void TakeItems(RespSession session, ReadOnlySpan<byte> items)
+    {
+        int itemsPerStream = BatchHasPeeks ? 2 : 1;
+        for (int i = 0; BatchItem.TryRead(ref items, out BatchItem item); i++)
+        {
+            TakeResult(session, i / itemsPerStream, ItemReply.Of(item, Operation.Query), isPeek: BatchHasPeeks && i % 2 == 0);
+        }
+    }
+
+    private void TakeResult(RespSession session, int stream, in Reply reply, bool isPeek)
+    {
+        var result = new ResultReader(reply.Payload);
+        if (reply.Fault != FaultCode.None)
+        {
+            NoteError(stream, reply);
+        }
+        else if (isPeek)
+        {
+            _hasEntries[stream] = result.TryRead(out _) && result.TryRead(out ResultNode found) && found.Number > 0;
+            _ = result.TryRead(out ResultNode after) && StreamId.TryParse(after.Bytes, out _after[stream]);
+            if (result.TryRead(out ResultNode delay))
+            {
+                _pollMs = Math.Min(_pollMs ?? long.MaxValue, delay.Number);
+            }
+            else
+            {
+                // The partition doesn't know CLAIM yet. The read is refused with an error that says so.
+                _hasEntries[stream] |= _query.MinIdleMs is not null;
+            }
+        }
+        else if (result.TryRead(out ResultNode streams) && streams.Kind == ResultKind.Array)
+        {
+            _results[stream] = session.Hold(reply.Payload[ResultWriter.HeadBytes..]);
         }
     }
 
@@ -181,8 +240,9 @@ internal sealed class StreamReading : WaitingReply
         }
     }
 
-    private void Read(RespSession session, int stream) =>
-        Send(session, stream, HasWaited ? _query.Read(stream, _after[stream], CountOfWaiter, StreamReadOptions.HasWaited) : _query.Read(stream, _after[stream], _query.Count));
+    private CallArguments ReadOf(int stream) => HasWaited ? _query.ReadAwaited(stream, _after[stream], CountOfWaiter) : _query.Read(stream);
+
+    private void Read(RespSession session, int stream) => Send(session, stream, ReadOf(stream));
 
     private void Send(RespSession session, int stream, CallArguments call)
     {

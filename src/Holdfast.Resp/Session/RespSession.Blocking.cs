@@ -43,8 +43,8 @@ public sealed partial class RespSession
         blocking.Start(this, milliseconds);
     }
 
-    /// <summary>Makes the command at hand pending on reads of its streams one by one; it waits for so many ms if they find nothing, 0 standing for any time.</summary>
-    internal void ReadStreams(StreamQuery query, long? milliseconds)
+    /// <summary>Starts a <see cref="StreamReading"/>. If it finds nothing, it waits for so many ms, or without a limit for 0.</summary>
+    internal void ReadStreams(StreamQuery query, long? milliseconds, bool isBatch)
     {
         if (Context.IsCall && milliseconds is not null)
         {
@@ -52,7 +52,7 @@ public sealed partial class RespSession
             return;
         }
 
-        StreamReading reading = new(query, Login.User) { Number = NextNumber, IsWrite = query.Group is not null };
+        StreamReading reading = new(query, Login.User) { Number = NextNumber, IsWrite = query.Group is not null, IsBatch = isBatch };
         Gather(reading, exclusive: true);
         reading.Start(this, milliseconds);
     }

@@ -4,7 +4,7 @@ using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;
 
-/// <summary>MGET, EXISTS, TOUCH, DEL and UNLINK are one request each, which the engine runs atomically.</summary>
+/// <summary>MGET, EXISTS, TOUCH, DEL, UNLINK and XREAD are one request each, which the engine runs atomically.</summary>
 public sealed class MultiKeyCommandTests : IDisposable
 {
     private readonly FakeShards _shards = new();
@@ -36,6 +36,40 @@ public sealed class MultiKeyCommandTests : IDisposable
         Assert.Equal("*6\r\n$2\r\n22\r\n$-1\r\n$1\r\n1\r\n$0\r\n\r\n$-1\r\n$2\r\n22\r\n", reply);
         Assert.Equal([$"Batch: Query {_two}, Query {list}"], _node.Gate.Log);
         Assert.Contains("keyspace_hits:4\r\nkeyspace_misses:2\r\n", _client.Call("INFO", "stats"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("BLOCK 0")]
+    public void XREAD_reads_all_streams_in_one_request(string option)
+    {
+        _client.Send($"XADD {_one} 1 f v\r\nXADD {_two} 1 f v\r\n");
+        int sent = _node.Gate.Requests;
+
+        Assert.Equal(FirstEntries(_one, _two), _client.Send($"XREAD {option} STREAMS {_one} absent {_two} 0 $ +\r\n"));
+        Assert.Equal(sent + 1, _node.Gate.Requests);
+    }
+
+    [Fact]
+    public void A_blocked_XREAD_gets_all_entries_of_the_transaction_that_wakes_it()
+    {
+        using FakeConnection writer = _node.Connect();
+        Assert.Equal("", _client.Send($"XREAD BLOCK 0 STREAMS {_one} {_two} $ $\r\n"));
+
+        writer.Send($"MULTI\r\nXADD {_one} 1 f v\r\nXADD {_two} 1 f v\r\nEXEC\r\n");
+
+        Assert.Equal(FirstEntries(_one, _two), _client.Send(""));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("BLOCK 0")]
+    public void XREAD_fails_with_the_first_error_of_its_streams(string option)
+    {
+        _client.Send($"XADD {_one} 1 f v\r\nSET {_two} text\r\n");
+
+        Assert.StartsWith("-WRONGTYPE", _client.Send($"XREAD {option} STREAMS {_one} {_two} {_one} 0 0 x\r\n"), StringComparison.Ordinal);
+        Assert.StartsWith("-ERR Invalid", _client.Send($"XREAD {option} STREAMS {_one} {_two} x 0\r\n"), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -113,4 +147,7 @@ public sealed class MultiKeyCommandTests : IDisposable
 
         Assert.StartsWith("-ERR the values are too large", client.Call("MGET", _one, _two, _one), StringComparison.Ordinal);
     }
+
+    private static string FirstEntries(params string[] streams) => $"*{streams.Length}\r\n" + string.Concat(streams.Select(
+        static key => $"*2\r\n${key.Length}\r\n{key}\r\n*1\r\n*2\r\n$3\r\n1-0\r\n*2\r\n$1\r\nf\r\n$1\r\nv\r\n"));
 }
