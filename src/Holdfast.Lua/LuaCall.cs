@@ -35,6 +35,9 @@ public readonly ref struct LuaCall
     /// <summary>The bytes of an argument that is a string; none for anything else.</summary>
     public ReadOnlySpan<byte> Bytes(int i) => this[i].Bytes;
 
+    /// <summary>As <see cref="Bytes"/>, but a number becomes its text, as in Lua's <c>tostring</c>.</summary>
+    public ReadOnlySpan<byte> CoerceToBytes(int i) => this[i].IsNumber ? Text(i).Bytes : Bytes(i);
+
     /// <summary>An argument that is a number; 0 for anything else.</summary>
     public double Number(int i) => this[i].Number;
 

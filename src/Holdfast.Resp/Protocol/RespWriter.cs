@@ -186,6 +186,19 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool resp3, Erro
         }
     }
 
+    /// <summary>Writes an integer of any size, given as its digits: in RESP2 a bulk string.</summary>
+    public void BigNumber(ReadOnlySpan<byte> digits)
+    {
+        if (resp3)
+        {
+            Line((byte)'(', digits);
+        }
+        else
+        {
+            Bulk(digits);
+        }
+    }
+
     /// <summary>Begins pairs: in RESP3 an array of arrays, in RESP2 one of twice as many elements.</summary>
     public void Pairs(int count) => Array(resp3 ? count : count * 2);
 

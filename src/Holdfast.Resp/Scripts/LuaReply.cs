@@ -89,6 +89,10 @@ internal struct LuaReply(RespWriter writer, bool keepsBooleans, ChunkedBuffer ou
         {
             writer.Double(number.Number);
         }
+        else if (value["big_number"u8] is { Type: LuaType.String } digits)
+        {
+            writer.BigNumber(digits.Bytes);
+        }
         else if (value["map"u8].Table is { } map)
         {
             WritePairs(map, depth, isMap: true);

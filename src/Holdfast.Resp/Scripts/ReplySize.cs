@@ -48,7 +48,8 @@ internal sealed class ReplySize(ScriptBudget budget)
 
     private void AddContent(LuaTable table, in LuaValue value, int depth)
     {
-        if (value["err"u8].Type == LuaType.String || value["ok"u8].Type == LuaType.String || value["double"u8].Type == LuaType.Number)
+        if (value["err"u8].Type == LuaType.String || value["ok"u8].Type == LuaType.String || value["double"u8].Type == LuaType.Number
+            || value["big_number"u8].Type == LuaType.String)
         {
             return;
         }

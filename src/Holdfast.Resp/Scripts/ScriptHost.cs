@@ -159,7 +159,7 @@ internal sealed class ScriptHost
 
     private void Hash(LuaCall call)
     {
-        ReadOnlySpan<byte> text = call.Count == 1 ? call.Bytes(1) : throw call.Error("wrong number of arguments");
+        ReadOnlySpan<byte> text = call.Count == 1 ? call.CoerceToBytes(1) : throw call.Error("wrong number of arguments");
         _budget!.Charge(text.Length / 2);
         call.Push(Encoding.ASCII.GetBytes(ScriptStore.HashOf(text)));
     }

@@ -50,6 +50,25 @@ public sealed class ScriptCallTests
     }
 
     [Fact]
+    public void A_number_is_hashed_as_its_text()
+    {
+        using FakeConnection client = Connect();
+
+        Assert.Equal("$40\r\n180505679cfe0cca79bae51fdda0296b7cd9c493\r\n", client.Call("EVAL", "return redis.sha1hex(0.1)", "0"));
+    }
+
+    [Theory]
+    [InlineData("2", "$23\r\n12345678901234567890123\r\n")]
+    [InlineData("3", "(12345678901234567890123\r\n")]
+    public void A_script_can_return_a_big_number(string protocol, string expected)
+    {
+        using FakeConnection client = Connect();
+        client.Call("HELLO", protocol);
+
+        Assert.Equal(expected, client.Call("EVAL", "return {big_number='12345678901234567890123'}", "0"));
+    }
+
+    [Fact]
     public void A_script_that_runs_out_of_memory_within_a_reply_does_not_affect_the_next_one()
     {
         using FakeConnection client = new FakeNode(scriptLimits: new() { MemoryBytes = 4 << 20 }).Connect();
