@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
 
@@ -29,25 +30,28 @@ internal static class SortFunctions
 
         KeyType type = call.TypeOf(key) ?? KeyType.List;
         SortedElements elements = new();
-        ItemCursor cursor;
+        BlockTree items;
         (BlockTree Items, int[] Order)? integers = null;
         switch (type)
         {
             case KeyType.List when call.TryOpenList(key, out ListEdit list):
-                cursor = list.Items.From(0);
+                items = list.Items;
                 break;
             case KeyType.Set when call.TryOpenSet(key, out MapEdit set):
-                cursor = set.Items.From(0);
+                items = set.Items;
                 integers = IntegerSets.OrderOf(call, set) is { } ascending ? (set.Items, ascending) : null;
                 break;
             case KeyType.SortedSet when call.TryOpenSortedSet(key, out SortedSetEdit sortedSet):
-                cursor = sortedSet.Items.From(0);
+                items = sortedSet.Items;
                 break;
             default:
                 return ApplyStatus.WrongType;
         }
 
-        for (long bytes = 0; cursor.MoveNext();)
+        // Older replicas apply the limits to the whole key.
+        SortWindow? window = call.HasAtomicLimits ? SortWindow.Of(options, type, items.Count) : null;
+        ItemCursor cursor = items.From(window?.Start ?? 0);
+        for (long bytes = 0; elements.Count != window?.Count && cursor.MoveNext();)
         {
             call.CountWork(cursor.Current.Length);
 
@@ -69,7 +73,8 @@ internal static class SortFunctions
             elements.Add(element);
         }
 
-        return elements.Sort(options, isSet: type == KeyType.Set) is not { } order
+        int[]? order = window is null ? elements.Sort(options, isSet: type == KeyType.Set) : SortWindow.OrderOf(elements, options);
+        return order is null
             ? call.Refuse("One or more scores can't be converted into double"u8)
             : stores ? Store(call, destination, elements, order, options)
             : Show(call, elements, order, options);

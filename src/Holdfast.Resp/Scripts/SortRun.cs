@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
 
@@ -34,7 +35,7 @@ internal sealed class SortRun(IKeyCopies copies, ScriptBudget budget, SortOption
     /// <summary>The values to return or store. They mean nothing if there is an <see cref="Error"/>.</summary>
     public List<byte[]?> Sort(byte[] key)
     {
-        bool isSet = ReadElements(key) == KeyType.Set;
+        bool isSet = ReadElements(key, out bool isWindow) == KeyType.Set;
         for (int i = 0; i < _elements.Count && options is { By: { } by, KeepsOrder: false }; i++)
         {
             bool exists = TryLookUp(by, i, out ReadOnlySpan<byte> weight);
@@ -42,7 +43,9 @@ internal sealed class SortRun(IKeyCopies copies, ScriptBudget budget, SortOption
             Hold(weight.Length);
         }
 
-        int[]? order = _elements.Sort(options, isSet, comparisons => budget.Charge((long)comparisons * ComparisonCost));
+        int[]? order = isWindow
+            ? SortWindow.OrderOf(_elements, options)
+            : _elements.Sort(options, isSet, comparisons => budget.Charge((long)comparisons * ComparisonCost));
         Error ??= order is null ? "ERR One or more scores can't be converted into double"u8.ToArray() : null;
         IReadOnlyList<byte[]> patterns = options.Gets.Count > 0 ? options.Gets : ["#"u8.ToArray()];
         List<byte[]?> values = [];
@@ -99,15 +102,20 @@ internal sealed class SortRun(IKeyCopies copies, ScriptBudget budget, SortOption
 
     private static byte[] Text(long number) => Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture));
 
-    private KeyType ReadElements(byte[] key)
+    private KeyType ReadElements(byte[] key, out bool isWindow)
     {
         Reply measure = Send(new Request { Operation = Operation.Measure, Key = key });
-        bool hasMore = measure.Flags.HasFlag(ReplyFlags.Found);
         (KeyType type, long count) = (measure.Payload.IsEmpty ? KeyType.String : (KeyType)measure.Payload[0], measure.Number);
+        var window = SortWindow.Of(options, type, count);
+        isWindow = window is not null;
+        bool hasMore = measure.Flags.HasFlag(ReplyFlags.Found) && window is not { Count: 0 };
         byte[] cursor = Text(0);
-        for (long start = 0, length; hasMore; start += length)
+        long first = window?.Start ?? 0;
+        long end = first + (window?.Count ?? count);
+        for (long start = first, length; hasMore; start += length)
         {
-            length = Math.Clamp(start, MinPageElements, MaxPageElements);
+            length = Math.Clamp(start - first, MinPageElements, MaxPageElements);
+            length = isWindow ? Math.Min(length, end - start) : length;
 
             // A key of another type gets its error from LRANGE.
             CallArguments read = type == KeyType.Set
@@ -116,7 +124,7 @@ internal sealed class SortRun(IKeyCopies copies, ScriptBudget budget, SortOption
             Reply page = Send(read.ToRequest());
             NoteError(page);
             cursor = Error is null ? AddElements(page.Payload, hasCursor: type == KeyType.Set) : [];
-            hasMore = Error is null && (type == KeyType.Set ? cursor is not [(byte)'0'] : start + length < count);
+            hasMore = Error is null && (type == KeyType.Set ? cursor is not [(byte)'0'] : start + length < end);
         }
 
         return type;
