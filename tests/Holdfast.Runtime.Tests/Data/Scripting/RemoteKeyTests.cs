@@ -53,6 +53,7 @@ public sealed class RemoteKeyTests : IDisposable
     [InlineData("SDiffStore {a}sorted {b}few {a}set", "1")]
     [InlineData("ZRangeStore {b}top {a}sorted 0 9 REV", "10")]
     [InlineData("ZInter {b}few {a}sorted WITHSCORES", "*1 member1 2")]
+    [InlineData("GeoSearchStore {b}near {a}sorted FROMMEMBER member0 BYRADIUS 5 km ASC COUNT 3 STOREDIST", "3")]
     public void A_command_on_a_large_collection_does_not_copy_it(string command, string result)
     {
         Start();
@@ -69,6 +70,56 @@ public sealed class RemoteKeyTests : IDisposable
         Assert.Equal([result], RunAll(_proxy.Engine, [[command]], "", asBatch: false));
 
         Assert.InRange(_cluster.Network.Sent.Sum(frame => frame.Length), 1, Large);
+    }
+
+    [Theory]
+    [InlineData("Rename")]
+    [InlineData("Copy")]
+    public void A_large_collection_is_not_copied_for_a_destination_that_must_be_absent_and_exists(string command)
+    {
+        Start();
+        _client.Run($"RPush {{a}}list {string.Join(' ', Enumerable.Repeat(new string('x', 100), 2_000))}", "RPush {b}taken x");
+        _cluster.Steps(1_000);
+        _cluster.Network.Sent.Clear();
+        var program = new Program(send => send($"{command} {{a}}list {{b}}taken"))
+        {
+            Flags = RequestFlags.IfDestinationAbsent,
+            IsBatched = true,
+        };
+
+        Run(_proxy.Engine, program);
+
+        Assert.Equal(["ConditionFailed"], program.Results);
+        Assert.InRange(_cluster.Network.Sent.Sum(frame => frame.Length), 1, 50_000);
+        Assert.Equal(["2000", "1"], _client.Run("LLen {a}list", "LLen {b}taken"));
+    }
+
+    [Fact]
+    public void Geo_searches_store_the_same_places_from_a_remote_key_as_from_a_local_one()
+    {
+        Start(maxFetchCost: 300);
+        string places = string.Join(' ', Enumerable.Range(0, 1_000).Select(static i => $"{i % 40} {i / 40} p{i}"));
+        _client.Run($"GeoAdd {{a}}here {places} 2 2 storedist", $"GeoAdd {{a}}away {places} 2 2 storedist");
+        string[] searches =
+        [
+            "GeoSearchStore {b}# {a}# FROMLONLAT 5 5 BYRADIUS 300 km",
+            "GeoSearchStore {b}# {a}# FROMMEMBER storedist BYBOX 500 500 km DESC COUNT 3 STOREDIST",
+            "GeoSearchStore {b}# {a}# FROMMEMBER p90 BYRADIUS 400 km COUNT 2 ANY",
+            "GeoSearchStore {b}# {a}# FROMLONLAT 90 5 BYRADIUS 1 km",
+            "GeoSearchStore {b}# {a}# FROMMEMBER none BYRADIUS 1 km",
+            "GeoSearchStore {b}# {a}# FROMMEMBER p90 BYRADIUS 1 km WITHDIST",
+            "GeoRadiusStore {a}# {b}# 5 5 200 km STOREDIST any COUNT 4",
+            "GeoRadiusByMemberStore {a}# {b}# storedist 200 km DESC STORE any COUNT 4",
+            "ZRem {a}# p205;GeoRadiusStore {a}# {b}# 5 5 200 km STORE any;ZAdd {a}# 1 new",
+        ];
+        foreach (string search in searches)
+        {
+            string[][] script = [[.. search.Split(';'), "ZRange {b}# 0 -1 WITHSCORES", "ZCard {a}#"]];
+
+            Assert.Equal(RunAll(_cluster[0].Engine, script, "here", asBatch: false), RunAll(_proxy.Engine, script, "away", asBatch: false));
+        }
+
+        Assert.Equal(["8"], _client.Run("ZCard {b}away"));
     }
 
     [Theory]
@@ -347,6 +398,9 @@ public sealed class RemoteKeyTests : IDisposable
         /// <summary>Whether each text is a batch of commands, separated by semicolons.</summary>
         public bool IsBatched { get; set; }
 
+        /// <summary>The flags of each command.</summary>
+        public RequestFlags Flags { get; init; }
+
         public int Runs { get; private set; }
 
         public List<string> Results { get; } = [];
@@ -361,7 +415,7 @@ public sealed class RemoteKeyTests : IDisposable
         private string Send(IKeyCopies copies, string text)
         {
             var batch = new BatchBuilder();
-            Array.ForEach(text.Split(';'), command => batch.Add(CommandClient.Parse(command.Split(' '))));
+            Array.ForEach(text.Split(';'), command => batch.Add(CommandClient.Parse(command.Split(' ')) with { Flags = Flags }));
             Request request = batch.ToRequest("k"u8, sequential: true);
             var replies = new ArrayBufferWriter<byte>();
             copies.CarryOut(IsBatched ? Fakes.Requests.Encode(request) : request.Value, replies);

@@ -80,6 +80,32 @@ public sealed class PlannedPackTests : IDisposable
     }
 
     [Fact]
+    public void An_intersection_is_planned_only_with_small_keys_whether_or_not_the_coordinator_stores_them()
+    {
+        using var cluster = TestCluster.Formed(nodes: 5, partitions: 8);
+        var client = new CommandClient(cluster);
+        string members = string.Join(' ', Enumerable.Range(0, 1_100).Select(static i => $"{i:D50}"));
+        client.Run($"SAdd {B}few {0:D50} other");
+
+        // One key in each other partition. KeyIn counts in 16 partitions.
+        foreach (string key in ((int[])[0, 2, 4, 8, 10, 12, 14]).Select(static partition => $"{{{KeyIn(partition)}}}"))
+        {
+            string[] pack = [$"SInterStore {B}out {B}few {key}", $"SDiffStore {B}out {B}few {key}"];
+            client.Run($"SAdd {key} {0:D50}");
+            Assert.Equal(["1", "1"], CommandClient.Results(client.Wait(client.BeginPack(1, pack))));
+            client.Run($"SAdd {key} {members}");
+            cluster.Steps(100);
+            cluster.Network.Sent.Clear();
+
+            BatchReply reply = client.Wait(client.BeginPack(1, pack)).Reply!;
+
+            Assert.Equal((FaultCode.ValueTooLarge, Outcome.NotApplied), (reply.Fault, reply.Outcome));
+            Assert.Equal(["Null", "1"], client.Run($"LPop {B}none", pack[0]));
+            Assert.InRange(cluster.Network.Sent.Sum(frame => frame.Length), 1, members.Length);
+        }
+    }
+
+    [Fact]
     public void A_pack_whose_coordinator_crashes_after_the_commit_moves_each_element_once()
     {
         _client.Run($"RPush {A} a b c d");

@@ -19,6 +19,14 @@ internal static class KeyRoles
         _ => operation.Operation is Operation.Copy or Operation.Rename && index == 1,
     };
 
+    /// <summary>Whether a draft runs it without copying a large source (<see cref="Projection"/>).</summary>
+    public static bool NeedsOnlyParts(Function function) =>
+        IsIntersection(function) || IsDifference(function) || IsGeoStore(function) || function == Function.ZRangeStore;
+
+    /// <summary>Whether it stores the places that it finds.</summary>
+    public static bool IsGeoStore(Function function) =>
+        function is Function.GeoSearchStore or Function.GeoRadiusStore or Function.GeoRadiusByMemberStore;
+
     /// <summary>Whether only the members of its smallest source matter.</summary>
     public static bool IsIntersection(Function function) => function is Function.SInter or Function.SInterCard or Function.SInterStore
         or Function.ZInter or Function.ZInterCard or Function.ZInterStore;

@@ -10,6 +10,7 @@ namespace Holdfast.Runtime.Data.Scripting.Remote;
 /// <summary>
 /// Replaces the remote keys of one operation with the parts that it needs, so that it can run here. A destination needs no content.
 /// An intersection or difference needs only the members that also occur in its smallest or first source, and ZRANGESTORE only its range.
+/// A geo search needs only the places that it finds, and a RENAME or COPY that fails because its destination exists needs nothing.
 /// </summary>
 internal static class Projection
 {
@@ -63,10 +64,25 @@ internal static class Projection
             parts.Add((source, range));
             call = range is null ? null : KeyContent.CallOnKeys(function, keys: 2, [destination.Name, source.Name, .. WholeRange]);
         }
+        else if (KeyRoles.IsGeoStore(function) && sources is [var places] && !destinations.Contains(places) && workspace.IsRemote(places)
+            && TryBuildPlaces(workspace, places, operation, out List<byte[]>? found))
+        {
+            parts.Add((places, found));
+        }
+        else if (operation.Flags.HasFlag(RequestFlags.IfDestinationAbsent) && sources is [var original] && workspace.IsRemote(original)
+            && Exists(workspace, destinations[0]) && workspace.Measure(original.Name).Type is not null)
+        {
+            parts.Add((original, null));
+        }
 
         parts.ForEach(part => workspace.Project(part.Key, part.Calls));
         return parts.ConvertAll(static part => part.Key);
     }
+
+    // Unlike a measurement, this uses the content, and so notices a hash whose last field has expired since it was fetched.
+    private static bool Exists(Workspace workspace, ScriptKey key) =>
+        workspace.Call(Function.Exists, key.Name) is { Fault: FaultCode.None } reply
+        && new ResultReader(reply.Payload).TryRead(out ResultNode count) && count.Number > 0;
 
     private static List<byte[]> MembersOf(Workspace workspace, ScriptKey key)
     {
@@ -87,6 +103,18 @@ internal static class Projection
         bool isValid = range.Fault == FaultCode.None && !options.Skip(2).Any(static word => Ascii.EqualsIgnoreCase(word, "withscores"u8));
         calls = isValid ? CallsToBuild(workspace, Function.ZRangeStore, source, MembersIn(workspace, range)) : null;
         return !LimitErrors.IsLimit(range.Fault, range.Payload);
+    }
+
+    // False if the search fails, because its error may depend on the key. In a discarded run, the failure may be only a guess.
+    private static bool TryBuildPlaces(Workspace workspace, ScriptKey source, in Request operation, out List<byte[]>? calls)
+    {
+        Function function = KeyRoles.FunctionOf(operation);
+        var query = GeoQuery.Of(function, KeyContent.ArgumentsOf(operation.Value).Others);
+        Reply found = workspace.Call(query.Function, [source.Name, .. query.Options]);
+        calls = found.Fault == FaultCode.None
+            ? CallsToBuild(workspace, function, source, [.. MembersIn(workspace, found), .. query.Centers])
+            : null;
+        return found.Fault is FaultCode.None or FaultCode.WrongType || source.Remote!.IsMissed;
     }
 
     private static List<byte[]> MembersIn(Workspace workspace, Reply reply)

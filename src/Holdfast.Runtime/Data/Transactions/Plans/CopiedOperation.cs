@@ -4,6 +4,7 @@ using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Scripting.Copies;
+using Holdfast.Runtime.Data.Scripting.Remote;
 
 namespace Holdfast.Runtime.Data.Transactions.Plans;
 
@@ -11,6 +12,10 @@ namespace Holdfast.Runtime.Data.Transactions.Plans;
 /// An operation that needs its keys whole, such as RENAME or SUNIONSTORE, in a batch that also pops or moves. Only its own keys are
 /// copied. Each has four steps: two read its content and its deadline, one names its events, and one writes the result.
 /// </summary>
+/// <remarks>
+/// An operation such as SINTERSTORE needs only a part of a large key, so it is left to a draft if it has one. Keys without a replica on
+/// this engine are measured first, in a round of their own.
+/// </remarks>
 internal sealed class CopiedOperation : SplitOperation
 {
     /// <summary>The operation runs in one piece here. Larger keys are left to a draft of the whole batch, which can pause.</summary>
@@ -20,6 +25,7 @@ internal sealed class CopiedOperation : SplitOperation
     private readonly byte[][] _keys;
     private readonly ScriptServices _services;
     private byte[] _item = [];
+    private bool _mustMeasure;
 
     private CopiedOperation(in Request operation, byte[][] keys, ScriptServices services)
         : base(4 * keys.Length)
@@ -32,15 +38,31 @@ internal sealed class CopiedOperation : SplitOperation
     public static CopiedOperation? TryCreate(in Request operation, ScriptServices services)
     {
         byte[][] keys = [.. RequestNames.KeysOf(operation)];
+        bool needsSmallKeys = services.FeatureLevel() >= FeatureLevels.RemoteKeys
+            && KeyRoles.NeedsOnlyParts(KeyRoles.FunctionOf(operation));
+        bool hasUnknownKey = false;
         long bytes = 0;
         foreach (byte[] key in keys)
         {
             Slot slot = services.SlotOf(key);
-            bytes += services.Table.LocalReplica(services.PartitionOf(slot)) is { IsSound: true, IsLoading: false } replica
-                && replica.Machine.State.TryGet(slot, key, out ValueView value) ? value.Bytes : 0;
+            if (services.Table.LocalReplica(services.PartitionOf(slot)) is not { IsSound: true, IsLoading: false } replica)
+            {
+                hasUnknownKey = true;
+            }
+            else if (replica.Machine.State.TryGet(slot, key, out ValueView value))
+            {
+                if (needsSmallKeys && KeyContent.CopyCost(value) > services.Options.MaxFetchCost)
+                {
+                    return null;
+                }
+
+                bytes += value.Bytes;
+            }
         }
 
-        return bytes <= MaxCopiedBytes ? new CopiedOperation(operation, keys, services) : null;
+        return bytes <= MaxCopiedBytes
+            ? new CopiedOperation(operation, keys, services) { _mustMeasure = needsSmallKeys && hasUnknownKey }
+            : null;
     }
 
     /// <inheritdoc/>
@@ -49,10 +71,19 @@ internal sealed class CopiedOperation : SplitOperation
     /// <inheritdoc/>
     protected override byte[]?[] Derive()
     {
+        if (_mustMeasure && Results[0] is not null)
+        {
+            _mustMeasure = false;
+            HasFailed = Array.Exists(Results, result => result?.Item.Length * KeyContent.ElementCost > _services.Options.MaxFetchCost);
+            Array.Clear(Results);
+        }
+
         byte[]?[] steps = new byte[]?[Results.Length];
         for (int i = 0; i < _keys.Length; i++)
         {
-            steps[2 * i] = Call(Function.Describe, _keys[i]);
+            steps[2 * i] = _mustMeasure
+                ? Encode(new Request { Operation = Operation.Measure, Key = _keys[i] })
+                : Call(Function.Describe, _keys[i]);
             steps[(2 * i) + 1] = Encode(new Request { Operation = Operation.Deadline, Key = _keys[i] });
         }
 
