@@ -7,7 +7,12 @@ namespace Holdfast.Runtime.Data.PubSub;
 /// <summary>Publishes the messages of an engine's commits. They use one session, so they reach every subscriber in order.</summary>
 internal sealed class CommitPublisher : IReplySink
 {
-    private readonly Dictionary<ulong, Commit> _commits = [];
+    /// <summary>Further messages wait for acknowledgments, because a peer's queue drops what doesn't fit.</summary>
+    private const int MaxInFlightBytes = 1 << 20;
+
+    private readonly Dictionary<ulong, (Commit Commit, int Bytes)> _inFlight = [];
+    private readonly Queue<Commit> _waiting = new();
+    private int _inFlightBytes;
     private ulong _lastId;
 
     public CommitPublisher(IRequestRouter router) => Session = new EngineSession(router, this, isForwarder: false) { IsCounted = false };
@@ -30,13 +35,14 @@ internal sealed class CommitPublisher : IReplySink
         var requests = new ArrayBufferWriter<byte>(messages.Length);
         for (; Request.TryRead(messages, out Request message, out int used) == OperationStatus.Done; messages = messages[used..])
         {
-            _commits.Add(++_lastId, commit);
-            var request = new Request { Id = _lastId, Operation = Operation.Publish, Argument = message.Argument };
+            var request = new Request { Id = ++_lastId, Operation = Operation.Publish, Argument = message.Argument };
             (request with { Key = message.Key, Value = message.Value }).Write(requests);
         }
 
         Count++;
-        Session.Submit(requests.WrittenSpan);
+        commit.Unsent = requests.WrittenMemory;
+        _waiting.Enqueue(commit);
+        SendWaiting();
     }
 
     /// <inheritdoc/>
@@ -44,11 +50,13 @@ internal sealed class CommitPublisher : IReplySink
     {
         for (; Reply.TryRead(replies, out Reply reply, out int used) == OperationStatus.Done; replies = replies[used..])
         {
-            if (!_commits.Remove(reply.Id, out Commit? commit))
+            if (!_inFlight.Remove(reply.Id, out (Commit Commit, int Bytes) message))
             {
                 continue;
             }
 
+            Commit commit = message.Commit;
+            _inFlightBytes -= message.Bytes;
             commit.Receivers[reply.Id - commit.FirstId] = reply.Fault == FaultCode.None ? reply.Number : 0;
             if (++commit.Acknowledged == commit.Receivers.Length)
             {
@@ -56,10 +64,43 @@ internal sealed class CommitPublisher : IReplySink
                 commit.OnAcknowledged(BatchMessages.Encode(commit.Receivers));
             }
         }
+
+        SendWaiting();
+    }
+
+    private void SendWaiting()
+    {
+        while (_waiting.TryPeek(out Commit? commit))
+        {
+            ReadOnlySpan<byte> unsent = commit.Unsent.Span;
+            int bytes = 0;
+            while (Request.TryRead(unsent[bytes..], out Request message, out int used) == OperationStatus.Done
+                && (_inFlightBytes == 0 || _inFlightBytes + used <= MaxInFlightBytes))
+            {
+                _inFlight.Add(message.Id, (commit, used));
+                _inFlightBytes += used;
+                bytes += used;
+            }
+
+            if (bytes == 0)
+            {
+                return;
+            }
+
+            commit.Unsent = commit.Unsent[bytes..];
+            if (commit.Unsent.IsEmpty)
+            {
+                _waiting.Dequeue();
+            }
+
+            Session.Submit(unsent[..bytes]);
+        }
     }
 
     private sealed record Commit(ulong FirstId, long[] Receivers, Action<byte[]> OnAcknowledged)
     {
+        public ReadOnlyMemory<byte> Unsent { get; set; }
+
         public int Acknowledged { get; set; }
     }
 }

@@ -95,6 +95,19 @@ public sealed class CommitOrderTests : IDisposable
     }
 
     [Fact]
+    public void A_commit_with_more_messages_than_a_peers_queue_holds_loses_none()
+    {
+        const int Copies = 40;
+        const int Length = 256 << 10;
+        BatchSink large = Begin([Increment(_slowKey)], new string('x', Length), Cluster.LeaderOf(0)!.Value, copies: Copies);
+        BatchSink small = Begin([Increment(_slowKey)], "last", Cluster.LeaderOf(0)!.Value);
+        _scene.Client.Wait(small);
+
+        Assert.Equal(Enumerable.Repeat(1L, Copies), _scene.Client.Wait(large).Items.Skip(1).Select(static item => item.Number));
+        Assert.Equal([.. Enumerable.Repeat(Length, Copies), "last".Length], _listener.Heard.Select(static text => text.Length));
+    }
+
+    [Fact]
     public void A_script_without_keys_replies_once_its_message_has_arrived()
     {
         Run(_engines[Cluster.LeaderOf(0)!.Value], "@news");
@@ -246,8 +259,15 @@ public sealed class CommitOrderTests : IDisposable
         Assert.True(engine.Open(_sink).TryRun(++_lastId, script, [.. script.Keys], timeoutMs: 0));
     }
 
-    private BatchSink Begin(byte[][] operations, string text, uint node = 0, string token = "", string channel = "news")
+    private BatchSink Begin(byte[][] operations, string text, uint node = 0, string token = "", string channel = "news", int copies = 1)
     {
+        byte[] message = Encode(new Request { Operation = Operation.Publish, Key = Bytes(channel), Value = Bytes(text) });
+        var messages = new ArrayBufferWriter<byte>();
+        for (int i = 0; i < copies; i++)
+        {
+            messages.Write(message);
+        }
+
         var value = new ArrayBufferWriter<byte>();
         Array.ForEach(operations, operation => value.Write(operation));
         return _scene.Client.Begin(node, Encode(new Request
@@ -258,7 +278,7 @@ public sealed class CommitOrderTests : IDisposable
             Key = Request.KeyOf(operations[0]),
             Value = value.WrittenSpan,
             Token = Bytes(token),
-            Messages = Encode(new Request { Operation = Operation.Publish, Key = Bytes(channel), Value = Bytes(text) }),
+            Messages = messages.WrittenSpan,
         }));
     }
 }
