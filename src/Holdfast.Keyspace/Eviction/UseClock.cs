@@ -13,14 +13,14 @@ namespace Holdfast.Keyspace;
 /// </summary>
 public sealed class UseClock
 {
+    /// <summary>A new key starts above zero, so that it has time to be used before it is the first to go.</summary>
+    public const int FirstCount = 5;
+
     private const uint FrequencyMark = 1U << 22;
     private const uint SecondsMask = FrequencyMark - 1;
     private const int CounterBits = 8;
     private const uint MinutesMask = SecondsMask >> CounterBits;
     private const int SecondsAMinute = 60;
-
-    /// <summary>A new key starts above zero, so that it has time to be used before it is the first to go.</summary>
-    private const int FirstCount = 5;
 
     /// <summary>Redis's default <c>lfu-log-factor</c>: the counter is full after about a million uses.</summary>
     private const int LogFactor = 10;

@@ -77,7 +77,7 @@ internal static class KeyRows
                     Group = "generic",
                     Since = "4.0.0",
                     Summary = "Get the logarithmic access frequency counter of a Redis object",
-                    Limits = "in a transaction, it runs after the commit; in a script, it fails on keys that the script wrote",
+                    Limits = "in a transaction, it runs after the commit",
                     Tips = ["nondeterministic_output"],
                 },
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
@@ -96,7 +96,7 @@ internal static class KeyRows
                     Group = "generic",
                     Since = "2.2.3",
                     Summary = "Get the time since a Redis object was last accessed",
-                    Limits = "in a transaction, it runs after the commit; in a script, it fails on keys that the script wrote",
+                    Limits = "in a transaction, it runs after the commit",
                     Tips = ["nondeterministic_output"],
                 },
                 new("refcount", 3, CommandTraits.ReadOnly, KeyCommands.RefCount)

@@ -32,8 +32,7 @@ internal sealed class KeyUseReply(UseMeasure asked) : GatheredReply
         }
         else if ((reply.Flags & ReplyFlags.Found) != ReplyFlags.None)
         {
-            Fail("ERR access time and frequency are not available for a key that the running script has written, "u8
-                + "or until all nodes are upgraded"u8);
+            Fail("ERR access time and frequency are not available until all nodes are upgraded"u8);
         }
 
         return false;

@@ -19,8 +19,8 @@ internal sealed class CountingLoader : IProgramLoader
 
 /// <summary>
 /// A portable program of words: <c>+key</c> increments a key, <c>?key</c> reads it, <c>-key</c> deletes it, <c>*prefix</c> counts keys,
-/// <c>&gt;key</c> appends a byte, and <c>!key</c> only declares it. Its result is the sum of the numbers. <c>@channel</c> publishes the sum
-/// so far.
+/// <c>&gt;key</c> appends a byte, <c>~key</c> reads its idle time, and <c>!key</c> only declares it. Its result is the sum of the numbers.
+/// <c>@channel</c> publishes the sum so far.
 /// </summary>
 internal sealed class CountingScript(CountingLoader loader, string text, CountingScript? next) : IPortableProgram
 {
@@ -59,8 +59,10 @@ internal sealed class CountingScript(CountingLoader loader, string text, Countin
                 '>' => Operation.Append,
                 '?' => Operation.Get,
                 '-' => Operation.Delete,
+                '~' => Operation.Measure,
                 _ => Operation.List,
             };
+            request.Argument = word[0] == '~' ? (long)UseMeasure.IdleTime : request.Argument;
             request.Value = word[0] == '*' ? KeyRange.EndOfPrefix(request.Key) : word[0] == '>' ? [1] : [];
             var replies = new ArrayBufferWriter<byte>();
             copies.CarryOut(Fakes.Requests.Encode(request), replies);

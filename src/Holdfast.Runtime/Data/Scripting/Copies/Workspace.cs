@@ -269,6 +269,8 @@ internal sealed class Workspace : IKeyCopies, IDisposable
                 return Unsupported();
             case Operation.Flush or Operation.Listing when _services.FeatureLevel() >= FeatureLevels.Listings:
                 return ExecuteOnDatabases(request, index: 0);
+            case Operation.Measure when request.Argument is (long)UseMeasure.IdleTime or (long)UseMeasure.Frequency:
+                return MeasureUse(request);
             case Operation.Batch:
                 return ExecuteBatch(request, mayBeRemote: true);
             default:
@@ -431,6 +433,30 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
         reply.Revision = RealRevisionOf(reply.Revision);
         return reply;
+    }
+
+    // Only the leader knows a key's uses. It is queried even if the key is still missing here, because fetching the key is a use.
+    private Reply MeasureUse(scoped in Request request)
+    {
+        bool exists = Execute(request with { Argument = 0 }).Flags.HasFlag(ReplyFlags.Found);
+        ScriptKey key = Open(request.Key);
+        Reply stored;
+        _ = key.Replica is { Serves: true } leader
+            ? TryReadInPlace(key, leader.Machine, request, out stored)
+            : TryQuery(request, out stored);
+        if (stored.Fault != FaultCode.None)
+        {
+            return stored;
+        }
+
+        bool isIdleTime = request.Argument == (long)UseMeasure.IdleTime;
+        if (!stored.Flags.HasFlag(ReplyFlags.Found))
+        {
+            stored = new Reply { Flags = ReplyFlags.Found, Number = isIdleTime ? 0 : UseClock.FirstCount, Payload = UseMeasures.Told };
+        }
+
+        bool isWritten = key.MayBeChanged || key.Remote is { HasWritten: true };
+        return exists ? stored with { Number = isIdleTime && isWritten ? 0 : stored.Number } : default;
     }
 
     // A large string that has to be fetched reads as empty, so that the run continues and shows what else it needs. That run is
