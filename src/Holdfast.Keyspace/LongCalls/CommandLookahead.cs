@@ -335,8 +335,9 @@ public sealed class CommandLookahead
         }
     }
 
-    // A command of a few slices is applied at once, and the turn then ends early.
-    private bool IsWorthStaging(ReadOnlySpan<byte> value) => _lasting.Length >= LargeKeyBytes && ValueChain.IsLong(value.Length);
+    // A command that one slice could copy and hash is applied at once.
+    private bool IsWorthStaging(ReadOnlySpan<byte> value) =>
+        _lasting.Length >= (long)_store.Options.SliceSteps * WorkMeter.BytesPerStep / 2 && ValueChain.IsLong(value.Length);
 
     private void Stage(Slot slot, ReadOnlyMemory<byte> key, ReadOnlySpan<byte> bytes, int headBytes) =>
         (_staged ??= new StagedRecords(_arena, _store)).Add(_lasting, slot, key, bytes, headBytes);

@@ -42,6 +42,9 @@ internal sealed class TestNetwork
     /// <summary>The frames sent so far, for tests that count.</summary>
     public List<(TransportLane Lane, int Length)> Sent { get; } = [];
 
+    /// <summary>The length of the longest frame so far that was not sent in pieces.</summary>
+    public int LongestWholeFrame { get; private set; }
+
     public bool IsConnected(string from, string to) => !_cutOff.Contains(from) && !_cutOff.Contains(to) && Find(to) is not null;
 
     public bool IsConnecting(TestMachine from, TransportLane lane) => from == Connecting && lane == TransportLane.Requests;
@@ -56,6 +59,7 @@ internal sealed class TestNetwork
         Assert.InRange(frame.Length, 1, isInPieces ? int.MaxValue : ITransport.MaxFrameBytes);
         byte[] copy = frame.ToArray();
         Sent.Add((lane, copy.Length));
+        LongestWholeFrame = Math.Max(LongestWholeFrame, isInPieces ? 0 : copy.Length);
         if (Loses(from, lane, copy) || LosesBetween(from.Address, to))
         {
             return true;

@@ -47,6 +47,12 @@ internal readonly struct PendingRequest
     /// <summary>The length of <see cref="Bytes"/>.</summary>
     public int Length => _length;
 
+    /// <summary><see cref="Bytes"/> for a reader that keeps them.</summary>
+    public ReadOnlyMemory<byte> Memory => _bytes.AsMemory(_offset, _length);
+
+    /// <summary>Whether its bytes are in one of the <see cref="SharedArrays"/>, and so stay valid after <see cref="Release"/>.</summary>
+    public bool IsShared => _length >= SharedArrays.MinBytes;
+
     /// <summary>Keeps an encoded request: a copy, unless it is shared.</summary>
     public static PendingRequest Keep(EngineSession session, ReadOnlySpan<byte> encoded, in Request request, long deadlineMicros)
     {
@@ -86,7 +92,7 @@ internal readonly struct PendingRequest
     /// <summary>Gives the array back. Once.</summary>
     public void Release()
     {
-        if (_length < SharedArrays.MinBytes)
+        if (!IsShared)
         {
             Session.Buffers.Return(_bytes);
         }

@@ -92,11 +92,17 @@ internal sealed class Forwarded
     /// <summary>Whether an attempt waits for its reply.</summary>
     public bool IsInFlight => AttemptId != 0;
 
+    /// <summary>
+    /// Whether it is a transaction's step that is sent in pieces. The transport reads them from the request's own array, possibly after
+    /// the request has failed, so that array never returns to the pool.
+    /// </summary>
+    public bool IsLargeStep { get; set; }
+
     /// <summary>Whether it is too large for an ordinary frame.</summary>
     public bool NeedsPieces
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        get => FrameBuilder.NeedsPieces(Request.Length + ExtensionBytes);
+        get => IsLargeStep || FrameBuilder.NeedsPieces(Request.Length + ExtensionBytes);
     }
 
     /// <summary>Whether it can be sent again although an earlier attempt may be executed.</summary>
@@ -114,7 +120,7 @@ internal sealed class Forwarded
     public void Clear()
     {
         Request = default;
-        Kind = default;
+        (Kind, IsLargeStep) = (default, false);
         (Order, AttemptId, Retry, SentMicros, AppliedMicros, Frame, Session, Sequence) = (0, 0, 0, 0, null, 0, 0, 0);
         (MayBeApplied, IsOvertaken, ParkedReply, Line, Earlier, Later) = (false, false, null, null, null, null);
     }

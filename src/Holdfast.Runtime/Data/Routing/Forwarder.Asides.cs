@@ -14,9 +14,10 @@ internal sealed partial class Forwarder
     private const long FirstRepeatMicros = 1_000_000;
 
     /// <summary>Sends one to a node; one that can't be sent, or whose answer will not come, is refused.</summary>
-    public void ForwardAside(NodeId? to, PartitionId partition, in PendingRequest request)
+    public void ForwardAside(NodeId? to, PartitionId partition, in PendingRequest request, bool isLargeStep)
     {
         Forwarded forwarded = Track(request, ForwardKind.Aside, partition);
+        forwarded.IsLargeStep = isLargeStep;
         if (to is { } node)
         {
             RefuseAsidesElsewhere(forwarded.Lane, node);

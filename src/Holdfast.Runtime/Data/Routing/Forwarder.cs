@@ -291,7 +291,11 @@ internal sealed partial class Forwarder(
             Guard.Forget(forwarded);
         }
 
-        forwarded.Request.Release();
+        if (!forwarded.IsLargeStep)
+        {
+            forwarded.Request.Release();
+        }
+
         if (_spare.Count < MaxSpare)
         {
             forwarded.Clear();
@@ -403,10 +407,10 @@ internal sealed partial class Forwarder(
             return default;
         }
 
-        if (mayShare && SharedArrays.TryFind(request.Bytes, out ArraySegment<byte> shared))
+        if (mayShare && (request.IsShared || forwarded.IsLargeStep))
         {
             Request.Forward(request.Bytes[..Request.HeaderBytes], number, timeoutMs, session, output);
-            return shared[Request.HeaderBytes..];
+            return request.Memory[Request.HeaderBytes..];
         }
 
         Request.Forward(request.Bytes, number, timeoutMs, session, output);

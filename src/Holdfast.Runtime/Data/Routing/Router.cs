@@ -364,7 +364,8 @@ internal sealed class Router : IRequestRouter
         else if ((waitsForKey || (isForAnyReplica && ReplicaReadServer.IsPoll(request)) || isOfTransaction) && !session.IsForwarder)
         {
             // It may wait for seconds, so nothing else must wait behind it.
-            Forwarder.ForwardAside(server, partition, PendingRequest.Keep(session, encoded, request, deadlineMicros));
+            bool isLargeStep = StepRequest.IsLarge(request) && _systemGroup.FeatureLevel >= FeatureLevels.Pieces;
+            Forwarder.ForwardAside(server, partition, PendingRequest.Keep(session, encoded, request, deadlineMicros), isLargeStep);
         }
         else if (replica is { HasLeftovers: true }
             || (!session.IsForwarder && (_held.HasBefore(partition) || Forwarder.HoldsBack(partition, server, encoded.Length))))

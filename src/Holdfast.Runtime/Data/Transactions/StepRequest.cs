@@ -7,6 +7,15 @@ namespace Holdfast.Runtime.Data.Transactions;
 /// <summary>The steps of transactions over several partitions, as nodes ask each other for them.</summary>
 internal static class StepRequest
 {
+    /// <summary>
+    /// A longer step travels in pieces, to its leader and in the log (docs/adr/0076). The limit is lower than for other writes, because a
+    /// step is copied more often, and a node handles the steps of many partitions in a row.
+    /// </summary>
+    public const int MaxWholeBytes = 4 << 20;
+
+    /// <summary>Whether a request is a step above <see cref="MaxWholeBytes"/>.</summary>
+    public static bool IsLarge(in Request request) => request.Value.Length > MaxWholeBytes && request.Operation.Row().IsStep;
+
     /// <summary>What a step that was checked before carries.</summary>
     public static TransactionBody BodyOf(in Request step)
     {

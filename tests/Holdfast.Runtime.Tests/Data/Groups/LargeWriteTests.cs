@@ -5,6 +5,7 @@ using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Transactions;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Data.Groups;
@@ -143,6 +144,31 @@ public sealed class LargeWriteTests : IDisposable
 
         // A key counts 32 steps, and so do 1,024 copied bytes.
         Assert.All(Replicas.Zip(before), one => Assert.InRange(one.First.Machine.State.Steps - one.Second, 1, Strings * 64));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_large_shares_of_a_transaction_travel_in_pieces_and_are_stored_in_slices_once_all_nodes_are_upgraded(bool isUpgraded)
+    {
+        const int StringBytes = 1 << 20;
+        const int Strings = (StepRequest.MaxWholeBytes / StringBytes) + 1;
+        uint level = isUpgraded ? FeatureLevels.Newest : FeatureLevels.Pieces - 1;
+        Form(options => options with { MaxEntryBytes = Limits.MaxSmallBatchBytes, PieceBytes = StringBytes, MaxFeatureLevel = level });
+        int remote = Enumerable.Range(0, Partitions).First(partition => _cluster.LeaderOf(partition) != Leader);
+        string[] tags = [Key, $"{{{SpreadScene.KeyIn(remote)}}}"];
+        string[] keys = [.. from tag in tags from i in Enumerable.Range(0, Strings) select tag + i];
+        long stepsBefore = Replicas.Sum(static replica => replica.Machine.State.Steps);
+        Array.ForEach(keys, key => _client.Add(Operation.Put, key, key.PadRight(StringBytes)));
+
+        Assert.Equal(FaultCode.None, _client.Send(Leader, keys[0]).Fault);
+
+        AssertSettled();
+        Assert.Equal(isUpgraded, _cluster.Network.LongestWholeFrame < StepRequest.MaxWholeBytes);
+
+        // The entries of all replicas together copy less than one string. 32 copied bytes count as a step.
+        Assert.Equal(isUpgraded, Replicas.Sum(static replica => replica.Machine.State.Steps) - stepsBefore < StringBytes / 32);
+        Assert.All(keys, key => Assert.True(key.PadRight(StringBytes) == _client.Get(Leader, key)));
     }
 
     [Theory]

@@ -21,6 +21,9 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     private readonly PooledBuffer _command = new(leastBytes: 1024, keptBytes: 64 * 1024);
     private readonly CommandTranslator _translator = new(setup.Options.Bugs);
 
+    // No write up to this size needs pieces.
+    private readonly int _smallBytes = Math.Min(setup.Options.MaxEntryBytes, StepRequest.MaxWholeBytes);
+
     /// <summary>
     /// Whether a write of this node's own clients may be proposed. They get only half of the room. Otherwise the retries of forwarded
     /// writes would hardly ever come between those that wait here.
@@ -78,8 +81,9 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         >= setup.Options.Budget.Requests.LimitBytes / setup.Options.Engines;
 
     /// <summary>Whether a write is too large for one log entry.</summary>
-    public bool NeedsPieces(in LeaderRequest write) =>
-        write.Request.Value.Length > setup.Options.MaxEntryBytes && write.Replica.Machine.State.FeatureLevel >= FeatureLevels.Pieces;
+    public bool NeedsPieces(in LeaderRequest write) => write.Request.Value.Length > _smallBytes
+        && (write.Request.Value.Length > setup.Options.MaxEntryBytes || StepRequest.IsLarge(write.Request))
+        && write.Replica.Machine.State.FeatureLevel >= FeatureLevels.Pieces;
 
     /// <summary>Queues a large write while its pieces are proposed, and its long calls run (docs/adr/0076).</summary>
     public bool TryQueueForPieces(in LeaderRequest write)
