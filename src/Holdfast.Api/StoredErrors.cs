@@ -25,6 +25,9 @@ public static class StoredErrors
     /// <summary>The elements of SORT exceed the limit.</summary>
     public static ReadOnlySpan<byte> SortTooLarge => "the elements have more than 2 GiB together, which is too much to sort"u8;
 
+    /// <summary>SORT or LCS would need too much temporary memory.</summary>
+    public static ReadOnlySpan<byte> WorkMemoryExceeded => "the command needs too much working memory"u8;
+
     /// <summary>A key is too large to serialize.</summary>
     public static ReadOnlySpan<byte> KeyTooLarge => "the key holds more than 24 MiB, which one change can't take elsewhere"u8;
 
@@ -59,7 +62,8 @@ public static class StoredErrors
     public static bool IsLimit(ReadOnlySpan<byte> detail) =>
         detail.SequenceEqual(ResultTooLong) || detail.SequenceEqual(ValuesTooLarge) || detail.SequenceEqual(BudgetUsed)
         || detail.SequenceEqual(LcsTooLong) || detail.SequenceEqual(SortTooLarge) || detail.SequenceEqual(KeyTooLarge)
-        || detail.SequenceEqual(NameTooLong) || Ascii.Equals(detail, SortedElements.TooMany) || IsOverBudget(detail);
+        || detail.SequenceEqual(NameTooLong) || Ascii.Equals(detail, SortedElements.TooMany) || IsOverBudget(detail)
+        || detail.SequenceEqual(WorkMemoryExceeded);
 
     /// <summary>Returns the text to show for the detail of an error: the explanation of a stored text, or else the detail itself.</summary>
     public static ReadOnlySpan<byte> Explain(ReadOnlySpan<byte> detail) =>
@@ -68,7 +72,12 @@ public static class StoredErrors
         : detail.SequenceEqual(ValuesTooLarge)
             ? "the values of the command's keys exceed the limit of 1 GiB in total (64 MiB below feature level 18); use fewer keys"u8
         : detail.SequenceEqual(BudgetUsed) ? "the transaction has reached its limit for values read and copied; split it"u8
-        : detail.SequenceEqual(LcsTooLong) ? "the strings are too long for LCS: the product of their lengths must not exceed 16777216"u8
+        : detail.SequenceEqual(LcsTooLong)
+            ? "the strings are too long for LCS: the product of their lengths must not exceed 134217728 (16777216 below feature level 18)"u8
+        : Ascii.Equals(detail, SortedElements.TooMany)
+            ? "the key has more than 200000 elements, which is too many to sort in a transaction or script, or below feature level 18"u8
+        : detail.SequenceEqual(WorkMemoryExceeded)
+            ? "the command needs too much working memory: the limit is 500 MiB, or half of the smallest node's --max-buffer-memory"u8
         : detail.SequenceEqual(SortTooLarge) ? "the elements are too large to sort: the limit is 2 GiB in total"u8
         : detail.SequenceEqual(KeyTooLarge)
             ? "the key's value is too large for this command: the limit is 499 MiB (24 MiB below feature level 18)"u8

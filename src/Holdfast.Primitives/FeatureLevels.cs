@@ -12,6 +12,9 @@ public static class FeatureLevels
     /// <summary>The first level at which commands and frames may travel in pieces, and the size limits are the higher ones.</summary>
     public const uint Pieces = 18;
 
+    /// <summary>The first level at which SORT, LCS, XREADGROUP and XAUTOCLAIM have their higher limits.</summary>
+    public const uint LargerCalls = 18;
+
     /// <summary>The first level at which the flush of one database locks only that database.</summary>
     public const uint DatabaseLocks = 18;
 

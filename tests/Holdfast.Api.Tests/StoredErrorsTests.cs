@@ -13,6 +13,8 @@ public sealed class StoredErrorsTests
         Check("earlier commands of the transaction have read and copied 64 MiB of values, which is the limit", StoredErrors.BudgetUsed);
         Check("the strings are too long for LCS: their lengths multiplied are at most 16777216", StoredErrors.LcsTooLong);
         Check("the elements have more than 2 GiB together, which is too much to sort", StoredErrors.SortTooLarge);
+        Check("the key has more than 200000 elements, which are too many to sort", Encoding.ASCII.GetBytes(SortedElements.TooMany));
+        Check("the command needs too much working memory", StoredErrors.WorkMemoryExceeded);
         Check("the key holds more than 24 MiB, which one change can't take elsewhere", StoredErrors.KeyTooLarge);
         Check("the log is of a type that this version doesn't know", StoredErrors.EditTypeUnknown);
         Check("the log can't be read, or is of another state of the key", StoredErrors.EditMismatch);

@@ -1,14 +1,20 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
+using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
 /// <summary>The elements that SORT puts in order, and the values that it does so by. Nothing in it depends on the processor or its language.</summary>
-public sealed class SortedElements
+/// <param name="count">How many elements to make room for.</param>
+/// <param name="totalBytes">Their total length.</param>
+public sealed class SortedElements(int count = 0, int totalBytes = 0)
 {
-    /// <summary>The most elements that a partition sorts by itself, because that memory is outside any budget.</summary>
+    /// <summary>The most elements that a partition sorts without a pause, or below <see cref="FeatureLevels.LargerCalls"/>.</summary>
     public const int MaxCount = 200_000;
+
+    /// <summary>The memory that sorting takes for each element, besides its bytes.</summary>
+    public const int ElementOverheadBytes = 28;
 
     /// <summary>What is said of more.</summary>
     public const string TooMany = "the key has more than 200000 elements, which are too many to sort";
@@ -16,8 +22,8 @@ public sealed class SortedElements
     private const int Missing = -1;
     private const int StepElements = 4_096;
 
-    private readonly ArrayBufferWriter<byte> _bytes = new();
-    private readonly List<(int At, int Length)> _elements = [];
+    private readonly ArrayBufferWriter<byte> _bytes = new(totalBytes + 1);
+    private readonly List<(int At, int Length)> _elements = new(count);
     private readonly List<(int At, int Length)> _weights = [];
 
     /// <summary>How many there are.</summary>
@@ -106,8 +112,8 @@ public sealed class SortedElements
     private static int[] Limit(int[] order, SortOptions options)
     {
         int first = (int)Math.Clamp(options.Offset, 0, order.Length);
-        int count = options.Count < 0 ? order.Length - first : (int)Math.Min(options.Count, order.Length - first);
-        return order[first..(first + count)];
+        int shown = options.Count < 0 ? order.Length - first : (int)Math.Min(options.Count, order.Length - first);
+        return order[first..(first + shown)];
     }
 
     private bool TryReadNumbers(Action<int>? onStep, out double[] numbers)

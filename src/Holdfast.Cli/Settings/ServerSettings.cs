@@ -234,9 +234,10 @@ internal static class ServerSettings
             "about an eighth of the container's or machine's memory"),
         null, Parsers.Optional(Parsers.BytesFrom(FrontOptions.MinBufferBytes)), "a size of at least 16MiB, such as 256MiB");
 
-    private static readonly Setting<int> MaxKeysReply = new(
-        "max-keys-reply", new(Subject.Memory, "n", "Maximum number of keys that the Redis KEYS command returns", "100000"),
-        100_000, Parsers.Between(1, int.MaxValue), "a positive integer");
+    private static readonly Setting<int?> MaxKeysReply = new(
+        "max-keys-reply",
+        new(Subject.Memory, "n", "Maximum number of keys that the Redis KEYS command returns", "as many as fit into a reply"),
+        null, Parsers.Optional(Parsers.Between(1, int.MaxValue)), "a positive integer");
 
     private static readonly Setting<int> Nodes = new(
         "nodes", new(Subject.Cluster, "n", "Number of nodes, 1 to 15", "3"),

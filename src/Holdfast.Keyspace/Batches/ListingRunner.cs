@@ -102,7 +102,11 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader, Command
             }
         }
 
-        for (ReadOnlySpan<byte> rest = walk.Keys.Payload; ListedNames.TryRead(ref rest, out ReadOnlySpan<byte> key);)
+        // Each match is looked up again without a pause, so too many are refused before that.
+        _steps += (walk.Steps / (MaxSlicedSteps / MaxSteps)) + filter.Steps + store.Undo.Images.Length
+            + ((long)walk.Keys.Count * WorkMeter.TreeSteps);
+        ReadOnlySpan<byte> rest = walk.Keys.Payload;
+        while (!IsOverLimit(names, steps: 0) && ListedNames.TryRead(ref rest, out ReadOnlySpan<byte> key))
         {
             if (!addedByKey.Contains(key))
             {
@@ -110,8 +114,6 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader, Command
             }
         }
 
-        _steps += (walk.Steps / (MaxSlicedSteps / MaxSteps)) + filter.Steps + store.Undo.Images.Length
-            + ((long)walk.Keys.Count * KeyWalk.StepsPerKey);
         return walk.Next;
     }
 

@@ -25,6 +25,8 @@ internal ref struct CallContext
     // Room for the numbers and headers between two elements, so that only an element makes a large result grow.
     private const int BytesBetweenElements = 4096;
 
+    private const int MinWorkMemoryBytes = 8 << 20;
+
     private readonly CallScope _scope;
     private ResultBuffer _result;
     private ReadOnlySpan<byte> _slots;
@@ -73,6 +75,13 @@ internal ref struct CallContext
 
     /// <inheritdoc cref="CallFrame.ResultLimit"/>
     public readonly int ResultLimit => _scope.Frame.ResultLimit;
+
+    /// <summary>
+    /// The temporary memory that a function may allocate, in bytes. It may only decide whether the function is refused, because a
+    /// transaction commits without the result limit of its trial.
+    /// </summary>
+    public readonly long MaxWorkMemoryBytes =>
+        ResultLimit == 0 ? Limits.MaxReplyBytes : Math.Clamp(2L * ResultLimit, MinWorkMemoryBytes, Limits.MaxReplyBytes);
 
     /// <summary>What time it is for the call, in ms since the Unix epoch. A write needs <see cref="OperationRow.NeedsTime"/> for it.</summary>
     public readonly ulong NowMs => _scope.ReadTime();

@@ -1,6 +1,6 @@
-using System.Collections;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
@@ -10,8 +10,11 @@ namespace Holdfast.Keyspace;
 /// </summary>
 internal static class CommonSubsequence
 {
-    /// <summary>The most steps, one for each pair of bytes: some tens of milliseconds.</summary>
-    private const long MaxSteps = 16 << 20;
+    /// <summary>The most pairs of bytes. Redis needs four bytes for each, and allows 512 MiB.</summary>
+    private const long MaxPairs = 128 << 20;
+
+    /// <summary>The same below <see cref="FeatureLevels.LargerCalls"/>.</summary>
+    private const long MaxSmallPairs = 16 << 20;
 
     public static FunctionImplementation[] All { get; } =
     [
@@ -38,61 +41,38 @@ internal static class CommonSubsequence
             return call.Refuse("If you want both the length and indexes, please just use IDX."u8);
         }
 
-        if ((long)first.Length * second.Length > MaxSteps)
+        long pairs = (long)first.Length * second.Length;
+        if (pairs > (call.HasLevel(FeatureLevels.LargerCalls) ? MaxPairs : MaxSmallPairs))
         {
             return call.Refuse(StoredErrors.LcsTooLong);
         }
 
-        call.CountWork((long)first.Length * second.Length);
-        BitArray upwards = Compare(first, second, call.Meter, out int length);
+        long tableBytes = SubsequenceTable.BytesFor(first.Length, second.Length);
+        if (tableBytes > call.MaxWorkMemoryBytes)
+        {
+            return call.Refuse(StoredErrors.WorkMemoryExceeded);
+        }
+
+        // The table takes a few tens of milliseconds at most. The call pauses before, so that waiting calls hold no tables.
+        call.CountWork(pairs);
+        call.Meter.Add(tableBytes / sizeof(ulong));
+        var table = new SubsequenceTable(first, second);
         if (options.GivesLength)
         {
-            call.Result.Integer(length);
+            call.Result.Integer(table.Length);
         }
         else
         {
-            Walk(first, second, upwards, length, options, call);
+            Walk(first, second, table, options, call);
         }
 
         return ApplyStatus.Applied;
     }
 
-    // Whether the way back from a pair of bytes that differ goes to the byte before in the first string, for each pair.
-    private static BitArray Compare(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, WorkMeter meter, out int length)
-    {
-        var upwards = new BitArray(first.Length * second.Length);
-        int[] row = new int[second.Length + 1];
-        for (int i = 0; i < first.Length; i++)
-        {
-            meter.Add(1 + (second.Length / 4));
-            int diagonal = 0;
-            for (int j = 0; j < second.Length; j++)
-            {
-                int above = row[j + 1];
-                if (first[i] == second[j])
-                {
-                    row[j + 1] = diagonal + 1;
-                }
-                else if (above > row[j])
-                {
-                    upwards[(i * second.Length) + j] = true;
-                }
-                else
-                {
-                    row[j + 1] = row[j];
-                }
-
-                diagonal = above;
-            }
-        }
-
-        length = row[^1];
-        return upwards;
-    }
-
     private static void Walk(
-        ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, BitArray upwards, int length, in Options options, in CallContext call)
+        ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, SubsequenceTable table, in Options options, in CallContext call)
     {
+        int length = table.Length;
         byte[] common = new byte[length];
         List<Range> ranges = [];
         int left = length;
@@ -108,9 +88,11 @@ internal static class CommonSubsequence
                 continue;
             }
 
+            // Only a string of megabytes makes this walk long.
+            call.Meter.Add(1);
             Add(ranges, range, options);
             range = default;
-            if (upwards[((i - 1) * second.Length) + j - 1])
+            if (table.GrowsWithSecond(i - 1, j - 1))
             {
                 i--;
             }

@@ -22,6 +22,6 @@ internal sealed record FunctionImplementation(Function Function, FunctionBody Ru
     /// <summary>For a write that overwrites a part of a string and may pad it, as SETBIT does.</summary>
     public FunctionReach? Reach { get; init; }
 
-    /// <summary>For a write that may take long. Without it, the work must be bounded by the size of the request.</summary>
+    /// <summary>For a write that may take long, and for a slow query. The work of other writes must be bounded by their request.</summary>
     public WriteEffort? Effort { get; init; }
 }

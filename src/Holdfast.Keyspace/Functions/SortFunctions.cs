@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
@@ -7,31 +8,48 @@ namespace Holdfast.Keyspace;
 /// <summary>SORT of what one key has. Values of other keys are gathered by who asks, since they may be anywhere.</summary>
 internal static class SortFunctions
 {
+    private const int StepsPerElement = 4;
+    private const int StepsPerComparison = 2;
+
     public static FunctionImplementation[] All { get; } =
     [
-        new(Function.Sort, (ref call) => Sort(ref call, stores: false)),
+        new(Function.Sort, (ref call) => Sort(ref call, stores: false)) { Effort = WriteEffort.Sort },
         new(Function.SortStore, (ref call) => Sort(ref call, stores: true)) { Effort = WriteEffort.Sort },
     ];
+
+    /// <summary>Whether a call is a SORT that could stall the engine. It is checked before a result from slices is taken over.</summary>
+    public static bool IsTooLongWithoutSlices(Function function, CallContext call, CallScope scope)
+    {
+        if (function is not (Function.Sort or Function.SortStore) || !call.HasLevel(FeatureLevels.LargerCalls) || !scope.MayRunUnsliced)
+        {
+            return false;
+        }
+
+        CallKey key = call.NextKey();
+        while (call.KeysLeft > 0)
+        {
+            call.NextKey();
+        }
+
+        long size = call.ItemsOf(key);
+        return size > SortedElements.MaxCount && ReadOptions(call, function == Function.SortStore, out _) is { } options
+            && (SortWindow.Of(options, call.TypeOf(key) ?? KeyType.List, size)?.Count ?? size) > SortedElements.MaxCount;
+    }
+
+    public static ApplyStatus RefuseCount(in CallContext call) => call.Refuse(Encoding.ASCII.GetBytes(SortedElements.TooMany));
 
     private static ApplyStatus Sort(ref CallContext call, bool stores)
     {
         CallKey key = call.NextKey();
         CallKey destination = stores ? call.NextKey() : key;
-        byte[][] arguments = new byte[call.ArgumentsLeft][];
-        for (int i = 0; i < arguments.Length; i++)
-        {
-            arguments[i] = call.Next().ToArray();
-        }
-
-        if (SortOptions.Read(arguments, mayStore: stores, out string error) is not { } options)
+        if (ReadOptions(call, stores, out string error) is not { } options)
         {
             return call.Refuse(Encoding.ASCII.GetBytes(error));
         }
 
         KeyType type = call.TypeOf(key) ?? KeyType.List;
-        SortedElements elements = new();
         BlockTree items;
-        (BlockTree Items, int[] Order)? integers = null;
+        int[]? ascending = null;
         switch (type)
         {
             case KeyType.List when call.TryOpenList(key, out ListEdit list):
@@ -39,7 +57,7 @@ internal static class SortFunctions
                 break;
             case KeyType.Set when call.TryOpenSet(key, out MapEdit set):
                 items = set.Items;
-                integers = IntegerSets.OrderOf(call, set) is { } ascending ? (set.Items, ascending) : null;
+                ascending = IntegerSets.OrderOf(call, set);
                 break;
             case KeyType.SortedSet when call.TryOpenSortedSet(key, out SortedSetEdit sortedSet):
                 items = sortedSet.Items;
@@ -51,20 +69,24 @@ internal static class SortFunctions
         // Older replicas apply the limits to the whole key.
         SortWindow? window = call.HasAtomicLimits ? SortWindow.Of(options, type, items.Count) : null;
         ItemCursor cursor = items.From(window?.Start ?? 0);
-        for (long bytes = 0; elements.Count != window?.Count && cursor.MoveNext();)
+        long count = window?.Count ?? items.Count;
+        bool isBoundByMemory = call.HasLevel(FeatureLevels.LargerCalls);
+        int copies = stores ? Math.Max(options.Gets.Count, 1) : 1;
+        if ((isBoundByMemory ? TryAllocate(call, cursor, count, type, copies) : new SortedElements()) is not { } elements)
+        {
+            return call.Refuse(StoredErrors.WorkMemoryExceeded);
+        }
+
+        for (long bytes = 0; elements.Count < count && cursor.MoveNext();)
         {
             call.CountWork(cursor.Current.Length);
-
-            // Sorting can't be suspended, so its steps are counted here.
-            call.Meter.Add(WorkMeter.TreeSteps + (cursor.Current.Length / 64));
-            if (elements.Count == SortedElements.MaxCount)
+            call.Meter.Add(StepsPerElement + (cursor.Current.Length / WorkMeter.BytesPerStep));
+            if (!isBoundByMemory && elements.Count == SortedElements.MaxCount)
             {
-                return call.Refuse(Encoding.ASCII.GetBytes(SortedElements.TooMany));
+                return RefuseCount(call);
             }
 
-            ReadOnlySpan<byte> item = integers is { } sorted ? sorted.Items[sorted.Order[cursor.Index]] : cursor.Current;
-            ReadOnlySpan<byte> name = StoredTypes.Of(type).Split(item, out ReadOnlySpan<byte> value);
-            ReadOnlySpan<byte> element = type == KeyType.List ? value : name;
+            ReadOnlySpan<byte> element = ElementOf(type, ascending is null ? cursor.Current : items[ascending[cursor.Index]]);
             if ((bytes += element.Length) >= Array.MaxLength)
             {
                 return call.Refuse(StoredErrors.SortTooLarge);
@@ -73,11 +95,44 @@ internal static class SortFunctions
             elements.Add(element);
         }
 
-        int[]? order = window is null ? elements.Sort(options, isSet: type == KeyType.Set) : SortWindow.OrderOf(elements, options);
-        return order is null
-            ? call.Refuse("One or more scores can't be converted into double"u8)
+        WorkMeter meter = call.Meter;
+        int[]? order = window is not null
+            ? SortWindow.OrderOf(elements, options)
+            : elements.Sort(options, isSet: type == KeyType.Set, comparisons => meter.Add(StepsPerComparison * comparisons));
+        return order is null ? call.Refuse("One or more scores can't be converted into double"u8)
             : stores ? Store(call, destination, elements, order, options)
             : Show(call, elements, order, options);
+    }
+
+    private static SortOptions? ReadOptions(CallContext call, bool stores, out string error)
+    {
+        byte[][] arguments = new byte[call.ArgumentsLeft][];
+        for (int i = 0; i < arguments.Length; i++)
+        {
+            arguments[i] = call.Next().ToArray();
+        }
+
+        return SortOptions.Read(arguments, mayStore: stores, out error);
+    }
+
+    // Measures first, so that a key that is too large allocates nothing, and no buffer has to grow in one long step.
+    private static SortedElements? TryAllocate(in CallContext call, ItemCursor cursor, long count, KeyType type, int copies)
+    {
+        long maxBytes = (call.MaxWorkMemoryBytes / copies) - (count * SortedElements.ElementOverheadBytes);
+        long bytes = 0;
+        for (long left = count; left > 0 && bytes <= maxBytes && cursor.MoveNext(); left--)
+        {
+            call.Meter.Add(StepsPerElement);
+            bytes += ElementOf(type, cursor.Current).Length;
+        }
+
+        return bytes <= maxBytes ? new SortedElements((int)count, (int)bytes) : null;
+    }
+
+    private static ReadOnlySpan<byte> ElementOf(KeyType type, ReadOnlySpan<byte> item)
+    {
+        ReadOnlySpan<byte> name = StoredTypes.Of(type).Split(item, out ReadOnlySpan<byte> value);
+        return type == KeyType.List ? value : name;
     }
 
     private static ApplyStatus Show(in CallContext call, SortedElements elements, int[] order, SortOptions options)

@@ -13,7 +13,7 @@ internal static class ClaimFunctions
     public static FunctionImplementation[] All { get; } =
     [
         new(Function.XClaim, Claim),
-        new(Function.XAutoClaim, AutoClaim),
+        new(Function.XAutoClaim, AutoClaim) { Effort = new WriteEffort(EstimateAutoClaim) },
     ];
 
     private enum Verdict
@@ -27,7 +27,7 @@ internal static class ClaimFunctions
     private static ApplyStatus Claim(ref CallContext call)
     {
         CallKey key = call.NextKey();
-        var claim = new Claimant(call.Next(), call.Next(), call.NowMs, call.FollowsRedis8);
+        var claim = new Claimant(call.Next(), call.Next(), call.NowMs, call.FollowsRedis8, call.Meter);
         ApplyStatus status = Open(call, key, claim, out StreamEdit stream);
         if (status != ApplyStatus.Applied)
         {
@@ -111,7 +111,7 @@ internal static class ClaimFunctions
     private static ApplyStatus AutoClaim(ref CallContext call)
     {
         CallKey key = call.NextKey();
-        var claim = new Claimant(call.Next(), call.Next(), call.NowMs, call.FollowsRedis8);
+        var claim = new Claimant(call.Next(), call.Next(), call.NowMs, call.FollowsRedis8, call.Meter);
         ApplyStatus status = ReadAutoClaim(ref call, ref claim, out StreamId start, out long count);
         if (status != ApplyStatus.Applied || (status = Open(call, key, claim, out StreamEdit stream)) != ApplyStatus.Applied)
         {
@@ -119,7 +119,7 @@ internal static class ClaimFunctions
         }
 
         // With one more, where the next call goes on.
-        int attempts = (int)Math.Min(count * AttemptsOfEach, StreamCalls.MostDelivered);
+        int attempts = (int)Math.Min(count * AttemptsOfEach, call.MaxDelivered());
         List<StreamId> ids = stream.View.IdsOf(stream.View.PendingOf(claim.Group, start, StreamId.Max).Take(attempts + 1));
         if (call.NeedsDryRun(call.MemoryOf(key)) && call.IsOverResultLimit(claim.DryRun(stream.View, ids, count)))
         {
@@ -152,6 +152,23 @@ internal static class ClaimFunctions
         return status;
     }
 
+    private static long EstimateAutoClaim(CallContext call)
+    {
+        CallKey key = call.NextKey();
+        long count = DefaultCount;
+        while (call.ArgumentsLeft > 1)
+        {
+            if (call.Next().Is("count"u8) && DecimalInteger.TryParse(call.Next(), out long given))
+            {
+                count = Math.Min(given, MostCount);
+            }
+        }
+
+        return count > DefaultCount && call.TryOpenStream(key, out StreamEdit stream)
+            ? Math.Min(count * AttemptsOfEach, stream.View.AllOf(StreamPart.Pending).Count) * StreamCalls.ChangesPerDelivery
+            : 0;
+    }
+
     private static ApplyStatus ReadAutoClaim(ref CallContext call, scoped ref Claimant claim, out StreamId start, out long count)
     {
         (start, count) = (default, DefaultCount);
@@ -181,7 +198,7 @@ internal static class ClaimFunctions
         return status == ApplyStatus.Applied && claim.Consumer.Length > StreamItem.MaxNameBytes ? call.RefuseLongName() : status;
     }
 
-    private ref struct Claimant(ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, ulong nowMs, bool followsRedis8)
+    private ref struct Claimant(ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, ulong nowMs, bool followsRedis8, WorkMeter meter)
     {
         public long LeastIdleMs;
 
@@ -205,6 +222,7 @@ internal static class ClaimFunctions
 
         public Verdict Try(StreamEdit stream, StreamId id)
         {
+            meter.Add(StreamCalls.ChangesPerDelivery * WorkMeter.TreeSteps);
             var claimed = new StreamItem { Part = StreamPart.Pending, Group = Group, Id = id, Consumer = Consumer, TimeMs = DeliveredMs };
             if (!stream.View.TryGetEntry(id, out StreamItem entry))
             {
@@ -234,20 +252,26 @@ internal static class ClaimFunctions
             return Verdict.Claimed;
         }
 
-        /// <summary>The budget that would be left after claiming up to so many of these entries.</summary>
-        public readonly long DryRun(StreamView stream, List<StreamId> ids, long count)
+        /// <summary>The budget that would be left after claiming up to so many of these entries, less the IDs that come alone.</summary>
+        public readonly long DryRun(StreamView stream, List<StreamId> candidates, long count)
         {
-            long budget = _budget;
-            for (int i = 0; i < ids.Count && count > 0 && !ShowsIdsAlone; i++)
+            (long budget, long ids) = (_budget, 0);
+            for (int i = 0; i < candidates.Count && count > 0; i++)
             {
-                bool isPending = stream.TryGetPending(Group, ids[i], out StreamItem pending);
-                if (IsClaimable(isPending, pending) && stream.TryGetEntry(ids[i], out StreamItem entry))
+                meter.Add(2 * WorkMeter.TreeSteps);
+                bool isPending = stream.TryGetPending(Group, candidates[i], out StreamItem pending);
+                bool exists = stream.TryGetEntry(candidates[i], out StreamItem entry);
+                if (!(exists ? IsClaimable(isPending, pending) : isPending))
                 {
-                    count -= StreamCalls.TryAfford(entry, ref budget) ? 1 : 0;
+                    continue;
                 }
+
+                bool showsEntry = exists && !ShowsIdsAlone;
+                ids += showsEntry ? 0 : 1;
+                count -= !showsEntry || StreamCalls.TryAfford(entry, ref budget) ? 1 : 0;
             }
 
-            return budget;
+            return budget - (ids * StreamCalls.ResultBytesOfEntry);
         }
 
         public readonly void NoteAttempt(StreamEdit stream)
@@ -264,6 +288,7 @@ internal static class ClaimFunctions
             result.Array(_claimed.Count);
             foreach (StreamId id in _claimed)
             {
+                meter.Add(WorkMeter.TreeSteps);
                 if (!ShowsIdsAlone && stream.TryGetEntry(id, out StreamItem entry))
                 {
                     result.Entry(entry);

@@ -12,10 +12,13 @@ internal static class ReadFunctions
     // No waiter is woken when an entry becomes claimable, so CLAIM polls: at this interval, plus 1 ms for each 100 pending entries.
     private const int ClaimPollMs = 200;
 
+    // A read with such a COUNT is short, however long its stream is.
+    private const int SmallCount = 1000;
+
     public static FunctionImplementation[] All { get; } =
     [
         new(Function.XRead, static (ref call) => Read(ref call, hasGroup: false)),
-        new(Function.XReadGroup, static (ref call) => Read(ref call, hasGroup: true)) { Effort = new WriteEffort(EstimateClaim) },
+        new(Function.XReadGroup, static (ref call) => Read(ref call, hasGroup: true)) { Effort = new WriteEffort(EstimateGroupRead) },
         new(Function.XPeek, Peek),
     ];
 
@@ -27,7 +30,12 @@ internal static class ReadFunctions
             call.NextKey();
         }
 
-        var reader = new Reader { HasGroup = hasGroup, Group = hasGroup ? call.Next() : default, Consumer = hasGroup ? call.Next() : default };
+        var reader = new Reader(call.Meter)
+        {
+            HasGroup = hasGroup,
+            Group = hasGroup ? call.Next() : default,
+            Consumer = hasGroup ? call.Next() : default,
+        };
         if (!DecimalInteger.TryParse(call.Next(), out long count) || call.Next() is not [var options, .. var claim]
             || !(claim.IsEmpty || (hasGroup && call.FollowsRedis8 && claim.Length == sizeof(long))) || call.ArgumentsLeft != keys.KeysLeft)
         {
@@ -36,7 +44,7 @@ internal static class ReadFunctions
 
         reader.MinIdleMs = claim.IsEmpty ? null : BinaryPrimitives.ReadInt64LittleEndian(claim);
         reader.Options = (StreamReadOptions)options;
-        reader.Count = Math.Min(count > 0 ? count : long.MaxValue, hasGroup ? StreamCalls.MostDelivered : long.MaxValue);
+        reader.Count = Math.Min(count > 0 ? count : long.MaxValue, hasGroup ? call.MaxDelivered() : long.MaxValue);
         ApplyStatus status = reader.Consumer.Length > StreamItem.MaxNameBytes ? call.RefuseLongName() : Check(reader, keys, ids: call);
         if (status != ApplyStatus.Applied)
         {
@@ -69,22 +77,34 @@ internal static class ReadFunctions
         return status;
     }
 
-    // Only CLAIM can take long: it scans the pending entries.
-    private static long EstimateClaim(CallContext call)
+    // CLAIM also scans the pending entries.
+    private static long EstimateGroupRead(CallContext call)
     {
         CallContext keys = call;
-        for (int skipped = call.KeysLeft + 3; skipped > 0; skipped--)
+        while (call.KeysLeft > 0)
         {
-            call.Next();
+            call.NextKey();
         }
 
-        long pending = 0;
-        for (bool claims = call.Next().Length > 1; claims && keys.KeysLeft > 0;)
+        ReadOnlySpan<byte> group = call.Next();
+        call.Next();
+        long count = DecimalInteger.TryParse(call.Next(), out long given) && given > 0 ? given : long.MaxValue;
+        bool claims = call.Next().Length > 1;
+        bool mayBeLong = claims || count > SmallCount / Math.Max(keys.KeysLeft, 1);
+        long effort = 0;
+        while (mayBeLong && keys.KeysLeft > 0 && call.ArgumentsLeft > 0)
         {
-            pending += keys.TryOpenStream(keys.NextKey(), out StreamEdit stream) ? stream.View.AllOf(StreamPart.Pending).Count : 0;
+            bool readsNew = call.Next() is [(byte)'>'];
+            if (keys.TryOpenStream(keys.NextKey(), out StreamEdit stream))
+            {
+                StreamView view = stream.View;
+                long pending = claims || !readsNew ? view.AllOf(StreamPart.Pending).Count : 0;
+                long undelivered = readsNew ? view.EntriesAfter(LastDelivered(view, group).Id).Count : 0;
+                effort += (Math.Min(count, pending + undelivered) * StreamCalls.ChangesPerDelivery) + (claims ? pending : 0);
+            }
         }
 
-        return pending;
+        return effort;
     }
 
     private static ApplyStatus Check(scoped in Reader reader, CallContext keys, CallContext ids)
@@ -127,7 +147,7 @@ internal static class ReadFunctions
     {
         CallKey key = call.NextKey();
         ReadOnlySpan<byte> id = call.Next();
-        var reader = new Reader { HasGroup = call.ArgumentsLeft > 0, Group = call.ArgumentsLeft > 0 ? call.Next() : default };
+        var reader = new Reader(call.Meter) { HasGroup = call.ArgumentsLeft > 0, Group = call.ArgumentsLeft > 0 ? call.Next() : default };
         ApplyStatus status = reader.Open(call, key, id, out StreamEdit? stream, out StreamId? after);
         if (status != ApplyStatus.Applied)
         {
@@ -164,7 +184,7 @@ internal static class ReadFunctions
         return found with { Group = group };
     }
 
-    private ref struct Reader()
+    private ref struct Reader(WorkMeter meter)
     {
         private long _budget = StreamCalls.MostShownBytes;
 
@@ -304,6 +324,7 @@ internal static class ReadFunctions
             call.Result.Array(idle.Count + (int)fresh.Count);
             foreach (StreamId id in idle)
             {
+                meter.Add(StreamCalls.ChangesPerDelivery * WorkMeter.TreeSteps);
                 _ = stream.View.TryGetEntry(id, out StreamItem entry);
                 _ = stream.View.TryGetPending(Group, id, out StreamItem pending);
                 call.Result.Entry(entry, parts: 4);
@@ -327,6 +348,7 @@ internal static class ReadFunctions
             while (count < ids.Count
                 && StreamCalls.TryAfford(stream.TryGetEntry(ids[count], out StreamItem next) ? next : default, ref _budget))
             {
+                meter.Add(WorkMeter.TreeSteps);
                 count++;
             }
 
@@ -376,6 +398,7 @@ internal static class ReadFunctions
                 group = group with { Id = id, Count = read };
                 if (needsAck)
                 {
+                    meter.Add(StreamCalls.ChangesPerDelivery * WorkMeter.TreeSteps);
                     stream.Put(Delivery(call, id, deliveries: 1));
                 }
             }
@@ -391,6 +414,7 @@ internal static class ReadFunctions
             call.Result.Array(ids.Count);
             foreach (StreamId id in ids)
             {
+                meter.Add(StreamCalls.ChangesPerDelivery * WorkMeter.TreeSteps);
                 if (stream.View.TryGetEntry(id, out StreamItem entry) && stream.View.TryGetPending(Group, id, out StreamItem pending))
                 {
                     call.Result.Entry(entry);

@@ -15,15 +15,21 @@ internal static class StreamCalls
     /// <summary>How many times its stored size an entry takes in a result, at most.</summary>
     private const int MaxResultGrowth = 8;
 
-    /// <summary>The most pending entries that one read or claim makes or looks at. Part of what the log means: never changes.</summary>
-    public const int MostDelivered = 10_000;
+    /// <summary>How many changes of a tree it takes to deliver an entry, for <see cref="WriteEffort"/>.</summary>
+    public const int ChangesPerDelivery = 4;
+
+    /// <summary>What an entry takes in a result besides its fields, at most.</summary>
+    public const int ResultBytesOfEntry = 64;
+
+    private const int MaxSmallDelivered = 10_000;
 
     // Of an ID or a name, as much as Redis reads or shows.
     private const int LongestId = 127;
     private const int LongestShown = 4096;
 
-    // What an entry takes in a result besides its fields, at most.
-    private const int ResultBytesOfEntry = 64;
+    /// <summary>The most entries that one read or claim examines: more can't fit into its result. Replicas must agree on it.</summary>
+    public static int MaxDelivered(this in CallContext call) =>
+        call.HasLevel(FeatureLevels.LargerCalls) ? MostShownBytes / ResultBytesOfEntry : MaxSmallDelivered;
 
     /// <summary>As <see cref="CallContext.TryOpenList"/>, a stream.</summary>
     public static bool TryOpenStream(this in CallContext call, in CallKey key, out StreamEdit stream) => call.TryOpen(key, KeyType.Stream, out stream);

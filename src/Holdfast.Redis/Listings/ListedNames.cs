@@ -4,9 +4,10 @@ using System.Buffers.Binary;
 namespace Holdfast.Redis;
 
 /// <summary>Builds the payload of a listing's result: a length (u16) and the bytes of each name, without its database's prefix.</summary>
-public sealed class ListedNames
+/// <param name="capacity">The expected length of the payload.</param>
+public sealed class ListedNames(int capacity = 0)
 {
-    private readonly ArrayBufferWriter<byte> _payload = new();
+    private readonly ArrayBufferWriter<byte> _payload = capacity > 0 ? new(capacity) : new();
 
     /// <summary>How many names it has.</summary>
     public int Count { get; private set; }
@@ -34,6 +35,13 @@ public sealed class ListedNames
         name.CopyTo(room[sizeof(ushort)..]);
         _payload.Advance(sizeof(ushort) + name.Length);
         Count++;
+    }
+
+    /// <summary>Removes all names.</summary>
+    public void Clear()
+    {
+        _payload.ResetWrittenCount();
+        Count = 0;
     }
 
     /// <summary>Whether the names are more than a KEYS may return.</summary>

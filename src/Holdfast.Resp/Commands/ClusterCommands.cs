@@ -136,7 +136,7 @@ internal static class ClusterCommands
         }
         else
         {
-            AskSlot(session, (int)slot, Math.Min(count, session.Options.MaxKeysReply), countOnly: false);
+            AskSlot(session, (int)slot, Math.Min(count, session.Options.MaxPageKeys), countOnly: false);
         }
     }
 

@@ -80,7 +80,7 @@ internal static class KeyCommands
     public static ListingQuery KeysQuery(RespSession session, ReadOnlySpan<byte> pattern) => new(ListingKind.Keys, session.Database)
     {
         Pattern = pattern.ToArray(),
-        MaxKeys = session.Options.MaxKeysReply,
+        MaxKeys = session.Options.MaxListedKeys,
         MaxBytes = session.Options.MaxGatheredBytes,
         Readable = session.Access.ReadablePatterns,
     };
@@ -126,7 +126,7 @@ internal static class KeyCommands
         }
 
         int partitions = session.Server.Gate.PartitionCount;
-        int maxKeys = (int)Math.Min(count, session.Options.MaxKeysReply);
+        int maxKeys = (int)Math.Min(count, session.Options.MaxPageKeys);
         int first = cursor > 0 && session.Moment is not { IsEmptied: true }
             ? PartitionCursor.Partition(cursor, partitions)
             : session.NextCovered(0, Operation.Scan);

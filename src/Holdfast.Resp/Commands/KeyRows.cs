@@ -44,7 +44,7 @@ internal static class KeyRows
             Group = "generic",
             Since = "1.0.0",
             Summary = "Find all keys matching the given pattern",
-            Limits = "fails if more than 100,000 keys match: use SCAN",
+            Limits = "fails if the names of the matching keys exceed 256 MiB, or less on a small node: use SCAN",
             Trial = KeysTrial.Start,
             Complexity = "O(N) with N being the number of keys that begin with the pattern's literal prefix",
             Tips = ["request_policy:all_shards", "nondeterministic_output_order"],

@@ -13,6 +13,12 @@ internal static class StreamCommands
     /// <summary>A result names each stream besides about 16 MiB of entries. With longer names, each stream is read separately.</summary>
     private const int MaxNameBytesOfCall = 8 << 20;
 
+    /// <summary>About the largest result of a read.</summary>
+    private const int MaxResultBytes = 16 << 20;
+
+    /// <summary>The highest COUNT of XREADGROUP on a node that can't buffer such a result. A refusal would never end a backlog.</summary>
+    private const int MaxCountOnSmallNode = 10_000;
+
     private const string Syntax = "ERR syntax error";
 
     private static readonly CommandHandler TrimOnce = FunctionCommands.Of(Function.XTrim);
@@ -53,6 +59,11 @@ internal static class StreamCommands
             error = at == command.Count ? Syntax
                 : IsOption(command, at, "block"u8, arguments: 1) ? ReadTimeout(command, ++at, out milliseconds)
                 : ReadOption(command, ref at, hasGroup, ref query);
+        }
+
+        if (hasGroup && session.Server.Budget.MaxReplyBytes < MaxResultBytes && query.Count is 0 or > MaxCountOnSmallNode)
+        {
+            query = query with { Count = MaxCountOnSmallNode };
         }
 
         // A script never blocks.

@@ -85,7 +85,7 @@ internal static class StreamGroupRows
             Group = "stream",
             Since = "5.0.0",
             Summary = "Read stream entries as a consumer of a group, optionally blocking until entries arrive",
-            Limits = "returns at most 10,000 entries per stream per call",
+            Limits = "returns at most about 16 MiB of entries per call",
             Complexity = "O(M*log(N)) for M entries",
         },
         new(Function.XAck, CommandTraits.Fast)

@@ -148,7 +148,6 @@ internal static class StringRows
             Group = "string",
             Since = "7.0.0",
             Summary = "Find longest common substring",
-            Limits = "the product of the two lengths must not exceed 16,777,216",
             Complexity = "O(N*M) where N and M are the lengths of s1 and s2, respectively",
         },
         new("mget", -2, CommandTraits.ReadOnly | CommandTraits.Fast, MultiKeyCommands.MGet)

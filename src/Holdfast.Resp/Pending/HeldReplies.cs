@@ -9,6 +9,9 @@ internal readonly record struct HeldReply(HeldChunk? Chunk, int Offset, int Leng
 {
     /// <summary>The reply's bytes.</summary>
     public ReadOnlySpan<byte> Bytes => Chunk is null ? default : Chunk.Bytes.AsSpan(Offset, Length);
+
+    /// <summary>The same bytes. They outlast the release only if they came from <see cref="HeldReplies.Keep"/>.</summary>
+    public ReadOnlyMemory<byte> Memory => Chunk is null ? default : Chunk.Bytes.AsMemory(Offset, Length);
 }
 
 /// <summary>A block of memory that several held replies share; free again when the last of them went out.</summary>
@@ -17,7 +20,7 @@ internal sealed class HeldChunk
     /// <summary>The memory, from the pool.</summary>
     public byte[] Bytes = [];
 
-    /// <summary>Whether the memory is one of the <see cref="SharedArrays"/> instead, and holds a single reply.</summary>
+    /// <summary>Whether the memory never changes and is not from the pool. It then holds a single reply.</summary>
     public bool IsShared;
 
     /// <summary>The bytes in use, from the first.</summary>

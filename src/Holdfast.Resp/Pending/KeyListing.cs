@@ -19,7 +19,10 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
     private readonly byte[] _start = query.Prefix;
     private readonly byte[] _end = KeyRange.EndOfPrefix(query.Prefix);
     private readonly GlobMatcher _matcher = new(query.Pattern, Limits.MaxKeyBytes);
-    private readonly List<HeldReply> _keys = [];
+    private readonly ListedNames _matches = new();
+
+    // The matches of each page, which count in the budget for replies.
+    private readonly List<HeldReply> _pages = [];
     private readonly Queue<int> _partitions = new();
     private List<int> _covered = [];
     private long _bytes;
@@ -48,16 +51,16 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
     /// <inheritdoc/>
     protected override void ReleaseRead(HeldReplies held)
     {
-        foreach (HeldReply key in _keys)
+        foreach (HeldReply page in _pages)
         {
-            held.Release(key);
+            held.Release(page);
         }
     }
 
     /// <inheritdoc/>
     protected override void Restart(RespSession session)
     {
-        _keys.Clear();
+        _pages.Clear();
         _partitions.Clear();
         (_bytes, _count) = (0, 0);
         Start(session, _covered);
@@ -77,8 +80,14 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
             if (KeyDatabase.Of(item.Key) == Query.Database && _matcher.Matches(name) && session.MayRead(name)
                 && Moment?.Has(item.Key) != false)
             {
-                Keep(session, name);
+                Keep(name);
             }
+        }
+
+        if (_matches.Count > 0)
+        {
+            _pages.Add(session.Replies.HoldInPlace(_matches.Payload.ToArray()));
+            _matches.Clear();
         }
 
         if (!Failed && (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
@@ -95,19 +104,15 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
     /// <inheritdoc/>
     protected override void WriteRead(RespWriter writer)
     {
-        writer.Array(_keys.Count + Added.Count);
-        foreach (HeldReply key in _keys)
-        {
-            writer.Bulk(key.Bytes);
-        }
-
+        writer.Array(_count + Added.Count);
+        ListingReply.WritePages(writer, [.. _pages.Select(static page => page.Memory)]);
         foreach (byte[] key in Added)
         {
             writer.Bulk(key);
         }
     }
 
-    private void Keep(RespSession session, ReadOnlySpan<byte> key)
+    private void Keep(ReadOnlySpan<byte> key)
     {
         _bytes += key.Length;
         if (_count++ + Added.Count >= Query.MaxKeys || _bytes > Query.MaxBytes)
@@ -116,7 +121,7 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
         }
         else if (!IsTrial)
         {
-            _keys.Add(session.Hold(key));
+            _matches.Add(key);
         }
     }
 

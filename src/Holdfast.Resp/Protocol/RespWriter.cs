@@ -33,6 +33,18 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool resp3, Erro
         return true;
     }
 
+    /// <summary>The same for a source of so many bytes that never changes.</summary>
+    public bool TryWriteLater(int sourceBytes, Func<ReplyParts, IEnumerable<ReadOnlyMemory<byte>>> encode)
+    {
+        if (sourceBytes < SharedArrays.MinBytes || output is not IDirectWriter direct)
+        {
+            return false;
+        }
+
+        direct.WriteLater(encode(new ReplyParts(resp3)), sourceBytes);
+        return true;
+    }
+
     /// <summary>Begins a bulk string, whose bytes and line end the caller adds.</summary>
     public void BeginBulk(int length) => Number((byte)'$', length);
 

@@ -7,8 +7,17 @@ namespace Holdfast.Resp;
 /// <summary>The bounds of a session. The defaults suit a node that serves many connections.</summary>
 public sealed record RespOptions
 {
-    /// <summary>The most keys that KEYS answers with; above, it refuses and names SCAN.</summary>
-    public int MaxKeysReply { get; init; } = 100_000;
+    /// <summary>The room that a key gets in a reply at least, so that the headers of short names can't multiply its size.</summary>
+    private const int MinBytesPerKey = 16;
+
+    /// <summary>The operator's limit for the keys in one reply; null if only the reply's size is limited.</summary>
+    public int? MaxKeysReply { get; init; }
+
+    /// <summary>The most keys that KEYS returns. Above that it fails, and recommends SCAN.</summary>
+    public int MaxListedKeys => MaxKeysReply ?? int.CreateSaturating(MaxGatheredBytes / MinBytesPerKey);
+
+    /// <summary>The highest count of SCAN and CLUSTER GETKEYSINSLOT. A higher one is lowered to it.</summary>
+    public int MaxPageKeys => MaxKeysReply ?? 100_000;
 
     /// <summary>The most commands of one connection that wait for the engine before its input is paused.</summary>
     public int MaxPendingCommands { get; init; } = 1024;

@@ -232,6 +232,9 @@ internal sealed class ReplyQueue(SessionContext context)
         return _held.End();
     }
 
+    /// <summary>As <see cref="Hold"/>, without a copy. The array must never change.</summary>
+    public HeldReply HoldInPlace(byte[] bytes) => _held.Keep(bytes);
+
     /// <summary>Releases the bytes that a command holds, because it starts again.</summary>
     public void ReleaseHeldBy(GatheredReply reply) => reply.Release(_held);
 

@@ -45,7 +45,7 @@ internal static class SettingsReport
         ("idle-poll", options.IdlePoll),
         ("maxclients", options.MaxClients),
         ("max-buffer-memory", NodeBudget.BytesOf(options)),
-            ("max-keys-reply", options.MaxKeysReply),
+        ("max-keys-reply", options.MaxKeysReply),
     ];
 
     private static (string, object?)[] OfNode(ServerOptions options) =>

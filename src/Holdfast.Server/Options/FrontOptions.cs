@@ -76,8 +76,8 @@ public record FrontOptions
     /// <summary>Host names that HTTP requests may carry besides loopback and the advertised one.</summary>
     public IReadOnlyList<string> AllowedHosts { get; init; } = [];
 
-    /// <summary>The most keys that the Redis command KEYS answers with.</summary>
-    public int MaxKeysReply { get; init; } = 100_000;
+    /// <summary>The most keys that the Redis command KEYS returns; null if only the size of its reply is limited.</summary>
+    public int? MaxKeysReply { get; init; }
 
     /// <summary>The smallest <see cref="MaxBufferBytes"/>. It admits requests of 2 MiB.</summary>
     public const long MinBufferBytes = 16 << 20;

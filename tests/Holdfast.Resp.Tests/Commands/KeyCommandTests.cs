@@ -81,6 +81,18 @@ public sealed class KeyCommandTests : IDisposable
     }
 
     [Fact]
+    public void Keys_is_limited_by_the_size_of_a_reply_by_default()
+    {
+        using FakeConnection client = _node.Connect(new RespOptions { MaxGatheredBytes = 160 });
+        Fill([.. Enumerable.Range(0, 10).Select(i => $"k{i}"), new string('x', 161)]);
+
+        Assert.Equal(10, Elements(client.Call("KEYS", "k*")).Length);
+        Assert.Contains("limited to 10 keys and 160 bytes", client.Call("KEYS", "x*"), StringComparison.Ordinal);
+        Fill("k10");
+        Assert.Contains("limited to 10 keys and 160 bytes", client.Call("KEYS", "k*"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Keys_refuses_more_keys_than_its_limit_and_names_scan()
     {
         using FakeConnection client = _node.Connect(new RespOptions { MaxKeysReply = 10 });

@@ -78,7 +78,7 @@ public sealed class SortCommandTests
     [InlineData("DESC LIMIT 0 2 GET w_*", "*2\r\n$1\r\n1\r\n$1\r\n2\r\n")]
     public void Without_sorting_it_reads_only_the_elements_that_it_returns(string options, string reply)
     {
-        // All elements would exceed the limit of a direct SORT, and this memory limit.
+        // All elements would exceed this memory limit.
         using FakeConnection client = new FakeNode(scriptLimits: new ScriptLimits { MemoryBytes = 100_000 }).Connect();
         client.Call("MSET", "w_a", "1", "w_b", "2");
         foreach (string[] elements in Enumerable.Repeat("b", SortedElements.MaxCount).Append("a").Chunk(50_000))

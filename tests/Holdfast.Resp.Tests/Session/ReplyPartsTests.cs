@@ -4,6 +4,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts;
@@ -71,6 +72,34 @@ public sealed class ReplyPartsTests
         new RespWriter(inParts, resp3: false).Encoded(reply);
         Assert.InRange(inParts.LongestPart, 1, ChunkedBuffer.ChunkBytes);
         Assert.True(Ascii.Equals(inParts.Bytes.WrittenSpan, expected));
+    }
+
+    [Fact]
+    public void A_huge_list_of_keys_has_the_same_text_when_it_is_encoded_in_parts()
+    {
+        var names = new ListedNames(SharedArrays.MinBytes + (1 << 20));
+        byte[] name = new byte[1_000];
+        for (; names.Bytes < SharedArrays.MinBytes; name[0]++)
+        {
+            names.Add(name);
+        }
+
+        byte[] shared = names.Payload.ToArray();
+        SharedArrays.Add(shared);
+        int split = 7 * (sizeof(ushort) + name.Length);
+        (Output atOnce, Output ofTransaction, Output ofPages) = (new(), new(), new());
+
+        new ListingReply(ListingKind.Keys).Write(new RespWriter(atOnce, resp3: false), names.Count, names.Payload);
+        new ListingReply(ListingKind.Keys).Write(new RespWriter(ofTransaction, resp3: false), names.Count, shared);
+        new RespWriter(ofPages, resp3: false).Array(names.Count);
+        ListingReply.WritePages(new RespWriter(ofPages, resp3: false), [shared.AsMemory(..split), shared.AsMemory(split..)]);
+
+        Assert.Equal(0, atOnce.LongestPart);
+        Assert.All([ofTransaction, ofPages], inParts =>
+        {
+            Assert.InRange(inParts.LongestPart, 1, 2 * ReplyParts.PartBytes);
+            Assert.True(atOnce.Bytes.WrittenSpan.SequenceEqual(inParts.Bytes.WrittenSpan));
+        });
     }
 
     private sealed class Output : IDirectWriter

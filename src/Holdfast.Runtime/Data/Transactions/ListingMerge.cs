@@ -55,7 +55,7 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
             }
         }
 
-        var names = new ListedNames();
+        var names = new ListedNames(Shares.Sum(static share => share.Item.Length));
         long number = query.Kind switch
         {
             ListingKind.Count => Shares.Sum(static share => ItemOf(share.Item).Number) + draft.Difference,

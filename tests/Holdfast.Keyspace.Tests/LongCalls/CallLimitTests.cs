@@ -1,0 +1,141 @@
+using System.Buffers;
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Keyspace.Tests.Support;
+using Holdfast.Primitives;
+using static Holdfast.Keyspace.Tests.LongCalls.BulkScript;
+
+namespace Holdfast.Keyspace.Tests.LongCalls;
+
+/// <summary>The limits that <see cref="FeatureLevels.LargerCalls"/> raises.</summary>
+public sealed class CallLimitTests : IDisposable
+{
+    private const string NeedsMemory = "the command needs too much working memory";
+
+    private readonly KeyspaceArena _arena = new();
+    private readonly KeyspaceState _keyspace;
+    private int _slices;
+
+    public CallLimitTests()
+    {
+        _keyspace = new KeyspaceState(_arena, Collect.NoHistory with { SliceSteps = 50_000 });
+        Apply(Command.Level(FeatureLevels.LargerCalls - 1));
+    }
+
+    public void Dispose()
+    {
+        _keyspace.Dispose();
+        _arena.Dispose();
+    }
+
+    [Fact]
+    public void Many_elements_are_sorted_only_where_that_can_pause()
+    {
+        foreach (int[] part in Enumerable.Range(0, SortedElements.MaxCount + 1).Chunk(50_000))
+        {
+            Apply(Call(Function.RPush, 1, ["l", .. part.Cast<object>()]));
+        }
+
+        Command store = Call(Function.SortStore, 2, "l", "d", "DESC", "LIMIT", 0, 1);
+        Assert.Equal(SortedElements.TooMany, Apply(store));
+        Apply(Command.Level(FeatureLevels.LargerCalls));
+
+        Command query = Call(Function.Sort, 1, "l");
+        Assert.False(_keyspace.Calls.TryQuery(query.Value, query.Slots, nowMs: 0, out _, out _));
+        _keyspace.Calls.Query(query.Value, query.Slots, out ReadOnlySpan<byte> withoutPauses);
+        Assert.Equal(SortedElements.TooMany, Encoding.ASCII.GetString(withoutPauses));
+
+        Command page = Call(Function.Sort, 1, "l", "BY", "nosort", "LIMIT", 199_999, 5);
+        Assert.Equal(ApplyStatus.Applied, _keyspace.Calls.Query(page.Value, page.Slots, out _));
+        Assert.Equal("199999 200000", Apply(page));
+
+        var batch = new StoredBatch(BatchMode.Sequential);
+        batch.Add(Call(Function.RPush, 1, "l", -1));
+        batch.Add(store);
+        ApplyResult result = default;
+        _keyspace.Apply(Stored(batch.ToCommand()), ref result, new ArrayBufferWriter<byte>());
+        Assert.Equal(ApplyStatus.LimitExceeded, result.Status);
+
+        Assert.Equal("1", Apply(store));
+        Assert.InRange(_slices, 100, 1_000);
+        Assert.Equal("200000", Apply(Call(Function.LIndex, 1, "d", 0)));
+    }
+
+    [Fact]
+    public void A_small_replica_limits_the_memory_of_a_sort()
+    {
+        Apply(Command.Level(FeatureLevels.LargerCalls));
+        Apply(Call(Function.RPush, 1, ["l", .. Enumerable.Repeat<object>(new byte[1 << 20], 9)]));
+        Command store = Call(Function.SortStore, 2, "l", "d", "ALPHA", "LIMIT", 0, 1);
+
+        Assert.Equal(NeedsMemory, Apply(store with { ResultLimit = 4 << 20 }));
+        Assert.Equal("1", Apply(store with { ResultLimit = 5 << 20 }));
+    }
+
+    [Fact]
+    public void Strings_are_compared_up_to_the_limit_of_Redis_if_the_memory_allows_it()
+    {
+        Apply(Command.Put(default, "a"u8, new byte[8 << 10]));
+        Apply(Command.Put(default, "b"u8, new byte[16 << 10]));
+        Command compare = Call(Function.Lcs, 2, "a", "b", "LEN");
+        Assert.StartsWith("the strings are too long", Apply(compare), StringComparison.Ordinal);
+
+        Apply(Command.Level(FeatureLevels.LargerCalls));
+        Assert.Equal("8192", Apply(compare));
+        Assert.Equal(NeedsMemory, Apply(compare with { ResultLimit = 4 << 20 }));
+        Assert.StartsWith("the strings are too long", Apply(Call(Function.Lcs, 2, "b", "b")), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.LargerCalls - 1, 10_000)]
+    [InlineData(FeatureLevels.LargerCalls, 10_100)]
+    public void A_backlog_is_delivered_and_claimed_in_slices(uint level, int entries)
+    {
+        Apply(Command.Level(level));
+        for (int id = 1; id <= 10_100; id++)
+        {
+            Apply(Call(Function.XAdd, 1, "s", id, "a", "b"));
+        }
+
+        Apply(Call(Function.XGroupCreate, 1, "s", "g", 0));
+        Command claim = Call(Function.XAutoClaim, 1, "s", "g", "other", 0, 0, "COUNT", 1_000_000, "JUSTID");
+
+        Assert.EndsWith($" {entries}-0 a b", Apply(Call(Function.XReadGroup, 1, "s", "g", "c", 0, "\0", ">")), StringComparison.Ordinal);
+        Assert.InRange(_slices, 10, 100);
+        Assert.EndsWith($" {entries}-0", Apply(claim), StringComparison.Ordinal);
+        Assert.InRange(_slices, 10, 100);
+        if (level == FeatureLevels.LargerCalls)
+        {
+            Assert.Contains("buffer limit of 100000 bytes", Apply(claim with { ResultLimit = 100_000 }), StringComparison.Ordinal);
+        }
+    }
+
+    // Returns the error, or the strings and integers of the result.
+    private string Apply(in Command command)
+    {
+        byte[] stored = Stored(command);
+        _slices = 0;
+        for (bool isRunning = _keyspace.Lookahead.Begin(stored); isRunning; _slices++)
+        {
+            isRunning = !_keyspace.Lookahead.Step();
+        }
+
+        ApplyResult result = default;
+        _keyspace.Apply(stored, ref result, new ArrayBufferWriter<byte>());
+        if (result.Status != ApplyStatus.Applied)
+        {
+            return Encoding.ASCII.GetString(result.Payload);
+        }
+
+        List<string> words = [];
+        for (var reader = new ResultReader(result.Payload); reader.TryRead(out ResultNode node);)
+        {
+            if (node.Kind is ResultKind.Bytes or ResultKind.Integer)
+            {
+                words.Add(node.Kind == ResultKind.Bytes ? Encoding.ASCII.GetString(node.Bytes) : $"{node.Number}");
+            }
+        }
+
+        return string.Join(' ', words);
+    }
+}
