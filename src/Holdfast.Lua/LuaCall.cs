@@ -84,8 +84,6 @@ public readonly ref struct LuaCall
 
     internal double CheckNumber(int i) => Thread.TryNumber(this[i], out var number) ? number : throw WrongType(i, "number");
 
-    internal double NumberOr(int i, double otherwise) => this[i].IsNil ? otherwise : CheckNumber(i);
-
     /// <summary>An argument as C casts a double to an integer.</summary>
     internal int Integer(int i) => (int)ToLong(CheckNumber(i));
 

@@ -145,14 +145,6 @@ internal class MapEdit : CollectionEdit
         return field;
     }
 
-    /// <summary>Where a scan goes on that has seen all fields with lower hashes; a small collection is seen at once.</summary>
-    public long IndexOfHash(uint hash)
-    {
-        Span<byte> beginning = stackalloc byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32BigEndian(beginning, hash);
-        return IsSorted ? Items.Find(beginning, isBeginning: true, out _) : 0;
-    }
-
     /// <summary>The hash in an item, by which scans go on.</summary>
     public static uint HashOf(ReadOnlySpan<byte> item) => BinaryPrimitives.ReadUInt32BigEndian(item);
 

@@ -19,9 +19,6 @@ internal readonly record struct FairShare(long Numerator, long Denominator)
     /// <summary>No node holds more.</summary>
     public int Most => RoundUp(Numerator * TolerancePercent, Denominator * Percent);
 
-    /// <summary>The same share of something that is so many times rarer.</summary>
-    public FairShare DividedBy(int number) => new(Numerator, Denominator * number);
-
     /// <summary>How full a node with so many replicas is, in millionths of its share.</summary>
     public long Fullness(int replicas) => replicas * Denominator * 1_000_000 / Numerator;
 
