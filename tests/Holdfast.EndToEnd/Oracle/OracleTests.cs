@@ -31,6 +31,7 @@ public sealed class OracleTests(ITestOutputHelper output)
 
     [NewerRedisTheory]
     [InlineData(3, 1, "partition", "401-440")]
+    [LongRunData(5, 2, "strict", "501-540")]
     public async Task A_cluster_behaves_as_one_Redis_server_while_nodes_crash_and_pause(int nodes, int engines, string order, string seeds)
     {
         await using Cluster cluster = await StartAsync(nodes, engines, order);
