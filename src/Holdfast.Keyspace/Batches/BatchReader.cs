@@ -18,14 +18,14 @@ public static class BatchReader
     /// Whether a key of a batch may have changed after a revision. A key that was created and deleted again has changed, and so has one
     /// that is past its deadline but not removed yet.
     /// </summary>
-    public static bool HasChanged(KeyspaceState keyspace, in Command batch, Revision since)
+    public static bool HasChanged(KeyspaceState keyspace, in Command batch, Revision since, Func<ReadOnlySpan<byte>, Slot> slotOf)
     {
         if (since > keyspace.Revision)
         {
             return true;
         }
 
-        var search = new Search(keyspace, since);
+        var search = new Search(keyspace, since, slotOf);
         StoredNames.VisitAll(batch.Value, ref search);
         if (search.HasChanged || search.Absent is null)
         {
@@ -36,7 +36,7 @@ public static class BatchReader
         return search.HasChanged || scan.More || scan.HasGap;
     }
 
-    private struct Search(KeyspaceState keyspace, Revision since) : INameVisitor, IChangeVisitor
+    private struct Search(KeyspaceState keyspace, Revision since, Func<ReadOnlySpan<byte>, Slot> slotOf) : INameVisitor, IChangeVisitor
     {
         public bool HasChanged { get; private set; }
 
@@ -44,7 +44,8 @@ public static class BatchReader
 
         public void Visit(ReadOnlySpan<byte> name, bool isWritten)
         {
-            Record record = keyspace.Table.FindByName(name);
+            // The read has just loaded this key's part of the hash index into the CPU cache. The ordered index is several times slower.
+            Record record = keyspace.Table.Find(slotOf(name), name);
             if (!record.IsNone)
             {
                 HasChanged |= record.Revision > since || record.IsPast(keyspace.TimeMs) || record.HasDueFields(keyspace.TimeMs);

@@ -91,7 +91,7 @@ public sealed class BatchReaderTests : IDisposable
     {
         var batch = new StoredBatch(BatchMode.Sequential);
         batch.Add(Command.Get(Slot, key));
-        return BatchReader.HasChanged(_keyspace, batch.ToCommand(), _since);
+        return BatchReader.HasChanged(_keyspace, batch.ToCommand(), _since, static _ => Slot);
     }
 
     private void Apply(Command command, ulong stampMs = 1_000)
