@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;
 
@@ -10,7 +11,7 @@ internal static class StreamCommands
 {
     private const int MostStreams = 10_000;
 
-    /// <summary>A result names each stream besides about 16 MiB of entries. With longer names, each stream is read separately.</summary>
+    /// <summary>A result names each stream besides about 16 MiB of entries. Longer names need a batch or several calls.</summary>
     private const int MaxNameBytesOfCall = 8 << 20;
 
     /// <summary>About the largest result of a read.</summary>
@@ -80,14 +81,21 @@ internal static class StreamCommands
         else if (session.QueuingInto is not null || (milliseconds is null && !session.HasKeysOverPartitions
             && query.Keys.Sum(static key => key.Length) <= MaxNameBytesOfCall))
         {
-            session.Ask(ReplyShape.Streams, query.ReadAll().ToRequest());
+            session.Ask(ReplyShape.Streams, query.ReadAll(query.Count).ToRequest());
+        }
+        else if (MaxBatchBytesOf(query, command) > Limits.MaxBatchBytes)
+        {
+            session.RefuseOverLimit(Transaction.TooLarge);
         }
         else
         {
-            bool isBatch = !hasGroup && query.Keys.Length > 1 && command.Bytes <= MaxNameBytesOfCall && !session.SplitsKeys(isWrite: false);
-            session.ReadStreams(query, milliseconds, isBatch);
+            session.ReadStreams(query, milliseconds, isBatch: query.Keys.Length > 1 && !session.SplitsKeys(isWrite: hasGroup));
         }
     }
+
+    // Each stream takes up to two operations. An operation names its key twice, and repeats the group and the consumer.
+    private static long MaxBatchBytesOf(StreamQuery query, in RespCommand command) =>
+        (4L * command.Bytes) + (query.Keys.Length * ((4L * Request.HeaderBytes) + (query.Group?.Length ?? 0) + query.Consumer.Length));
 
     // Moves to the option's last argument; gives an error, or null.
     private static string? ReadOption(in RespCommand command, ref int at, bool hasGroup, ref StreamQuery query)

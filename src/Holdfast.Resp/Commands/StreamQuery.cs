@@ -18,7 +18,7 @@ internal sealed record StreamQuery(byte[][] Keys, byte[][] Ids, byte[]? Group, b
     public long? MinIdleMs { get; init; }
 
     /// <summary>The call that reads all streams at one moment.</summary>
-    public CallArguments ReadAll() => Read(Keys, Ids, Count, Options);
+    public CallArguments ReadAll(long count) => Read(Keys, Ids, count, Options);
 
     /// <summary>The call that reads one stream as the client wrote it.</summary>
     public CallArguments Read(int stream) => Read([Keys[stream]], [Ids[stream]], Count, Options);

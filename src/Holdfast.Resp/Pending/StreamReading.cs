@@ -8,8 +8,8 @@ using Holdfast.Resp.Transactions;
 namespace Holdfast.Resp.Pending;
 
 /// <summary>
-/// The reply to an XREAD or XREADGROUP that may block, or has streams in several partitions. Unless it <see cref="IsBatch"/>, it peeks at
-/// each stream, which finds all errors before anything is delivered and costs no write. It then reads those that have entries separately.
+/// The reply to an XREAD or XREADGROUP that may block, or has streams in several partitions. It peeks at the streams first, which finds
+/// errors before anything is delivered and costs no write. An XREAD that <see cref="IsBatch"/> reads them in the same request.
 /// </summary>
 internal sealed class StreamReading : WaitingReply
 {
@@ -27,6 +27,7 @@ internal sealed class StreamReading : WaitingReply
     private bool _mayBlock;
     private bool _isPeeking;
     private int _unanswered;
+    private int _servedStreams;
     private long? _pollMs;
 
     public StreamReading(StreamQuery query, User user)
@@ -41,7 +42,7 @@ internal sealed class StreamReading : WaitingReply
         (_after, _hasEntries, _results) = (new StreamId[query.Keys.Length], new bool[query.Keys.Length], new HeldReply[query.Keys.Length]);
     }
 
-    /// <summary>Whether it reads all streams in one read-only batch, which is atomic. Only for XREAD.</summary>
+    /// <summary>Whether each request is an atomic batch on all streams. Otherwise each stream is read separately.</summary>
     public required bool IsBatch { get; init; }
 
     /// <inheritdoc/>
@@ -50,8 +51,10 @@ internal sealed class StreamReading : WaitingReply
     /// <inheritdoc/>
     protected override long? PollMs => _pollMs;
 
-    // The peeks find the IDs to wait for, at the same moment at which the reads find nothing.
-    private bool BatchHasPeeks => _mayBlock && !HasWaited;
+    // The peeks of an XREAD find the IDs to wait for, at the same moment at which its reads find nothing.
+    private bool PairsPeeksWithReads => _query.Group is null && _mayBlock && !HasWaited;
+
+    private IEnumerable<int> Streams => Enumerable.Range(0, _query.Keys.Length);
 
     private long CountOfWaiter => _query.Count > 0 ? _query.Count : CountAfterWaiting;
 
@@ -60,9 +63,9 @@ internal sealed class StreamReading : WaitingReply
     {
         _mayBlock = milliseconds is not null;
         Arrive(session, milliseconds ?? 0);
-        if (IsBatch)
+        if (IsBatch && _query.Group is null)
         {
-            SendBatch(session);
+            ReadAll(session);
         }
         else
         {
@@ -80,18 +83,18 @@ internal sealed class StreamReading : WaitingReply
     /// <inheritdoc/>
     protected override void UseTurn(RespSession session, int key)
     {
-        if (IsBatch)
-        {
-            SendBatch(session);
-        }
-        else if (_query.MinIdleMs is null)
-        {
-            Read(session, _awaited[key]);
-        }
-        else
+        if (_query.MinIdleMs is not null)
         {
             // With CLAIM most turns are polls, which should not cost a write.
             PeekAll(session);
+        }
+        else if (IsBatch)
+        {
+            ReadAll(session);
+        }
+        else
+        {
+            Read(session, _awaited[key]);
         }
     }
 
@@ -116,31 +119,33 @@ internal sealed class StreamReading : WaitingReply
     /// <inheritdoc/>
     protected override void WriteResult(RespWriter writer)
     {
-        int streams = _results.Count(static result => result.Length > 0);
-        if (streams == 0)
+        if (_servedStreams == 0)
         {
             writer.NullArray();
             return;
         }
 
-        writer.Keyed(streams);
+        writer.Keyed(_servedStreams);
         foreach (HeldReply result in _results.Where(static result => result.Length > 0))
         {
             ResultText.WriteKeyed(writer, result.Bytes);
         }
     }
 
-    private void SendBatch(RespSession session)
+    // A delivery covers the streams that looked empty too, because a transaction may have added to all of them since. It is one call,
+    // so that no stream delivers entries if another one fails.
+    private void ReadAll(RespSession session) => SendBatch(
+        session,
+        _query.Group is not null ? [_query.ReadAll(HasWaited ? CountOfWaiter : _query.Count)]
+        : PairsPeeksWithReads ? Streams.SelectMany(stream => new[] { _query.Peek(stream), ReadOf(stream) })
+        : Streams.Select(ReadOf));
+
+    private void SendBatch(RespSession session, IEnumerable<CallArguments> calls)
     {
         BatchBuilder batch = new();
-        for (int stream = 0; stream < _query.Keys.Length; stream++)
+        foreach (CallArguments call in calls)
         {
-            if (BatchHasPeeks)
-            {
-                batch.Add(_query.Peek(stream).ToRequest());
-            }
-
-            batch.Add(ReadOf(stream).ToRequest());
+            batch.Add(call.ToRequest());
         }
 
         Request request = batch.ToRequest(_query.Keys[0], sequential: true);
@@ -152,10 +157,11 @@ internal sealed class StreamReading : WaitingReply
 
     private void TakeItems(RespSession session, ReadOnlySpan<byte> items)
     {
-        int itemsPerStream = BatchHasPeeks ? 2 : 1;
+        int itemsPerStream = PairsPeeksWithReads ? 2 : 1;
         for (int i = 0; BatchItem.TryRead(ref items, out BatchItem item); i++)
         {
-            TakeResult(session, i / itemsPerStream, ItemReply.Of(item, Operation.Query), isPeek: BatchHasPeeks && i % 2 == 0);
+            bool isPeek = _isPeeking || (PairsPeeksWithReads && i % 2 == 0);
+            TakeResult(session, i / itemsPerStream, ItemReply.Of(item, Operation.Query), isPeek);
         }
     }
 
@@ -183,12 +189,19 @@ internal sealed class StreamReading : WaitingReply
         else if (result.TryRead(out ResultNode streams) && streams.Kind == ResultKind.Array)
         {
             _results[stream] = session.Hold(reply.Payload[ResultWriter.HeadBytes..]);
+            _servedStreams += (int)streams.Number;
         }
     }
 
     private void PeekAll(RespSession session)
     {
         (_isPeeking, _pollMs) = (true, null);
+        if (IsBatch)
+        {
+            SendBatch(session, Streams.Select(_query.Peek));
+            return;
+        }
+
         for (int stream = 0; stream < _query.Keys.Length; stream++)
         {
             Send(session, stream, _query.Peek(stream));
@@ -200,13 +213,7 @@ internal sealed class StreamReading : WaitingReply
         if (_isPeeking && _error is null)
         {
             _isPeeking = false;
-            for (int stream = 0; stream < _hasEntries.Length; stream++)
-            {
-                if (_hasEntries[stream])
-                {
-                    Read(session, stream);
-                }
-            }
+            ReadAfterPeek(session);
         }
 
         if (_unanswered > 0)
@@ -215,7 +222,7 @@ internal sealed class StreamReading : WaitingReply
         }
 
         // Entries that one stream has delivered must reach the client. If another one's error lasts, the next read meets it.
-        bool hasEntries = _results.Any(static result => result.Length > 0);
+        bool hasEntries = _servedStreams > 0;
         if (_error is { } error && (!hasEntries || _query.Group is null))
         {
             End(session, error.Text);
@@ -227,6 +234,20 @@ internal sealed class StreamReading : WaitingReply
         else
         {
             Await(session);
+        }
+    }
+
+    private void ReadAfterPeek(RespSession session)
+    {
+        if (IsBatch && _hasEntries.Contains(true))
+        {
+            ReadAll(session);
+            return;
+        }
+
+        foreach (int stream in Streams.Where(stream => _hasEntries[stream]))
+        {
+            Read(session, stream);
         }
     }
 

@@ -10,8 +10,8 @@ internal sealed record Command(string[] Words, string[] Keys)
         "BITCOUNT", "DBSIZE", "EVAL_RO", "EXISTS", "GEODIST", "GEOHASH", "GEOPOS", "GEOSEARCH", "GET", "GETRANGE", "HEXISTS", "HEXPIRETIME",
         "HGET", "HGETALL", "HKEYS", "HLEN", "HMGET", "KEYS", "LINDEX", "LLEN", "LPOS", "LRANGE", "MGET", "PEXPIRETIME", "PFCOUNT",
         "PUBLISH", "SCARD", "SDIFF", "SINTER", "SINTERCARD", "SISMEMBER", "SMEMBERS", "SMISMEMBER", "SORT_RO", "STRLEN", "SUNION", "TOUCH",
-        "TYPE", "WATCH", "XLEN", "XPENDING", "XRANGE", "XREVRANGE", "ZCARD", "ZCOUNT", "ZDIFF", "ZINTER", "ZINTERCARD", "ZMSCORE", "ZRANGE",
-        "ZRANK", "ZSCORE", "ZUNION",
+        "TYPE", "WATCH", "XLEN", "XPENDING", "XRANGE", "XREAD", "XREVRANGE", "ZCARD", "ZCOUNT", "ZDIFF", "ZINTER", "ZINTERCARD", "ZMSCORE",
+        "ZRANGE", "ZRANK", "ZSCORE", "ZUNION",
     ];
 
     public string Name => Words[0];

@@ -68,6 +68,7 @@ internal sealed record KeyFamily(char Letter, string Create, string[] Templates)
         .. AnyType, "XADD $1 1-* f $value", "XADD $1 MAXLEN $count 1-* $member $value", "XADD $1 NOMKSTREAM 1-* f $value", "XLEN $1",
         "XRANGE $1 - +", "XREVRANGE $1 + - COUNT $count", "XDEL $1 1-0|1-1|1-2", "XTRIM $1 MAXLEN $count", "XGROUP CREATE $1 g 0 MKSTREAM",
         "XREADGROUP GROUP g $member COUNT $count STREAMS $1 >", "XACK $1 g 1-0|1-1|1-2", "XPENDING $1 g",
+        "XREAD STREAMS $1 $2 0 0", "XREAD COUNT $count STREAMS $1 $2 $3 0 1-0 1-1", "XREADGROUP GROUP g $member STREAMS $1 $2 > >",
     ]);
 
     public static KeyFamily Places { get; } = new('g', "GEOADD $1 13.361389 38.115556 a 15.087269 37.502669 b",

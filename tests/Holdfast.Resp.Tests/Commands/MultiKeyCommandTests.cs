@@ -4,7 +4,7 @@ using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;
 
-/// <summary>MGET, EXISTS, TOUCH, DEL, UNLINK and XREAD are one request each, which the engine runs atomically.</summary>
+/// <summary>MGET, EXISTS, TOUCH, DEL, UNLINK, XREAD and XREADGROUP take effect in one request, which the engine runs atomically.</summary>
 public sealed class MultiKeyCommandTests : IDisposable
 {
     private readonly FakeShards _shards = new();
@@ -70,6 +70,63 @@ public sealed class MultiKeyCommandTests : IDisposable
 
         Assert.StartsWith("-WRONGTYPE", _client.Send($"XREAD {option} STREAMS {_one} {_two} {_one} 0 0 x\r\n"), StringComparison.Ordinal);
         Assert.StartsWith("-ERR Invalid", _client.Send($"XREAD {option} STREAMS {_one} {_two} x 0\r\n"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("BLOCK 0")]
+    [InlineData("NOACK")]
+    public void XREADGROUP_gets_all_entries_of_a_transaction_that_commits_after_its_peek(string option)
+    {
+        using FakeConnection writer = _node.Connect();
+        CreateGroups();
+        _client.Send($"XREADGROUP GROUP g c STREAMS {_one} {_two} > >\r\nXADD {_one} 1 f v\r\n");
+
+        _client.Feed($"XREADGROUP GROUP g c {option} STREAMS {_one} {_two} > >\r\n");
+        writer.Feed($"MULTI\r\nXADD {_one} 2 f v\r\nXADD {_two} 2 f v\r\nEXEC\r\n");
+
+        Assert.Equal($"*2\r\n{Entries(_one, 1, 2)}{Entries(_two, 2)}", _client.Send(""));
+        Assert.StartsWith(option == "NOACK" ? "*4\r\n:0" : "*4\r\n:1", _client.Call("XPENDING", _two, "g"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_blocked_XREADGROUP_gets_all_entries_of_the_transaction_that_wakes_it()
+    {
+        using FakeConnection writer = _node.Connect();
+        CreateGroups();
+        Assert.Equal("", _client.Send($"XREADGROUP GROUP g c BLOCK 0 STREAMS {_one} {_two} > >\r\n"));
+
+        writer.Send($"MULTI\r\nXADD {_one} 1 f v\r\nXADD {_two} 1 f v\r\nEXEC\r\n");
+
+        Assert.Equal(FirstEntries(_one, _two), _client.Send(""));
+        Assert.Equal(FirstEntries(_one, _two), _client.Send($"XREADGROUP GROUP g c BLOCK 0 STREAMS {_one} {_two} 0 0\r\n"));
+        Assert.Equal(0, _node.Gate.Waiters.Count);
+    }
+
+    [Fact]
+    public void An_XREADGROUP_that_finds_nothing_only_reads()
+    {
+        string read = $"XREADGROUP GROUP g c STREAMS {_one} {_two} > >\r\n";
+        CreateGroups();
+        _client.Send(read);
+        _node.Gate.Log.Clear();
+
+        Assert.Equal("*-1\r\n", _client.Send(read));
+        Assert.Equal([$"Sequential: Query {_one}, Query {_two}"], _node.Gate.Log);
+    }
+
+    [Fact]
+    public void XREADGROUP_delivers_nothing_if_a_group_is_destroyed_after_its_peek()
+    {
+        using FakeConnection other = _node.Connect();
+        CreateGroups();
+        _client.Send($"XADD {_one} 1 f v\r\n");
+
+        _client.Feed($"XREADGROUP GROUP g c STREAMS {_one} {_two} > >\r\n");
+        other.Feed($"XGROUP DESTROY {_two} g\r\n");
+
+        Assert.StartsWith($"-NOGROUP No such key '{_two}'", _client.Send(""), StringComparison.Ordinal);
+        Assert.Equal(FirstEntries(_one), _client.Send($"XREADGROUP GROUP g c STREAMS {_one} >\r\n"));
     }
 
     [Theory]
@@ -148,6 +205,11 @@ public sealed class MultiKeyCommandTests : IDisposable
         Assert.StartsWith("-ERR the values are too large", client.Call("MGET", _one, _two, _one), StringComparison.Ordinal);
     }
 
-    private static string FirstEntries(params string[] streams) => $"*{streams.Length}\r\n" + string.Concat(streams.Select(
-        static key => $"*2\r\n${key.Length}\r\n{key}\r\n*1\r\n*2\r\n$3\r\n1-0\r\n*2\r\n$1\r\nf\r\n$1\r\nv\r\n"));
+    private static string FirstEntries(params string[] streams) =>
+        $"*{streams.Length}\r\n" + string.Concat(streams.Select(static key => Entries(key, 1)));
+
+    private static string Entries(string key, params int[] ids) => $"*2\r\n${key.Length}\r\n{key}\r\n*{ids.Length}\r\n"
+        + string.Concat(ids.Select(static id => $"*2\r\n$3\r\n{id}-0\r\n*2\r\n$1\r\nf\r\n$1\r\nv\r\n"));
+
+    private void CreateGroups() => _client.Send($"XGROUP CREATE {_one} g 0 MKSTREAM\r\nXGROUP CREATE {_two} g 0 MKSTREAM\r\n");
 }
