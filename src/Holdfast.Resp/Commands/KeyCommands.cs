@@ -2,8 +2,10 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
+using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Commands;
 
@@ -228,14 +230,26 @@ internal static class KeyCommands
                 return;
             }
 
-            if (session.QueuingInto is { } transaction)
-            {
-                transaction.TakeSwap(one, other);
-                return;
-            }
+            Swap(session, one, other);
+        }
+    }
 
-            int partitions = session.Server.Gate.PartitionCount;
-            DatabaseSwap swap = new(new SwapPlan(one, other), partitions) { Number = session.NextNumber, IsWrite = true };
+    private static void Swap(RespSession session, int one, int other)
+    {
+        ulong number = session.NextNumber;
+        if (session.QueuingInto is { } transaction)
+        {
+            transaction.TakeSwap(one, other);
+        }
+        else if (session.Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.Listings)
+        {
+            var program = new SwapProgram(session.Server, one, other, session.Options.MaxSwappedKeys);
+            session.Gather(new SwapReply(program, session.Tracking) { Number = number, IsWrite = true, Outstanding = 1 }, exclusive: true);
+            session.Scripts.Run(number, program, keys: []);
+        }
+        else
+        {
+            DatabaseSwap swap = new(new SwapPlan(one, other), session.Server.Gate.PartitionCount) { Number = number, IsWrite = true };
             session.Gather(swap, exclusive: true);
             swap.Start(session);
         }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -10,29 +9,41 @@ internal sealed class SwapPlan(int one, int other)
     /// <summary>Names that no client can see: there is no such database, and nobody sees the middle of the change.</summary>
     public static readonly byte[] Aside = [.. KeyDatabase.Others, .. "-:"u8];
 
-    /// <summary>A name that exists in both databases takes three operations of a batch.</summary>
-    private const int MaxKeys = Limits.MaxSmallBatchOperations / 3;
-
     private readonly HashSet<byte[]>[] _names = [new(BytesComparer.Instance), new(BytesComparer.Instance)];
 
-    // The size of the renames, which name each key twice.
-    private long _bytes;
+    /// <summary>The number of keys in both databases.</summary>
+    public int Count => _names[0].Count + _names[1].Count;
 
-    /// <summary>The error if the listed keys exceed a limit; otherwise null.</summary>
-    public string? Error =>
-        _names[0].Count + _names[1].Count > MaxKeys ? "ERR not-applied: SWAPDB supports at most 3333 keys in both databases together"
-        : _bytes > Limits.MaxSmallBatchBytes
-            ? $"ERR {LimitErrors.ChangesTooLarge(Limits.MaxSmallBatchOperations, Limits.MaxSmallBatchBytes)}"
-        : null;
+    /// <summary>The size of the renames, which name each key twice.</summary>
+    public long Bytes { get; private set; }
 
-    /// <summary>The request that lists a side from its first key, in any partition.</summary>
-    public Request ListingOf(int side) => new()
+    /// <summary>The names of the keys in both databases.</summary>
+    public IEnumerable<byte[]> Names => _names[0].Concat(_names[1]);
+
+    /// <summary>The error for databases with more than this many keys.</summary>
+    public static string TooManyKeys(int maxKeys) =>
+        FormattableString.Invariant($"ERR not-applied: SWAPDB supports at most {maxKeys} keys in both databases together");
+
+    /// <summary>The database of a side.</summary>
+    public int DatabaseOf(int side) => side == 0 ? one : other;
+
+    /// <summary>Forgets all keys.</summary>
+    public void Clear()
     {
-        Operation = Operation.List,
-        Flags = RequestFlags.KeysOnly,
-        Key = KeyDatabase.Prefix(DatabaseOf(side)),
-        Value = KeyRange.EndOfPrefix(KeyDatabase.Prefix(DatabaseOf(side))),
-    };
+        Array.ForEach(_names, static names => names.Clear());
+        Bytes = 0;
+    }
+
+    /// <summary>Adds a key if it is in the side's database.</summary>
+    public void Add(int side, ReadOnlySpan<byte> key)
+    {
+        if (KeyDatabase.Of(key) == DatabaseOf(side))
+        {
+            byte[] name = KeyDatabase.NameOf(key).ToArray();
+            _names[side].Add(name);
+            Bytes += (_names[1 - side].Contains(name) ? 2 : 1) * (Request.HeaderBytes + (2L * name.Length));
+        }
+    }
 
     /// <summary>Adds a page of a side's listing, and returns its last key.</summary>
     public ReadOnlySpan<byte> AddPage(int side, ReadOnlySpan<byte> page)
@@ -47,82 +58,28 @@ internal sealed class SwapPlan(int one, int other)
         return last;
     }
 
-    /// <summary>Whether one of a transaction's operations deletes all keys of a side.</summary>
-    public bool IsFlushedBy(int side, ReadOnlySpan<byte> operations)
+    /// <summary>The renames in their order. A name that exists in both databases takes three.</summary>
+    public IEnumerable<(byte[] From, byte[] To)> Renames()
     {
-        for (; Request.TryRead(operations, out Request operation, out int used) == OperationStatus.Done; operations = operations[used..])
-        {
-            if (operation.Operation == Operation.Flush && (operation.Argument == 0 || operation.Argument == DatabaseOf(side) + 1))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    /// <summary>Adds the keys that a transaction's operations may create.</summary>
-    public void AddWrittenKeys(ReadOnlySpan<byte> operations)
-    {
-        for (; Request.TryRead(operations, out Request operation, out int used) == OperationStatus.Done; operations = operations[used..])
-        {
-            if (operation.Operation == Operation.Call && CallBody.TryRead(operation.Value, out CallBody call))
-            {
-                ArgumentReader arguments = call.Arguments;
-                for (int i = 0; i < call.KeyCount; i++)
-                {
-                    AddWritten(arguments.Next());
-                }
-            }
-            else if (operation.Row() is { IsWrite: true, HasKey: true } && operation.Operation != Operation.Delete)
-            {
-                AddWritten(operation.Operation is Operation.Copy or Operation.Rename ? operation.Value : operation.Key);
-            }
-        }
-    }
-
-    /// <summary>Adds the renames to a sequential batch, where that of an absent key does nothing. Returns one of their keys.</summary>
-    public byte[] AddRenames(BatchBuilder batch)
-    {
-        byte[] last = [];
-        void Rename(byte[] from, byte[] to) => batch.Add(new Request { Operation = Operation.Rename, Key = last = from, Value = to });
         foreach (byte[] name in _names[0])
         {
-            bool isInBoth = _names[1].Remove(name);
-            Rename(KeyDatabase.KeyOf(one, name), isInBoth ? [.. Aside, .. name] : KeyDatabase.KeyOf(other, name));
-            if (isInBoth)
+            (byte[] first, byte[] second) = (KeyDatabase.KeyOf(one, name), KeyDatabase.KeyOf(other, name));
+            if (_names[1].Contains(name))
             {
-                Rename(KeyDatabase.KeyOf(other, name), KeyDatabase.KeyOf(one, name));
-                Rename([.. Aside, .. name], KeyDatabase.KeyOf(other, name));
+                byte[] aside = [.. Aside, .. name];
+                yield return (first, aside);
+                yield return (second, first);
+                yield return (aside, second);
+            }
+            else
+            {
+                yield return (first, second);
             }
         }
 
-        foreach (byte[] name in _names[1])
+        foreach (byte[] name in _names[1].Where(name => !_names[0].Contains(name)))
         {
-            Rename(KeyDatabase.KeyOf(other, name), KeyDatabase.KeyOf(one, name));
-        }
-
-        return last;
-    }
-
-    private int DatabaseOf(int side) => side == 0 ? one : other;
-
-    private void AddWritten(ReadOnlySpan<byte> key)
-    {
-        if (!key.StartsWith(Aside))
-        {
-            Add(side: 0, key);
-            Add(side: 1, key);
-        }
-    }
-
-    private void Add(int side, ReadOnlySpan<byte> key)
-    {
-        if (KeyDatabase.Of(key) == DatabaseOf(side))
-        {
-            byte[] name = KeyDatabase.NameOf(key).ToArray();
-            _names[side].Add(name);
-            _bytes += (_names[1 - side].Contains(name) ? 2 : 1) * (Request.HeaderBytes + (2L * name.Length));
+            yield return (KeyDatabase.KeyOf(other, name), KeyDatabase.KeyOf(one, name));
         }
     }
 }

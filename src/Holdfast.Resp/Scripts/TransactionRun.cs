@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
@@ -31,8 +30,8 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
     private ScriptBudget? _budget;
     private int _swapsDone;
 
-    /// <summary>The databases of each SWAPDB. A deletion of <see cref="SwapPlan.Aside"/> marks its position.</summary>
-    public IReadOnlyList<(int One, int Other)> Swaps { get; init; } = [];
+    /// <summary>Each SWAPDB. A deletion of <see cref="SwapPlan.Aside"/> marks its position.</summary>
+    public IReadOnlyList<SwapProgram> Swaps { get; init; } = [];
 
     /// <summary>The operations of its batch.</summary>
     public ReadOnlySpan<byte> Operations => operations;
@@ -154,29 +153,15 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
         return count;
     }
 
-    private bool Swap(IKeyCopies copies, (int One, int Other) databases)
+    private bool Swap(IKeyCopies copies, SwapProgram swap)
     {
-        var plan = new SwapPlan(databases.One, databases.Other);
-        for (int side = 0; side < 2; side++)
+        bool isDone = swap.TryRun(copies, _budget ??= swap.NewBudget(copies));
+        if (swap.Error is { } error)
         {
-            if (!TrySend(copies, plan.ListingOf(side)))
-            {
-                return false;
-            }
-
-            plan.AddPage(side, _reply.WrittenSpan[Reply.HeaderBytes..]);
+            Failure = (byte[])[.. error, .. FaultText.TransactionAborted];
         }
 
-        if (plan.Error is { } error)
-        {
-            copies.GiveUp();
-            Failure = (byte[])[.. Encoding.UTF8.GetBytes(error), .. FaultText.TransactionAborted];
-            return false;
-        }
-
-        var renames = new BatchBuilder();
-        byte[] renamed = plan.AddRenames(renames);
-        return renames.Count == 0 || TrySend(copies, renames.ToRequest(renamed, sequential: true));
+        return isDone;
     }
 
     // A batch on copies holds only operations on keys.

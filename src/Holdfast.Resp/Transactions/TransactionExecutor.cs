@@ -148,7 +148,7 @@ internal sealed class TransactionExecutor(
             Current.AnswerLate(host);
             host.Tracking?.OnExecute();
             queue.IsWrite = Current.IsWrite;
-            if (queue.Scripts.Count > 0 || queue.UsesKeysAfterSwap)
+            if (queue.Scripts.Count > 0 || queue.UsesKeysAfterSwap || (queue.Swaps is not null && _queuesListings))
             {
                 RunOnDraft(queue);
             }
@@ -345,7 +345,11 @@ internal sealed class TransactionExecutor(
         }
 
         byte[] firstKey = Current.Key.ToArray();
-        var run = new TransactionRun(Current.Operations, firstKey, queue.Scripts, queue.Messages) { Swaps = queue.Swaps ?? [] };
+        var run = new TransactionRun(Current.Operations, firstKey, queue.Scripts, queue.Messages)
+        {
+            Swaps = queue.Swaps?.ConvertAll(swap => new SwapProgram(context.Server, swap.One, swap.Other, context.Options.MaxSwappedKeys))
+                ?? [],
+        };
         List<byte[]> keys = firstKey.Length > 0 ? [firstKey] : [];
         keys.AddRange(queue.Scripts.SelectMany(script => script.Run.KeyNames));
         TransactionReply reply = new(this, queue, DatabaseToRestore)

@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts;
@@ -20,7 +21,7 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     private BatchBuilder? _withRenames;
     private int _startedSwaps;
 
-    /// <summary>Its run, if it has scripts, or commands on keys after a SWAPDB.</summary>
+    /// <summary>Its run, if it has scripts or a SWAPDB. Older clusters may use a <see cref="DatabaseSwap"/> instead.</summary>
     public TransactionRun? Run { get; init; }
 
     /// <summary>The keys that the <see cref="Run"/> declares.</summary>

@@ -24,7 +24,7 @@ public sealed class TrialTests
     [InlineData("EVAL \"redis.call('SET', KEYS[1], 1)\" 1 mark")]
     public void A_transaction_whose_SWAPDB_has_too_many_keys_writes_nothing(string write)
     {
-        using FakeConnection client = _node.Connect();
+        using FakeConnection client = _node.Connect(new RespOptions { MaxSwappedKeys = 3_333 });
         client.Call(["MSET", .. Enumerable.Range(0, 3_334).SelectMany(static i => new[] { $"k{i}", "1" })]);
 
         Assert.EndsWith(Aborted, client.Send($"MULTI\r\n{write}\r\nSWAPDB 0 1\r\nEXEC\r\n"), StringComparison.Ordinal);

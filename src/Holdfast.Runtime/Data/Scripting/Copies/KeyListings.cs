@@ -38,6 +38,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
     private const int NameCost = 300;
 
     private ArrayBufferWriter<byte>? _page;
+    private int _maxNames;
     private int _names;
     private int _shown;
 
@@ -49,7 +50,10 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
     /// <summary>See <see cref="IKeyCopies.Cost"/>.</summary>
     public long Cost { get; private set; }
 
-    /// <summary>Replies to a listing with all names in its range, or to a scan with its next page.</summary>
+    /// <summary>
+    /// Replies to a listing with all names in its range, or to a scan with its next page. A listing's revision, if any, limits the stored
+    /// names that it goes through.
+    /// </summary>
     public Reply Execute(scoped in Request request)
     {
         if (services.FeatureLevel() < FeatureLevels.LeaderScripts)
@@ -59,7 +63,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
 
         (_page, _names, _shown) = (_page ?? new(), 0, 0);
         _page.ResetWrittenCount();
-        long number = request.Operation == Operation.Scan ? Scan(request) : List(request);
+        long? number = request.Operation == Operation.Scan ? Scan(request) : List(request);
         Cost += (long)_names * NameCost;
         if (_names > MaxNames)
         {
@@ -69,27 +73,41 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
             return Refuse("too many keys"u8);
         }
 
-        return new Reply { Number = number, Payload = _page.WrittenSpan };
+        return number is null
+            ? Refuse("too many keys"u8) with { Fault = FaultCode.ValueTooLarge }
+            : new Reply { Number = number.Value, Payload = _page.WrittenSpan };
     }
 
     private static Reply Refuse(ReadOnlySpan<byte> why) =>
         new() { Fault = FaultCode.InvalidArgument, Outcome = Outcome.NotApplied, Payload = why };
 
-    private int List(in Request request)
+    // Null if the range holds too many names.
+    private int? List(in Request request)
     {
         var query = new ListQuery { Start = request.Key, End = request.Value, KeysOnly = true };
         (byte[] start, byte[] end) = (request.Key.ToArray(), request.Value.ToArray());
-        for (uint i = 0; i < services.Table.Ranges!.Partitions && _names <= MaxNames; i++)
+        _maxNames = request.Revision == Revision.None ? MaxNames : (int)Math.Min(request.Revision.Value, MaxNames);
+        int earlierRanges = Ranges.Count;
+
+        // A listing is for the database in which it starts. After a flush, the stored names of that database don't matter.
+        for (uint i = 0; i < services.Table.Ranges!.Partitions && !workspace.IsFlushed(start); i++)
         {
             var range = new ListedRange(new PartitionId(i), sources.ReplicaOf(new PartitionId(i))) { Start = start, End = end };
             if (range.Replica is { } replica)
             {
                 var names = new StoredNameVisitor(this, range);
-                replica.Machine.State.List(query with { Limit = MaxNames + 1 - _names }, ref names);
+                replica.Machine.State.List(query with { Limit = _maxNames + 1 - _names }, ref names);
             }
             else
             {
                 FetchList(range);
+            }
+
+            if (_names > _maxNames)
+            {
+                // The listing fails, so the commit has nothing to check.
+                Ranges.RemoveRange(earlierRanges, Ranges.Count - earlierRanges);
+                return null;
             }
 
             Add(range);
@@ -110,7 +128,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
             Key = range.Start,
             Value = range.End,
         };
-        while (_names <= MaxNames && workspace.TryQuery(request, out Reply page) && page.Number > 0)
+        while (_names <= _maxNames && workspace.TryQuery(request, out Reply page) && page.Number > 0)
         {
             request.Key = TakePage(range, page.Payload);
             request.Flags |= RequestFlags.AfterStart;
