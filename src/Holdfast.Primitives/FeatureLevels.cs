@@ -24,7 +24,7 @@ public static class FeatureLevels
     /// <summary>The first level at which partitions store marks for the absent keys that clients watch.</summary>
     public const uint AbsenceMarks = 18;
 
-    /// <summary>The first level at which leaders reserve keys and execute requests for the drafts of other nodes.</summary>
+    /// <summary>The first level at which leaders reserve keys, execute requests and copy collections for the drafts of any node.</summary>
     public const uint RemoteKeys = 18;
 
     /// <summary>The first level at which MGET, EXISTS, TOUCH and DEL are one request, and pipelines can be ordered across keys.</summary>

@@ -21,7 +21,7 @@ public ref struct ScriptEffects
     /// <summary>A sequence of <see cref="ScriptListing"/>.</summary>
     public ReadOnlySpan<byte> Listings;
 
-    /// <summary>Checks, puts, deletions, deadlines and edits, in any number. All of them take effect or none.</summary>
+    /// <summary>Checks, puts, deletions, deadlines, edits and copies, in any number. All of them take effect or none.</summary>
     public ReadOnlySpan<byte> Operations;
 
     /// <summary>Reads one and validates its receipts and listings.</summary>

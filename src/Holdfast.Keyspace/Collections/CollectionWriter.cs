@@ -62,6 +62,12 @@ internal sealed class CollectionWriter(RecordStore store)
         Record original = source.Record;
         RecordHeap.Share(original);
         Record copy = store.Place(destination, original.Type, original.IsTree, original.Value, original.DeadlineMs);
+        if (store.Options.IsScratch && original.IsTree)
+        {
+            // An empty list of events names the source, so that a draft can commit the copy instead of the elements.
+            store.History.AddEvents(copy.Revision, source.Key, causes: [], _clock.TimeMs);
+        }
+
         var log = new ArrayBufferWriter<byte>();
         CollectionItems.Describe(copy, timeMs: 0, MaxDescribedCopyBytes, log, meter);
         store.History.AddEdit(copy, log.WrittenSpan, _clock.TimeMs);

@@ -70,8 +70,8 @@ public sealed class EffectsRunner
                 return error;
             }
 
-            if (operation.Kind
-                is not (CommandKind.Check or CommandKind.Put or CommandKind.Delete or CommandKind.Expire or CommandKind.Call))
+            if (operation.Kind is not (CommandKind.Check or CommandKind.Put or CommandKind.Delete or CommandKind.Expire or CommandKind.Call
+                or CommandKind.Copy))
             {
                 return CommandError.UnknownKind;
             }
@@ -102,6 +102,12 @@ public sealed class EffectsRunner
             ApplyResult result = default;
             _store.FreeShown();
             _runner.Apply(operation, ref result);
+            if (result.Status == ApplyStatus.NotFound && operation.Kind == CommandKind.Copy)
+            {
+                // An earlier script of the round gave the source a deadline, and that has passed.
+                return ApplyStatus.ConditionFailed;
+            }
+
             if (result.Status is not (ApplyStatus.Applied or ApplyStatus.NotFound))
             {
                 return result.Status;

@@ -133,7 +133,8 @@ internal static class BatchCheck
                 return fault;
             }
 
-            isValid = operation.Operation is Operation.Check or Operation.Put or Operation.Delete or Operation.Expire or Operation.Call
+            isValid = operation.Operation
+                is Operation.Check or Operation.Put or Operation.Delete or Operation.Expire or Operation.Call or Operation.Copy
                 && KeysPlace.Of(operation, ranges, partitionBy) == partition;
         }
 

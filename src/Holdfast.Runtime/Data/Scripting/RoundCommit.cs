@@ -27,6 +27,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private readonly List<Part> _used = [];
     private readonly bool _hasEvents = services.FeatureLevel() >= FeatureLevels.KeyEvents;
     private readonly bool _hasMarks = services.FeatureLevel() >= FeatureLevels.AbsenceMarks;
+    private readonly bool _hasCopies = services.FeatureLevel() >= FeatureLevels.RemoteKeys;
     private MemoryDemand _demand;
     private long _eventBytes;
     private int _events;
@@ -90,6 +91,14 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         foreach ((ScriptKey key, Revision mark) in workspace.CheckedMarks)
         {
             Add(key, AbsenceMark.Check(key.Name, mark));
+        }
+
+        // A flush comes before all changes, so it may remove the source of a copy.
+        if (_hasCopies && workspace is { IsGivenUp: false, State: { } state, OnDatabases: null or { Flush: null } }
+            && state.Revision != workspace.ScriptStart)
+        {
+            logs = new CollectionLogs(workspace, commitsCopies: true);
+            AddCopies(logs.FindCopies());
         }
 
         foreach (ScriptKey key in workspace.IsGivenUp ? [] : workspace.Pending)
@@ -235,6 +244,26 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     private bool Fits() => Bytes + workspace.Listings.Bytes <= MaxBytes && (_mayNest || OperationCount <= Limits.MaxSmallBatchOperations);
 
+    private void AddCopies(List<CollectionCopy>? copies)
+    {
+        if (copies is null)
+        {
+            return;
+        }
+
+        // The events of a key come with its change, so the copies have none.
+        Span<byte> noEvent = stackalloc byte[ChangeCause.Size];
+        new ChangeCause(KeyEvent.None).Write(noEvent);
+        foreach (CollectionCopy copy in copies)
+        {
+            AddCheck(copy.Source);
+            AddCheck(copy.Destination);
+            AddNotify(copy.Destination, NotifyCall.Of(copy.Destination.Name, noEvent, operations: 1));
+            Add(copy.Source, new Request { Operation = Operation.Copy, Key = copy.Source.Name, Value = copy.Destination.Name });
+            DependsOnDeadlines |= copy.Source.IsWritten;
+        }
+    }
+
     private void AddRemoteChange(ScriptKey key, in Reply effects, ref bool hasWritten)
     {
         if (effects.Payload.IsEmpty)
@@ -365,13 +394,18 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             return false;
         }
 
+        AddNotify(key, notify);
+        return true;
+    }
+
+    private void AddNotify(ScriptKey key, in Request notify)
+    {
         Part part = PartOf(key.Partition);
         part.Key ??= key.Name;
         part.PendingWritten = key.Name;
         notify.Write(part.Operations);
         _eventBytes += notify.EncodedBytes;
         _events++;
-        return true;
     }
 
     // A call has no condition of its own. An edit must not start a new value where an earlier script's has expired.

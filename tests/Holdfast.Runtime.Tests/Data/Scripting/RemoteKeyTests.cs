@@ -94,6 +94,70 @@ public sealed class RemoteKeyTests : IDisposable
         Assert.Equal(["2000", "1"], _client.Run("LLen {a}list", "LLen {b}taken"));
     }
 
+    [Theory]
+    [InlineData("Rename {a}x {a}new", "0 1000 2000")]
+    [InlineData("Copy {a}x {a}y;LPop {a}x", "1999 2000 0")]
+    [InlineData("LPop {a}x;Rename {a}x {a}y;RPush {a}y 1 2;RPush {a}x 3", "1 2001 0")]
+    [InlineData("Rename {a}x {a}new;Rename {a}y {a}x;Rename {a}new {a}y", "1000 2000 0")]
+    public void A_collection_that_is_renamed_within_its_partition_is_not_logged(string script, string lengths)
+    {
+        Start();
+        string Elements(int count) => string.Join(' ', Enumerable.Repeat(new string('x', 100), count));
+        _client.Run($"RPush {{a}}x {Elements(2_000)}", $"RPush {{a}}y {Elements(1_000)}");
+        _cluster.Steps(1_000);
+        _cluster.Network.Sent.Clear();
+
+        RunAll(_cluster[0].Engine, [script.Split(';')], "", asBatch: true);
+
+        Assert.InRange(_cluster.Network.Sent.Sum(frame => frame.Length), 1, 50_000);
+        Assert.Equal(lengths.Split(' '), _client.Run("LLen {a}x", "LLen {a}y", "LLen {a}new"));
+    }
+
+    [Fact]
+    public void A_rename_is_not_committed_if_its_source_has_expired_since_the_script_before()
+    {
+        Start();
+        _client.Run($"RPush {{a}}x {string.Join(' ', Enumerable.Repeat(new string('x', 100), 30))}", "RPush {a}y old");
+        var rename = new Program(send => send("Rename {a}x {a}y;Expire {a}y;LLen {a}y")) { IsBatched = true };
+
+        Run(_proxy.Engine, new Program(send => send("Expire {a}x")) { Expiry = Expiry.After(1), Following = rename });
+        if (_sink.Replies[^1].Number == 1)
+        {
+            Run(_proxy.Engine, rename);
+        }
+
+        Assert.Equal([rename.Results[^1]], _client.Run("LLen {a}y"));
+    }
+
+    [Fact]
+    public void Random_renames_of_remote_collections_have_the_same_results_as_direct_ones()
+    {
+        Start(maxFetchCost: 300);
+        var random = new SeededRandom(3);
+        string[] keys = ["{a}x#", "{a}y#", "{a}z#", "{b}x#"];
+        string Key() => keys[random.Next(keys.Length)];
+        string Next() => random.Next(10) switch
+        {
+            < 3 => $"RPush {Key()} {string.Join(' ', Enumerable.Range(0, 30).Select(_ => $"{random.Next(1000)}".PadLeft(100, '0')))}",
+            3 or 4 => $"LPop {Key()} {random.Next(1, 30)}",
+            5 => $"Copy {Key()} {Key()}",
+            _ => $"Rename {Key()} {Key()}",
+        };
+        string[] Direct(IEnumerable<string> commands, string suffix) =>
+            _client.Run([.. commands.Select(command => command.Replace("#", suffix, StringComparison.Ordinal))]);
+        string[] reads = [.. keys.Select(static key => $"LRange {key} 0 -1")];
+        for (int i = 0; i < 60; i++)
+        {
+            string[][] scripts = [.. Enumerable.Range(0, random.Next(1, 4))
+                .Select(_ => Enumerable.Range(0, random.Next(1, 4)).Select(_ => Next()).ToArray())];
+
+            Array.ForEach([.. scripts.SelectMany(static script => script)], command => Direct([command], "direct"));
+            RunAll(_proxy.Engine, scripts, "away", asBatch: true);
+
+            Assert.Equal(Direct(reads, "direct"), Direct(reads, "away"));
+        }
+    }
+
     [Fact]
     public void Geo_searches_store_the_same_places_from_a_remote_key_as_from_a_local_one()
     {
@@ -401,6 +465,9 @@ public sealed class RemoteKeyTests : IDisposable
         /// <summary>The flags of each command.</summary>
         public RequestFlags Flags { get; init; }
 
+        /// <summary>The expiry of each command.</summary>
+        public Expiry Expiry { get; init; }
+
         public int Runs { get; private set; }
 
         public List<string> Results { get; } = [];
@@ -415,7 +482,11 @@ public sealed class RemoteKeyTests : IDisposable
         private string Send(IKeyCopies copies, string text)
         {
             var batch = new BatchBuilder();
-            Array.ForEach(text.Split(';'), command => batch.Add(CommandClient.Parse(command.Split(' ')) with { Flags = Flags }));
+            foreach (string command in text.Split(';'))
+            {
+                batch.Add(CommandClient.Parse(command.Split(' ')) with { Flags = Flags, Expiry = Expiry });
+            }
+
             Request request = batch.ToRequest("k"u8, sequential: true);
             var replies = new ArrayBufferWriter<byte>();
             copies.CarryOut(IsBatched ? Fakes.Requests.Encode(request) : request.Value, replies);

@@ -14,13 +14,23 @@ namespace Holdfast.Runtime.Data.Scripting.Copies;
 /// </summary>
 internal sealed class CollectionLogs : IChangeVisitor
 {
+    // An edit of a key that its batch has changed before can't run ahead in slices.
+    private const int MaxStepBytesAfterCopy = 1 << 20;
+
     private readonly Dictionary<byte[], KeyLog> _logs = new(BytesComparer.Instance);
     private readonly Workspace _workspace;
+    private readonly bool _commitsCopies;
+    private List<CollectionCopy>? _copies;
+
+    // The key that the next edit is a copy of.
+    private ScriptKey? _source;
 
     /// <summary>Reads the changes of the running script, except those that only copied a key into the keyspace.</summary>
-    public CollectionLogs(Workspace workspace)
+    /// <param name="workspace">The draft.</param>
+    /// <param name="commitsCopies">Whether the caller commits the result of <see cref="FindCopies"/> before all steps.</param>
+    public CollectionLogs(Workspace workspace, bool commitsCopies = false)
     {
-        _workspace = workspace;
+        (_workspace, _commitsCopies) = (workspace, commitsCopies);
         CollectionLogs visitor = this;
         var query = new ChangeQuery { After = workspace.ScriptStart, WithEvents = true };
         ChangesResult result = workspace.State!.ReadChanges(query, ref visitor);
@@ -29,6 +39,26 @@ internal sealed class CollectionLogs : IChangeVisitor
 
     /// <summary>Whether a key was changed at all, even if it is as absent now as it was before.</summary>
     public bool Contains(byte[] key) => _logs.ContainsKey(key);
+
+    /// <summary>The copies that give keys the values on which their steps build, in the script's order; null if there are none.</summary>
+    public List<CollectionCopy>? FindCopies()
+    {
+        if (_copies is null)
+        {
+            return null;
+        }
+
+        foreach (KeyLog log in _logs.Values.Where(static log => log.LastCopy is not null))
+        {
+            log.IsUntold |= log.Steps.WrittenCount > MaxStepBytesAfterCopy;
+            for (CollectionCopy? copy = log.IsUntold ? null : log.LastCopy; copy is { IsNeeded: false }; copy = copy.Previous)
+            {
+                copy.IsNeeded = true;
+            }
+        }
+
+        return _copies.FindAll(static copy => copy.IsNeeded) is { Count: > 0 } needed ? needed : null;
+    }
 
     /// <summary>The steps of a changed collection, or those that build it if some are missing; null if those exceed a size.</summary>
     public ReadOnlyMemory<byte>? Of(byte[] key, ValueView now, int maxBytes)
@@ -103,6 +133,12 @@ internal sealed class CollectionLogs : IChangeVisitor
             return;
         }
 
+        if (change.Kind == ChangeKind.Events && change.Value.IsEmpty)
+        {
+            _source = _commitsCopies ? _workspace.Open(change.Key) : null;
+            return;
+        }
+
         Dictionary<byte[], KeyLog>.AlternateLookup<ReadOnlySpan<byte>> byKey = _logs.GetAlternateLookup<ReadOnlySpan<byte>>();
         if (!byKey.TryGetValue(change.Key, out KeyLog? log))
         {
@@ -117,13 +153,45 @@ internal sealed class CollectionLogs : IChangeVisitor
         if (_workspace.IsFlush(change.Revision))
         {
             log.Remove();
+            return;
         }
-        else
+
+        log.AddCauses(change);
+        if (change.Kind != ChangeKind.Events && !TryAddCopy(log, change))
         {
             MakeRoom(log, change.Value.Length);
-            log.Add(change);
-            _workspace.CountCopied(change.Value.Length);
+            log.AddSteps(change);
         }
+
+        _workspace.CountCopied(change.Value.Length);
+    }
+
+    // False if the change is no copy that the partition can repeat. Its own steps then build the collection.
+    private bool TryAddCopy(KeyLog log, ChangeView change)
+    {
+        if (_source is not { } source)
+        {
+            return false;
+        }
+
+        _source = null;
+        ScriptKey destination = _workspace.Open(change.Key);
+        KeyLog original = _logs.GetValueOrDefault(source.Name) ?? new KeyLog();
+        bool isInPartition = original.LastCopy is not null
+            || (!original.IsReplaced && source.Committed != Revision.None && source.Remote is null);
+
+        // If the first event overwrites the key, the partition looks up what it overwrote, and must not find the copy.
+        bool isOverwritten = log.Causes.WrittenCount > 0 && ChangeCause.Read(log.Causes.WrittenSpan).First.Overwrites();
+        if (!isInPartition || isOverwritten || source.Partition != destination.Partition || destination.Remote is { HasWritten: true }
+            || original.IsUntold || original.Steps.WrittenCount > change.Value.Length)
+        {
+            return false;
+        }
+
+        var copy = new CollectionCopy(source, destination, original.LastCopy);
+        (_copies ??= []).Add(copy);
+        log.StartFrom(copy, original, new EditReader(change.Value).Type);
+        return true;
     }
 
     // A large buffer that grew by itself would be copied to new memory without a pause.
@@ -149,7 +217,13 @@ internal sealed class CollectionLogs : IChangeVisitor
         public ArrayBufferWriter<byte> Causes { get; } = new(4 * ChangeCause.Size);
 
         /// <summary>Whether more was done than the steps say.</summary>
-        public bool IsUntold { get; private set; }
+        public bool IsUntold { get; set; }
+
+        /// <summary>Whether the key has lost the value that it had when the script started.</summary>
+        public bool IsReplaced { get; private set; }
+
+        /// <summary>The copy that the steps build on, if any.</summary>
+        public CollectionCopy? LastCopy { get; private set; }
 
         /// <summary>Whether a change had no steps, and so changed only the deadline.</summary>
         public bool HasNewDeadline { get; private set; }
@@ -158,23 +232,33 @@ internal sealed class CollectionLogs : IChangeVisitor
         public void Remove()
         {
             Steps.ResetWrittenCount();
-            (_wasRemoved, IsUntold) = (true, false);
+            (_wasRemoved, IsUntold, IsReplaced, LastCopy) = (true, false, true, null);
         }
 
-        public void Add(ChangeView change)
+        /// <summary>The key gets the value of another one. The copy is made before all edits, so it needs that key's steps too.</summary>
+        public void StartFrom(CollectionCopy copy, KeyLog original, KeyType type)
+        {
+            Remove();
+            (_wasRemoved, LastCopy) = (false, copy);
+            EditLog.Begin(type, Steps);
+            Steps.Append(original.Steps.WrittenCount == 0 ? default : original.Steps.WrittenSpan[1..]);
+        }
+
+        public void AddCauses(ChangeView change)
         {
             if (change.Kind == ChangeKind.Events)
             {
                 Causes.Write(change.Value);
-                return;
             }
-
-            if (change.Cause != default)
+            else if (change.Cause != default)
             {
                 change.Cause.Write(Causes.GetSpan(ChangeCause.Size));
                 Causes.Advance(ChangeCause.Size);
             }
+        }
 
+        public void AddSteps(ChangeView change)
+        {
             if (change.Kind != ChangeKind.Edit)
             {
                 Remove();
@@ -183,11 +267,14 @@ internal sealed class CollectionLogs : IChangeVisitor
 
             var reader = new EditReader(change.Value);
             bool isNew = reader.TryRead(out EditItem first) && first.Step == EditStep.Clear;
-            if (isNew || Steps.WrittenCount == 0)
+            if (isNew)
             {
-                Steps.ResetWrittenCount();
+                Remove();
+            }
+
+            if (Steps.WrittenCount == 0)
+            {
                 EditLog.Begin(reader.Type, Steps);
-                IsUntold &= !isNew;
             }
 
             IsUntold |= first.Step == EditStep.Untold;
