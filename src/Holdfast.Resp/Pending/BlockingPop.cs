@@ -50,9 +50,8 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
         {
             Pop(session, key);
         }
-        else if (session.Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.GuardedPops && session.Router.HasLeader(Keys[0]))
+        else if (CanGuard(session, Keys[0]))
         {
-            // Without a leader, a write would wait beyond the command's own timeout.
             Pop(session, key: 0, isGuarded: true);
         }
         else
@@ -111,7 +110,7 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
 
         if (GuardedPop.IsDeclined(reply))
         {
-            Await(session);
+            TryNextKeyOrWait(session);
             return;
         }
 
@@ -141,6 +140,25 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
 
     private static Request IfAbsent(byte[] key) => new() { Operation = Operation.Check, Flags = RequestFlags.IfAbsent, Key = key };
 
+    // Without a leader, a write would wait beyond the command's own timeout.
+    private static bool CanGuard(RespSession session, byte[] key) =>
+        session.Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.GuardedPops && session.Router.HasLeader(key);
+
+    // A waiting client's connection closes at the end of its input, and the commands behind the pop are dropped. If there are any, the pop
+    // must not wait before it has tried all keys. Checking them at the close instead could take an element that was pushed after it.
+    private void TryNextKeyOrWait(RespSession session)
+    {
+        if (!HasWaited && session.Client.InputBytes > 0 && _key + 1 is int next and <= MaxChecks && next < Keys.Count
+            && CanGuard(session, Keys[next]))
+        {
+            Pop(session, next, isGuarded: true);
+        }
+        else
+        {
+            Await(session);
+        }
+    }
+
     // Across partitions, a pop from the first key needs no transaction. One from a later key checks that the earlier ones are absent,
     // which makes it an ordinary transaction that can be merged with those of other workers (docs/adr/0057).
     private void Pop(RespSession session, int? key, bool isGuarded = false)
@@ -158,7 +176,9 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
 
             batch.Add(call);
             call = batch.ToRequest(call.Key, sequential: true);
-            call.Flags |= RequestFlags.WithoutRevisions;
+
+            // With this flag a pop may move to a shared home, but only the leader of its key can check the guard.
+            call.Flags |= isGuarded && !isMove ? RequestFlags.None : RequestFlags.WithoutRevisions;
         }
 
         (call.Id, call.Argument) = (IdOf(PopPart), isGuarded ? GuardedPop.Mark : 0);
@@ -242,6 +262,6 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
             Arrive(session, _timeoutMs);
         }
 
-        Await(session);
+        TryNextKeyOrWait(session);
     }
 }

@@ -56,6 +56,34 @@ public sealed class GuardedPopTests : IDisposable
     }
 
     [Fact]
+    public void A_pop_with_commands_behind_it_never_counts_as_blocked_if_a_later_key_has_elements()
+    {
+        _other.Send(WithKeys("RPUSH B job"));
+
+        _client.Feed(WithKeys("BLPOP A empty B 0") + "INCR x\r\n");
+        while (_node.Gate.Deliver(1) > 0)
+        {
+            Assert.False(_client.Session.IsBlocked);
+        }
+
+        Assert.EndsWith("$3\r\njob\r\n:1\r\n", _client.Send(""), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_pop_with_commands_behind_it_queues_behind_a_client_that_is_blocked_on_a_later_key()
+    {
+        Assert.Equal("", _other.Send(WithKeys("BLPOP B 0")));
+        _node.Clock.UnixTimeMicroseconds++;
+        using FakeConnection producer = _node.Connect();
+        _client.Feed(WithKeys("BLPOP A B 0") + "INCR x\r\n");
+        producer.Feed(WithKeys("RPUSH B job"));
+
+        Assert.Equal("", _client.Send(""));
+        Assert.True(_client.Session.IsBlocked);
+        Assert.EndsWith("$3\r\njob\r\n", _other.Send(""), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_pop_queues_first_while_a_leader_may_not_know_the_guard()
     {
         SetLevel(FeatureLevels.GuardedPops - 1);
