@@ -11,9 +11,9 @@ internal sealed class SpreadScene : IDisposable
 
     private static readonly SlotRanges Ranges = new(Partitions);
 
-    public SpreadScene(int nodes = 3, uint level = FeatureLevels.Newest)
+    public SpreadScene(int nodes = 3, uint level = FeatureLevels.Newest, int sliceSteps = Keyspace.KeyspaceOptions.DefaultSliceSteps)
     {
-        Cluster = TestCluster.Formed(nodes, Partitions, options => options with { MaxFeatureLevel = level });
+        Cluster = TestCluster.Formed(nodes, Partitions, options => options with { MaxFeatureLevel = level, SliceSteps = sliceSteps });
         Client = new BatchClient(Cluster);
         Cluster.Until(() => Replicas.All(replica => replica.Machine.State.FeatureLevel == level));
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Keyspace;
+using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Groups;
@@ -26,7 +27,8 @@ internal sealed class LongRead
     }
 
     /// <summary>Runs a slice; true once the read has ended. It ends early if its client has left.</summary>
-    public bool Step()
+    /// <param name="messages">The partition's barrier, if it has one.</param>
+    public bool Step(MessageBarrier? messages)
     {
         _ = Reply.TryRead(_reply, out Reply reply, out _);
         if (!_session.IsClosed && !GuardedRead.Step(_query, _session.Incidents, ref reply))
@@ -34,7 +36,11 @@ internal sealed class LongRead
             return false;
         }
 
-        _session.Reply(reply);
+        if (messages?.TryDelay(_session, reply) != true)
+        {
+            _session.Reply(reply);
+        }
+
         End();
         return true;
     }

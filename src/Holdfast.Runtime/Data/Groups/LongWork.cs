@@ -153,7 +153,7 @@ internal sealed class LongWork(PartitionReplica replica)
                 return replica;
             }
         }
-        else if (_slices / 2 % _reads.Count is var index && _reads[index].Step())
+        else if (_slices / 2 % _reads.Count is var index && _reads[index].Step(replica.Messages))
         {
             _reads.RemoveAt(index);
         }

@@ -1,5 +1,5 @@
-using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
@@ -65,12 +65,10 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
 
     private DelayedReply Delay(EngineSession session, in Reply reply)
     {
-        var encoded = new ArrayBufferWriter<byte>(Reply.HeaderBytes + reply.Payload.Length);
-        reply.Write(encoded);
-        var delayed = new DelayedReply(session, session.Handover, encoded.WrittenMemory);
+        var delayed = new DelayedReply(session, session.Handover, Replies.Encode(reply));
         session.Handover = default;
-        reads.UndeliveredBytes += encoded.WrittenCount;
-        reads.CountWork(encoded.WrittenCount);
+        reads.UndeliveredBytes += delayed.Encoded.Length;
+        reads.CountWork(delayed.Encoded.Length);
         _delayed.Enqueue(delayed);
         return delayed;
     }
@@ -82,6 +80,12 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
             _delayed.Dequeue();
             reads.UndeliveredBytes -= next.Encoded.Length;
             _ = Reply.TryRead(next.Encoded.Span, out Reply reply, out _);
+            if (next.Encoded.Length >= SharedArrays.MinBytes)
+            {
+                // The session can then send a huge reply without copying it.
+                SharedArrays.ReleaseHeader(reply.Payload, Reply.HeaderBytes);
+            }
+
             next.Session.Handover = next.Handover;
             next.Session.ReplyToWrite(next.Receivers is null ? reply : BatchMessages.WithReceivers(reply, next.Receivers));
         }

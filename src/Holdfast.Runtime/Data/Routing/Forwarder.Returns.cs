@@ -65,7 +65,7 @@ internal sealed partial class Forwarder
     /// <summary>Answers everything whose deadline passed.</summary>
     public void ExpireLate()
     {
-        Guard.ExpireLate(IsLate);
+        Guard.ExpireLate(IsLate, _nowMicros);
         TakeInFlight(IsLate);
         foreach (Forwarded forwarded in _taken)
         {

@@ -184,6 +184,13 @@ internal sealed partial class Forwarder(
     }
 
     /// <inheritdoc/>
+    public void Drop(Forwarded read)
+    {
+        Withdraw(read);
+        Complete(read, WriteEffect.None);
+    }
+
+    /// <inheritdoc/>
     public void Retry(Forwarded request) => Return(request, atOnce: false);
 
     /// <inheritdoc/>

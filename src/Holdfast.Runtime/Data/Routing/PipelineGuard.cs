@@ -20,6 +20,7 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
 
     private readonly Dictionary<ulong, Forwarded> _parked = [];
     private readonly List<Forwarded> _reads = [];
+    private readonly ReplicaResults _results = new();
     private ArrayBufferWriter<byte> _reply = new();
     private Action<PartitionReplica, SessionNumber>? _answerReads;
 
@@ -101,6 +102,7 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
     public void Forget(Forwarded request)
     {
         request.Line!.Remove(request);
+        _results.Release(request);
         if (request.ParkedReply is not null)
         {
             _parked.Remove(request.Order);
@@ -111,9 +113,10 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
         }
     }
 
-    /// <summary>Fails the parked reads whose deadline has passed.</summary>
-    public void ExpireLate(Func<Forwarded, bool> isLate)
+    /// <summary>Ends the reads that have waited for a later write until their deadline.</summary>
+    public void ExpireLate(Func<Forwarded, bool> isLate, long nowMicros)
     {
+        _results.ReleaseLate(nowMicros);
         foreach (Forwarded read in _parked.Count == 0 ? [] : _parked.Values.Where(isLate).ToArray())
         {
             requests.FailOvertaken(read);
@@ -265,7 +268,8 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
                 return;
             }
 
-            requests.Answer(_reads[i], ref reply);
+            _results.Add(write, _reads[i], reply);
+            requests.Drop(_reads[i]);
         }
     }
 }
@@ -291,6 +295,9 @@ internal interface IForwardedRequests
 
     /// <summary>Sends the client the request's final reply.</summary>
     void Answer(Forwarded request, ref Reply reply);
+
+    /// <summary>Stops tracking a read whose reply the caller sends itself.</summary>
+    void Drop(Forwarded read);
 
     /// <summary>Queues a request that is not in flight for another attempt.</summary>
     void Retry(Forwarded request);

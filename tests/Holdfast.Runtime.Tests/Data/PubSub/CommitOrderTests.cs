@@ -14,8 +14,9 @@ public sealed class CommitOrderTests : IDisposable
 {
     private const string ProxyAddress = "proxy:1";
     private const int SlowMs = 60;
+    private const int SliceSteps = 1_000;
 
-    private readonly SpreadScene _scene = new();
+    private readonly SpreadScene _scene = new(sliceSteps: SliceSteps);
     private readonly RecordingSink _sink = new();
     private readonly IEngine[] _engines;
 
@@ -82,6 +83,41 @@ public sealed class CommitOrderTests : IDisposable
 
         Assert.Equal(1, seen);
         Assert.Equal(["first", "second"], _listener.Heard);
+    }
+
+    [Fact]
+    public void A_read_before_a_write_at_a_follower_shows_a_commit_only_after_its_message_has_arrived()
+    {
+        uint leader = Cluster.LeaderOf(0)!.Value;
+        Begin([Increment(_slowKey)], "first", leader);
+        Cluster.Until(() => _engines[leader].Requests.Messages.Published > 0);
+
+        _engines[(leader + 1) % 3].Open(_sink).Submit([.. Fakes.Requests.Get(1, _slowKey), .. Fakes.Requests.Put(2, _slowKey, "later")]);
+
+        // A further entry tells the follower at once that the write is committed.
+        Cluster.Steps(10);
+        Begin([Increment(SpreadScene.KeyIn(0, "other"))], "", leader, channel: "other");
+        Cluster.Until(() => _sink.Find(1) is not null);
+
+        Assert.Equal("1", _sink.Find(1)!.Payload);
+        Assert.Equal(["first"], _listener.Heard);
+    }
+
+    [Fact]
+    public void A_read_in_slices_shows_a_commit_only_after_its_message_has_arrived()
+    {
+        const int Members = 3 * SliceSteps;
+        uint leader = Cluster.LeaderOf(0)!.Value;
+        string[] members = [.. Enumerable.Range(0, Members).SelectMany(static member => new[] { "1", $"m{member}" })];
+        _scene.Client.Exchange(leader, Fakes.Requests.Call(1, Function.ZAdd, [_slowKey, .. members]));
+        Begin([Fakes.Requests.Call(0, Function.ZAdd, [_slowKey, "2", "last"])], "first", leader);
+        Cluster.Until(() => _engines[leader].Requests.Messages.Published > 0);
+
+        _engines[leader].Open(_sink).Submit(Fakes.Requests.Call(1, Function.ZRange, [_slowKey, "0", "-1"]));
+        Cluster.Until(() => _sink.Find(1) is not null);
+
+        Assert.Equal(Members + 1, _sink.Find(1)!.Number);
+        Assert.Equal(["first"], _listener.Heard);
     }
 
     [Fact]
