@@ -27,6 +27,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     private LeaderReservations? _remote;
     private bool _isRepeated;
     private bool _isPrepared;
+    private bool _wereReplicasReady;
     private uint _epoch;
     private int _deferrals;
 
@@ -55,9 +56,9 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         _readiness = new KeyReadiness(services, WaitingAge, deadlineMicros);
         foreach (ScriptCall call in calls)
         {
-            for (int i = 0; i < call.Keys.Count && call.Declined is null; i++)
+            for (int i = 0; i < Math.Min(call.Keys.Count, call.PreparedKeys); i++)
             {
-                if (!call.FetchesOnDemand || _sources.ReplicaOf(call.Keys[i], services.SlotOf(call.Keys[i])) is { Serves: true })
+                if (MayPrepare(call, call.Keys[i]))
                 {
                     _known[call.Keys[i]] = true;
                 }
@@ -69,7 +70,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
             }
         }
 
-        (_isRepeated, _isPrepared) = (attempt > 1, false);
+        (_isRepeated, _isPrepared, _wereReplicasReady) = (attempt > 1, false, false);
         _remote = _isRepeated && services.FeatureLevel() >= FeatureLevels.RemoteKeys ? new LeaderReservations(services, age) : null;
         _remote?.Reserve(_known.Keys, _ranges);
         TryPrepare();
@@ -94,7 +95,17 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     public void RenewReservations() => _remote?.Renew();
 
     /// <summary>Whether the scripts can run now.</summary>
-    public bool IsReady() => TryPrepare() && _readiness!.IsReady() && !_sources!.IsFetching;
+    public bool IsReady()
+    {
+        // Checking all local keys again in each turn of a long fetch would take quadratic time.
+        if (!TryPrepare() || (_wereReplicasReady && _sources!.IsFetching))
+        {
+            return false;
+        }
+
+        _wereReplicasReady = _readiness!.IsReady();
+        return _wereReplicasReady && !_sources!.IsFetching;
+    }
 
     /// <summary>
     /// Whether the attempt should start again and reserve its keys, because a stream of transactions could keep one locked for good.
@@ -137,6 +148,8 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         {
             return false;
         }
+
+        PrepareMoreDeclared(workspace);
 
         // Runs on large values are expensive. They come last, when it is known how much each script wants.
         bool defersWhole = _deferrals < MaxDeferrals && workspace.WantedBytes <= services.Limits.FetchedBytes
@@ -186,6 +199,32 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     public void Dispose() => _sources?.Dispose();
 
     private static FetchDetail DetailOf(bool needsContent) => needsContent ? FetchDetail.Content : FetchDetail.Measure;
+
+    private bool MayPrepare(ScriptCall call, byte[] key) =>
+        call.Declined is null && (!call.FetchesOnDemand || _sources!.ReplicaOf(key, services.SlotOf(key)) is { Serves: true });
+
+    // Their number grows whenever a run lacks a later one. So a script that does use all its declared keys needs only a few more runs.
+    private void PrepareMoreDeclared(Workspace workspace)
+    {
+        foreach (ScriptCall call in calls)
+        {
+            int first = call.PreparedKeys;
+            if (call.Keys.Count <= first || !call.Keys.Skip(first).Any(workspace.HasMissed))
+            {
+                continue;
+            }
+
+            (call.PreparedKeys, call.HasMissedKeys) = (4 * first, false);
+            for (int i = first; i < Math.Min(call.Keys.Count, call.PreparedKeys); i++)
+            {
+                if (MayPrepare(call, call.Keys[i]))
+                {
+                    _known[call.Keys[i]] = true;
+                    Prepare(call.Keys[i], FetchDetail.Content);
+                }
+            }
+        }
+    }
 
     // A key that is read before its leader has reserved it could change in between.
     private bool TryPrepare()

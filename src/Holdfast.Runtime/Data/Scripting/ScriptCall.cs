@@ -42,6 +42,9 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
 
     public IReadOnlyList<byte[]> Keys => keys;
 
+    /// <summary>How many of <see cref="Keys"/> are prepared before a run needs them. A script may use the others only as data.</summary>
+    public int PreparedKeys { get; set; } = program is DraftJob ? int.MaxValue : 4_096;
+
     public long DeadlineMicros => deadlineMicros;
 
     /// <summary>The partitions of <see cref="Keys"/>; null until its deadline has passed.</summary>

@@ -20,7 +20,7 @@ internal sealed class CountingLoader : IProgramLoader
 /// <summary>
 /// A portable program of words: <c>+key</c> increments a key, <c>?key</c> reads it, <c>-key</c> deletes it, <c>*prefix</c> counts keys,
 /// <c>&gt;key</c> appends a byte, <c>~key</c> reads its idle time, and <c>!key</c> only declares it. Its result is the sum of the numbers.
-/// <c>@channel</c> publishes the sum so far.
+/// <c>@channel</c> publishes the sum so far, <c>#</c> counts all keys by a scan, and <c>.</c> ends the script if the last key was absent.
 /// </summary>
 internal sealed class CountingScript(CountingLoader loader, string text, CountingScript? next) : IPortableProgram
 {
@@ -43,8 +43,25 @@ internal sealed class CountingScript(CountingLoader loader, string text, Countin
         loader.Runs++;
         Result = 0;
         _messages.ResetWrittenCount();
+        bool wasFound = false;
         foreach (string word in text.Split(' ').Where(word => word[0] != '!').TakeWhile(_ => !copies.LacksKey))
         {
+            if (word == ".")
+            {
+                if (!wasFound)
+                {
+                    return;
+                }
+
+                continue;
+            }
+
+            if (word == "#")
+            {
+                Scan(copies);
+                continue;
+            }
+
             var request = new Request { Key = Encoding.UTF8.GetBytes(word[1..]), Argument = word[0] == '+' ? 1 : 0 };
             if (word[0] == '@')
             {
@@ -67,6 +84,7 @@ internal sealed class CountingScript(CountingLoader loader, string text, Countin
             var replies = new ArrayBufferWriter<byte>();
             copies.CarryOut(Fakes.Requests.Encode(request), replies);
             Assert.Equal(OperationStatus.Done, Reply.TryRead(replies.WrittenSpan, out Reply reply, out _));
+            wasFound = reply.Flags.HasFlag(ReplyFlags.Found);
             Result += word[0] != '?' ? reply.Number : long.TryParse(reply.Payload, out long number) ? number : 0;
         }
     }
@@ -86,4 +104,22 @@ internal sealed class CountingScript(CountingLoader loader, string text, Countin
     }
 
     public void ReadResult(ReadOnlySpan<byte> result) => Result = BitConverter.ToInt64(result);
+
+    private void Scan(IKeyCopies copies)
+    {
+        long cursor = 0;
+        do
+        {
+            var replies = new ArrayBufferWriter<byte>();
+            copies.CarryOut(Fakes.Requests.Encode(new Request { Operation = Operation.Scan, Argument = cursor }), replies);
+            Assert.Equal(OperationStatus.Done, Reply.TryRead(replies.WrittenSpan, out Reply reply, out _));
+            for (ReadOnlySpan<byte> page = reply.Payload; PageItem.TryRead(ref page, out _);)
+            {
+                Result++;
+            }
+
+            cursor = reply.Number;
+        }
+        while (cursor != 0);
+    }
 }

@@ -6,6 +6,7 @@ using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
+using Holdfast.Wire.Frames;
 
 namespace Holdfast.Runtime.Tests.Data.Scripting;
 
@@ -325,6 +326,66 @@ public sealed class LeaderScriptTests : IDisposable
         Assert.All(
             _sink.Replies,
             reply => Assert.Equal((FaultCode.BadRequest, "only nodes can forward scripts"), (reply.Fault, reply.Payload)));
+    }
+
+    [Fact]
+    public void Ten_times_as_much_data_in_the_declared_keys_takes_no_more_reads()
+    {
+        StartWithScriptsAtProxy();
+        long bytes = 0;
+        _cluster.Network.Loses = (_, _, frame) =>
+        {
+            bytes += PeerFrame.TryRead(frame, out PeerFrame header, out ReadOnlySpan<byte> body) && header.Kind == FrameKind.Replies
+                ? body.Length
+                : 0;
+            return false;
+        };
+
+        Call(Proxy, $"!a +a {DeclareData(5_000)}");
+        long few = bytes;
+        Assert.Equal(2, Call(Proxy, $"!a +a {DeclareData(50_000)}"));
+
+        Assert.InRange(bytes - few, 1, 2 * few);
+    }
+
+    [Fact]
+    public void A_script_that_uses_its_last_declared_keys_one_after_the_other_does_not_run_again_for_each()
+    {
+        StartWithScriptsAtProxy();
+        string[] keys = [.. Enumerable.Range(0, 50).Select(static i => $"k{i}")];
+        Call(Proxy, string.Join(' ', keys.Select(static key => $"!{key} +{key}")));
+        _cluster.Steps(100);
+        int before = Runs;
+
+        long sum = Call(Proxy, $"{DeclareData(5_000)} {string.Join(' ', keys.Select(static key => $"!{key} ?{key} ."))}");
+
+        Assert.Equal(((long)keys.Length, 2), (sum, Runs - before));
+    }
+
+    [Fact]
+    public void A_scan_of_other_nodes_takes_growing_pages()
+    {
+        const int Keys = 6_000;
+        Start();
+        Call(LeaderOf("a"), "!a " + string.Join(' ', Enumerable.Range(0, Keys).Select(static i => $"+{{a}}{i}")));
+        int before = Runs;
+
+        Assert.Equal(Keys, Call(Proxy, "#"));
+
+        // The pages have 1,000, 2,000 and 4,000 keys.
+        Assert.Equal(4, Runs - before);
+    }
+
+    private static string DeclareData(int count) => string.Join(' ', Enumerable.Range(0, count).Select(static i => $"!{i}"));
+
+    // A leader that can't load a script hands it back.
+    private void StartWithScriptsAtProxy()
+    {
+        Start();
+        foreach (TestNode node in _cluster.Nodes)
+        {
+            node.Engine.ScriptLoader = null;
+        }
     }
 
     private PartitionId PartitionOf(string key) => _ranges.PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key), PartitionBy.Key));

@@ -31,14 +31,16 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
 {
     private const int MaxNames = 1_000_000;
 
-    // Each page from another node takes a run, so it is larger than SCAN's default.
-    private const int RemotePageKeys = 1_000;
+    // Each page from another node takes a run, so it is larger than SCAN's default, and each is twice as large as the last.
+    private const int FirstRemotePageKeys = 1_000;
+    private const int MaxPageKeys = 10_000;
 
     // Every replica goes through the names again when it applies the commit.
     private const int NameCost = 300;
 
     private ArrayBufferWriter<byte>? _page;
     private int _maxNames;
+    private int _remotePageKeys = FirstRemotePageKeys;
     private int _names;
     private int _shown;
 
@@ -149,7 +151,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
         if (range.Replica is { } replica)
         {
             var names = new StoredNameVisitor(this, range);
-            next = replica.Machine.State.Scan(from, end, (int)Math.Clamp((uint)request.Revision.Value, 1, 10_000), ref names);
+            next = replica.Machine.State.Scan(from, end, (int)Math.Clamp((uint)request.Revision.Value, 1, MaxPageKeys), ref names);
         }
         else
         {
@@ -165,12 +167,13 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
 
     private ScanCursor FetchScan(ListedRange range)
     {
+        _remotePageKeys = Continued(range) is null ? FirstRemotePageKeys : Math.Min(2 * _remotePageKeys, MaxPageKeys);
         var request = new Request
         {
             Operation = Operation.Scan,
             Partition = range.Partition,
             Argument = (long)range.From.Value,
-            Revision = new Revision(RemotePageKeys),
+            Revision = new Revision((ulong)_remotePageKeys),
             Collections = default(CollectionsAsked),
         };
         if (!workspace.TryQuery(request, out Reply page))
@@ -217,13 +220,16 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
         new PageItem { Key = name, Type = type }.Write(_page!);
     }
 
+    // The scan whose next page this is, if any.
+    private ListedRange? Continued(ListedRange page) =>
+        Ranges is [.., var last] && last.Partition == page.Partition && last.To == page.From && last.To != ScanCursor.Zero ? last : null;
+
     private void Add(ListedRange range)
     {
         // A transaction that has locked a name in the range may be committed already.
         workspace.NeedsCommit |= range.Replica?.Machine.State.Locks.OldestInTheWay(range.Start, range.End, writes: false) is not null;
         Cost += NameCost;
-        if (range.To != ScanCursor.Zero && Ranges is [.., var last] && last.Partition == range.Partition && last.To == range.From
-            && last.To != ScanCursor.Zero)
+        if (range.To != ScanCursor.Zero && Continued(range) is { } last)
         {
             (last.To, last.Digest) = (range.To, last.Digest + range.Digest);
             return;

@@ -216,6 +216,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public bool HasChanged(ReadOnlySpan<byte> name) =>
         _byName.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out ScriptKey? key) && HasChanged(key);
 
+    /// <summary>Whether the run has lacked a key.</summary>
+    public bool HasMissed(byte[] name) => _byName.GetValueOrDefault(name) is { IsMissed: true };
+
     /// <summary>The keys that the run has created, changed or deleted. One that has changed at its leader is fetched.</summary>
     public IEnumerable<ScriptKey> FindChanged()
     {
@@ -443,7 +446,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         Reply stored;
         _ = key.Replica is { Serves: true } leader
             ? TryReadInPlace(key, leader.Machine, request, out stored)
-            : TryQuery(request, out stored);
+            : TryQuery(request with { Partition = key.Partition }, out stored);
         if (stored.Fault != FaultCode.None)
         {
             return stored;
