@@ -16,7 +16,7 @@ internal static class AbsentKey
 
     private static ReadOnlySpan<byte> Marker => "-absent:"u8;
 
-    /// <summary>The stand-in for a key. With <paramref name="routes"/> it is in the key's slot, as cluster clients expect.</summary>
+    /// <summary>The stand-in for a key. With <paramref name="routes"/> it is in the key's slot, so it needs no other partition.</summary>
     public static byte[] For(ReadOnlySpan<byte> key, IRouteMap? routes)
     {
         byte[] tag = routes is null ? [] : TagOf((_tagsBySlot ??= FindTags(routes))[routes.SlotOf(key)]);

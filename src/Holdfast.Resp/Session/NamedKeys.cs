@@ -66,7 +66,7 @@ internal sealed class NamedKeys(SessionContext context)
                 if (prefix.Length + name.Length > Limits.MaxKeyBytes && NeverCreates(spec, isFirst: i == keys.First))
                 {
                     prefix = default;
-                    name = AbsentKey.For(name, context.Options.Cluster ? context.Server.Routes : null);
+                    name = AbsentKey.For(name, context.Server.Routes);
                 }
             }
 
