@@ -152,11 +152,12 @@ internal sealed class RequestPath
 
     public void TickMessages(bool isIdle) => Messages.Tick(Records.Users, isIdle);
 
-    /// <summary>Fails the requests whose deadlines have passed.</summary>
+    /// <summary>Fails the requests whose deadlines have passed, and looks for partitions without a leader.</summary>
     public void ExpireLate()
     {
         Table.Deadlines.Update(_setup.Peers, _setup.Proxies, _setup.Clock.Micros);
         Router.ExpireLate();
         Forwarder.ExpireLate();
+        Router.UpdateAvailability();
     }
 }

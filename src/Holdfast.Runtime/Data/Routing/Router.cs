@@ -39,6 +39,7 @@ internal sealed class Router : IRequestRouter
     private readonly BatchDispatcher _batches;
     private readonly ReadOnlyTransactions _spreadReads;
     private readonly ReplyRoom _replyRoom;
+    private readonly PartitionAvailability _availability;
     private readonly HeldRequests _held = new();
     private readonly List<EngineSession> _withReplies = [];
     private readonly List<EngineSession> _delivering = [];
@@ -68,7 +69,8 @@ internal sealed class Router : IRequestRouter
             : null;
         Forwarder = new Forwarder(_options, setup.Peers, _table, setup.Random, this, setup.Outbox, setup.Clock);
         _publisher = new CommitPublisher(this);
-        var services = ScriptServices.Of(setup, this, _publisher);
+        _availability = new PartitionAvailability(_options.Self, _table, setup.Peers, setup.Clock, this);
+        var services = ScriptServices.Of(setup, this, _publisher, _availability);
         var locks = new LockWaits(_options, services.Reservations);
         _deferrals = new Deferrals(_options, _table, _held);
         Waiters = new ReplicaWaiters(_options, _table, _held, _deferrals, locks, Postponed, Again, Release);
@@ -298,6 +300,9 @@ internal sealed class Router : IRequestRouter
 
     /// <summary>Fails every request whose deadline has passed.</summary>
     public void ExpireLate() => _timeouts.Expire(_nowMicros);
+
+    /// <inheritdoc cref="PartitionAvailability.Update"/>
+    public void UpdateAvailability() => _availability.Update();
 
     /// <summary>Routes a request again that another node, or a former leader here, did not carry out, or that waited.</summary>
     private void Again(PendingRequest pending)

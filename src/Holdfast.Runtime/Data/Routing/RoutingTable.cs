@@ -113,6 +113,9 @@ internal sealed class RoutingTable(GroupSet groups)
         _ => null,
     };
 
+    /// <summary>Whether the node that was last heard to lead a partition without a replica here has since reported otherwise.</summary>
+    public bool HasLeaderResigned(PartitionId partition) => _directions[partition.Value].HasResigned && !HasReplica(partition);
+
     /// <summary>The node to ask for a partition: its leader, else, where only others have replicas, each of them in turn.</summary>
     public NodeId? NodeToAsk(PartitionId partition) =>
         LocalReplica(partition) is null ? _directions[partition.Value].NodeToAsk : LeaderOf(partition);
@@ -138,6 +141,12 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>A node says what it leads.</summary>
     public void Hint(IEnumerable<GroupReport> led, NodeId leader)
     {
+        // The hint itself stays, because the report may be older than the redirect that gave it.
+        foreach (Direction direction in _directions)
+        {
+            direction.HasResigned |= direction.Leader == leader;
+        }
+
         foreach (GroupReport report in led)
         {
             if (report.Group > 0)
@@ -193,7 +202,10 @@ internal sealed class RoutingTable(GroupSet groups)
         public NodeId[] Replicas { get; private set; } = [];
 
         /// <summary>Who is said to lead.</summary>
-        public NodeId? Leader { get; set; }
+        public NodeId? Leader { get; set => (field, HasResigned) = (value, false); }
+
+        /// <summary>Whether that node's last report did not list the partition.</summary>
+        public bool HasResigned { get; set; }
 
         /// <summary>The replica that another engine of this node has.</summary>
         public ReplicaFacts? AtSibling { get; set; }
@@ -218,7 +230,10 @@ internal sealed class RoutingTable(GroupSet groups)
         {
             Replicas = replicas;
             _turn = 0;
-            Leader = Leader is { } leader && replicas.Contains(leader) ? leader : null;
+            if (Leader is { } leader && !replicas.Contains(leader))
+            {
+                Leader = null;
+            }
         }
 
         /// <summary>That node does not lead, and does not know who does.</summary>

@@ -29,6 +29,9 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
     /// <summary>The keys that it waits for.</summary>
     public IEnumerable<byte[]> Keys => _keys.Select(static key => key.Key);
 
+    /// <summary>The partitions of the replicas that it waits for.</summary>
+    public IEnumerable<PartitionId> Partitions => _replicas.Keys.Select(static replica => replica.Group.Partition);
+
     /// <summary>Waits for a key.</summary>
     public void Add(byte[] key, PartitionReplica replica)
     {

@@ -74,6 +74,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     /// <summary>One changed key of each partition that has any.</summary>
     public IEnumerable<byte[]> WrittenKeys => _used.Select(static part => part.Written).OfType<byte[]>();
 
+    /// <summary>The partitions of the batch from <see cref="ToRequest"/>.</summary>
+    public IEnumerable<PartitionId> Partitions => _used.Select(static part => part.Partition);
+
     private int MaxBytes => services.Limits.CommitBytes;
 
     private int EncodedBytes => (int)Math.Min(Bytes + _eventBytes, MaxBytes) + 256;

@@ -46,13 +46,19 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// <inheritdoc cref="KeySources.AwaitsDraft"/>
     public bool AwaitsDraft => _sources is { AwaitsDraft: true };
 
+    /// <summary>The partitions that the attempt may be waiting for.</summary>
+    public IEnumerable<PartitionId> AwaitedPartitions => _readiness!.Partitions.Concat(_sources!.AwaitedPartitions);
+
     private TransactionAge WaitingAge => _job is { IgnoresReservations: true } ? KeyReservations.Oldest : age;
 
     /// <summary>Starts to wait for the known keys, or to fetch them. A repeated attempt reserves them first.</summary>
     public void BeginAttempt(int attempt, long deadlineMicros)
     {
         _epoch++;
-        _sources = new KeySources(services, memory, deadlineMicros, prefersLeaders: attempt >= LeaderAttempt);
+        _sources = new KeySources(services, memory, deadlineMicros, prefersLeaders: attempt >= LeaderAttempt)
+        {
+            AvoidsLeaderless = _job is null,
+        };
         _readiness = new KeyReadiness(services, WaitingAge, deadlineMicros);
         foreach (ScriptCall call in calls)
         {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Scripting.Copies;
 
 namespace Holdfast.Runtime.Data.Scripting;
@@ -27,6 +28,9 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
 
     /// <summary>The call whose first script has failed without effect, if that was the first script of the run.</summary>
     public (ScriptCall Call, FaultCode Fault, string Detail)? Failure { get; private set; }
+
+    /// <summary>The call whose first script has stopped the run, because it needs this partition, which has no leader.</summary>
+    public (ScriptCall Call, PartitionId Partition)? Stalled { get; private set; }
 
     /// <summary>Runs the calls. Those that it reaches have <see cref="ScriptCall.HasRun"/>, unless the workspace has misses.</summary>
     public void Execute(List<ScriptCall> calls)
@@ -85,7 +89,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
             return hasReturned && !workspace.LacksKey && !workspace.IsGivenUp;
         }
 
-        if (workspace.IsInterrupted)
+        if (workspace.IsInterrupted || workspace.MissingPartition is not null)
         {
             OnInterrupted(call, script);
             return false;
@@ -121,9 +125,9 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         return !(workspace.IsGivenUp && workspace.Pending.Count > 0) && workspace.OnDatabases is null;
     }
 
-    private static void OnInterrupted(ScriptCall call, IKeyProgram script)
+    private void OnInterrupted(ScriptCall call, IKeyProgram script)
     {
-        if (script != call.Program || call.IsLong)
+        if (script != call.Program || (call.IsLong && workspace.MissingPartition is null))
         {
             return;
         }
@@ -132,6 +136,10 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         {
             // The call starts its node's session, and that node forwards no other write until it has the reply. It sends the call again.
             call.Decline(ScriptStatus.NotLoaded);
+        }
+        else if (workspace.MissingPartition is { } partition)
+        {
+            Stalled = (call, partition);
         }
         else
         {

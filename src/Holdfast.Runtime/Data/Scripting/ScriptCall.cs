@@ -67,7 +67,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
 
     /// <summary>
     /// Whether it waits only for the keys that its first script uses, because the declared keys were too large together, or some are
-    /// unavailable. It then also <see cref="RunsAlone"/>.
+    /// slow to read. It then also <see cref="RunsAlone"/>.
     /// </summary>
     public bool FetchesOnDemand { get; set; }
 
@@ -85,6 +85,9 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
 
     /// <summary>Whether a run of it was discarded because it lacked keys that it did not declare.</summary>
     public bool HasMissedKeys { get; set; }
+
+    /// <summary>The partition without a leader at which its last run stopped, if any.</summary>
+    public PartitionId? MissingPartition { get; set; }
 
     /// <summary>The size of the large keys that its first script lacked in the last run.</summary>
     public long WantedBytes { get; set; }
@@ -167,14 +170,25 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     });
 
     /// <summary>Fails the call because its deadline has passed before it was committed.</summary>
-    public void RefuseLate(NodeId self) => Refuse(self, FaultCode.Timeout, Outcome.NotApplied, HasMissedKeys
-        ? "the script timed out while reading keys that it did not declare; pass them in KEYS"
-        : IsLong ? "the long-running script timed out: either it had to wait for other long-running scripts, or its keys kept changing"
-        : "the script timed out; possible causes: its keys were unavailable, its keys kept changing, or it used too many keys");
+    public void RefuseLate(NodeId self)
+    {
+        if (MissingPartition is { } partition)
+        {
+            // A forwarding node would take NoLeader to be about the home, and send the call again.
+            FaultCode fault = Forwarded is null ? FaultCode.NoLeader : FaultCode.Timeout;
+            Refuse(self, fault, Outcome.NotApplied, $"the script needs partition {partition.Value}, which has no leader");
+            return;
+        }
+
+        Refuse(self, FaultCode.Timeout, Outcome.NotApplied, HasMissedKeys
+            ? "the script timed out while reading keys that it did not declare; pass them in KEYS"
+            : IsLong ? "the long-running script timed out: either it had to wait for other long-running scripts, or its keys kept changing"
+            : "the script timed out; possible causes: its keys were unavailable, its keys kept changing, or it used too many keys");
+    }
 
     private void Restart(ScriptStatus status)
     {
-        (HasRun, HasWritten, WantedBytes, _completed) = (false, false, 0, 0);
+        (HasRun, HasWritten, WantedBytes, MissingPartition, _completed) = (false, false, 0, null, 0);
         if (Forwarded is not null)
         {
             _reply ??= new ArrayBufferWriter<byte>(64);

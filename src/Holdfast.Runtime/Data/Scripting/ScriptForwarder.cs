@@ -14,21 +14,22 @@ internal sealed class ScriptForwarder(ScriptServices services, Action<ScriptCall
 
     private ArrayBufferWriter<byte> _call = new();
 
-    /// <summary>Forwards a call that declares keys; false if it has to run on this engine.</summary>
-    public bool TrySend(ScriptCall call) => TrySend(call, HomeOf(call.Keys), withSource: false);
+    /// <summary>Forwards a call; false if it has to run on this engine.</summary>
+    public bool TrySend(ScriptCall call) => HomeOf(call.Keys) is { } home && TrySend(call, home, withSource: false);
 
     // Prefers the leader with the lowest node ID, so that most scripts whose keys span partitions meet there and share rounds.
-    private PartitionId HomeOf(IReadOnlyList<byte[]> keys)
+    // A declared key may be only data, so its partition need not be available. All retries go to the same home, which has the receipt.
+    private PartitionId? HomeOf(IReadOnlyList<byte[]> keys)
     {
         (uint Leader, uint Partition) home = (uint.MaxValue, uint.MaxValue);
         for (int i = 0; i < keys.Count; i++)
         {
             PartitionId partition = services.PartitionOf(services.SlotOf(keys[i]));
             (uint Leader, uint Partition) candidate = (services.Table.LeaderOf(partition)?.Value ?? uint.MaxValue, partition.Value);
-            home = candidate.CompareTo(home) < 0 ? candidate : home;
+            home = candidate.CompareTo(home) < 0 && !services.Availability.IsInDoubt(partition) ? candidate : home;
         }
 
-        return new PartitionId(home.Partition);
+        return home.Partition == uint.MaxValue ? null : new PartitionId(home.Partition);
     }
 
     private bool TrySend(ScriptCall call, PartitionId home, bool withSource)

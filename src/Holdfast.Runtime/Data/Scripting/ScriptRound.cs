@@ -45,6 +45,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private bool _hasSplit;
     private KeyReadiness? _settling;
 
+    // The last commit, if it has no effects. The round need not wait for its outcome.
+    private RoundCommit? _readOnlyCommit;
+
     private enum Phase : byte
     {
         Resting,
@@ -87,7 +90,12 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             End();
         }
 
-        if (_phase == Phase.Waiting && Keys.LacksMemory)
+        if (WaitsForUnavailable())
+        {
+            // The next run finds out which scripts need that partition.
+            Rest();
+        }
+        else if (_phase == Phase.Waiting && Keys.LacksMemory)
         {
             AwaitMemory();
         }
@@ -160,6 +168,13 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         Keys.Dispose();
         _memory.Dispose();
     }
+
+    private bool WaitsForUnavailable() => services.Availability.HasDoubts && _job is null && _phase switch
+    {
+        Phase.Waiting => Keys.AwaitedPartitions.Any(services.Availability.IsUnavailable),
+        Phase.Committing => _readOnlyCommit?.Partitions.Any(services.Availability.IsUnavailable) == true,
+        _ => false,
+    };
 
     private bool TryRun()
     {
@@ -263,6 +278,11 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             return;
         }
 
+        if (run.Stalled is var (stalled, partition) && TryRemoveStalled(stalled, partition))
+        {
+            return;
+        }
+
         PutBack(static call => !call.HasRun);
         _spanning = run.Spanning;
         _memory.AddOutput(run.Commit.Bytes + run.ResultBytes);
@@ -320,6 +340,20 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         return isOverLimit || calls.Count == 0;
     }
 
+    // Returns whether the run is discarded, because no call has run before this one.
+    private bool TryRemoveStalled(ScriptCall stalled, PartitionId partition)
+    {
+        calls.Remove(stalled);
+        services.Stalled.Add(stalled, partition);
+        UpdateDeadline();
+        if (calls.Count == 0)
+        {
+            End();
+        }
+
+        return !calls.Exists(static call => call.HasRun);
+    }
+
     // The node that forwarded a call may have the replicas or the memory to run it.
     private void Fail(ScriptCall call, FaultCode fault, string detail)
     {
@@ -375,13 +409,15 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         var sent = new SentCommit(
             commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.IsNested, commit.DependsOnDeadlines, workspace.Keys,
             workspace.Listings.Ranges, commit.Messages, commit.OnDatabases);
-        _phase = Phase.Committing;
+        (_phase, _readOnlyCommit) = (Phase.Committing, commit.HasEffects ? null : commit);
+        int attempt = _attempts;
 
         // Only the queue retries a commit exactly once at another node. A forwarded call must not queue behind its sender's requests.
         bool isHomeLedHere = services.Table.LocalReplica(services.PartitionOf(services.SlotOf(batch.Key))) is { Serves: true };
         bool isQueued = !isHomeLedHere || (!commit.HasEffects && calls.TrueForAll(static call => call.Origin.IsNone));
         services.Send(
-            batch, _deadlineMicros, (in Reply reply) => OnCommitReply(sent, reply), isQueued, value => commit.WriteOperations(_age, value));
+            batch, _deadlineMicros, (in Reply reply) => OnCommitReply(attempt, sent, reply), isQueued,
+            value => commit.WriteOperations(_age, value));
         if (!commit.IsSpread && _conflicts < PromptAttempts)
         {
             // One entry normally takes its place in the log immediately, so the writes that wait can follow it.
@@ -389,9 +425,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         }
     }
 
-    private void OnCommitReply(SentCommit sent, in Reply reply)
+    private void OnCommitReply(int attempt, SentCommit sent, in Reply reply)
     {
-        if (_phase != Phase.Committing)
+        if (_phase != Phase.Committing || attempt != _attempts)
         {
             return;
         }
@@ -497,7 +533,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         return true;
     }
 
-    // A partition without a leader must not stall the scripts that don't use it.
+    // A partition that is slow, or has a stuck lock, must not stall the scripts that don't use it.
     private void ReleaseBystanders()
     {
         if (!IsSlow || _hasSplit)
@@ -508,7 +544,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         _hasSplit = true;
         List<ScriptCall> stalled = calls.FindAll(Keys.WaitsForKeyOf);
 
-        // The unavailable key of a pipeline may belong to one of its later scripts.
+        // The awaited key of a pipeline may belong to one of its later scripts.
         List<ScriptCall> pipelines = stalled.FindAll(static call => call is { Program.Following: not null, FetchesOnDemand: false });
         pipelines.ForEach(static call => (call.FetchesOnDemand, call.RunsAlone) = (true, true));
         if (pipelines.Count > 0)
@@ -538,9 +574,11 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         {
             putBack(calls.FindAll(match));
             calls.RemoveAll(match);
-            _deadlineMicros = calls.Count > 0 ? calls.Min(static call => call.DeadlineMicros) : _deadlineMicros;
+            UpdateDeadline();
         }
     }
+
+    private void UpdateDeadline() => _deadlineMicros = calls.Count > 0 ? calls.Min(static call => call.DeadlineMicros) : _deadlineMicros;
 
     private void Complete(ReadOnlySpan<byte> listings = default)
     {

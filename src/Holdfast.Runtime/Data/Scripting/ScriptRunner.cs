@@ -32,6 +32,7 @@ internal sealed class ScriptRunner : IDisposable
     private readonly List<Line> _waiting = [];
     private readonly List<ScriptCall> _largeForwarded = [];
     private readonly List<ScriptRound> _rounds = [];
+    private Action<ScriptCall>? _resumeStalled;
     private bool _hasNewCalls;
 
     /// <summary>A runner without calls.</summary>
@@ -57,7 +58,8 @@ internal sealed class ScriptRunner : IDisposable
     public int Count { get; private set; }
 
     /// <summary>Whether the next tick matters.</summary>
-    public bool IsBusy => _rounds.Count + _waiting.Count > 0 || !_services.Pace.HasRoom || _reservationServer.IsBusy;
+    public bool IsBusy => _rounds.Count + _waiting.Count + _services.Stalled.Count > 0 || !_services.Pace.HasRoom
+        || _reservationServer.IsBusy;
 
     /// <summary>Whether <see cref="Run"/> has something to do that waits for no input.</summary>
     public bool HasWork => _hasNewCalls || _services.Requests.HasUnsent || Reservations.HasReleased || _services.Callbacks.Count > 0;
@@ -68,10 +70,10 @@ internal sealed class ScriptRunner : IDisposable
     /// <summary>The engine's time.</summary>
     public void SetTime(long nowMicros) => _services.NowMicros = nowMicros;
 
-    /// <summary>Takes a call of one of this engine's clients.</summary>
+    /// <summary>Takes a call. One of this engine's clients goes to a leader of its keys, if there is one.</summary>
     public void Begin(ScriptCall call)
     {
-        if (call.Keys.Count == 0 || !_forwarder.TrySend(call))
+        if (call.Forwarded is not null || !_forwarder.TrySend(call))
         {
             Enqueue(call);
         }
@@ -165,6 +167,7 @@ internal sealed class ScriptRunner : IDisposable
     {
         _services.Pace.Tick(_services.NowMicros);
         _services.Scratch.Tick(_services.NowMicros);
+        _hasNewCalls |= _services.Stalled.Count > 0 && _services.Stalled.Tick(_resumeStalled ??= Begin);
         for (int i = 0; i < _waiting.Count; i++)
         {
             _waiting[i].Calls.RemoveAll(call => call.DeadlineMicros <= _services.NowMicros && CallScreening.TryEnd(_services, call));
@@ -198,7 +201,7 @@ internal sealed class ScriptRunner : IDisposable
 
     private int CountCalls()
     {
-        int count = 0;
+        int count = _services.Stalled.Count;
         foreach (ScriptRound round in _rounds)
         {
             count += round.Count;

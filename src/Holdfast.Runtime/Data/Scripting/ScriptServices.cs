@@ -25,6 +25,9 @@ internal sealed class ScriptServices
     public required ClusterClock Clock { get; init; }
 
     /// <summary>Shared with the transaction coordinator.</summary>
+    public required PartitionAvailability Availability { get; init; }
+
+    /// <summary>Shared with the transaction coordinator.</summary>
     public required RequestAges Ages { get; init; }
 
     public required SeededRandom Random { get; init; }
@@ -58,6 +61,8 @@ internal sealed class ScriptServices
     /// <summary>The rounds that need most of the scripts' memory, in order. Only the first may claim it.</summary>
     public LinkedList<RoundMemory> LargeClaims { get; } = new();
 
+    public StalledCalls Stalled => field ??= new StalledCalls(this);
+
     public OversizedScripts Oversized => field ??= new OversizedScripts(this);
 
     public LeaderMemory LeaderMemory => field ??= new LeaderMemory(Options);
@@ -74,11 +79,13 @@ internal sealed class ScriptServices
 
     public NodeId Self => Options.Self;
 
-    public static ScriptServices Of(RequestPathSetup setup, IRequestRouter router, CommitPublisher publisher) => new()
+    public static ScriptServices Of(
+        RequestPathSetup setup, IRequestRouter router, CommitPublisher publisher, PartitionAvailability availability) => new()
     {
         Options = setup.Options,
         Table = setup.Table,
         Clock = setup.WallClock,
+        Availability = availability,
         Ages = new RequestAges(setup.WallClock, setup.Options.Self, setup.Outbox?.Sender.Number ?? 0),
         Random = setup.Random,
         Counts = setup.Counts,

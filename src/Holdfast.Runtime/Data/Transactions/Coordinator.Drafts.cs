@@ -40,6 +40,8 @@ internal sealed partial class Coordinator
 
         // The draft repeats its own reads, so a new attempt would only repeat its work.
         transaction.NextMicros = transaction.Request.DeadlineMicros;
+        ScriptServices services = _drafts.Services;
+        transaction.DraftPartitions = [.. job.Keys.Select(key => services.PartitionOf(services.SlotOf(key))).Distinct()];
         _drafts.Begin(job, transaction.Request.DeadlineMicros);
     }
 

@@ -26,6 +26,9 @@ internal sealed partial class Coordinator : IReplySink
     /// <summary>What an attempt may outlive its request by: so long its traces are kept, and no longer.</summary>
     private const ulong GraceMs = 10_000;
 
+    /// <summary>A larger commit is almost all of one script, which would be expensive to run again after each election.</summary>
+    private const long MaxSharedCommitBytes = 4 << 20;
+
     private const uint StepTimeoutMs = 1_000;
     private const long AskAgainMicros = 100_000;
     private const int MostRestMicros = 20_000;
@@ -115,6 +118,7 @@ internal sealed partial class Coordinator : IReplySink
         else
         {
             _queue.Add(transaction);
+            FollowAvailability(transaction);
         }
 
         Send();
@@ -136,6 +140,7 @@ internal sealed partial class Coordinator : IReplySink
         for (int i = _all.Count - 1; i >= 0; i--)
         {
             Transaction transaction = _all[i];
+            FollowAvailability(transaction);
             if (transaction.Phase <= TransactionPhase.Prepares && !transaction.Home.Serves)
             {
                 GiveBack(transaction);
@@ -284,6 +289,40 @@ internal sealed partial class Coordinator : IReplySink
                 break;
         }
     }
+
+    /// <summary>
+    /// A transaction that needs an unavailable partition waits without locks or claims, so that it delays no other. A pack and a commit
+    /// of scripts hold several requests, of which some may not need that partition, so they are refused instead.
+    /// </summary>
+    private void FollowAvailability(Transaction transaction)
+    {
+        if (transaction is { IsStalled: true, Phase: TransactionPhase.Waits } && !NeedsUnavailable(transaction))
+        {
+            _queue.Add(transaction);
+        }
+
+        // A pack is refused after its failed rounds.
+        if (transaction is not { IsQueued: true, IsPack: false, Phase: <= TransactionPhase.Prepares } || !NeedsUnavailable(transaction))
+        {
+            return;
+        }
+
+        if (RequestAges.Of(transaction.Request.Decode()) is null)
+        {
+            Abort(transaction);
+            _queue.Stall(transaction);
+        }
+        else if (transaction.Batch.OperationBytes < MaxSharedCommitBytes)
+        {
+            // A conflict is stored as the result, so it is final even if the commit was resent. The scripts then run again.
+            Abort(transaction);
+            NameAttempt(transaction);
+            RefuseUnprepared(transaction, new Reply { Fault = FaultCode.ConditionFailed, Outcome = Outcome.NotApplied, Number = -1 });
+        }
+    }
+
+    private bool NeedsUnavailable(Transaction transaction) => _drafts.Services.Availability is { HasDoubts: true } availability
+        && transaction.Partitions.Any(availability.IsUnavailable) && !NeedsOnlyStoredReply(transaction);
 
     private long DeadlineOf(Transaction transaction) => Math.Min(
         transaction.LatestMicros,

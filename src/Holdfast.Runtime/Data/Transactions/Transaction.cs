@@ -171,6 +171,12 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether it claims its keys in the <see cref="TransactionQueue"/>.</summary>
     public bool IsQueued { get; set; }
 
+    /// <summary>Whether it waits outside that queue, because a partition that it needs is unavailable.</summary>
+    public bool IsStalled { get; set; }
+
+    /// <summary>The partitions that its draft reads, once it has run on one.</summary>
+    public PartitionId[] DraftPartitions { get; set; } = [];
+
     /// <summary>The earliest time at which it leaves the queue again, after a failed round.</summary>
     public long NotBeforeMicros { get; set; }
 
@@ -199,7 +205,8 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public bool HasUnsentSteps => Phase is TransactionPhase.Prepares or TransactionPhase.Finishes && Pacer is { HasUnsent: true };
 
     /// <summary>The partitions that it is known to need.</summary>
-    public IEnumerable<PartitionId> Partitions => Batch.Parts.Select(static part => part.Partition).Append(home.Group.Partition);
+    public IEnumerable<PartitionId> Partitions =>
+        Batch.Parts.Select(static part => part.Partition).Concat(DraftPartitions).Append(home.Group.Partition);
 
     /// <summary>The <see cref="Ticket"/> of the transaction with this age.</summary>
     public static TransactionId TicketOf(TransactionAge age) => new(age.Ms, age.Tie);

@@ -43,7 +43,7 @@ internal sealed class TransactionQueue
     {
         var claimer = new RequestNameHolder(_names, transaction.Ticket, transaction.Age);
         RequestNames.Visit(transaction.Request.Decode(), ref claimer);
-        transaction.IsQueued = true;
+        (transaction.IsQueued, transaction.IsStalled) = (true, false);
         _queued.Add(transaction);
         Wait(transaction);
         if (transaction.Cohort is not null && _gathering.TryGetValue(transaction.Home, out var gathering))
@@ -94,6 +94,14 @@ internal sealed class TransactionQueue
             _names.Release(transaction.Ticket);
             _checked = 0;
         }
+    }
+
+    /// <summary>Lets a transaction wait without claiming its keys, until it is added again.</summary>
+    public void Stall(Transaction transaction)
+    {
+        Leave(transaction);
+        Wait(transaction);
+        transaction.IsStalled = true;
     }
 
     /// <summary>Time has passed.</summary>

@@ -84,6 +84,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     private readonly FetchAllowance _allowance = new(services.Limits.FetchedBytes, services.Options.MaxFetchCost);
     private readonly Queue<(FetchedKey Key, ArrayBufferWriter<byte>? Draft)> _unsent = new();
     private readonly List<PartitionId> _inFlight = [];
+    private List<PartitionId>? _listing;
     private ScratchSpace? _contents;
     private int _openQueries;
     private int _openDrafts;
@@ -108,6 +109,12 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Whether it has only the keys from <see cref="Supply"/>, and ignores this engine's replicas.</summary>
     public bool IsSupplied { get; init; }
 
+    /// <summary>Whether it takes nothing from partitions without a leader, instead of waiting for them.</summary>
+    public bool AvoidsLeaderless { get; init; }
+
+    /// <summary>The partitions whose replies are outstanding.</summary>
+    public IEnumerable<PartitionId> AwaitedPartitions => _inFlight.Concat(_listing ?? []);
+
     /// <summary>How many of the fetched keys exist.</summary>
     public int FoundCount { get; private set; }
 
@@ -118,6 +125,9 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
 
     /// <summary>Whether a key of this partition is being fetched.</summary>
     public bool WaitsFor(PartitionId partition) => _inFlight.Contains(partition);
+
+    /// <summary>Whether nothing can be read from a partition now, not even from a local follower.</summary>
+    public bool Avoids(PartitionId partition) => AvoidsLeaderless && services.Availability.IsInDoubt(partition);
 
     /// <summary>The replica that a partition is listed from; null if its leader has to be asked.</summary>
     public PartitionReplica? ReplicaOf(PartitionId partition) =>
@@ -136,11 +146,11 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>A key that was fetched; null if it was not.</summary>
     public FetchedKey? Find(byte[] key) => _keys.GetValueOrDefault(key) is { Revision: not null } fetched ? fetched : null;
 
-    /// <summary>Queues a read of a key at its leader, unless that was done, or the key is known not to fit.</summary>
+    /// <summary>Queues a read of a key at its leader, unless that was done, the key is known not to fit, or it has no leader.</summary>
     public void Fetch(byte[] name, FetchDetail detail)
     {
         FetchedKey? known = _keys.GetValueOrDefault(name);
-        if (detail <= known?.Detail)
+        if (detail <= known?.Detail || (services.Availability.HasDoubts && Avoids(services.PartitionOf(services.SlotOf(name)))))
         {
             return;
         }
@@ -208,9 +218,13 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         if (_queries.TryAdd(key, null))
         {
             _openQueries++;
+            PartitionId partition = request.Partition;
+            List<PartitionId>? awaited = request.Operation == Operation.Listeners ? null : _listing ??= [];
+            awaited?.Add(partition);
             services.Send(request, deadlineMicros, (in Reply answer) =>
             {
                 _openQueries--;
+                awaited?.Remove(partition);
                 HasFailed |= answer.Fault.Row().IsPassing;
                 _queries[key] = Encode(answer);
             });
@@ -234,7 +248,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         return encoded.WrittenSpan.ToArray();
     }
 
-    private PartitionReplica? Usable(PartitionId partition) => !IsSupplied
+    private PartitionReplica? Usable(PartitionId partition) => !IsSupplied && !Avoids(partition)
         && services.Table.LocalReplica(partition) is { IsSound: true } replica
         && (replica.Serves || !(replica.IsFilling || replica.IsLeftOut))
             ? replica

@@ -83,6 +83,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Whether the run lacked data, so that it is to be discarded.</summary>
     public bool HasMisses { get; set; }
 
+    /// <summary>The partition without a leader that the running script needs, if any. The run stops there.</summary>
+    public PartitionId? MissingPartition { get; private set; }
+
     /// <summary>The least size of the large keys that the running script has needed whole, and lacked.</summary>
     public long WantedBytes { get; private set; }
 
@@ -110,7 +113,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public bool IsInterrupted { get; private set; }
 
     /// <inheritdoc/>
-    public bool LacksKey => _requestsAfterMiss < 0 || Problem is not null || IsInterrupted;
+    public bool LacksKey => _requestsAfterMiss < 0 || Problem is not null || IsInterrupted || MissingPartition is not null;
 
     /// <inheritdoc/>
     public bool IsGivenUp { get; private set; }
@@ -232,6 +235,12 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Gives the reply to a read without a key, or notes that it has to be fetched.</summary>
     public bool TryQuery(scoped in Request request, out Reply reply)
     {
+        if (request.Operation != Operation.Listeners && !TryReach(request.Partition))
+        {
+            reply = default;
+            return false;
+        }
+
         bool isKnown = _sources.TryQuery(request, out reply);
         HasMisses |= !isKnown;
         AddCost(reply.Payload.Length);
@@ -285,6 +294,11 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public Reply ExecuteOnDatabases(scoped Request operation, int index)
     {
         NeedsCommit = true;
+        for (uint i = 0; i < _services.Table.Ranges!.Partitions; i++)
+        {
+            _ = TryReach(new PartitionId(i));
+        }
+
         return (OnDatabases ??= new DatabaseOperations(this, _services.FeatureLevel())).Execute(operation, index);
     }
 
@@ -574,6 +588,10 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         {
             (key.IsFlushed, key.MayBeChanged, key.IsChecked) = (true, true, true);
         }
+        else if (!TryReach(key.Partition))
+        {
+            return key;
+        }
         else if (key.Replica?.Machine.State is { } state)
         {
             state.TryGet(slot, name, out ValueView value);
@@ -603,6 +621,14 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         }
 
         return key;
+    }
+
+    // After a miss, the script works on guessed values. Only a later run shows whether it really needs the partition.
+    private bool TryReach(PartitionId partition)
+    {
+        bool isReachable = !_sources.Avoids(partition);
+        MissingPartition ??= isReachable || HasMisses ? null : partition;
+        return isReachable;
     }
 
     private void Miss(ScriptKey key, bool isMissed)

@@ -56,7 +56,7 @@ internal sealed class LeaderReservations(ScriptServices services, TransactionAge
 
     private void Add(PartitionId partition, params ReadOnlySpan<byte[]> fields)
     {
-        if (services.Table.LocalReplica(partition) is { Serves: true })
+        if (services.Table.LocalReplica(partition) is { Serves: true } || services.Availability.IsInDoubt(partition))
         {
             return;
         }

@@ -1,0 +1,194 @@
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Placement;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Tests.Fakes;
+
+namespace Holdfast.Runtime.Tests.Data.Scripting;
+
+/// <summary>Two of five nodes fail, so that partition 0 loses its quorum. A step of the cluster is one millisecond.</summary>
+public sealed class LostPartitionTests : IDisposable
+{
+    private const int Nodes = 5;
+    private const int Partitions = 8;
+    private const int MaxDelaySteps = 600;
+
+    // A lost partition is noticed within this time.
+    private const int DetectionSteps = 2_500;
+
+    private readonly TestCluster _cluster = TestCluster.Formed(Nodes, Partitions);
+    private readonly CountingLoader _loader = new();
+    private readonly string _lost = KeyIn(0);
+    private string _a = "";
+    private string _b = "";
+    private uint[] _down = [];
+    private uint _survivor;
+
+    public LostPartitionTests()
+    {
+        foreach (TestNode node in _cluster.Nodes)
+        {
+            node.Engine.ScriptLoader = _loader;
+        }
+    }
+
+    private IEnumerable<uint> LiveNodes => AllNodes.Except(_down);
+
+    private static IEnumerable<uint> AllNodes => Enumerable.Range(0, Nodes).Select(static node => (uint)node);
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_script_does_not_wait_for_others_that_need_a_lost_partition(bool leaderSurvives)
+    {
+        Crash(leaderSurvives);
+        _cluster.Steps(DetectionSteps);
+        List<RecordingSink> stuck = [];
+        foreach (uint node in LiveNodes)
+        {
+            foreach (string shape in (string[])["!A !X +A +X", "!A +A +X", "+A +X", "+X +A", "?A ?X", "!A !X ?A ?X"])
+            {
+                string text = shape.Replace("A", _a, StringComparison.Ordinal);
+                StartStuck();
+                RecordingSink healthy = Begin(node, text.Replace("X", _b, StringComparison.Ordinal)).Sink;
+                StartStuck();
+                for (int step = 1; step <= MaxDelaySteps && healthy.Replies.Count == 0; step++)
+                {
+                    _cluster.Step();
+                    if (step % 20 == 0)
+                    {
+                        StartStuck();
+                    }
+                }
+
+                Assert.True(healthy.Replies is [{ IsDone: true }], $"{shape} at node {node}");
+
+                void StartStuck()
+                {
+                    stuck.Add(Begin(node, text.Replace("X", _lost, StringComparison.Ordinal)).Sink);
+                    stuck.Add(Begin(node, text.Replace("X", _b, StringComparison.Ordinal) + " *k").Sink);
+                }
+            }
+        }
+
+        _cluster.Until(() => stuck.TrueForAll(static sink => sink.Replies.Count > 0));
+        Assert.All(stuck, static sink => Assert.Equal(Outcome.NotApplied, Assert.Single(sink.Replies).Outcome));
+        Assert.Equal(4 * LiveNodes.Count(), Call(_survivor, $"?{_a}"));
+    }
+
+    [Theory]
+    [InlineData('+')]
+    [InlineData('?')]
+    public void A_script_leaves_a_shared_commit_that_includes_a_partition_whose_loss_was_not_yet_noticed(char access)
+    {
+        Crash(leaderSurvives: false);
+
+        // The local follower lets the second script run.
+        RecordingSink healthy = Begin(_survivor, $"{access}{_a} {access}{_b}").Sink;
+        RecordingSink stuck = Begin(_survivor, $"{access}{_a} {access}{_lost}").Sink;
+        _cluster.Steps(DetectionSteps);
+
+        Assert.True(Assert.Single(healthy.Replies).IsDone);
+        Assert.Empty(stuck.Replies);
+        Assert.Equal(access == '+' ? 2 : 0, Call(_survivor, $"?{_a} ?{_b}"));
+    }
+
+    [Fact]
+    public void Scripts_that_wait_for_a_partition_take_effect_once_when_it_returns()
+    {
+        Crash(leaderSurvives: true);
+        _cluster.Steps(DetectionSteps);
+        string[] texts = [$"!{_lost} +{_lost}", $"!{_a} +{_lost}", $"+{_lost}"];
+        (CountingScript Script, RecordingSink Sink)[] calls = [.. LiveNodes.SelectMany(node => texts.Select(text => Begin(node, text)))];
+        _cluster.Steps(300);
+
+        Array.ForEach(_down, node => _cluster.Restart(node).Engine.ScriptLoader = _loader);
+        _cluster.Until(() => calls.All(static call => call.Sink.Replies.Count > 0));
+
+        Assert.All(calls, static call => Assert.True(call.Sink.Replies[0].IsDone, call.Sink.Replies[0].Payload));
+        Assert.Equal(Enumerable.Range(1, calls.Length), calls.Select(static call => (int)call.Script.Result).Order());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_script_does_not_need_the_partition_of_a_declared_key_that_it_never_uses(bool leaderSurvives)
+    {
+        Crash(leaderSurvives);
+        _cluster.Steps(DetectionSteps);
+
+        long count = 0;
+        foreach (uint node in LiveNodes)
+        {
+            Assert.Equal(++count, Call(node, $"!{_lost} +{_a}"));
+            Assert.Equal(++count, Call(node, $"!{_lost} !{_a} +{_a}"));
+        }
+    }
+
+    [Theory]
+    [InlineData("Put A v|Put X v")]
+    [InlineData("LMove A X LEFT LEFT")]
+    [InlineData("SUnionStore A X")]
+    public void A_transaction_does_not_wait_for_one_that_shares_a_key_and_needs_a_lost_partition(string shape)
+    {
+        Crash(leaderSurvives: false);
+        _cluster.Steps(DetectionSteps);
+        var client = new CommandClient(_cluster);
+        client.Wait(client.Begin(_survivor, "", $"RPush {_a} 1 2 3 4 5 6"));
+        foreach (uint node in LiveNodes)
+        {
+            BatchSink stuck = Start(node, _lost);
+            BatchSink healthy = Start(node, _b);
+            _cluster.Steps(MaxDelaySteps);
+
+            Assert.Equal(FaultCode.None, healthy.Reply?.Fault);
+            Assert.Null(stuck.Reply);
+        }
+
+        BatchSink Start(uint node, string other) =>
+            client.Begin(node, "", [.. shape.Split('|').Select(command => string.Join(' ', command.Split(' ').Select(
+                word => word switch { "A" => _a, "X" => other, _ => word })))]);
+    }
+
+    private static string KeyIn(int partition)
+    {
+        var ranges = new SlotRanges(Partitions);
+        return Enumerable.Range(0, 1_000).Select(static i => $"{{k{i}}}")
+            .First(key => ranges.PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition);
+    }
+
+    private IEnumerable<uint> HoldersOf(int partition) =>
+        AllNodes.Where(node => _cluster[node].Engine.FindReplica(new PartitionId((uint)partition).Group) is not null);
+
+    private void Crash(bool leaderSurvives)
+    {
+        uint leader = _cluster.LeaderOf(0)!.Value;
+        _survivor = HoldersOf(0).First(node => (node == leader) == leaderSurvives);
+        _down = [.. HoldersOf(0).Where(node => node != _survivor)];
+        int[] healthy = [.. Enumerable.Range(0, Partitions).Where(partition => HoldersOf(partition).Intersect(_down).Count() < 2)
+            .OrderBy(partition => _down.Contains(_cluster.LeaderOf(partition)!.Value))];
+        (_a, _b) = (KeyIn(healthy[0]), KeyIn(healthy[1]));
+        foreach (uint node in _down)
+        {
+            _cluster.Crash(node);
+            _cluster.Network.Break(TestCluster.AddressOf(node));
+        }
+    }
+
+    private (CountingScript Script, RecordingSink Sink) Begin(uint node, string text)
+    {
+        (CountingScript script, RecordingSink sink) = (CountingScript.Parse(_loader, [text]), new RecordingSink());
+        Assert.True(_cluster[node].Engine.Open(sink).TryRun(1, script, [.. script.Keys], timeoutMs: 0));
+        return (script, sink);
+    }
+
+    private long Call(uint node, string text)
+    {
+        (CountingScript script, RecordingSink sink) = Begin(node, text);
+        _cluster.Until(() => sink.Replies.Count > 0);
+        Assert.True(sink.Replies[0].IsDone, sink.Replies[0].Payload);
+        return script.Result;
+    }
+}
