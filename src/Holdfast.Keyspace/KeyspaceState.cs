@@ -290,6 +290,14 @@ public sealed class KeyspaceState : IDisposable
     public void Borrow(Slot slot, ReadOnlySpan<byte> key, scoped in ValueView lent, ulong deadlineMs) =>
         Borrower.Borrow(slot, key, lent, deadlineMs);
 
+    /// <inheritdoc cref="Borrower.AddUnfilled"/>
+    public void AddUnfilled(Slot slot, ReadOnlySpan<byte> key, int length, ulong deadlineMs) =>
+        Borrower.AddUnfilled(slot, key, length, deadlineMs);
+
+    /// <inheritdoc cref="Borrower.BytesToFill"/>
+    public Span<byte> BytesToFill(Slot slot, ReadOnlySpan<byte> key, int offset, int length) =>
+        Borrower.BytesToFill(slot, key, offset, length);
+
     /// <inheritdoc cref="Borrower.GiveBack"/>
     public void GiveBack(bool isReused = false) => Borrower.GiveBack(isReused);
 

@@ -7,8 +7,8 @@ internal static class BitFieldFunctions
 {
     public static FunctionImplementation[] All { get; } =
     [
-        new(Function.BitField, BitField) { FirstString = 0, Reach = ReachOfBitField },
-        new(Function.BitFieldReadOnly, BitFieldReadOnly) { FirstString = 0 },
+        new(Function.BitField, BitField) { FirstString = 0, Reach = ReachOfBitField, Ranges = RangesOfFields },
+        new(Function.BitFieldReadOnly, BitFieldReadOnly) { FirstString = 0, Ranges = RangesOfFields },
     ];
 
     /// <summary>BITFIELD key [GET type offset | [OVERFLOW WRAP|SAT|FAIL] SET type offset value | INCRBY type offset increment ...].</summary>
@@ -62,6 +62,15 @@ internal static class BitFieldFunctions
     {
         call.NextKey();
         return Check(call, out _, out long writtenBits) == ApplyStatus.Applied ? (writtenBits + 7) >> 3 : 0;
+    }
+
+    private static void RangesOfFields(CallContext call, List<(long Start, long End)> ranges)
+    {
+        call.NextKey();
+        for (var fields = new BitFieldReader(call); fields.TryRead(out BitField field, out _);)
+        {
+            ranges.Add((field.Offset >> 3, (field.Offset >> 3) + BitSpan.MaxFieldBytes));
+        }
     }
 
     /// <summary>BITFIELD_RO key [GET type offset ...].</summary>

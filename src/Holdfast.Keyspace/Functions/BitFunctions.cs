@@ -14,8 +14,8 @@ internal static class BitFunctions
 
     public static FunctionImplementation[] All { get; } =
     [
-        new(Function.GetBit, GetBit) { FirstString = 0 },
-        new(Function.SetBit, SetBit) { FirstString = 0, Reach = ReachOfSetBit },
+        new(Function.GetBit, GetBit) { FirstString = 0, Ranges = RangeOfBit },
+        new(Function.SetBit, SetBit) { FirstString = 0, Reach = ReachOfSetBit, Ranges = RangeOfBit },
         new(Function.BitCount, BitCount) { FirstString = 0, ChecksArgumentsFirst = true },
         new(Function.BitPos, BitPos) { FirstString = 0, ChecksArgumentsFirst = true },
         new(Function.BitOp, BitOp) { FirstString = 1 },
@@ -32,6 +32,15 @@ internal static class BitFunctions
 
         call.Result.Integer((long)BitSpan.Read(value, offset, bits: 1));
         return ApplyStatus.Applied;
+    }
+
+    private static void RangeOfBit(CallContext call, List<(long Start, long End)> ranges)
+    {
+        call.NextKey();
+        if (TryReadOffset(call.Next(), out long offset))
+        {
+            ranges.Add((offset >> 3, (offset >> 3) + 1));
+        }
     }
 
     /// <summary>The length that SETBIT needs.</summary>

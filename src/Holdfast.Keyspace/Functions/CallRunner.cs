@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -124,6 +125,21 @@ public sealed class CallRunner
 
         // A write in place still counts a little, since an earlier write in flight may delete the value that it would then have to pad.
         return function.Reach is not null && _scope.Editor.OverwritesInPlace ? length - present + (present / 64) : length;
+    }
+
+    /// <summary>Adds the ranges of its key's string that a call may use, in bytes. False if it may use or replace all of it.</summary>
+    public bool TryListRanges(ReadOnlySpan<byte> body, Slot slot, List<(long Start, long End)> ranges)
+    {
+        if (!CallBody.TryRead(body, out CallBody call) || FunctionBodies.Find(call.Function)?.Ranges is not { } list
+            || call.KeyCount != 1 || !call.HasRequiredArguments)
+        {
+            return false;
+        }
+
+        Span<byte> slots = stackalloc byte[sizeof(ushort)];
+        BinaryPrimitives.WriteUInt16LittleEndian(slots, slot.Value);
+        list(new CallContext(_scope, call, slots, _scope.Frame.Result), ranges);
+        return true;
     }
 
     /// <summary>Applies a call of a command or a batch.</summary>

@@ -8,8 +8,8 @@ internal static class StringFunctions
 {
     public static FunctionImplementation[] All { get; } =
     [
-        new(Function.GetRange, GetRange) { FirstString = 0 },
-        new(Function.SetRange, SetRange) { FirstString = 0, Reach = ReachOfSetRange },
+        new(Function.GetRange, GetRange) { FirstString = 0, Ranges = RangeOfGetRange },
+        new(Function.SetRange, SetRange) { FirstString = 0, Reach = ReachOfSetRange, Ranges = RangeOfSetRange },
         new(Function.IncrByFloat, IncrByFloat) { FirstString = 0 },
         new(Function.MSetNx, MSetNx),
         .. BulkFunctions.All,
@@ -36,6 +36,25 @@ internal static class StringFunctions
 
         call.Result.Bytes(range);
         return ApplyStatus.Applied;
+    }
+
+    // A position that counts from the end only moves up when the string grows.
+    private static void RangeOfGetRange(CallContext call, List<(long Start, long End)> ranges)
+    {
+        int length = call.Peek(call.NextKey(), out _).Length;
+        if (DecimalInteger.TryParse(call.Next(), out long start) && DecimalInteger.TryParse(call.Next(), out long end))
+        {
+            ranges.Add((Math.Max(start < 0 ? start + length : start, 0), end < 0 ? length : Math.Min(end, length) + 1));
+        }
+    }
+
+    private static void RangeOfSetRange(CallContext call, List<(long Start, long End)> ranges)
+    {
+        call.NextKey();
+        if (DecimalInteger.TryParse(call.Next(), out long offset) && offset is >= 0 and <= int.MaxValue)
+        {
+            ranges.Add((offset, offset + call.Next().Length));
+        }
     }
 
     /// <summary>The length that SETRANGE needs.</summary>

@@ -21,6 +21,7 @@ internal static unsafe partial class HugeMemory
     private const int PrivateAnonymous = 0x02 | 0x20;
     private const int AdviseDontNeed = 4;
     private const int AdviseHugePage = 14;
+    private const int AdviseNoHugePage = 15;
 
     /// <summary>64 MiB: enough for 4 TiB even if the kernel merges no two regions.</summary>
     private const int BlocksPerRegion = 32;
@@ -39,11 +40,16 @@ internal static unsafe partial class HugeMemory
     }
 
     /// <summary>Requests huge pages for the whole blocks within other memory. Where the system offers none, small pages do.</summary>
-    public static void PreferHugePages(byte* start, nuint length)
+    public static void PreferHugePages(byte* start, nuint length) => AdviseBlocks(start, length, AdviseHugePage);
+
+    /// <summary>The opposite, for memory of which little is used: the first write to a huge page clears all of it.</summary>
+    public static void PreferSmallPages(byte* start, nuint length) => AdviseBlocks(start, length, AdviseNoHugePage);
+
+    private static void AdviseBlocks(byte* start, nuint length, int advice)
     {
         nint first = ((nint)start + BlockSize - 1) & ~(nint)(BlockSize - 1);
         nint end = (nint)(start + length) & ~(nint)(BlockSize - 1);
-        _ = Advise(first, Math.Max(0, end - first), AdviseHugePage);
+        _ = Advise(first, Math.Max(0, end - first), advice);
     }
 
     /// <summary>Returns the first block of a new region, and adds the others to the free ones.</summary>

@@ -34,6 +34,21 @@ public sealed class LongStringScriptTests : IDisposable
     }
 
     [Fact]
+    public void Random_scripts_read_the_same_bytes_as_their_commands()
+    {
+        using var nodes = new ScriptComparison();
+        for (int round = 0; round < 300; round++)
+        {
+            // New bytes differ from those that an earlier copy has left in memory.
+            string value = string.Concat(Enumerable.Range(0, _random.Next(600, 1000)).Select(_ => $"{_random.Next(int.MaxValue):x8}"));
+            nodes.Run([$"SET k {value}"]);
+            nodes.Run([.. Enumerable.Range(0, _random.Next(1, 4))
+                .Select(_ => Enumerable.Range(0, _random.Next(1, 8)).Select(_ => NextReadOrWrite()).ToArray())]);
+            nodes.Read("GET k", "GET other", "PEXPIRETIME k");
+        }
+    }
+
+    [Fact]
     public void Changes_results_and_errors_of_many_chunks_arrive_whole()
     {
         string[] keys = [.. Enumerable.Range(0, 12).Select(i => $"k{i}")];
@@ -43,6 +58,34 @@ public sealed class LongStringScriptTests : IDisposable
         Assert.Equal(FakeConnection.Encode(values), _client.Call(["EVAL", SetAll, $"{keys.Length}", .. keys, .. values]));
         Assert.Equal(FakeConnection.Encode(values), _client.Call(["MGET", .. keys]));
         Assert.Equal($"-{values[^1]}\r\n", _client.Call("EVAL", "return {err = ARGV[1]}", "0", values[^1]));
+    }
+
+    private string NextReadOrWrite()
+    {
+        // Mostly around the ends of pages.
+        int at = Math.Max(0, (1024 * _random.Next(10)) + (_random.Chance(0.7) ? _random.Next(20) - 10 : _random.Next(1024)));
+        int bit = (8 * at) + _random.Next(8);
+        return _random.Next(44) switch
+        {
+            0 => "DEL k",
+            1 => "PEXPIREAT k 1",
+            2 => "GET k",
+            3 => "BITCOUNT k",
+            4 => "COPY k other REPLACE",
+            5 => "GETEX k PERSIST",
+            6 => "APPEND k ",
+            7 => "STRLEN k",
+            8 => "PERSIST k",
+            < 11 => $"EXPIREAT k {4_000_000_000 + at}",
+            < 15 => $"APPEND k {new string('a', _random.Next(1, 300))}",
+            < 19 => $"GETRANGE k {at} {at + _random.Next(1500)}",
+            < 22 => $"GETRANGE k {-at} {_random.Next(9000) - 3000}",
+            < 27 => $"SETRANGE k {at} {_random.Next(1_000_000)}",
+            < 31 => $"BITFIELD k INCRBY i48 {bit} {at} GET u16 #{_random.Next(4000)}",
+            < 34 => $"BITFIELD_RO k GET u50 {bit}",
+            < 38 => $"GETBIT k {bit}",
+            _ => $"SETBIT k {bit} {_random.Next(2)}",
+        };
     }
 
     // All bytes stay ASCII.

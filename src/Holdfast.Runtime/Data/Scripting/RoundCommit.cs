@@ -340,6 +340,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
         else
         {
+            workspace.Complete(key);
             change.Value = now.Value;
             change.Expiry = deadlineMs == 0 ? default : Expiry.At((long)deadlineMs);
             change.Argument = deadlineMs != 0 && _hasMarks ? AbsenceMark.Argument : change.Argument;

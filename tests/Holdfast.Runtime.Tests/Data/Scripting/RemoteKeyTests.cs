@@ -158,6 +158,42 @@ public sealed class RemoteKeyTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("SetBit {a}s 77 1;GetBit {a}s 4000000")]
+    [InlineData("Append {a}s x;GetRange {a}s -9 -1")]
+    [InlineData("SetRange {a}s 500000 abc;Measure {a}s")]
+    [InlineData("BitField {a}s INCRBY u8 #9000 1;BitFieldReadOnly {a}s GET i64 3")]
+    [InlineData("Expire {a}s;Deadline {a}s")]
+    public void A_program_copies_only_the_parts_of_a_long_string_that_it_uses(string script)
+    {
+        Start();
+        _client.Run("SetRange {a}s 1000000 x");
+        _cluster.Steps(1_000);
+        _cluster.Network.Sent.Clear();
+        var program = new Program(send => send(script)) { IsBatched = true };
+
+        Run(_cluster[0].Engine, program);
+
+        // Copying eight bytes costs one.
+        Assert.InRange(program.WorkCost, 1, 10_000);
+        Assert.InRange(_cluster.Network.Sent.Sum(frame => frame.Length), 0, 50_000);
+    }
+
+    [Theory]
+    [InlineData("SetBit {a}s 0 0;Put {a}s abc;SetRange {a}s 5000 x;GetRange {a}s 0 2", "abc")]
+    [InlineData("Put {a}s abc;Append {a}s d;GetRange {a}s 0 9000", "abcd")]
+    [InlineData("Append {a}s xyz;GetRange {a}s -5 -1", "ssxyz")]
+    public void An_operation_in_a_batch_sees_what_the_earlier_ones_left_of_a_long_string(string batch, string result)
+    {
+        Start();
+        _client.Run($"Put {{a}}s {new string('s', 8192)}");
+        var program = new Program(send => send(batch)) { IsBatched = true };
+
+        Run(_cluster[0].Engine, program);
+
+        Assert.Equal(result, program.Results[^1]);
+    }
+
     [Fact]
     public void Geo_searches_store_the_same_places_from_a_remote_key_as_from_a_local_one()
     {
@@ -470,6 +506,9 @@ public sealed class RemoteKeyTests : IDisposable
 
         public int Runs { get; private set; }
 
+        /// <summary>The cost of the last run's work on its copies.</summary>
+        public long WorkCost { get; private set; }
+
         public List<string> Results { get; } = [];
 
         public void Run(IKeyCopies copies)
@@ -477,6 +516,7 @@ public sealed class RemoteKeyTests : IDisposable
             Runs++;
             Results.Clear();
             body(text => copies.LacksKey ? "Null" : Send(copies, text));
+            WorkCost = copies.Cost;
         }
 
         private string Send(IKeyCopies copies, string text)

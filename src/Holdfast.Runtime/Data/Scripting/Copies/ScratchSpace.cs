@@ -36,6 +36,9 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
 
     public KeyspaceState State => _machine.State;
 
+    /// <summary>The strings of <see cref="State"/> whose bytes are not all there.</summary>
+    public PartialStrings Strings => field ??= new PartialStrings(State);
+
     /// <summary>Its revision when it was last empty.</summary>
     public Revision Start { get; private set; }
 
@@ -61,6 +64,7 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
         }
 
         State.GiveBack(isReused: true);
+        Strings.Clear();
         (Start, _earlierCost, _earlierBytes) = (State.Revision, State.Cost, State.MemoryBytes);
         return _earlierBytes <= MaxReusedBytes;
     }
@@ -72,6 +76,7 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
     public Reply Execute(scoped in Request request, ulong nowMs, Action? pause = null)
     {
         _unfinishedCalls++;
+        Strings.Prepare(request, nowMs);
         Slot slot = services.SlotOf(request.Key);
         State.Calls.PauseAfterEachSlice(pause);
         try
@@ -87,9 +92,10 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
     }
 
     /// <inheritdoc cref="PartitionMachine.TryQuery"/>
-    public bool TryQuery(scoped in Request query, out Reply reply)
+    public bool TryQuery(scoped in Request query, ulong nowMs, out Reply reply)
     {
         _unfinishedCalls++;
+        Strings.Prepare(query, nowMs);
         bool isDone = _machine.TryQuery(query, services.SlotOf(query.Key), out reply);
         _unfinishedCalls--;
         return isDone;
@@ -106,7 +112,15 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
             State.Apply(Command.Advance(nowMs, 0), ref unused);
         }
 
-        State.Borrow(key.Slot, key.Name, value, key.DeadlineMs);
+        if (key.Replica is { } replica && value.Value.Length >= PartialStrings.MinBytes)
+        {
+            Strings.Add(key, replica.Machine.State, value);
+        }
+        else
+        {
+            State.Borrow(key.Slot, key.Name, value, key.DeadlineMs);
+        }
+
         _unfinishedCalls--;
     }
 

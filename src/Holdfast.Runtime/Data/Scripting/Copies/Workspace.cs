@@ -71,7 +71,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>The flushes and listings of a transaction; null if it has none. No other program shares the run with those.</summary>
     public DatabaseOperations? OnDatabases { get; private set; }
 
-    /// <summary>The copies; null while there are none.</summary>
+    /// <summary>The copies; null while there are none. A long string has all its bytes only after <see cref="Complete"/>.</summary>
     public KeyspaceState? State => _scratch?.State;
 
     /// <summary>The revision of the copies when the running script started.</summary>
@@ -146,6 +146,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     /// <summary>As <see cref="State"/>, but creates it if necessary.</summary>
     public KeyspaceState CreateState() => Scratch.State;
+
+    /// <summary>Copies the rest of a key's long string into <see cref="State"/>.</summary>
+    public void Complete(ScriptKey key) => _scratch?.Strings.Complete(key.Name);
 
     /// <summary>The next script starts.</summary>
     public void BeginScript()
@@ -441,7 +444,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         Reply reply;
         if (request.Operation == Operation.Query && RestartsAtLongQuery)
         {
-            IsInterrupted |= !Scratch.TryQuery(WithCopyRevision(request), out reply);
+            IsInterrupted |= !Scratch.TryQuery(WithCopyRevision(request), _nowMs, out reply);
         }
         else
         {
