@@ -14,12 +14,6 @@ internal static class StreamCommands
     /// <summary>A result names each stream besides about 16 MiB of entries. Longer names need a batch or several calls.</summary>
     private const int MaxNameBytesOfCall = 8 << 20;
 
-    /// <summary>About the largest result of a read.</summary>
-    private const int MaxResultBytes = 16 << 20;
-
-    /// <summary>The highest COUNT of XREADGROUP on a node that can't buffer such a result. A refusal would never end a backlog.</summary>
-    private const int MaxCountOnSmallNode = 10_000;
-
     private const string Syntax = "ERR syntax error";
 
     private static readonly CommandHandler TrimOnce = FunctionCommands.Of(Function.XTrim);
@@ -62,10 +56,8 @@ internal static class StreamCommands
                 : ReadOption(command, ref at, hasGroup, ref query);
         }
 
-        if (hasGroup && session.Server.Budget.MaxReplyBytes < MaxResultBytes && query.Count is 0 or > MaxCountOnSmallNode)
-        {
-            query = query with { Count = MaxCountOnSmallNode };
-        }
+        // Such a delivery may have to be repeated with a lower count.
+        bool mayBeTooLarge = hasGroup && query.Count is 0 or > StreamReading.FirstLoweredCount && !session.SplitsKeys(isWrite: true);
 
         // A script never blocks.
         milliseconds = session.IsOfScript ? null : milliseconds;
@@ -78,7 +70,7 @@ internal static class StreamCommands
         {
             session.RefuseOverLimit("ERR one command can read at most 10,000 streams");
         }
-        else if (session.QueuingInto is not null || (milliseconds is null && !session.HasKeysOverPartitions
+        else if (session.QueuingInto is not null || (milliseconds is null && !session.HasKeysOverPartitions && !mayBeTooLarge
             && query.Keys.Sum(static key => key.Length) <= MaxNameBytesOfCall))
         {
             session.Ask(ReplyShape.Streams, query.ReadAll(query.Count).ToRequest());

@@ -8,21 +8,23 @@ using Holdfast.Resp.Transactions;
 namespace Holdfast.Resp.Pending;
 
 /// <summary>
-/// The reply to an XREAD or XREADGROUP that may block, or has streams in several partitions. It peeks at the streams first, which finds
-/// errors before anything is delivered and costs no write. An XREAD that <see cref="IsBatch"/> reads them in the same request.
+/// The reply to an XREAD or XREADGROUP that may need several requests. It peeks at the streams first, which finds errors before anything
+/// is delivered and costs no write. An XREAD that <see cref="IsBatch"/> reads them in the same request.
 /// </summary>
 internal sealed class StreamReading : WaitingReply
 {
+    /// <summary>The highest COUNT with which a delivery that was too large is repeated.</summary>
+    public const int FirstLoweredCount = 10_000;
+
     /// <summary>How many entries a client gets that has waited and named no COUNT, as in Redis.</summary>
     private const int CountAfterWaiting = 1000;
-
-    private readonly StreamQuery _query;
 
     // Of each key that is waited for, the first stream that has it.
     private readonly int[] _awaited;
     private readonly StreamId[] _after;
     private readonly bool[] _hasEntries;
     private readonly HeldReply[] _results;
+    private StreamQuery _query;
     private (int Stream, bool IsUnknown, byte[] Text)? _error;
     private bool _mayBlock;
     private bool _isPeeking;
@@ -170,7 +172,10 @@ internal sealed class StreamReading : WaitingReply
         var result = new ResultReader(reply.Payload);
         if (reply.Fault != FaultCode.None)
         {
-            NoteError(stream, reply);
+            if (isPeek || !TryDeliverLess(session, reply))
+            {
+                NoteError(stream, reply);
+            }
         }
         else if (isPeek)
         {
@@ -191,6 +196,28 @@ internal sealed class StreamReading : WaitingReply
             _results[stream] = session.Hold(reply.Payload[ResultWriter.HeadBytes..]);
             _servedStreams += (int)streams.Number;
         }
+    }
+
+    // A refusal would be repeated for every read, so the consumer could never get past its backlog.
+    private bool TryDeliverLess(RespSession session, in Reply reply)
+    {
+        long count = HasWaited ? CountOfWaiter : _query.Count;
+        if (!IsWrite || count == 1 || !StoredErrors.IsOverBudget(reply.Payload) || (!IsBatch && _query.Keys.Length > 1))
+        {
+            return false;
+        }
+
+        _query = _query with { Count = count == 0 ? FirstLoweredCount : Math.Clamp(count / 4, 1, FirstLoweredCount) };
+        if (IsBatch)
+        {
+            ReadAll(session);
+        }
+        else
+        {
+            Read(session, stream: 0);
+        }
+
+        return true;
     }
 
     private void PeekAll(RespSession session)
