@@ -18,9 +18,13 @@ internal static class SortFunctions
     ];
 
     /// <summary>Whether a call is a SORT that could stall the engine. It is checked before a result from slices is taken over.</summary>
-    public static bool IsTooLongWithoutSlices(Function function, CallContext call, CallScope scope)
+    public static bool IsTooLongWithoutSlices(Function function, CallContext call, CallScope scope) =>
+        function is Function.Sort or Function.SortStore && scope.MayRunUnsliced && NeedsSlices(function, call);
+
+    /// <summary>Whether a call is a SORT of more elements than one step may sort.</summary>
+    public static bool NeedsSlices(Function function, CallContext call)
     {
-        if (function is not (Function.Sort or Function.SortStore) || !call.HasLevel(FeatureLevels.LargerCalls) || !scope.MayRunUnsliced)
+        if (function is not (Function.Sort or Function.SortStore) || !call.HasLevel(FeatureLevels.LargerCalls))
         {
             return false;
         }

@@ -303,8 +303,15 @@ public sealed class CommandLookahead
     private void AddAll(ReadOnlySpan<byte> stored, ulong actingMs, int resultLimit, CommandLookahead? earlier)
     {
         var operations = new BatchOperations(stored);
-        while (!operations.IsAtEnd && _calls.Count < MaxCalls && operations.TryRead(out Command operation, out _))
+        for (int i = 0; !operations.IsAtEnd && _calls.Count < MaxCalls && operations.TryRead(out Command operation, out _); i++)
         {
+            // Beside other operations such a SORT is refused, unless they shrink its key first. Either way the work would be wasted,
+            // and at a commit no result limit bounds its memory.
+            if ((i > 0 || !operations.IsAtEnd) && IsLongSort(operation))
+            {
+                continue;
+            }
+
             if (operation.Kind != CommandKind.Effects)
             {
                 Add(operation, actingMs, resultLimit, earlier);
@@ -334,6 +341,11 @@ public sealed class CommandLookahead
             _calls.Add(new LongCall(_scope, Keep(operation.Value), operation.Slots, actingMs, resultLimit));
         }
     }
+
+    private bool IsLongSort(in Command operation) =>
+        operation.Kind == CommandKind.Call && CallBody.FunctionOf(operation.Value) is Function.Sort or Function.SortStore
+        && CallBody.TryRead(operation.Value, out CallBody body) && body.HasRequiredArguments
+        && SortFunctions.NeedsSlices(body.Function, new CallContext(_scope, body, operation.Slots, _scope.Frame.Result));
 
     // A command that one slice could copy and hash is applied at once.
     private bool IsWorthStaging(ReadOnlySpan<byte> value) =>
