@@ -17,9 +17,6 @@ namespace Holdfast.Resp.Scripts;
 /// <param name="maxKeys">The most keys in both together.</param>
 internal sealed class SwapProgram(RespServer server, int one, int other, int maxKeys) : IKeyProgram
 {
-    // The run can pause only between requests.
-    private const int RenamesPerRequest = 64;
-
     private readonly ArrayBufferWriter<byte> _request = new();
     private readonly ArrayBufferWriter<byte> _reply = new();
 
@@ -112,18 +109,15 @@ internal sealed class SwapProgram(RespServer server, int one, int other, int max
         return null;
     }
 
+    // One key at a time, because the run checks its memory only between requests.
     private byte[]? Rename(IKeyCopies copies, ScriptBudget budget)
     {
         var batch = new BatchBuilder();
-        foreach ((byte[] From, byte[] To)[] renames in Plan.Renames().Chunk(RenamesPerRequest))
+        foreach ((byte[] from, byte[] to) in Plan.Renames())
         {
             batch.Reset();
-            foreach ((byte[] from, byte[] to) in renames)
-            {
-                batch.Add(new Request { Operation = Operation.Rename, Key = from, Value = to });
-            }
-
-            Reply reply = Send(copies, budget, batch.ToRequest(renames[0].From, sequential: true));
+            batch.Add(new Request { Operation = Operation.Rename, Key = from, Value = to });
+            Reply reply = Send(copies, budget, batch.ToRequest(from, sequential: true));
             if (reply.Fault != FaultCode.None)
             {
                 return ErrorOf(reply);
