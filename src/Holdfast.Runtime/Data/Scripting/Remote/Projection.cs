@@ -70,7 +70,8 @@ internal static class Projection
             parts.Add((places, found));
         }
         else if (operation.Flags.HasFlag(RequestFlags.IfDestinationAbsent) && sources is [var original] && workspace.IsRemote(original)
-            && Exists(workspace, destinations[0]) && workspace.Measure(original.Name).Type is not null)
+            && (Exists(workspace, destinations[0]) || destinations[0].Remote is { IsMissed: true })
+            && workspace.Measure(original.Name).Type is not null)
         {
             parts.Add((original, null));
         }
