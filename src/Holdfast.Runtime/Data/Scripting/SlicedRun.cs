@@ -120,7 +120,7 @@ internal sealed class SlicedRun : IDisposable
             return true;
         }
 
-        if (Workspace is { IsGivenUp: true, RunsJob: false })
+        if (Workspace is { IsGivenUp: true, RunsJob: false, HasLostPages: false })
         {
             // It has no effect and returns no data. Another run would only hold up the writers of its keys.
             Workspace.Keys.Clear();

@@ -20,6 +20,9 @@ internal sealed class PartialStrings(KeyspaceState scratch)
     private readonly Dictionary<byte[], Original> _originals = new(BytesComparer.Instance);
     private readonly List<(long Start, long End)> _ranges = [];
 
+    /// <summary>Whether a page was needed after its key had changed, and so was filled with zeros.</summary>
+    public bool HasLostPages { get; private set; }
+
     /// <summary>Gives a key the string that its replica holds, without copying any of it.</summary>
     public void Add(ScriptKey key, KeyspaceState replica, scoped in ValueView value)
     {
@@ -79,7 +82,11 @@ internal sealed class PartialStrings(KeyspaceState scratch)
     }
 
     /// <summary>The keyspace was emptied.</summary>
-    public void Clear() => _originals.Clear();
+    public void Clear()
+    {
+        _originals.Clear();
+        HasLostPages = false;
+    }
 
     private bool TryListRanges(scoped in Request operation, Slot slot, ulong nowMs) =>
         (operation.Flags & RequestFlags.ReturnOld) == RequestFlags.None && operation.Operation switch
@@ -124,6 +131,7 @@ internal sealed class PartialStrings(KeyspaceState scratch)
         {
             // The key has changed while the run was paused, so the run will be discarded.
             bytes.Clear();
+            HasLostPages = true;
         }
     }
 

@@ -130,6 +130,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>The longest reply at the cluster's feature level.</summary>
     public int MaxReplyBytes => _services.Options.MaxReplyBytesAt(_services.FeatureLevel());
 
+    /// <inheritdoc cref="PartialStrings.HasLostPages"/>
+    public bool HasLostPages => _scratch is { Strings.HasLostPages: true };
+
     private ScratchSpace Scratch => _scratch ??= _services.Scratch.Take(_services, _nowMs);
 
     private Action? Pause => Slices is not null ? field ??= () => IsInterrupted |= !Slices.Pause() : null;
