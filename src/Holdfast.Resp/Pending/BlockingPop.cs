@@ -32,6 +32,7 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
 
     private HeldReply _result;
     private long _timeoutMs;
+    private bool _isGuarded;
 
     // The one key that the request in flight pops from; null if it runs the whole command.
     private int? _key;
@@ -116,7 +117,13 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
 
         if (reply.Fault == FaultCode.ConditionFailed && reply.Number >= 0 && reply.Number < _key)
         {
-            // An earlier key has elements, and they go first.
+            // An earlier key has elements, and they go first. If a guarded pop was declined there, they may be for other clients.
+            if (_isGuarded)
+            {
+                Await(session);
+                return;
+            }
+
             OnBacklog(session, (int)reply.Number);
             Pop(session, (int)reply.Number);
             return;
@@ -164,6 +171,7 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
     private void Pop(RespSession session, int? key, bool isGuarded = false)
     {
         bool isMove = pop.Call.Function == Function.LMove;
+        _isGuarded = isGuarded;
         _key = isOverPartitions && !isMove && key <= MaxChecks ? key : null;
         Request call = (_key is { } only ? pop.Call with { Keys = [Keys[only]] } : pop.Call).ToRequest();
         if (IsBatch)
