@@ -81,19 +81,19 @@ internal sealed class ScriptServices
 
     public static ScriptServices Of(
         RequestPathSetup setup, IRequestRouter router, CommitPublisher publisher, PartitionAvailability availability) => new()
-    {
-        Options = setup.Options,
-        Table = setup.Table,
-        Clock = setup.WallClock,
-        Availability = availability,
-        Ages = new RequestAges(setup.WallClock, setup.Options.Self, setup.Outbox?.Sender.Number ?? 0),
-        Random = setup.Random,
-        Counts = setup.Counts,
-        FeatureLevel = () => setup.SystemGroup.FeatureLevel,
-        NewScratch = setup.NewScratch,
-        Requests = new ScriptRequests(router),
-        Publisher = publisher,
-    };
+        {
+            Options = setup.Options,
+            Table = setup.Table,
+            Clock = setup.WallClock,
+            Availability = availability,
+            Ages = new RequestAges(setup.WallClock, setup.Options.Self, setup.Outbox?.Sender.Number ?? 0),
+            Random = setup.Random,
+            Counts = setup.Counts,
+            FeatureLevel = () => setup.SystemGroup.FeatureLevel,
+            NewScratch = setup.NewScratch,
+            Requests = new ScriptRequests(router),
+            Publisher = publisher,
+        };
 
     /// <summary>The number of a round that starts now.</summary>
     public ulong NextRound() => ++_lastRound;
