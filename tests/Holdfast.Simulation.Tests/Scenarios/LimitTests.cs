@@ -33,7 +33,7 @@ public sealed class LimitTests : IDisposable
             ["LMOVE {a}list {b}list LEFT LEFT", "APPEND {b}s x*1000"],
             ["LMOVE {a}list {b}list LEFT LEFT", "SUNION {a}set {b}none"],
             ["FLUSHALL", "SET {a}s x*4500", "GET {a}s", "GET {a}s", "GET {a}s"],
-            ["LCS {a}s {a}s LEN"],
+            ["LCS {a}s {a}s LEN", "LCS {a}s {a}s LEN"],
             ["XREADGROUP GROUP g c*1025 STREAMS {a}stream >"],
             [.. Enumerable.Repeat("BITCOUNT {a}s", 6)],
             ["LRANGE {a}list 0 -1", "EVAL return 0"],
@@ -48,6 +48,19 @@ public sealed class LimitTests : IDisposable
             Assert.True(reply.EndsWith(Aborted, StringComparison.Ordinal), $"{commands[0]} with {mark}: {reply}");
             Assert.Equal(before, State());
         }
+    }
+
+    [Theory]
+    [InlineData("{a}mark")]
+    [InlineData("{b}mark")]
+    public void An_LCS_of_strings_that_are_too_long_aborts_its_transaction(string mark)
+    {
+        using var redis = new RedisScene(static options => options);
+        redis.Call("SET {a}s x*12000");
+
+        Assert.EndsWith(Aborted, redis.Exec($"SET {mark} 1", "LCS {a}s {a}s LEN"), StringComparison.Ordinal);
+
+        Assert.Equal("0", redis.Call($"EXISTS {mark}"));
     }
 
     [Theory]
