@@ -186,7 +186,7 @@ internal static class KeyRows
             Group = "server",
             Since = "4.0.0",
             Summary = "Swaps two Redis databases",
-            Limits = "works by renaming every key, so the two databases may hold at most 20,000 keys combined",
+            Limits = "works by renaming every key, so the two databases may hold at most 3,333 keys combined",
             Complexity = "O(N) where N is the number of keys in both databases.",
             OverPartitions = true,
             InTransaction = TransactionRule.Queued,

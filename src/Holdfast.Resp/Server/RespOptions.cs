@@ -44,7 +44,7 @@ public sealed record RespOptions
     public int MaxReadAheadBytes { get; init; } = 32 * 1024 * 1024;
 
     /// <summary>The most keys in the two databases of a SWAPDB. Each takes up to four operations of its commit.</summary>
-    public int MaxSwappedKeys { get; init; } = 20_000;
+    public int MaxSwappedKeys { get; init; } = 3_333;
 
     /// <summary>The longest command in bytes. A longer one is refused and skipped.</summary>
     public int MaxCommandBytes { get; init; } = Limits.MaxBatchBytes;

@@ -29,7 +29,7 @@ public sealed class SwapTests
     [Fact]
     public void More_keys_than_one_slice_takes_are_swapped_with_their_values()
     {
-        using FakeConnection client = _node.Connect();
+        using FakeConnection client = _node.Connect(new RespOptions { MaxSwappedKeys = 20_000 });
         Fill(client, 4_000);
         Run(client, "SELECT 1;RPUSH k7 element;SET only 1;SELECT 0");
 
