@@ -35,7 +35,7 @@ internal sealed class SubsequenceTable
                 ulong matches = before & FindMatches(columns[(word * WordBits)..], rows[row]);
                 ulong sum = before + matches + carry;
 
-                // The addition carries out of a column if this row lengthens the subsequence there.
+                // A column produces a carry bit if this row lengthens the subsequence there.
                 ulong carries = matches | (before & ~sum);
                 carry = carries >> (WordBits - 1);
                 level[word] = sum | (before & ~matches);

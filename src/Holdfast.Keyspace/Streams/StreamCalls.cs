@@ -18,7 +18,7 @@ internal static class StreamCalls
     /// <summary>How many changes of a tree it takes to deliver an entry, for <see cref="WriteEffort"/>.</summary>
     public const int ChangesPerDelivery = 4;
 
-    /// <summary>What an entry takes in a result besides its fields, at most.</summary>
+    /// <summary>The maximum size of an entry in a result, without its fields.</summary>
     public const int ResultBytesOfEntry = 64;
 
     private const int MaxSmallDelivered = 10_000;
