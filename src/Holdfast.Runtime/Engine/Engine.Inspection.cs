@@ -36,6 +36,10 @@ public sealed partial class Engine
     /// <summary>Whether writes to some keys wait for a script or command.</summary>
     internal bool HasReservations => !_parts.Requests.Router.Scripts.Reservations.IsEmpty;
 
+    /// <summary>The size of the large transactions and scripts of other nodes that count against this engine's budget.</summary>
+    internal long ForwardedBytes =>
+        _parts.Requests.Router.Transactions.ForwardedBytes + _parts.Requests.Router.Scripts.CountForwardedBytes();
+
     /// <inheritdoc cref="EngineClock.IsIdle"/>
     internal bool IsIdle => _clock.IsIdle;
 

@@ -42,6 +42,20 @@ public class LimitSeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_script_that_is_handed_back_to_its_sender_frees_the_budget_of_the_former_leader()
+    {
+        var options = new SimulationOptions
+        {
+            Faults = [FaultKind.LeadershipTransfer],
+            World = new WorldOptions { SpareNodes = 2, Faults = [FaultKind.LeadershipTransfer] },
+        };
+
+        SeedResult result = SeedRunner.Run(1, options.Pipelining().WithSmallLimits(), new EngineFactory());
+
+        Assert.True(result.Violation is null, result.Report);
+    }
+
+    [Fact]
     public void A_transaction_that_continues_after_a_limit_error_is_found()
     {
         SeedResult? found = BugHunt.Find(

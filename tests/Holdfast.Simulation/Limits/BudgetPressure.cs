@@ -1,5 +1,6 @@
 using Holdfast.Buffers;
 using Holdfast.Primitives;
+using Holdfast.Runtime;
 
 namespace Holdfast.Simulation;
 
@@ -7,6 +8,8 @@ namespace Holdfast.Simulation;
 internal sealed class BudgetPressure(World world) : ISideWork
 {
     public const string Rule = "all memory for replies is freed in calm";
+
+    private const string ForwardedRule = "all memory for forwarded transactions and scripts is freed in calm";
 
     private const int MaxHoldMicros = 60_000;
 
@@ -31,6 +34,8 @@ internal sealed class BudgetPressure(World world) : ISideWork
     {
         world.RunUntil(() => FindHolder() is null, world.Now + VirtualTime.Second);
         world.Expect(Rule, FindHolder() is { } host ? $"n{host.Index} has {host.Budget!.Replies.UsedBytes} bytes reserved" : null);
+        world.RunUntil(() => FindForwarded() is null, world.Now + (5 * VirtualTime.Second));
+        world.Expect(ForwardedRule, FindForwarded() is { } leader ? $"n{leader.Index} still counts some" : null);
     }
 
     /// <inheritdoc/>
@@ -42,6 +47,9 @@ internal sealed class BudgetPressure(World world) : ISideWork
     }
 
     private SimHost? FindHolder() => world.Hosts.FirstOrDefault(static host => host is { Node: not null, Budget.Replies.UsedBytes: > 0 });
+
+    private SimHost? FindForwarded() =>
+        world.Hosts.FirstOrDefault(static host => host.Node?.Engines.OfType<Engine>().Any(static one => one.ForwardedBytes > 0) == true);
 
     private void Press(SimHost host) => world.After(_random.Next(2 * MaxHoldMicros), () =>
     {

@@ -20,9 +20,9 @@ internal static class CallScreening
             return true;
         }
 
-        if (call.Forwarded is { } request && services.Table.LocalReplica(call.Home) is not { Serves: true })
+        if (call.Forwarded is not null && services.Table.LocalReplica(call.Home) is not { Serves: true })
         {
-            services.Misplaced.Enqueue(request);
+            services.Misplaced.Enqueue(call.HandBack());
             return true;
         }
 

@@ -95,7 +95,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>If set, the next run hands the forwarded call back with this status. That reply may need a receipt.</summary>
     public ScriptStatus? Declined { get; private set; }
 
-    /// <summary>Whether it has its final reply.</summary>
+    /// <summary>Whether it has its final reply, or was handed back.</summary>
     public bool IsFinished { get; private set; }
 
     /// <summary>The payload of the reply to a forwarded call.</summary>
@@ -147,6 +147,13 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>Replies with the results of the last run. A program that runs at its caller lacks only those of its listings.</summary>
     public void Complete(NodeId self, ReadOnlySpan<byte> listings) =>
         Finish(new Reply { Number = _completed, ServedBy = self, Partition = Home, Payload = Forwarded is null ? listings : Payload });
+
+    /// <summary>Ends a forwarded call without a reply, and returns its request, which must be routed again.</summary>
+    public PendingRequest HandBack()
+    {
+        IsFinished = true;
+        return Forwarded!.Value;
+    }
 
     /// <summary>Sends the final reply.</summary>
     public void Finish(Reply reply)
