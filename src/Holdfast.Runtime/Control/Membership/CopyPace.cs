@@ -51,6 +51,10 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     /// <summary>Whether that of an outrun voter did.</summary>
     public bool HasAdvancingVoter { get; private set; }
 
+    /// <summary>Shortens the delay of a reply so that it arrives well before its request times out.</summary>
+    public static uint LimitDelay(double delayMs, long remainingMicros) =>
+        (uint)Math.Min(delayMs, Math.Max(0, remainingMicros) / 1e3 * 3 / 4);
+
     /// <summary>Looks how far the copies are. Several times a second.</summary>
     public void Look(PartitionReplica replica, SnapshotTaker taker)
     {
@@ -121,8 +125,7 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
 
         _owedBytes = OwedBytes(rate) + bytes;
         _settledMicros = clock.Micros;
-        double leftMs = Math.Max(0, deadlineMicros - clock.Micros) / 1e3;
-        uint delayMs = (uint)Math.Min(1e3 * _owedBytes / rate, leftMs * 3 / 4);
+        uint delayMs = LimitDelay(1e3 * _owedBytes / rate, deadlineMicros - clock.Micros);
         _heldBackMicros = delayMs > 0 ? clock.Micros : _heldBackMicros;
         return delayMs;
     }

@@ -302,12 +302,12 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     }
 
     /// <summary>
-    /// Adds the reply to a write that was carried out. Where that is done and names a time, the client gets it so much later; another node passes that on to
-    /// its own client.
+    /// Adds the reply to a write. If a successful reply names a delay, only a client waits for it (docs/adr/0031). Other nodes,
+    /// transactions and scripts pass the delay on to their clients, so that they hold no keys meanwhile.
     /// </summary>
     public void ReplyToWrite(in Reply reply)
     {
-        if (isForwarder || reply.RetryAfterMs == 0 || reply.Fault != FaultCode.None)
+        if (reply.RetryAfterMs == 0 || IsOfCluster || reply.Fault != FaultCode.None)
         {
             Reply(reply);
             return;

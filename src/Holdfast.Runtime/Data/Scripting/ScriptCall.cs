@@ -145,8 +145,14 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     }
 
     /// <summary>Replies with the results of the last run. A program that runs at its caller lacks only those of its listings.</summary>
-    public void Complete(NodeId self, ReadOnlySpan<byte> listings) =>
-        Finish(new Reply { Number = _completed, ServedBy = self, Partition = Home, Payload = Forwarded is null ? listings : Payload });
+    public void Complete(NodeId self, ReadOnlySpan<byte> listings, uint delayMs) => Finish(new Reply
+    {
+        Number = _completed,
+        ServedBy = self,
+        Partition = Home,
+        RetryAfterMs = delayMs,
+        Payload = Forwarded is null ? listings : Payload,
+    });
 
     /// <summary>Ends a forwarded call without a reply, and returns its request, which must be routed again.</summary>
     public PendingRequest HandBack()
@@ -160,7 +166,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     {
         reply.Id = id;
         IsFinished = true;
-        session?.Reply(reply);
+        session?.ReplyToWrite(reply);
         Job?.End(reply);
         Forwarded?.Release();
     }

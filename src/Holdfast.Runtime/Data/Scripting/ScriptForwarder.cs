@@ -74,7 +74,8 @@ internal sealed class ScriptForwarder(ScriptServices services, Action<ScriptCall
         var status = (ScriptStatus)reply.Payload[0];
         if (status == ScriptStatus.Done)
         {
-            call.Finish(new Reply { Number = ReadResults(call.Program, reply.Payload[1..]), ServedBy = reply.ServedBy, Partition = home });
+            int count = ReadResults(call.Program, reply.Payload[1..]);
+            call.Finish(new Reply { Number = count, ServedBy = reply.ServedBy, Partition = home, RetryAfterMs = reply.RetryAfterMs });
         }
         else if (status != ScriptStatus.NotLoaded || hadSource || !TrySend(call, home, withSource: true))
         {

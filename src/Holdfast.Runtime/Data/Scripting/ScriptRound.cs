@@ -440,7 +440,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         else if (reply.Outcome == Outcome.Done)
         {
             sent.Messages.ReportReceivers(reply.Payload);
-            Complete(sent.OnDatabases is null ? default : sent.OnDatabases.ReadResults(reply.Payload, services.Table.Ranges!));
+            Complete(
+                sent.OnDatabases is null ? default : sent.OnDatabases.ReadResults(reply.Payload, services.Table.Ranges!),
+                reply.RetryAfterMs);
             Settle(sent.WrittenKeys);
         }
         else if (reply.Outcome == Outcome.Unknown)
@@ -580,12 +582,12 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private void UpdateDeadline() => _deadlineMicros = calls.Count > 0 ? calls.Min(static call => call.DeadlineMicros) : _deadlineMicros;
 
-    private void Complete(ReadOnlySpan<byte> listings = default)
+    private void Complete(ReadOnlySpan<byte> listings = default, uint delayMs = 0)
     {
         services.Counts.AddSpanning(_spanning);
         foreach (ScriptCall call in calls)
         {
-            call.Complete(services.Self, listings);
+            call.Complete(services.Self, listings, delayMs);
         }
 
         End();

@@ -4,6 +4,7 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
@@ -245,6 +246,15 @@ internal sealed partial class Coordinator : IReplySink
 
     private void Take(Transaction transaction, in Asked asked, in Reply reply)
     {
+        if (reply is { Fault: FaultCode.None, RetryAfterMs: > 0 })
+        {
+            foreach (Transaction client in transaction.Clients)
+            {
+                // A merged round has the latest deadline of its members.
+                client.DelayMs = Math.Max(client.DelayMs, CopyPace.LimitDelay(reply.RetryAfterMs, DeadlineOf(client) - _nowMicros));
+            }
+        }
+
         switch (asked.Operation)
         {
             case Operation.Prepare when transaction.Phase == TransactionPhase.Prepares:

@@ -184,10 +184,11 @@ internal sealed class TransactionReplies(NodeId self)
         });
     }
 
-    private void Send(Transaction transaction, in Reply reply)
+    private void Send(Transaction transaction, Reply reply)
     {
         if (TryClose(transaction))
         {
+            reply.RetryAfterMs = reply.Fault == FaultCode.None ? transaction.DelayMs : reply.RetryAfterMs;
             transaction.Request.Session.ReplyToWrite(DecisionMessages.AddReceivers(transaction, reply));
         }
     }

@@ -1,7 +1,9 @@
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Tests.Data.Scripting;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Control.Membership;
@@ -15,7 +17,11 @@ public sealed class MovingUnderWritesTests : IDisposable
     private const int LogBytes = 512 * 1024;
     private const int StepsASecond = 1000;
 
-    private readonly TestCluster _cluster = TestCluster.Formed(Nodes, partitions: 1, options => options with
+    // Of two partitions, the first has the lower half of the slots.
+    private static readonly string Tag = SpreadScene.KeyIn(0);
+    private static readonly string OtherKey = SpreadScene.KeyIn(SpreadScene.Partitions - 1);
+
+    private readonly TestCluster _cluster = TestCluster.Formed(Nodes, partitions: 2, options => options with
     {
         MaxLogBytes = LogBytes,
         SnapshotLogBytes = LogBytes,
@@ -29,6 +35,7 @@ public sealed class MovingUnderWritesTests : IDisposable
     private readonly Dictionary<ulong, (ulong Number, int Since)> _open = [];
     private readonly Dictionary<string, string> _acknowledged = [];
     private readonly uint _outside;
+    private int _valueBytes = 400;
     private int _now;
     private int _longestWrite;
     private int _longestRead;
@@ -82,11 +89,58 @@ public sealed class MovingUnderWritesTests : IDisposable
         CheckAll();
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_throttled_transaction_or_script_delays_only_its_own_reply(bool isScript)
+    {
+        var loader = new CountingLoader();
+        foreach (TestNode node in _cluster.Nodes)
+        {
+            node.Engine.ScriptLoader = loader;
+        }
+
+        Move();
+        Until(() => Leader().Pace.SlowsWriters);
+        _valueBytes *= 5;
+        Until(() => _longestWrite > 100);
+
+        for (uint node = 0; node < Nodes; node++)
+        {
+            RecordingSink throttled = Begin(node, Tag, OtherKey);
+            int start = _now;
+            Until(() => _now == start + 20);
+            RecordingSink other = Begin(node, OtherKey, SpreadScene.KeyIn(SpreadScene.Partitions - 2));
+            Until(() => other.Replies.Count > 0);
+
+            Assert.Empty(throttled.Replies);
+            Until(() => throttled.Replies.Count > 0);
+            Assert.True(other.Replies[0].IsDone && throttled.Replies[0].IsDone);
+        }
+
+        RecordingSink Begin(uint node, params string[] keys)
+        {
+            var sink = new RecordingSink();
+            IRequestSession session = _cluster[node].Engine.Open(sink);
+            if (isScript)
+            {
+                var script = CountingScript.Parse(loader, [string.Join(' ', keys.Select(key => $"+{key}"))]);
+                Assert.True(session.TryRun(1, script, [.. script.Keys], timeoutMs: 0));
+                return sink;
+            }
+
+            var batch = new BatchBuilder();
+            Array.ForEach(keys, key => batch.Add(new Request { Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(key) }));
+            session.Submit(Fakes.Requests.Encode(batch.ToRequest(Encoding.UTF8.GetBytes(keys[0]))));
+            return sink;
+        }
+    }
+
     public void Dispose() => _cluster.Dispose();
 
-    private static string KeyOf(ulong writer, ulong number) => $"{writer}/{number % KeysOfOne}";
+    private static string KeyOf(ulong writer, ulong number) => $"{{{Tag}}}{writer}/{number % KeysOfOne}";
 
-    private static string ValueOf(ulong number) => $"{number} {new string('v', 400)}";
+    private string ValueOf(ulong number) => $"{number} {new string('v', _valueBytes)}";
 
     /// <summary>Partition 0 goes from one of its followers to the node outside.</summary>
     private void Move()
