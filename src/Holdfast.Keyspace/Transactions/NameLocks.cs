@@ -36,7 +36,7 @@ public sealed class NameLocks
         int held = IndexOf(claims.All, id);
         if (held < 0)
         {
-            HolderOf(id).Names.Add(owned);
+            HolderOf(id, age).Names.Add(owned);
             claims.Add(new Claim(id, age, isWritten));
         }
         else if (isWritten)
@@ -48,7 +48,7 @@ public sealed class NameLocks
     /// <summary>Adds the names from a start (empty: the first) to before an end (empty: none).</summary>
     public void HoldRange(TransactionId id, TransactionAge age, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten)
     {
-        HolderOf(id);
+        HolderOf(id, age);
         _ranges.Add((start.ToArray(), end.ToArray(), new Claim(id, age, isWritten)));
     }
 
@@ -200,6 +200,48 @@ public sealed class NameLocks
         return false;
     }
 
+    /// <summary>
+    /// The same for a range. Only the names of older holders are examined, so a holder that asks for each of its ranges doesn't go through
+    /// its own names each time. Two ranges are taken to conflict if one is written.
+    /// </summary>
+    public bool HasOlderConflict(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool writes, TransactionAge age)
+    {
+        foreach (Holder holder in _holders.Values)
+        {
+            foreach (byte[] name in holder.Oldest < age ? CollectionsMarshal.AsSpan(holder.Names) : default)
+            {
+                if (IsWithin(name, start, end) && OldestHolderOf(name, writes) < age)
+                {
+                    return true;
+                }
+            }
+        }
+
+        foreach ((_, _, Claim claim) in _ranges)
+        {
+            if ((writes || claim.IsWritten) && claim.Age < age)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether anybody older than an age holds something.</summary>
+    public bool HasOlderHolder(TransactionAge age)
+    {
+        foreach (Holder holder in _holders.Values)
+        {
+            if (holder.Oldest < age)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     private static int IndexOf(ReadOnlySpan<Claim> claims, TransactionId id)
     {
         for (int i = 0; i < claims.Length; i++)
@@ -216,13 +258,14 @@ public sealed class NameLocks
     private static bool IsWithin(ReadOnlySpan<byte> name, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
         name.SequenceCompareTo(start) >= 0 && (end.IsEmpty || name.SequenceCompareTo(end) < 0);
 
-    private Holder HolderOf(TransactionId id)
+    private Holder HolderOf(TransactionId id, TransactionAge age)
     {
         if (!_holders.TryGetValue(id, out Holder? holder))
         {
-            _holders.Add(id, holder = new Holder());
+            _holders.Add(id, holder = new Holder { Oldest = age });
         }
 
+        holder.Oldest = age < holder.Oldest ? age : holder.Oldest;
         return holder;
     }
 
@@ -255,6 +298,9 @@ public sealed class NameLocks
     private sealed class Holder
     {
         public List<byte[]> Names { get; } = [];
+
+        /// <summary>The age of its oldest claim.</summary>
+        public TransactionAge Oldest { get; set; }
     }
 
     private readonly record struct Claim(TransactionId Holder, TransactionAge Age, bool IsWritten)

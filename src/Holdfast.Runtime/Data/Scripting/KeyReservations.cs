@@ -78,6 +78,6 @@ internal sealed class KeyReservations
         public void Visit(ReadOnlySpan<byte> name, bool isWritten) => IsReserved |= names.HasOlderConflict(name, isWritten, age);
 
         public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) =>
-            IsReserved |= names.OldestInTheWay(start, end, isWritten) < age;
+            IsReserved |= names.HasOlderConflict(start, end, isWritten, age);
     }
 }

@@ -189,6 +189,11 @@ internal sealed class TransactionQueue
 
     private bool IsBlocked(Transaction transaction, RoundDraft? draft)
     {
+        if (!_names.HasOlderHolder(transaction.Age))
+        {
+            return false;
+        }
+
         Request request = transaction.Request.Decode();
         var search = new Search(_names, transaction.Age, draft?.Tickets, onlyWriters: false);
         RequestNames.Visit(request, ref search);
@@ -210,6 +215,6 @@ internal sealed class TransactionQueue
             HasOlder = HasOlder || names.HasOlderConflict(name, isWritten && !onlyWriters, age, except);
 
         public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) =>
-            HasOlder = HasOlder || names.OldestInTheWay(start, end, isWritten) < age;
+            HasOlder = HasOlder || names.HasOlderConflict(start, end, isWritten, age);
     }
 }
