@@ -106,6 +106,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
         foreach (ScriptKey key in workspace.IsGivenUp ? [] : workspace.Pending)
         {
+            workspace.CountVisited();
             if (!TryAddChange(key, ref logs, ref hasWritten) || !Fits())
             {
                 return false;
@@ -114,6 +115,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
         for (int i = _acceptedKeys; i < workspace.Keys.Count && Fits(); i++)
         {
+            workspace.CountVisited();
             AddCheck(workspace.Keys[i]);
         }
 

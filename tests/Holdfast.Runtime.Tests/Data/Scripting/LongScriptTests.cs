@@ -175,6 +175,26 @@ public sealed class LongScriptTests : IDisposable
     }
 
     [Fact]
+    public void Other_commands_are_served_while_the_commit_of_many_short_keys_is_built()
+    {
+        var script = new Script(script =>
+        {
+            script.Spend(30);
+            for (int i = 0; i < 10_000; i++)
+            {
+                script.Increment($"k{i}");
+            }
+        });
+        ulong id = Begin(script);
+        _cluster.Until(() => script is { Runs: 2, IsRunning: false });
+
+        // The commit is not in the log yet, so this write comes first.
+        Assert.Equal(1, Await(Submit(id => Increment(id, "k0"))).Number);
+        Assert.Equal((true, 3), (Await(id).IsDone, script.Runs));
+        Assert.Equal(3, Await(Submit(id => Increment(id, "k0"))).Number);
+    }
+
+    [Fact]
     public void An_engine_that_stops_ends_its_paused_script()
     {
         Await(Submit(id => Call(id, Function.RPush, ["list", .. Enumerable.Range(0, 5_000).Select(i => $"{i}")])));

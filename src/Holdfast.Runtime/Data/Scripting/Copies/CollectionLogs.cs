@@ -128,6 +128,7 @@ internal sealed class CollectionLogs : IChangeVisitor
     /// <inheritdoc/>
     public void Visit(ChangeView change)
     {
+        _workspace.CountVisited();
         if (_workspace.IsCopy(change.Revision))
         {
             return;

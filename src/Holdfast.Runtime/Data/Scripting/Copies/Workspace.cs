@@ -198,6 +198,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>So many bytes were copied for the commit. A long run may pause here.</summary>
     public void CountCopied(int bytes) => IsInterrupted |= Slices?.MayContinueCommit(bytes) == false;
 
+    /// <summary>The commit has visited a key or a change. However short that is, it takes about as long as copying 1 KiB.</summary>
+    public void CountVisited() => CountCopied(1 << 10);
+
     /// <summary>Takes the page faults of unused memory for the commit in slices, if the run has any.</summary>
     public void Prefault(Span<byte> unused)
     {
