@@ -47,7 +47,7 @@ internal sealed class PeerReplySink(Peer peer) : IReplySink
 
     private void Send(ReadOnlySpan<byte> replies)
     {
-        peer.Replies.BeginItem(replies.Length).Write(replies);
+        peer.Replies.BeginItem(replies.Length).Append(replies);
         peer.Replies.EndItem();
     }
 
