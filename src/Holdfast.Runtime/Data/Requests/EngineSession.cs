@@ -1,7 +1,7 @@
-using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Peers.InterEngine;
@@ -71,8 +71,8 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>How many of its reads are running in slices.</summary>
     public int LongReads { get; set; }
 
-    /// <summary>Whether a long part of a read across partitions was answered, so that other postponed reads come before the next.</summary>
-    public bool HadLongPart { get; set; }
+    /// <summary>How many more times its postponed parts of reads across partitions yield to other reads, after a long one.</summary>
+    public int PartYields { get; set; }
 
     /// <summary>Whether it is on the list of sessions that have postponed reads.</summary>
     public bool IsInLine { get; set; }
@@ -293,7 +293,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         PooledBuffer room = RoomFor(replies.Length);
         if (replies.Length < SharedArrays.MinBytes)
         {
-            room.Write(replies);
+            room.Append(replies);
         }
         else
         {

@@ -6,7 +6,7 @@ namespace Holdfast.Runtime.Data.Requests;
 /// Reads that wait for nothing but room for what they show: in a session whose other side takes replies more slowly than it asks for them, or in a
 /// turn of the engine, which copies so much at most, so that no heartbeat waits behind large values. They are answered from the state as it is
 /// when there is room, those of a session in order, and of several sessions in turns. Only the parts of a read across partitions, which
-/// have no order, let the other reads of a forwarding node pass.
+/// have no order, let other reads pass.
 /// </summary>
 /// <param name="budgetBytes">The engine's share of the budget for replies.</param>
 internal sealed class PostponedReads(long budgetBytes)
@@ -14,10 +14,14 @@ internal sealed class PostponedReads(long budgetBytes)
     /// <summary>How many bytes one turn copies to replies, or goes through for them, before reads wait for the next; one read may exceed it.</summary>
     private const long TurnBytes = 8L << 20;
 
-    /// <summary>After a part with so long a reply, the next parts go to the end of their session's queue.</summary>
+    /// <summary>After a part with so long a reply, the next parts of its session yield to other reads.</summary>
     private const int LongPartBytes = 1 << 20;
 
+    /// <summary>How often they yield. A read takes several turns from its arrival to its reply, and each of those should be short.</summary>
+    private const int YieldsAfterLongPart = 4;
+
     private readonly Queue<EngineSession> _sessions = new();
+    private readonly Queue<EngineSession> _yielding = new();
     private long _work;
 
     /// <summary>How many wait.</summary>
@@ -55,7 +59,7 @@ internal sealed class PostponedReads(long budgetBytes)
 
     /// <summary>Notes the length of a read's reply.</summary>
     public static void NoteReply(EngineSession session, in Request read, int bytes) =>
-        session.HadLongPart |= bytes >= LongPartBytes && IsForwardedPart(session, read);
+        session.PartYields = bytes >= LongPartBytes && IsPart(session, read) ? YieldsAfterLongPart : session.PartYields;
 
     /// <summary>Lets a read of a session wait behind the others of it.</summary>
     public void Add(EngineSession session, IReadSource source, in PendingRequest read)
@@ -79,11 +83,17 @@ internal sealed class PostponedReads(long budgetBytes)
         while (blocked < _sessions.Count && !WaitForTurn)
         {
             EngineSession session = _sessions.Peek();
+            if (YieldsTurn(session))
+            {
+                _yielding.Enqueue(_sessions.Dequeue());
+                continue;
+            }
+
             bool isAnswered = TryAnswerFirst(session);
             if (!isAnswered && WaitForTurn)
             {
                 // It keeps its place. Otherwise the same sessions could meet the end of a turn every time.
-                return;
+                break;
             }
 
             _sessions.Dequeue();
@@ -97,6 +107,12 @@ internal sealed class PostponedReads(long budgetBytes)
             {
                 blocked = 0;
             }
+        }
+
+        while (_yielding.TryDequeue(out EngineSession? session))
+        {
+            _sessions.Enqueue(session);
+            WaitForTurn = true;
         }
     }
 
@@ -166,18 +182,28 @@ internal sealed class PostponedReads(long budgetBytes)
 
     private static bool IsBlocked(in PostponedRead read) => read.Source.IsBlocked(read.Request);
 
-    private static bool IsForwardedPart(EngineSession session, in Request read) =>
-        session.IsForwarder && read.Operation == Operation.ReadBatch && ClientKey.Of(session, read) is null;
+    private static bool IsPart(EngineSession session, in Request read) => read.Operation == Operation.ReadBatch
+        && (session.IsForwarder ? ClientKey.Of(session, read) is null : session.IsOfTransactions);
 
-    // All clients of a forwarding node share its session. Without this, they would wait for all parts that this node leads.
-    private static void LetOthersPassParts(EngineSession session)
+    private static bool StartsWithPart(EngineSession session) =>
+        session.Postponed!.TryPeek(out PostponedRead first) && IsPart(session, first.Request.Decode());
+
+    // All clients of a forwarding node share its session, so their reads pass the parts. True if the session has only parts.
+    private static bool YieldsTurn(EngineSession session)
     {
-        session.HadLongPart = false;
+        if (session.PartYields == 0 || !StartsWithPart(session) || !session.HasRoom)
+        {
+            return false;
+        }
+
+        session.PartYields--;
         Queue<PostponedRead> reads = session.Postponed!;
-        for (int remaining = reads.Count; remaining > 0 && IsForwardedPart(session, reads.Peek().Request.Decode()); remaining--)
+        for (int remaining = reads.Count; remaining > 0 && StartsWithPart(session); remaining--)
         {
             reads.Enqueue(reads.Dequeue());
         }
+
+        return StartsWithPart(session);
     }
 
     private bool TryAnswerFirst(EngineSession session)
@@ -186,11 +212,6 @@ internal sealed class PostponedReads(long budgetBytes)
         if (session.Postponed!.Count == 0 || !session.HasRoom)
         {
             return false;
-        }
-
-        if (session.HadLongPart)
-        {
-            LetOthersPassParts(session);
         }
 
         if (!session.IsClosed && IsBlocked(session.Postponed.Peek()))

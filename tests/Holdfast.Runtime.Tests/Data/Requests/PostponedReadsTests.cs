@@ -25,7 +25,7 @@ public sealed class PostponedReadsTests
             session.Answer(source, PendingRequest.Of(session, read, long.MaxValue));
         }
 
-        for (int turn = 0; turn < 4; turn++)
+        for (int turn = 0; turn < 20; turn++)
         {
             _router.Postponed.BeginTurn();
         }
@@ -33,8 +33,33 @@ public sealed class PostponedReadsTests
         Assert.Equal(order, string.Join(' ', source.Answered));
     }
 
-    /// <summary>Each read uses up a turn.</summary>
-    private sealed class Source(int replyBytes) : IReadSource
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_read_that_arrives_after_a_long_part_is_answered_in_a_turn_without_parts(bool isForwarder)
+    {
+        var parts = new EngineSession(_router, new RecordingSink(), isForwarder) { IsOfTransactions = !isForwarder };
+        EngineSession client = isForwarder ? parts : new EngineSession(_router, new RecordingSink(), isForwarder: false);
+        var source = new Source(1 << 20, onlyPartsUseTurn: true);
+        parts.Answer(source, PendingRequest.Of(parts, new Request { Operation = Operation.ReadBatch, Id = 1 }, long.MaxValue));
+        parts.Answer(source, PendingRequest.Of(parts, new Request { Operation = Operation.ReadBatch, Id = 2 }, long.MaxValue));
+
+        _router.Postponed.BeginTurn();
+        client.Answer(source, PendingRequest.Of(client, new Request { Operation = Operation.Get, Key = "key"u8, Id = 3 }, long.MaxValue));
+        _router.Postponed.BeginTurn();
+        Assert.Equal([1, 3], source.Answered);
+
+        // The parts need no input to continue.
+        while (_router.Postponed.WaitForTurn)
+        {
+            _router.Postponed.BeginTurn();
+        }
+
+        Assert.Equal([1, 3, 2], source.Answered);
+    }
+
+    /// <summary>Each read uses up a turn, or only each part.</summary>
+    private sealed class Source(int replyBytes, bool onlyPartsUseTurn = false) : IReadSource
     {
         public List<byte> Answered { get; } = [];
 
@@ -42,7 +67,7 @@ public sealed class PostponedReadsTests
         {
             Answered.Add((byte)read.Id);
             PostponedReads.NoteReply(read.Session, read.Decode(), replyBytes);
-            read.Session.CountWork(int.MaxValue);
+            read.Session.CountWork(onlyPartsUseTurn && read.Operation != Operation.ReadBatch ? 0 : int.MaxValue);
             read.Release();
         }
     }
