@@ -17,7 +17,7 @@ internal sealed class PostponedReads(long budgetBytes)
     /// <summary>After a part with so long a reply, the next parts of its session yield to other reads.</summary>
     private const int LongPartBytes = 1 << 20;
 
-    /// <summary>How often they yield. A read takes several turns from its arrival to its reply, and each of those should be short.</summary>
+    /// <summary>How often they yield. A read takes several turns from its arrival to its reply, and each should be short.</summary>
     private const int YieldsAfterLongPart = 4;
 
     private readonly Queue<EngineSession> _sessions = new();
