@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Api;
@@ -31,6 +32,17 @@ public sealed class BatchBuilder
         Invariant.Require(operation.Operation.Row().IsOfBatch, "a batch has operations on keys");
         operation.Write(_operations);
         Count++;
+    }
+
+    /// <summary>Replaces the operation that begins at this offset with one of the same size.</summary>
+    public void Replace(int at, in Request operation)
+    {
+        Span<byte> rest = MemoryMarshal.AsMemory(_operations.WrittenMemory).Span[at..];
+        bool isOperation = Request.TryRead(rest, out _, out int size) == OperationStatus.Done;
+        Invariant.Require(isOperation && size == operation.EncodedBytes, "an operation is replaced with one of the same size");
+        var encoded = new ArrayBufferWriter<byte>(size);
+        operation.Write(encoded);
+        encoded.WrittenSpan.CopyTo(rest);
     }
 
     /// <summary>

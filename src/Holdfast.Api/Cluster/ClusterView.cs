@@ -30,6 +30,10 @@ public sealed record ClusterView
     /// <summary>The longest value that the cluster accepts; 0 until it has formed.</summary>
     public int MaxValueBytes { get; init; }
 
+    /// <summary>The largest reply that the maker of this view and all nodes can buffer; 0 if the fixed limits come first.</summary>
+    [JsonIgnore]
+    public int ReplyLimit { get; init; }
+
     /// <summary>How the backups stand; null while no node takes any.</summary>
     public BackupView? Backup { get; init; }
 

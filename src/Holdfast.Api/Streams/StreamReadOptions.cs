@@ -12,4 +12,10 @@ public enum StreamReadOptions : byte
 
     /// <summary>The client was blocked before this read, so a stream or group that is missing now has gone meanwhile.</summary>
     HasWaited = 2,
+
+    /// <summary>
+    /// The argument of an XREADGROUP ends with a u32. The call delivers at most that many bytes times the number of its streams, or one
+    /// entry. Unlike a command's result limit, this also holds when a transaction commits.
+    /// </summary>
+    HasByteLimit = 4,
 }

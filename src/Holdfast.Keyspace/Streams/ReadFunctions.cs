@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
@@ -36,8 +37,20 @@ internal static class ReadFunctions
             Group = hasGroup ? call.Next() : default,
             Consumer = hasGroup ? call.Next() : default,
         };
-        if (!DecimalInteger.TryParse(call.Next(), out long count) || call.Next() is not [var options, .. var claim]
-            || !(claim.IsEmpty || (hasGroup && call.FollowsRedis8 && claim.Length == sizeof(long))) || call.ArgumentsLeft != keys.KeysLeft)
+        if (!DecimalInteger.TryParse(call.Next(), out long count) || call.Next() is not [var options, .. var claim])
+        {
+            return call.RefuseSyntax();
+        }
+
+        if (hasGroup && (options & (byte)StreamReadOptions.HasByteLimit) != 0 && call.HasLevel(FeatureLevels.ResultLimits)
+            && claim.Length >= sizeof(uint))
+        {
+            long maxBytes = (long)BinaryPrimitives.ReadUInt32LittleEndian(claim[^sizeof(uint)..]) * keys.KeysLeft;
+            reader.Reserve = Math.Max(StreamCalls.MostShownBytes - maxBytes, 0);
+            claim = claim[..^sizeof(uint)];
+        }
+
+        if (!(claim.IsEmpty || (hasGroup && call.FollowsRedis8 && claim.Length == sizeof(long))) || call.ArgumentsLeft != keys.KeysLeft)
         {
             return call.RefuseSyntax();
         }
@@ -89,7 +102,7 @@ internal static class ReadFunctions
         ReadOnlySpan<byte> group = call.Next();
         call.Next();
         long count = DecimalInteger.TryParse(call.Next(), out long given) && given > 0 ? given : long.MaxValue;
-        bool claims = call.Next().Length > 1;
+        bool claims = call.Next().Length > sizeof(long);
         bool mayBeLong = claims || count > SmallCount / Math.Max(keys.KeysLeft, 1);
         long effort = 0;
         while (mayBeLong && keys.KeysLeft > 0 && call.ArgumentsLeft > 0)
@@ -199,6 +212,9 @@ internal static class ReadFunctions
         public StreamReadOptions Options { get; set; }
 
         public long Count { get; set; }
+
+        /// <summary>The part of the budget that the call's byte limit keeps it from using.</summary>
+        public long Reserve { get; set; }
 
         /// <summary>The argument of CLAIM; null without that option.</summary>
         public long? MinIdleMs { get; set; }
@@ -346,7 +362,7 @@ internal static class ReadFunctions
         {
             int count = 0;
             while (count < ids.Count
-                && StreamCalls.TryAfford(stream.TryGetEntry(ids[count], out StreamItem next) ? next : default, ref _budget))
+                && StreamCalls.TryAfford(stream.TryGetEntry(ids[count], out StreamItem next) ? next : default, ref _budget, Reserve))
             {
                 meter.Add(WorkMeter.TreeSteps);
                 count++;
@@ -378,7 +394,8 @@ internal static class ReadFunctions
         private ItemRange Afford(StreamView stream, ItemRange range)
         {
             long count = 0;
-            for (StreamCursor entries = stream.In(range); entries.MoveNext() && StreamCalls.TryAfford(entries.Current, ref _budget);)
+            StreamCursor entries = stream.In(range);
+            while (entries.MoveNext() && StreamCalls.TryAfford(entries.Current, ref _budget, Reserve))
             {
                 count++;
             }

@@ -109,10 +109,11 @@ internal static class StreamCalls
     public static ReadOnlySpan<byte> Shorten(ReadOnlySpan<byte> argument) => argument[..Math.Min(argument.Length, LongestShown)];
 
     /// <summary>Takes what an entry needs in a result from a budget that began as <see cref="MostShownBytes"/>; false when it doesn't fit.</summary>
-    public static bool TryAfford(scoped in StreamItem entry, ref long budget)
+    /// <remarks>It leaves <paramref name="reserve"/> bytes of the budget. The first entry always fits.</remarks>
+    public static bool TryAfford(scoped in StreamItem entry, ref long budget, long reserve = 0)
     {
         long bytes = ResultBytesOfEntry + entry.Fields.Length + ((long)sizeof(uint) * StreamFields.Count(entry.Fields));
-        bool fits = bytes <= budget || budget == MostShownBytes;
+        bool fits = bytes <= budget - reserve || budget == MostShownBytes;
         budget -= fits ? bytes : 0;
         return fits;
     }

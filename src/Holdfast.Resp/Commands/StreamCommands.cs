@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Transactions;
@@ -56,9 +57,6 @@ internal static class StreamCommands
                 : ReadOption(command, ref at, hasGroup, ref query);
         }
 
-        // Such a delivery may have to be repeated with a lower count.
-        bool mayBeTooLarge = hasGroup && query.Count is 0 or > StreamReading.FirstLoweredCount && !session.SplitsKeys(isWrite: true);
-
         // A script never blocks.
         milliseconds = session.IsOfScript ? null : milliseconds;
         error ??= hasGroup && query.Group is null ? "ERR Missing GROUP option for XREADGROUP" : null;
@@ -70,10 +68,10 @@ internal static class StreamCommands
         {
             session.RefuseOverLimit("ERR one command can read at most 10,000 streams");
         }
-        else if (session.QueuingInto is not null || (milliseconds is null && !session.HasKeysOverPartitions && !mayBeTooLarge
+        else if (session.QueuingInto is not null || (milliseconds is null && !session.HasKeysOverPartitions
             && query.Keys.Sum(static key => key.Length) <= MaxNameBytesOfCall))
         {
-            session.Ask(ReplyShape.Streams, query.ReadAll(query.Count).ToRequest());
+            ReadInOneCall(session, query);
         }
         else if (MaxBatchBytesOf(query, command) > Limits.MaxBatchBytes)
         {
@@ -83,6 +81,24 @@ internal static class StreamCommands
         {
             session.ReadStreams(query, milliseconds, isBatch: query.Keys.Length > 1 && !session.SplitsKeys(isWrite: hasGroup));
         }
+    }
+
+    /// <summary>The size of a reply that a delivery must stay within; 0 if it needs no such limit.</summary>
+    public static int DeliveryLimit(RespSession session) =>
+        session.Server.Cluster.Current is { FeatureLevel.Active: >= FeatureLevels.ResultLimits } cluster ? cluster.ReplyLimit : 0;
+
+    // A delivery that is too large would be refused every time, so the consumer could never get past its backlog.
+    private static void ReadInOneCall(RespSession session, StreamQuery query)
+    {
+        int limit = query.Group is null ? 0 : DeliveryLimit(session);
+        if (limit > 0 && session.QueuingInto is { } transaction)
+        {
+            transaction.TakeDelivery(query, limit);
+            return;
+        }
+
+        query = limit > 0 ? query.Within(limit, query.Keys.Length) : query;
+        session.Ask(ReplyShape.Streams, query.ReadAll(query.Count).ToRequest());
     }
 
     // Each stream takes up to two operations. An operation names its key twice, and repeats the group and the consumer.

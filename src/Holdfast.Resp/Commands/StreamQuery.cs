@@ -17,6 +17,15 @@ internal sealed record StreamQuery(byte[][] Keys, byte[][] Ids, byte[]? Group, b
     /// <summary>The argument of CLAIM; null without that option.</summary>
     public long? MinIdleMs { get; init; }
 
+    /// <summary>About how many bytes it may deliver per stream; null without such a limit.</summary>
+    public int? BytesPerStream { get; private init; }
+
+    /// <summary>
+    /// This delivery, limited so that its share and those of so many streams in all fit into a reply. Half of the reply is left for
+    /// their names, and for a transaction's other commands.
+    /// </summary>
+    public StreamQuery Within(int replyLimit, int streams) => this with { BytesPerStream = replyLimit / 2 / streams };
+
     /// <summary>The call that reads all streams at one moment.</summary>
     public CallArguments ReadAll(long count) => Read(Keys, Ids, count, Options);
 
@@ -39,7 +48,13 @@ internal sealed record StreamQuery(byte[][] Keys, byte[][] Ids, byte[]? Group, b
 
     private CallArguments Read(byte[][] keys, byte[][] ids, long count, StreamReadOptions options)
     {
-        byte[] encoded = new byte[MinIdleMs is null ? 1 : 1 + sizeof(long)];
+        byte[] encoded = new byte[1 + (MinIdleMs is null ? 0 : sizeof(long)) + (BytesPerStream is null ? 0 : sizeof(uint))];
+        if (BytesPerStream is { } bytes)
+        {
+            options |= StreamReadOptions.HasByteLimit;
+            BinaryPrimitives.WriteInt32LittleEndian(encoded.AsSpan(^sizeof(uint)..), bytes);
+        }
+
         encoded[0] = (byte)options;
         if (MinIdleMs is { } minIdleMs)
         {

@@ -13,9 +13,6 @@ namespace Holdfast.Resp.Pending;
 /// </summary>
 internal sealed class StreamReading : WaitingReply
 {
-    /// <summary>The highest COUNT with which a delivery that was too large is repeated.</summary>
-    public const int FirstLoweredCount = 10_000;
-
     /// <summary>How many entries a client gets that has waited and named no COUNT, as in Redis.</summary>
     private const int CountAfterWaiting = 1000;
 
@@ -201,13 +198,13 @@ internal sealed class StreamReading : WaitingReply
     // A refusal would be repeated for every read, so the consumer could never get past its backlog.
     private bool TryDeliverLess(RespSession session, in Reply reply)
     {
-        long count = HasWaited ? CountOfWaiter : _query.Count;
-        if (!IsWrite || count == 1 || !StoredErrors.IsOverBudget(reply.Payload) || (!IsBatch && _query.Keys.Length > 1))
+        int limit = IsWrite && StoredErrors.IsOverBudget(reply.Payload) ? StreamCommands.DeliveryLimit(session) : 0;
+        if (limit == 0 || _query.BytesPerStream is not null || (!IsBatch && _query.Keys.Length > 1))
         {
             return false;
         }
 
-        _query = _query with { Count = count == 0 ? FirstLoweredCount : Math.Clamp(count / 4, 1, FirstLoweredCount) };
+        _query = _query.Within(limit, _query.Keys.Length);
         if (IsBatch)
         {
             ReadAll(session);

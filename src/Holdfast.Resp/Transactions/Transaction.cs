@@ -3,6 +3,7 @@ using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
+using Holdfast.Resp.Commands;
 using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
@@ -23,6 +24,7 @@ internal sealed class Transaction(BufferBudget budget)
         $"ERR too large to apply atomically: the limit is {Limits.MaxBatchOperations} operations and {Limits.MaxBatchBytes >> 20} MiB");
 
     private BatchBuilder? _batch;
+    private List<(int At, StreamQuery Query, int ReplyLimit)>? _deliveries;
     private byte[] _key = [];
     private int _checks;
     private int _unreadWatches;
@@ -140,6 +142,7 @@ internal sealed class Transaction(BufferBudget budget)
     public void Forget()
     {
         _batch = null;
+        _deliveries = null;
         _key = [];
         _checks = 0;
         _unreadWatches = 0;
@@ -250,6 +253,28 @@ internal sealed class Transaction(BufferBudget budget)
         for (int i = 1; i <= keys; i++)
         {
             Add(new Request { Operation = operation, Key = command[i] });
+        }
+    }
+
+    /// <summary>Takes an XREADGROUP that must fit into a reply of this size, together with the transaction's other ones.</summary>
+    public void TakeDelivery(StreamQuery query, int replyLimit)
+    {
+        (_deliveries ??= []).Add((Batch.Bytes, query, replyLimit));
+        Take(ReplyShape.Streams, query.Within(replyLimit, query.Keys.Length).ReadAll(query.Count).ToRequest());
+    }
+
+    /// <summary>Gives each stream of the deliveries an equal share of the reply. Their number is known only at EXEC.</summary>
+    public void ShareReply()
+    {
+        if (_deliveries is not { Count: > 1 })
+        {
+            return;
+        }
+
+        int streams = _deliveries.Sum(static delivery => delivery.Query.Keys.Length);
+        foreach ((int at, StreamQuery query, int replyLimit) in _deliveries)
+        {
+            Batch.Replace(at, query.Within(replyLimit, streams).ReadAll(query.Count).ToRequest());
         }
     }
 

@@ -146,6 +146,7 @@ internal sealed class TransactionExecutor(
         else
         {
             Current.AnswerLate(host);
+            Current.ShareReply();
             host.Tracking?.OnExecute();
             queue.IsWrite = Current.IsWrite;
             if (queue.Scripts.Count > 0 || queue.UsesKeysAfterSwap || (queue.Swaps is not null && _queuesListings))

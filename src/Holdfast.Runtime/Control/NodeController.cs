@@ -81,7 +81,8 @@ internal sealed class NodeController : INodeRole, IReplicaListener
 
         var readiness = new Readiness(_node, groups, peers, formation, totals, parts.OtherEngines, clock);
         _view = new NodeViewBuilder(
-            describer, readiness, _levels, _problems, _placement, _events, totals, parts.Host, parts.WallClock, clock);
+            describer, readiness, _levels, _problems, _placement, _events, totals, parts.Memory.Buffers, parts.Host, parts.WallClock,
+            clock);
         View = new ClusterViewSource(_view.Build);
         _unwatched = new UnwatchedMark(manifest);
     }

@@ -1,19 +1,48 @@
 using Holdfast.Buffers;
+using Holdfast.Runtime;
 
 namespace Holdfast.Simulation.Tests;
 
 public sealed class StreamBacklogTests
 {
     private const int Entries = 40;
+    private const int SmallBudgetBytes = 1 << 20;
 
     [Theory]
     [InlineData("", "{a}s")]
     [InlineData("BLOCK 1 ", "{a}s")]
-    [InlineData("", "{a}s {a}t")]
+    [InlineData("CLAIM 100000 ", "{a}s {a}t")]
     [InlineData("BLOCK 1 ", "{a}s {b}s {c}s")]
-    public void A_backlog_that_exceeds_the_largest_reply_is_delivered_in_several_reads(string options, string names)
+    public void A_backlog_that_exceeds_the_largest_reply_is_delivered_in_several_reads(string options, string names) =>
+        AssertDelivered(names, redis => redis.Call(Read(names, options)));
+
+    [Theory]
+    [InlineData("{a}s")]
+    [InlineData("{a}s {b}s {c}s")]
+    public void A_transaction_gets_past_such_a_backlog(string names) =>
+        AssertDelivered(names, redis => redis.Exec("INCR {b}reads", Read(names)));
+
+    [Fact]
+    public void The_deliveries_of_a_transaction_share_its_reply() =>
+        AssertDelivered("{a}s {a}t {b}s {c}s", static redis => redis.Exec(Read("{a}s {a}t"), "INCR reads", Read("{b}s"), Read("{c}s")));
+
+    [Theory]
+    [InlineData("{a}s")]
+    [InlineData("{a}s {b}s {c}s")]
+    public void A_script_gets_past_such_a_backlog(string names) =>
+        AssertDelivered(names, redis => redis.Eval($"return redis.call('{Read(names).Replace(" ", "', '", StringComparison.Ordinal)}')"));
+
+    [Fact]
+    public void A_delivery_fits_into_the_smallest_replica() =>
+        AssertDelivered("{a}s", static redis => redis.Exec(Read("{a}s")), isSmall: static engine => engine.Self.Value == 2);
+
+    private static string Read(string names, string options = "") =>
+        $"XREADGROUP GROUP g c {options}STREAMS {names} {string.Join(' ', names.Split(' ').Select(static _ => '>'))}";
+
+    private static void AssertDelivered(string names, Func<RedisScene, string> read, Func<EngineOptions, bool>? isSmall = null)
     {
-        using var redis = new RedisScene(static engine => engine with { Budget = new BufferBudget(1 << 20) });
+        using var redis = new RedisScene(
+            engine => isSmall?.Invoke(engine) == false ? engine : engine with { Budget = new BufferBudget(SmallBudgetBytes) });
         string[] streams = names.Split(' ');
         foreach (string stream in streams)
         {
@@ -21,11 +50,10 @@ public sealed class StreamBacklogTests
             Array.ForEach([.. Enumerable.Range(1, Entries)], id => redis.Call($"XADD {stream} {id} f x*10000"));
         }
 
-        string read = $"XREADGROUP GROUP g c {options}STREAMS {names} {string.Join(' ', streams.Select(static _ => '>'))}";
         List<int> delivered = [];
         do
         {
-            string reply = redis.Call(read);
+            string reply = read(redis);
             Assert.DoesNotContain("ERR", reply, StringComparison.Ordinal);
             delivered.Add(reply.Count('x') / 10_000);
         }

@@ -4,6 +4,7 @@ using Holdfast.Runtime.Control.Events;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Durability.Space;
 
 namespace Holdfast.Runtime.Control.Views;
 
@@ -16,6 +17,7 @@ internal sealed class NodeViewBuilder(
     PlacementDriver placement,
     EventRecorder events,
     NodeTotals totals,
+    ReplicaBudgets budgets,
     HostBindings host,
     ClusterClock wallClock,
     RaftClock clock)
@@ -52,6 +54,7 @@ internal sealed class NodeViewBuilder(
             LeadershipsBegun = totals.ElectionsWon,
             ElectionsStarted = totals.ElectionsStarted,
             Timing = totals.Timing,
+            ReplyLimit = budgets.ReplyLimit,
         };
     }
 }

@@ -15,7 +15,11 @@ internal static class NewerOptions
         StreamSettings.AreTakenBy(call.Function) && call.ArgumentCount > 1
         && StreamSettings.Read(Skip(call.Arguments, 1).Next()) is not null
             ? FeatureLevels.StreamSettings
+            : HasByteLimit(call) ? FeatureLevels.ResultLimits
             : AreOfRedis8(call) ? FeatureLevels.NewerRedis : 0;
+
+    private static bool HasByteLimit(in CallBody call) => call is { Function: Function.XReadGroup, HasRequiredArguments: true }
+        && Skip(call.Arguments, call.KeyCount + 3).Next() is [var options, _, ..] && (options & (byte)StreamReadOptions.HasByteLimit) != 0;
 
     private static bool AreOfRedis8(in CallBody call)
     {

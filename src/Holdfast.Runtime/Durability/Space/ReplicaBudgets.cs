@@ -21,6 +21,9 @@ internal sealed class ReplicaBudgets(NodeId self, long ownBytes)
     private BufferBudget? _smallest = Of(ownBytes);
     private ClusterMap? _map;
 
+    /// <inheritdoc cref="ClusterView.ReplyLimit"/>
+    public int ReplyLimit => (int)Math.Min(_smallest?.MaxReplyBytes ?? 0, Limits.MaxReplyBytes);
+
     private bool IsAnySmaller => _smallest is { } smallest && smallest.Bytes != ownBytes;
 
     /// <summary>Records the budget from a node's report; zero is ample.</summary>

@@ -312,6 +312,7 @@ public sealed class ProxyEngine : IEngine
         return _describer.Describe(_cluster.WaitingFor(), level, UserProblems.Find(Users).Concat(own)) with
         {
             Events = _events.All,
+            ReplyLimit = _budgets.ReplyLimit,
             Placement = _manifest.Map is { } map ? _rounds.Describe(map, _manifest.Formation, _startedMicros, nowMs) : null,
         };
     }
