@@ -16,6 +16,21 @@ public sealed record FunctionLibraries(ulong Version, IReadOnlyList<FunctionLibr
     /// <summary>The most bytes that all may have together.</summary>
     public const int MaxBytes = 4 << 20;
 
+    /// <summary>The error for a change after which <see cref="IsTooLarge"/> holds.</summary>
+    public const string TooLarge = "a function library can have at most 1 MiB, and all libraries together at most 4 MiB";
+
     /// <summary>Those of a cluster that never had any.</summary>
     public static readonly FunctionLibraries None = new(0, []);
+
+    /// <summary>Whether they exceed <see cref="MaxLibraryBytes"/> or <see cref="MaxBytes"/>.</summary>
+    public bool IsTooLarge() =>
+        All.Any(static library => library.Text.Length > MaxLibraryBytes) || All.Sum(static library => library.Text.Length) > MaxBytes;
+
+    /// <summary>The libraries after a change.</summary>
+    public FunctionLibraries After(LibraryChange change)
+    {
+        HashSet<string> replaced = [.. change.Removed, .. change.Put.Select(static library => library.Name)];
+        IEnumerable<FunctionLibrary> kept = All.Where(library => !change.RemovesAll && !replaced.Contains(library.Name));
+        return new(Version + 1, [.. kept.Concat(change.Put).OrderBy(static library => library.Name, StringComparer.Ordinal)]);
+    }
 }

@@ -27,11 +27,17 @@ public static class UseMeasures
     /// <summary>The length of what <see cref="Restored"/> makes.</summary>
     public const int RestoredBytes = 1 + sizeof(uint);
 
+    /// <summary>The <see cref="Request.Argument"/> of an <see cref="Operation.Check"/> that doesn't count as a use of its key.</summary>
+    public const long NoUse = -1;
+
     /// <summary>The payload of a reply whose number is what was asked for.</summary>
     public static ReadOnlySpan<byte> Told => "told"u8;
 
     /// <summary>The payload of a reply from a node that counts uses when it was asked for the time of the last one, or the other way round.</summary>
     public static ReadOnlySpan<byte> NotKept => "not kept"u8;
+
+    /// <summary>Whether an operation is a check with <see cref="NoUse"/>.</summary>
+    public static bool IsNoUse(in Request operation) => operation is { Operation: Operation.Check, Argument: NoUse };
 
     /// <summary>What a <see cref="Function.Restore"/> may have as its last argument: the idle time or the frequency that the key starts with.</summary>
     public static byte[] Restored(UseMeasure kind, long value)

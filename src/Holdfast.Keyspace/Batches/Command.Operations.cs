@@ -12,8 +12,8 @@ public ref partial struct Command
     public static Command Measure(Slot slot, ReadOnlySpan<byte> key) => new() { Kind = CommandKind.Measure, Slot = slot, Key = key };
 
     /// <summary>Fails the batch when a condition is not met: by the key as the operations before left it.</summary>
-    public static Command Check(Slot slot, ReadOnlySpan<byte> key, Condition condition) =>
-        new() { Kind = CommandKind.Check, Slot = slot, Key = key, Condition = condition };
+    public static Command Check(Slot slot, ReadOnlySpan<byte> key, Condition condition, CommandFlags flags = CommandFlags.None) =>
+        new() { Kind = CommandKind.Check, Slot = slot, Key = key, Condition = condition, Flags = flags };
 
     /// <summary>A batch of so many operations, which <see cref="WithContents"/> adds.</summary>
     public static Command Batch(BatchMode mode, int count)

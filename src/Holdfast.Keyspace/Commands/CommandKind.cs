@@ -127,6 +127,9 @@ public enum CommandFlags : ushort
     /// <summary>The key of a put or delete was created in a private copy. It loses its mark even if it stays absent here.</summary>
     Transient = 64,
 
+    /// <summary>A check doesn't count as a use of its key.</summary>
+    NoUse = Transient,
+
     /// <summary>A block with the leader's time goes before the fields: <see cref="Command.StampMs"/>.</summary>
     HasStamp = 1 << 8,
 

@@ -12,6 +12,9 @@ public sealed class KeyUses
 
     internal KeyUses(RecordStore store, UseClock uses) => (_store, _uses) = (store, uses);
 
+    /// <summary>Whether a call of a function counts as a use of its keys.</summary>
+    public static bool IsUse(Function function) => function is not (Function.ObjectEncoding or Function.MemoryUsage or Function.Exists);
+
     /// <summary>Notes a read of the key that <see cref="KeyspaceState.TryGet"/> has just found, without a second lookup.</summary>
     public void NoteFound() => _uses.Note(_store.LastFound);
 
@@ -25,8 +28,7 @@ public sealed class KeyUses
     /// <param name="slots">The slots of its keys, each a u16.</param>
     public void NoteCall(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots)
     {
-        if (!CallBody.TryRead(body, out CallBody call)
-            || call.Function is Function.ObjectEncoding or Function.MemoryUsage or Function.Exists)
+        if (!CallBody.TryRead(body, out CallBody call) || !IsUse(call.Function))
         {
             return;
         }

@@ -32,7 +32,8 @@ internal sealed class OperationRunner(
         }
 
         KeyTarget target = store.LocateVisible(command.Slot, command.Key);
-        if (command.Kind is not (CommandKind.Measure or CommandKind.Call))
+        if (command.Kind is not (CommandKind.Measure or CommandKind.Call)
+            && !(command.Kind == CommandKind.Check && (command.Flags & CommandFlags.NoUse) != CommandFlags.None))
         {
             // A check counts too: it is all that the leader sees of a key that a script has read at another replica.
             uses.Note(target.Stored);

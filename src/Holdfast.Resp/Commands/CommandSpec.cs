@@ -208,10 +208,13 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
         init => _inTransaction = value;
     }
 
-    /// <summary>For a command that runs after its transaction has committed: checks its limits when it is queued.</summary>
-    public CommandHandler? CheckQueued { get; init; }
+    /// <summary>
+    /// For a command that runs after its transaction has committed: called when it is queued, to check its limits or to update the
+    /// <see cref="QueuedCode"/>. If this writes a reply, the command doesn't run again.
+    /// </summary>
+    public CommandHandler? OnQueued { get; init; }
 
-    /// <summary>As <see cref="CheckQueued"/>, for limits that depend on the data. They are checked right before the commit.</summary>
+    /// <summary>As <see cref="OnQueued"/>, for limits that depend on the data. They are checked right before the commit.</summary>
     public CommandTrial? Trial { get; init; }
 
     /// <summary>Whether a transaction that follows depends on its keys.</summary>

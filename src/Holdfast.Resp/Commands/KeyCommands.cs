@@ -25,6 +25,14 @@ internal static class KeyCommands
     /// <summary>OBJECT IDLETIME and FREQ key.</summary>
     public static CommandHandler AboutUses(UseMeasure asked) => (RespSession session, in RespCommand command) =>
     {
+        if (session.QueuingInto is { Queue: { } queue })
+        {
+            // Only the leader knows a key's uses, but all replicas must agree on the results of a batch.
+            queue.MeasuresUses = true;
+            ScriptCommands.QueueAsScript(session, command, isReadOnly: true);
+            return;
+        }
+
         var reply = new KeyUseReply(asked) { Number = session.NextNumber };
         session.Gather(reply, exclusive: false);
         reply.Start(session, command[2]);

@@ -70,14 +70,12 @@ internal static class KeyRows
                 },
                 new("freq", 3, CommandTraits.ReadOnly, KeyCommands.AboutUses(UseMeasure.Frequency))
                 {
-                    InTransaction = TransactionRule.Afterwards,
                     Arguments = "key",
                     Keys = KeyPositions.Second("RO"),
                     Topics = CommandCategories.Keyspace,
                     Group = "generic",
                     Since = "4.0.0",
                     Summary = "Get the logarithmic access frequency counter of a Redis object",
-                    Limits = "in a transaction, it runs after the commit",
                     Tips = ["nondeterministic_output"],
                 },
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
@@ -89,14 +87,12 @@ internal static class KeyRows
                 },
                 new("idletime", 3, CommandTraits.ReadOnly, KeyCommands.AboutUses(UseMeasure.IdleTime))
                 {
-                    InTransaction = TransactionRule.Afterwards,
                     Arguments = "key",
                     Keys = KeyPositions.Second("RO"),
                     Topics = CommandCategories.Keyspace,
                     Group = "generic",
                     Since = "2.2.3",
                     Summary = "Get the time since a Redis object was last accessed",
-                    Limits = "in a transaction, it runs after the commit",
                     Tips = ["nondeterministic_output"],
                 },
                 new("refcount", 3, CommandTraits.ReadOnly, KeyCommands.RefCount)

@@ -5,6 +5,7 @@ using Holdfast.Redis;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Scripts.Functions;
+using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;
 
@@ -26,13 +27,13 @@ internal static class LibraryCommands
 
         bool replaces = command.Count > 3;
         byte[] text = command[command.Count - 1].ToArray();
-        Change(session, () => session.Server.Functions.Load(text, replaces), change => change.Put[0].Name);
+        Change(session, functions => functions.Load(text, replaces), change => change.Put[0].Name);
     }
 
     public static void Delete(RespSession session, in RespCommand command)
     {
         string name = Encoding.Latin1.GetString(command[2]);
-        Change(session, () => session.Server.Functions.Delete(name));
+        Change(session, functions => functions.Delete(name));
     }
 
     public static void Flush(RespSession session, in RespCommand command)
@@ -47,7 +48,7 @@ internal static class LibraryCommands
         }
         else
         {
-            Change(session, session.Server.Functions.Flush);
+            Change(session, static functions => functions.Flush());
         }
     }
 
@@ -72,7 +73,7 @@ internal static class LibraryCommands
         switch (FunctionDump.Read(command[2], out IReadOnlyList<byte[]> texts))
         {
             case RdbStatus.Done:
-                Change(session, () => session.Server.Functions.Restore(texts, policy));
+                Change(session, functions => functions.Restore(texts, policy));
                 break;
             case RdbStatus.Unsound:
                 session.Writer.Error("ERR DUMP payload version or checksum are wrong"u8);
@@ -179,17 +180,38 @@ internal static class LibraryCommands
         }
     }
 
-    private static void Change(RespSession session, Func<LibraryChange> plan, Func<LibraryChange, string>? name = null)
+    private static void Change(RespSession session, Func<FunctionStore, LibraryChange> plan, Func<LibraryChange, string>? name = null)
     {
+        if (session.QueuedCode is { } code)
+        {
+            ChangeQueued(session, code, plan);
+            return;
+        }
+
         try
         {
-            var reply = new LibraryChangeReply(plan(), plan, name) { Number = session.NextNumber, IsWrite = true };
+            var reply = new LibraryChangeReply(plan(session.Server.Functions), plan, name) { Number = session.NextNumber, IsWrite = true };
             session.Gather(reply, exclusive: true);
             reply.Start(session);
         }
         catch (FunctionRefusedException refusal)
         {
             session.Writer.Error($"ERR {refusal.Message}");
+        }
+    }
+
+    private static void ChangeQueued(RespSession session, QueuedCode code, Func<FunctionStore, LibraryChange> plan)
+    {
+        try
+        {
+            if (!code.TryChange(plan(code.Functions)))
+            {
+                session.RefuseOverLimit($"ERR {FunctionLibraries.TooLarge}");
+            }
+        }
+        catch (FunctionRefusedException)
+        {
+            // The command reports its error when it runs after the commit.
         }
     }
 

@@ -58,6 +58,7 @@ internal static class LibraryRows
             Complexity = complexity,
             NeedsOfAll = KeyAccess.Write,
             OverPartitions = true,
+            OnQueued = handler,
             Tips = ["request_policy:all_shards", "response_policy:all_succeeded"],
         };
 

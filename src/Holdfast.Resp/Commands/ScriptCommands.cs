@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts;
+using Holdfast.Resp.Scripts.Functions;
 
 namespace Holdfast.Resp.Commands;
 
@@ -9,6 +10,8 @@ namespace Holdfast.Resp.Commands;
 internal static class ScriptCommands
 {
     private const int CountAt = 2;
+
+    private static readonly StoredScript CallsArguments = new ScriptStore().Compile("return redis.pcall(unpack(ARGV))"u8, out _)!;
 
     public static void Eval(RespSession session, in RespCommand command) => Run(session, command, isHash: false, isReadOnly: false);
 
@@ -24,7 +27,11 @@ internal static class ScriptCommands
 
     public static void Load(RespSession session, in RespCommand command)
     {
-        if (session.Server.Scripts.Load(command[2], isKept: true, out string error) is { } script)
+        if (session.QueuedCode is { } code)
+        {
+            code.Load(command[2], out _);
+        }
+        else if (session.Server.Scripts.Load(command[2], isKept: true, out string error) is { } script)
         {
             Tell(session, new ScriptNewsReply(command[2].ToArray(), script.Name) { Number = session.NextNumber });
         }
@@ -52,12 +59,36 @@ internal static class ScriptCommands
             return;
         }
 
+        if (session.QueuedCode is { } code)
+        {
+            code.FlushScripts();
+            return;
+        }
+
         session.Server.Scripts.Flush();
         Tell(session, new ScriptNewsReply([], hash: null) { Number = session.NextNumber });
     }
 
     /// <summary>Scripts end by their bounds, before anybody could ask for it.</summary>
     public static void Kill(RespSession session, in RespCommand command) => session.Writer.Error("NOTBUSY No scripts in execution right now."u8);
+
+    /// <summary>Queues the current command as a script that calls it, for a command that can't be an operation of a batch.</summary>
+    public static void QueueAsScript(RespSession session, in RespCommand command, bool isReadOnly)
+    {
+        byte[][] words = command.Copy(0, command.Count);
+        KeyArguments named = session.Replies.Spec!.Keys.In(command);
+        byte[][] keys = new byte[named.Count][];
+        for (int i = 0; i < keys.Length; i++)
+        {
+            keys[i] = words[named[i]] = KeyDatabase.NameOf(command[named[i]]).ToArray();
+        }
+
+        ScriptRun run = new(ScriptCaller.Of(session), CallsArguments, keys, words, isReadOnly)
+        {
+            Report = ScriptReport.Of(ScriptReport.PartsFor(session)),
+        };
+        session.QueuingInto!.Take(run, cache: null);
+    }
 
     private static void Tell(RespSession session, ScriptNewsReply reply)
     {
@@ -73,25 +104,28 @@ internal static class ScriptCommands
         }
 
         string error = "NOSCRIPT No matching script. Please use EVAL.";
-        StoredScript? script = isHash ? session.Server.Scripts.Find(command[1]) : session.Server.Scripts.Load(command[1], isKept: false, out error);
+        StoredScript? script = session.QueuedCode is { } code
+            ? (isHash ? code.Find(command[1]) : code.Load(command[1], out error))
+            : (isHash ? session.Server.Scripts.Find(command[1]) : session.Server.Scripts.Load(command[1], isKept: false, out error));
         if (script is null)
         {
             session.Writer.Error(error);
             return;
         }
 
-        Run(session, command, script, keys, isReadOnly);
+        Run(session, command, script, keys, isReadOnly, isEval: !isHash);
     }
 
     private static void Call(RespSession session, in RespCommand command, bool isReadOnly)
     {
-        if (session.Server.Functions.Current.Find(Encoding.Latin1.GetString(command[1])) is not { } function)
+        FunctionStore functions = session.QueuedCode?.Functions ?? session.Server.Functions;
+        if (functions.Current.Find(Encoding.Latin1.GetString(command[1])) is not { } function)
         {
             session.Writer.Error("ERR Function not found"u8);
         }
         else if (TryCountKeys(session, command, "Bad number of keys provided", out int keys))
         {
-            Run(session, command, function, keys, isReadOnly);
+            Run(session, command, function, keys, isReadOnly, isEval: false);
         }
     }
 
@@ -110,7 +144,7 @@ internal static class ScriptCommands
         return problem is null;
     }
 
-    private static void Run(RespSession session, in RespCommand command, StoredScript script, int keys, bool isReadOnly)
+    private static void Run(RespSession session, in RespCommand command, StoredScript script, int keys, bool isReadOnly, bool isEval)
     {
         string refusal = script.FindRefusal(isReadOnly, session.IsCluster);
         if (refusal.Length > 0)
@@ -128,7 +162,7 @@ internal static class ScriptCommands
         ScriptRun run = new(ScriptCaller.Of(session), script, keyNames, arguments, isReadOnly) { Report = ScriptReport.Of(parts) };
         if (session.QueuingInto is { } transaction)
         {
-            transaction.Take(run);
+            transaction.Take(run, isEval ? session.Server.Scripts : null);
         }
         else
         {

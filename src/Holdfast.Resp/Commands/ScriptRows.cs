@@ -52,6 +52,7 @@ internal static class ScriptRows
                 },
                 new("flush", -2, CommandTraits.NoScript, ScriptCommands.Flush)
                 {
+                    OnQueued = ScriptCommands.Flush,
                     Arguments = "[async(ASYNC|SYNC)]",
                     Topics = CommandCategories.Scripting,
                     Group = "scripting",
@@ -77,6 +78,7 @@ internal static class ScriptRows
                 },
                 new("load", 3, CommandTraits.NoScript | CommandTraits.Stale, ScriptCommands.Load)
                 {
+                    OnQueued = ScriptCommands.Load,
                     Arguments = "script",
                     Topics = CommandCategories.Scripting,
                     Group = "scripting",

@@ -58,9 +58,10 @@ internal static class SortCommands
         {
             session.Writer.Error($"ERR {option} option of SORT denied due to insufficient ACL permissions.");
         }
-        else if (session.QueuingInto is { } transaction)
+        else if (session.QueuingInto is not null)
         {
-            transaction.Take(AsScript(session, command, mayStore));
+            // The keys to look up depend on the transaction's earlier commands, and only a script can find its keys while it runs.
+            ScriptCommands.QueueAsScript(session, command, isReadOnly: !mayStore);
         }
         else
         {
@@ -87,23 +88,5 @@ internal static class SortCommands
         SortReply reply = new(program) { Number = number, IsWrite = options.Destination is not null, Outstanding = 1 };
         session.Gather(reply, exclusive: true);
         session.Scripts.Run(number, program, [key]);
-    }
-
-    // The keys to look up depend on the transaction's earlier commands, and only a script can find its keys while it runs.
-    private static ScriptRun AsScript(RespSession session, in RespCommand command, bool mayStore)
-    {
-        byte[][] words = command.Copy(0, command.Count);
-        KeyArguments named = session.Replies.Spec!.Keys.In(command);
-        byte[][] keys = new byte[named.Count][];
-        for (int i = 0; i < keys.Length; i++)
-        {
-            keys[i] = words[named[i]] = KeyDatabase.NameOf(command[named[i]]).ToArray();
-        }
-
-        StoredScript script = session.Server.Scripts.Load("return redis.pcall(unpack(ARGV))"u8, isKept: false, out _)!;
-        return new ScriptRun(ScriptCaller.Of(session), script, keys, words, isReadOnly: !mayStore)
-        {
-            Report = ScriptReport.Of(ScriptReport.PartsFor(session)),
-        };
     }
 }

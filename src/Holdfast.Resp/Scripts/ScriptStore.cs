@@ -21,7 +21,28 @@ internal sealed class ScriptStore
     public StoredScript? Find(ReadOnlySpan<byte> hash) => hash.Length == 2 * SHA1.HashSizeInBytes ? _scripts.GetValueOrDefault(Encoding.Latin1.GetString(hash)) : null;
 
     /// <summary>Takes a script in, if it isn't known; null when it is none, and why.</summary>
-    public StoredScript? Load(ReadOnlySpan<byte> text, bool isKept, out string error)
+    public StoredScript? Load(ReadOnlySpan<byte> text, bool isKept, out string error) =>
+        Compile(text, out error) is { } script ? Add(script, isKept) : null;
+
+    /// <summary>Takes a compiled script in, if it isn't known. Returns the stored one.</summary>
+    public StoredScript Add(StoredScript compiled, bool isKept)
+    {
+        if (_scripts.TryGetValue(compiled.Name, out StoredScript? known))
+        {
+            return known;
+        }
+
+        if (_scripts.TryAdd(compiled.Name, compiled) && !isKept)
+        {
+            _passing.Enqueue(compiled.Name);
+            ForgetOldest();
+        }
+
+        return compiled;
+    }
+
+    /// <summary>As <see cref="Load"/>, but doesn't take the script in.</summary>
+    public StoredScript? Compile(ReadOnlySpan<byte> text, out string error)
     {
         error = "";
         string hash = HashOf(text);
@@ -35,15 +56,7 @@ internal sealed class ScriptStore
             (ScriptFlags flags, int codeFrom) = ReadHeader(text);
             byte[] code = text.ToArray();
             code.AsSpan(0, codeFrom).Fill((byte)' ');
-            var compiled = new StoredScript(hash, LuaScript.Compile(code, StoredScript.ScriptChunk), flags) { Source = text.ToArray() };
-            StoredScript script = _scripts.GetOrAdd(hash, compiled);
-            if (!isKept)
-            {
-                _passing.Enqueue(hash);
-                ForgetOldest();
-            }
-
-            return script;
+            return new StoredScript(hash, LuaScript.Compile(code, StoredScript.ScriptChunk), flags) { Source = text.ToArray() };
         }
         catch (LuaSyntaxException malformed)
         {

@@ -9,7 +9,8 @@ namespace Holdfast.Resp.Scripts;
 /// <summary>A script of a transaction, and its place.</summary>
 /// <param name="OperationBytes">The bytes of the operations that come before it.</param>
 /// <param name="Run">The script.</param>
-internal readonly record struct QueuedScript(int OperationBytes, ScriptRun Run);
+/// <param name="Cache">Where the script is cached after the commit, if it came with EVAL.</param>
+internal readonly record struct QueuedScript(int OperationBytes, ScriptRun Run, ScriptStore? Cache);
 
 /// <summary>A transaction whose scripts, swaps and other operations run on the same copies.</summary>
 /// <param name="operations">The operations of its batch, those that check what is watched first.</param>

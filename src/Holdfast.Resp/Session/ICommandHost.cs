@@ -15,8 +15,8 @@ internal interface ICommandHost
     /// <summary>Calls a command's handler, with no checks.</summary>
     void InvokeHandler(CommandSpec spec, in RespCommand command);
 
-    /// <summary>Calls a command's <see cref="CommandSpec.CheckQueued"/>, if it has one.</summary>
-    void CheckQueued(CommandSpec spec, in RespCommand command);
+    /// <summary>Calls a command's <see cref="CommandSpec.OnQueued"/>, if it has one.</summary>
+    void OnQueued(CommandSpec spec, in RespCommand command);
 
     /// <summary>Starts the trials of an EXEC. Its batch or scripts are sent after them.</summary>
     void StartTrials(TransactionReply reply);

@@ -39,6 +39,9 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     /// <summary>The transaction that captures the current command's requests and reply; null if the command runs directly.</summary>
     internal Transaction? QueuingInto => Transaction is { IsTaking: true } transaction ? transaction : null;
 
+    /// <summary>The scripts and functions that the current command sees, if it is being queued; otherwise null.</summary>
+    internal QueuedCode? QueuedCode => QueuingInto is { Queue: { } queue } ? queue.Code ??= new(Server.Scripts, Server.Functions) : null;
+
     /// <inheritdoc cref="TransactionExecutor.Snapshot"/>
     internal Moment? Moment => _transactions?.Snapshot;
 
@@ -129,7 +132,7 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     void ICommandHost.InvokeHandler(CommandSpec spec, in RespCommand command) => spec.Handler(this, command);
 
     /// <inheritdoc/>
-    void ICommandHost.CheckQueued(CommandSpec spec, in RespCommand command) => spec.CheckQueued?.Invoke(this, command);
+    void ICommandHost.OnQueued(CommandSpec spec, in RespCommand command) => spec.OnQueued?.Invoke(this, command);
 
     /// <inheritdoc/>
     void ICommandHost.StartTrials(TransactionReply reply) => reply.SendNext(this);

@@ -48,6 +48,9 @@ internal sealed class Transaction(BufferBudget budget)
     /// <summary>Whether a command is being queued at this moment.</summary>
     public bool IsTaking { get; private set; }
 
+    /// <summary>Whether the command that is being queued has written its reply.</summary>
+    public bool HasReply => Queue!.KnownBytes > _knownBefore;
+
     /// <summary>Whether keys are watched.</summary>
     public bool IsWatching => _checks > 0;
 
@@ -312,12 +315,12 @@ internal sealed class Transaction(BufferBudget budget)
         IsOverPartitions = true;
     }
 
-    /// <summary>Takes a script.</summary>
-    public void Take(ScriptRun run)
+    /// <summary>Takes a script. If it came with EVAL, it is added to <paramref name="cache"/> after the commit.</summary>
+    public void Take(ScriptRun run, ScriptStore? cache)
     {
         if (TryReserve(1, run.Bytes))
         {
-            Queue!.Add(new QueuedScript(Batch.Bytes, run));
+            Queue!.Add(new QueuedScript(Batch.Bytes, run, cache));
             IsWrite |= !run.IsReadOnly;
         }
     }
@@ -354,9 +357,9 @@ internal sealed class Transaction(BufferBudget budget)
     public string? EndCommand()
     {
         IsTaking = false;
-        if (Queue!.KnownBytes > _knownBefore)
+        if (HasReply)
         {
-            Queue.Add(new QueuedCommand(ReplyForm.Known, default, default, Queue.KnownBytes - _knownBefore));
+            Queue!.Add(new QueuedCommand(ReplyForm.Known, default, default, Queue.KnownBytes - _knownBefore));
             _refusal = SizeRefusal(0, 0) ?? _refusal;
         }
 

@@ -260,18 +260,17 @@ internal sealed class TransactionExecutor(
             Current.Queue.FlushedDatabases |= FlushWait.DatabasesOf(spec, QueuedDatabase);
         }
 
-        if (spec.Handler == ScriptCommands.Load)
-        {
-            // A later EVALSHA looks its script up when it is queued.
-            context.Server.Scripts.Load(command[2], isKept: true, out _);
-        }
-
         if (spec.InTransaction == TransactionRule.Afterwards
             || (spec.InTransaction == TransactionRule.ReadsAll && (!_queuesListings || Current.Queue.IsFlushedLast))
             || (spec.InTransaction == TransactionRule.ChangesAll && router.IsCluster))
         {
+            host.OnQueued(spec, command);
+            if (Current.HasReply)
+            {
+                return Current.EndCommand();
+            }
+
             var kept = new KeptCommand(spec, command);
-            host.CheckQueued(spec, command);
             Current.TakeOfAll(kept);
 
             // After a flush, the command sees only the keys that the transaction itself adds.
@@ -358,7 +357,9 @@ internal sealed class TransactionExecutor(
             Number = replies.Next,
             IsWrite = Current.IsWrite || queue.Messages is { All.Count: > 0 },
             Run = run,
-            RunKeys = keys,
+
+            // Declared keys are fetched ahead of the run, and that would count as a use.
+            RunKeys = queue.MeasuresUses ? [] : keys,
             Outstanding = 1,
         };
         if (queue.Scripts.Any(static script => script.Run.TracksReads))

@@ -36,6 +36,9 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Its scripts, in their order.</summary>
     public IReadOnlyList<QueuedScript> Scripts => _scripts;
 
+    /// <summary>What its commands see of scripts and functions; null until one needs that.</summary>
+    public QueuedCode? Code { get; set; }
+
     /// <summary>Its messages; null if all its commands are part of the batch.</summary>
     public QueuedMessages? Messages { get; private set; }
 
@@ -56,6 +59,9 @@ internal sealed class TransactionQueue(int checks)
 
     /// <summary>Whether a command on keys follows a SWAPDB, so that the renames can't be added to the end of the batch.</summary>
     public bool UsesKeysAfterSwap { get; set; }
+
+    /// <summary>Whether it has an OBJECT IDLETIME or OBJECT FREQ.</summary>
+    public bool MeasuresUses { get; set; }
 
     /// <summary>One bit for each database that it flushes.</summary>
     public int FlushedDatabases { get; set; }
@@ -235,7 +241,11 @@ internal sealed class TransactionQueue(int checks)
                 _lateWritten += command.Length;
                 break;
             case ReplyForm.Script:
-                writer.Encoded(_scripts[_scriptsWritten++].Run.Result);
+                QueuedScript script = _scripts[_scriptsWritten++];
+
+                // Only now, so that it is in order with SCRIPT FLUSH and SCRIPT EXISTS.
+                script.Cache?.Add(script.Run.Script, isKept: false);
+                writer.Encoded(script.Run.Result);
                 break;
             case ReplyForm.Shaped:
                 WriteShaped(writer, command, ref items);

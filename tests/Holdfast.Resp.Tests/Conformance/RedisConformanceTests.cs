@@ -150,6 +150,12 @@ public sealed class RedisConformanceTests
     public void Functions_are_those_of_redis(string preamble, int partitions) => Compare(preamble, [.. FunctionCorpus.Lines], partitions);
 
     [RedisTheory]
+    [InlineData("", 1)]
+    [InlineData("HELLO 3\r\n", 4)]
+    public void A_transaction_changes_scripts_and_functions_at_their_place(string preamble, int partitions) =>
+        Compare(preamble, [.. QueuedCodeCorpus.Lines], partitions);
+
+    [RedisTheory]
     [Trait("Tier", "Extended")]
     [InlineData("", 1, 1)]
     [InlineData("HELLO 3\r\n", 2, 4)]

@@ -37,6 +37,31 @@ public sealed class FunctionTests
     }
 
     [Fact]
+    public void A_transaction_calls_the_functions_that_it_restores()
+    {
+        using FakeConnection client = _node.Connect();
+        client.Call("FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() return 1 end)");
+        string dump = client.Call("FUNCTION", "DUMP");
+        client.Call("FUNCTION", "LOAD", "REPLACE", "#!lua name=l\nredis.register_function('f', function() return 2 end)");
+        client.Call("MULTI");
+        client.Call("FCALL", "f", "0");
+        client.Call("FUNCTION", "RESTORE", dump[(dump.IndexOf('\n', StringComparison.Ordinal) + 1)..^2], "REPLACE");
+        client.Call("FCALL", "f", "0");
+        Assert.Equal("*3\r\n:2\r\n+OK\r\n:1\r\n", client.Call("EXEC"));
+    }
+
+    [Fact]
+    public void A_library_that_is_too_large_aborts_its_transaction()
+    {
+        using FakeConnection client = _node.Connect();
+        string library = "#!lua name=l\nredis.register_function('f', function() return 1 end)";
+        client.Call("MULTI");
+        string reply = client.Call("FUNCTION", "LOAD", library.PadRight(FunctionLibraries.MaxLibraryBytes + 1));
+        Assert.Equal($"-ERR {FunctionLibraries.TooLarge}\r\n", reply);
+        Assert.StartsWith("-EXECABORT", client.Call("EXEC"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void What_was_dumped_is_restored()
     {
         using FakeConnection client = _node.Connect();

@@ -6,7 +6,6 @@ namespace Holdfast.Resp.Scripts.Functions;
 /// <param name="libraries">The libraries as the node knows them.</param>
 internal sealed class FunctionStore(Func<FunctionLibraries> libraries)
 {
-    private readonly LibraryLoader _loader = new();
     private volatile FunctionCatalog _catalog = FunctionCatalog.Empty;
 
     /// <summary>The functions that there are now.</summary>
@@ -17,9 +16,14 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries)
             // Two threads may make the same twice, which does no harm.
             FunctionLibraries known = libraries();
             FunctionCatalog catalog = _catalog;
-            return ReferenceEquals(catalog.Source, known) ? catalog : _catalog = catalog.Follow(known, _loader);
+            return ReferenceEquals(catalog.Source, known) ? catalog : _catalog = catalog.Follow(known, Loader);
         }
     }
+
+    private LibraryLoader Loader { get; init; } = new();
+
+    /// <summary>A store that has other libraries, and compiles only those that this one lacks.</summary>
+    public FunctionStore With(FunctionLibraries others) => new(() => others) { _catalog = Current, Loader = Loader };
 
     /// <summary>What adds a library.</summary>
     /// <exception cref="FunctionRefusedException">It can't be added.</exception>
@@ -32,7 +36,7 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries)
             throw new FunctionRefusedException($"Library '{header.Name}' already exists");
         }
 
-        LoadedLibrary library = _loader.Load(header, text);
+        LoadedLibrary library = Loader.Load(header, text);
         CheckNames([library], now.Libraries.Where(other => other.Name != library.Name));
         return new LibraryChange(now.Source.Version) { Put = [new FunctionLibrary(library.Name, library.Text)] };
     }
@@ -56,7 +60,7 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries)
         List<LoadedLibrary> restored = [];
         foreach (byte[] text in texts)
         {
-            LoadedLibrary library = _loader.Load(LibraryHeader.Read(text), text);
+            LoadedLibrary library = Loader.Load(LibraryHeader.Read(text), text);
             CheckNames([library], restored);
             restored.Add(restored.Exists(other => other.Name == library.Name) ? throw new FunctionRefusedException($"Library '{library.Name}' already exists") : library);
         }

@@ -12,7 +12,8 @@ namespace Holdfast.Resp.Scripts.Functions;
 /// <param name="change">The change.</param>
 /// <param name="plan">Works it out on what there is now.</param>
 /// <param name="name">What is answered; null for OK.</param>
-internal sealed class LibraryChangeReply(LibraryChange change, Func<LibraryChange> plan, Func<LibraryChange, string>? name) : GatheredReply
+internal sealed class LibraryChangeReply(LibraryChange change, Func<FunctionStore, LibraryChange> plan, Func<LibraryChange, string>? name)
+    : GatheredReply
 {
     private LibraryChange _change = change;
     private bool _isDone;
@@ -47,7 +48,7 @@ internal sealed class LibraryChangeReply(LibraryChange change, Func<LibraryChang
 
         try
         {
-            _change = plan();
+            _change = plan(session.Server.Functions);
             Start(session);
         }
         catch (FunctionRefusedException refusal)

@@ -70,19 +70,8 @@ internal sealed class LibraryRequests(
         }
 
         return wanted.Version != (records.StoredLibraries?.Version ?? 0) ? (null, Conflict)
-            : IsTooLarge(wanted, records.StoredLibraries) ? (null, BadRequest(
-                "a function library can have at most 1 MiB, and all libraries together at most 4 MiB"))
+            : LibraryRecords.Read(records.StoredLibraries).After(wanted).IsTooLarge() ? (null, BadRequest(FunctionLibraries.TooLarge))
             : (new SystemCommand { Libraries = ToUpdate(wanted) }, null);
-    }
-
-    private static bool IsTooLarge(LibraryChange wanted, LibraryState? state)
-    {
-        HashSet<string> replaced = [.. wanted.Removed, .. wanted.Put.Select(library => library.Name)];
-        int keptBytes = wanted.RemovesAll || state is null
-            ? 0
-            : state.Libraries.Where(library => !replaced.Contains(library.Name)).Sum(library => library.Text.Length);
-        return wanted.Put.Any(library => library.Text.Length > FunctionLibraries.MaxLibraryBytes)
-            || keptBytes + wanted.Put.Sum(library => library.Text.Length) > FunctionLibraries.MaxBytes;
     }
 
     private LibraryUpdate ToUpdate(LibraryChange wanted) => new()

@@ -209,7 +209,8 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         Operation.Measure or Operation.Deadline => Command.Measure(slot, request.Key),
         Operation.MarkAbsent => Command.MarkAbsent(slot, request.Key),
         Operation.Check when AbsenceMark.IsCheck(request) => Command.Check(slot, request.Key, Condition.StillAbsent(request.Revision)),
-        Operation.Check => Command.Check(slot, request.Key, ConditionOf(request)),
+        Operation.Check => Command.Check(
+            slot, request.Key, ConditionOf(request), UseMeasures.IsNoUse(request) ? CommandFlags.NoUse : CommandFlags.None),
         Operation.Copy or Operation.Rename => CopyOf(request, slot, SlotHash.Of(request.Value, partitionBy)),
         Operation.Call or Operation.Query => Command.Call(request.Value, _slots.Of(request.Value, partitionBy)),
         _ => throw Invariant.Unreachable("only writes, and what a batch holds, become commands"),

@@ -85,7 +85,7 @@ internal static class LevelCheck
 
     private static uint LevelOf(in Request request)
     {
-        if (AbsenceMark.IsCheck(request) || AbsenceMark.IsTransient(request))
+        if (AbsenceMark.IsCheck(request) || AbsenceMark.IsTransient(request) || UseMeasures.IsNoUse(request))
         {
             return FeatureLevels.AbsenceMarks;
         }

@@ -428,6 +428,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private void AddCheck(ScriptKey key)
     {
         var check = new Request { Operation = Operation.Check, Key = key.Name };
+        check.Argument = _hasMarks && !key.IsUsed && key.Revision != Revision.None ? UseMeasures.NoUse : 0;
         if (SetCondition(key, ref check))
         {
             Add(key, check);

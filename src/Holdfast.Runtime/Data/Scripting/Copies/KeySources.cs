@@ -211,10 +211,8 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Gives the reply to a read without a key. The first call for a request sends it, and returns false.</summary>
     public bool TryQuery(scoped Request request, out Reply reply)
     {
-        var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
         (request.Id, request.TimeoutMs) = (0, 0);
-        request.Write(encoded);
-        byte[] key = encoded.WrittenSpan.ToArray();
+        byte[] key = Encode(request);
         if (_queries.TryAdd(key, null))
         {
             _openQueries++;
@@ -233,12 +231,28 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         return Reply.TryRead(_queries[key], out reply, out _) == OperationStatus.Done;
     }
 
+    /// <summary>Keeps the attempt's first reply to a local read and returns it, so that all runs see the same.</summary>
+    public Reply FirstReply(scoped Request request, scoped in Reply reply)
+    {
+        (request.Id, request.TimeoutMs) = (0, 0);
+        byte[] key = Encode(request);
+        _ = Reply.TryRead(_queries[key] = _queries.GetValueOrDefault(key) ?? Encode(reply), out Reply first, out _);
+        return first;
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {
         _isDisposed = true;
         _contents?.Dispose();
         _contents = null;
+    }
+
+    private static byte[] Encode(in Request request)
+    {
+        var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
+        request.Write(encoded);
+        return encoded.WrittenSpan.ToArray();
     }
 
     private static byte[] Encode(in Reply reply)

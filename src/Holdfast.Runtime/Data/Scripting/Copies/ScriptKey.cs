@@ -77,6 +77,9 @@ internal sealed class ScriptKey(byte[] name, Slot slot, PartitionId partition)
     /// <summary>Whether a script of the run has sent a write for it.</summary>
     public bool MayBeChanged { get; set; }
 
+    /// <summary>Whether the run has done more than inspect it, as EXISTS and TTL do.</summary>
+    public bool IsUsed { get; set; }
+
     /// <summary>Whether the running script has.</summary>
     public bool IsPending { get; set; }
 

@@ -476,13 +476,19 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         }
 
         bool isIdleTime = request.Argument == (long)UseMeasure.IdleTime;
+        if (isIdleTime && key.Replica is { Serves: true })
+        {
+            // A discarded run may have read the key after this point.
+            stored = _sources.FirstReply(request, stored);
+        }
+
         if (!stored.Flags.HasFlag(ReplyFlags.Found))
         {
             stored = new Reply { Flags = ReplyFlags.Found, Number = isIdleTime ? 0 : UseClock.FirstCount, Payload = UseMeasures.Told };
         }
 
-        bool isWritten = key.MayBeChanged || key.Remote is { HasWritten: true };
-        return exists ? stored with { Number = isIdleTime && isWritten ? 0 : stored.Number } : default;
+        bool isUsed = key.IsUsed || key.MayBeChanged;
+        return exists ? stored with { Number = isIdleTime && isUsed ? 0 : stored.Number } : default;
     }
 
     // A large string that has to be fetched reads as empty, so that the run continues and shows what else it needs. That run is
@@ -575,9 +581,16 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
         // Whether a key exists is mostly asked before it is deleted, so that alone fetches no content.
         bool needsContent = NeedsContent(operation) && operation.Operation != Operation.Measure;
+        bool isUse = operation.Operation switch
+        {
+            Operation.Check or Operation.Deadline => false,
+            Operation.Measure => operation.Argument == (long)UseMeasure.Touch,
+            _ => KeyUses.IsUse(KeyRoles.FunctionOf(operation)),
+        };
         foreach ((ScriptKey key, _) in _named)
         {
             key.NeedsContent |= needsContent;
+            key.IsUsed |= isUse;
             IsSpanning |= (_firstPartition ??= key.Partition) != key.Partition;
         }
 

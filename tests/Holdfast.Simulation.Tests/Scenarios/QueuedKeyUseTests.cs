@@ -1,0 +1,48 @@
+namespace Holdfast.Simulation.Tests;
+
+public sealed class QueuedKeyUseTests : IDisposable
+{
+    private const string Idle = "[1-9][0-9]*";
+
+    // Any node leads some of them, and not all.
+    private static readonly string[] Keys = ["{a}k", "{b}k", "{c}k"];
+
+    private readonly RedisScene _redis = new(static engine => engine);
+
+    public QueuedKeyUseTests()
+    {
+        _redis.Pipeline([.. Keys.Select(static key => $"SET {key} v")]);
+        _redis.Settle();
+        _redis.Settle();
+    }
+
+    [Theory]
+    [InlineData("OBJECT IDLETIME k;DEL k;OBJECT IDLETIME k;SET k v;OBJECT IDLETIME k", $"{Idle} 1  OK 0")]
+    [InlineData("EXISTS k;MEMORY USAGE k;OBJECT IDLETIME k;GET k;OBJECT IDLETIME k", $"1 [0-9]+ {Idle} v 0")]
+    [InlineData("OBJECT FREQ k;DEL k;OBJECT FREQ k", "ERR An LFU maxmemory policy is not selected[^0-9]* 1 ")]
+    public void A_transaction_shows_the_uses_of_a_key_at_its_place(string commands, string replies)
+    {
+        string reply = _redis.Exec([.. Keys.SelectMany(key => commands.Replace(" k", $" {key}", StringComparison.Ordinal).Split(';'))]);
+
+        Assert.Matches($"^{replies} {replies} {replies}$", reply);
+    }
+
+    [Fact]
+    public void Asking_for_idle_times_in_a_transaction_is_no_use()
+    {
+        string[] commands = [.. Keys.Select(static key => $"OBJECT IDLETIME {key}")];
+
+        Assert.Matches($"^{Idle} {Idle} {Idle}$", _redis.Exec(commands));
+        Assert.All(_redis.Pipeline(commands), static reply => Assert.NotEqual("0", reply));
+    }
+
+    [Fact]
+    public void A_read_beside_it_is_a_use()
+    {
+        _redis.Exec([.. Keys.SelectMany(static key => (string[])[$"OBJECT IDLETIME {key}", $"GET {key}"])]);
+
+        Assert.Equal(["0", "0", "0"], _redis.Pipeline([.. Keys.Select(static key => $"OBJECT IDLETIME {key}")]));
+    }
+
+    public void Dispose() => _redis.Dispose();
+}
