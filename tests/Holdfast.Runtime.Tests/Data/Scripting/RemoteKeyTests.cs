@@ -73,6 +73,27 @@ public sealed class RemoteKeyTests : IDisposable
     }
 
     [Theory]
+    [InlineData("SInterCard", 1, 10, "10", 20_000)]
+    [InlineData("ZInterCard", 1, 10, "10", 20_000)]
+    [InlineData("SInterCard", 20, 10, "10", 100_000)]
+    [InlineData("ZInterCard", 5_000, 10, "4", 4_000_000)]
+    public void A_count_with_a_limit_reads_only_until_it_has_enough_matches(string count, int step, int limit, string result, int maxBytes)
+    {
+        const int Members = 20_000;
+        Start();
+        (string add, string score) = count == "SInterCard" ? ("SAdd", "") : ("ZAdd", "1 ");
+        _client.Run(
+            $"{add} {{a}}x {string.Join(' ', Enumerable.Range(0, Members).Select(i => $"{score}member{i}"))}",
+            $"{add} {{b}}x {string.Join(' ', Enumerable.Range(0, Members).Select(i => $"{score}member{i * (i % step == 0 ? 1 : -1)}"))}");
+        _cluster.Steps(1_000);
+        _cluster.Network.Sent.Clear();
+
+        Assert.Equal([result], RunAll(_proxy.Engine, [[$"{count} {{a}}x {{b}}x LIMIT {limit}"]], "", asBatch: false));
+
+        Assert.InRange(_cluster.Network.Sent.Sum(frame => frame.Length), 1, maxBytes);
+    }
+
+    [Theory]
     [InlineData("Rename")]
     [InlineData("Copy")]
     public void A_large_collection_is_not_copied_for_a_destination_that_must_be_absent_and_exists(string command)
@@ -426,7 +447,7 @@ public sealed class RemoteKeyTests : IDisposable
         string End() => random.Chance(0.02) ? "UP" : Pick("LEFT", "right");
         string Member() => $"m{random.Next(7)}";
         string AnySet() => Key(Pick('s', 'z', 'z'));
-        return random.Next(24) switch
+        return random.Next(26) switch
         {
             0 or 1 or 2 => $"RPush {Key('l')} {Member()} {Member()}",
             3 or 4 => $"LMove {Key('l')} {Key('l')} {End()} {End()}",
@@ -441,6 +462,8 @@ public sealed class RemoteKeyTests : IDisposable
             19 => $"{Pick("ZInterStore", "ZDiffStore")} {Key('z')} {AnySet()} {AnySet()}",
             20 => $"ZRangeStore {Key('z')} {Key('z')} {Pick("1 2", "0 1 REV", "1 9 BYSCORE LIMIT 1 2", "0 1 WITHSCORES")}",
             21 => $"Delete {Key(Pick('l', 's', 'z'))}",
+            22 => $"SInterCard {Key('s')} {Key('s')} LIMIT {random.Next(-1, 4)}",
+            23 => $"ZInterCard {AnySet()} {AnySet()} {AnySet()} LIMIT {random.Next(3)}",
             _ => Pick(ReadsOf(Key(Pick('l', 's', 'z')))),
         };
     }

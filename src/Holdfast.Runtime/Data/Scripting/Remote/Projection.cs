@@ -11,11 +11,12 @@ namespace Holdfast.Runtime.Data.Scripting.Remote;
 /// Replaces the remote keys of one operation with the parts that it needs, so that it can run here. A destination needs no content.
 /// An intersection or difference needs only the members that also occur in its smallest or first source, and ZRANGESTORE only its range.
 /// A geo search needs only the places that it finds, and a RENAME or COPY that fails because its destination exists needs nothing.
+/// A count with a LIMIT needs only so many common members (<see cref="CommonMembers"/>).
 /// </summary>
 internal static class Projection
 {
-    // The leader can pause between two requests.
-    private const int MembersPerRequest = 4_096;
+    /// <summary>The leader can pause between two requests.</summary>
+    public const int MembersPerRequest = 4_096;
 
     private static readonly byte[][] WholeRange = ["0"u8.ToArray(), "-1"u8.ToArray()];
 
@@ -42,7 +43,13 @@ internal static class Projection
                 .Select(static key => (key, (List<byte[]>?)null)),
         ];
         Function function = KeyRoles.FunctionOf(operation);
-        if (sources.Exists(workspace.IsRemote) && (KeyRoles.IsIntersection(function) || KeyRoles.IsDifference(function)))
+        if (sources.Exists(workspace.IsRemote) && CommonMembers.TryFind(workspace, operation, sources) is { } common)
+        {
+            // ZINTERCARD takes sets too.
+            parts.AddRange(sources.Distinct().Where(workspace.IsRemote).Select(key => (key, (List<byte[]>?)
+                [.. common.Chunk(MembersPerRequest).Select(chunk => KeyContent.Call(Function.SAdd, [key.Name, .. chunk]))])));
+        }
+        else if (sources.Exists(workspace.IsRemote) && (KeyRoles.IsIntersection(function) || KeyRoles.IsDifference(function)))
         {
             ScriptKey driver = KeyRoles.IsDifference(function) ? sources[0] : sources.MinBy(key => workspace.Measure(key.Name).Count)!;
             long count = workspace.Measure(driver.Name).Count;
@@ -121,7 +128,7 @@ internal static class Projection
     private static List<byte[]> MembersIn(Workspace workspace, Reply reply)
     {
         List<byte[]> members = [];
-        for (ResultReader reader = ElementsOf(workspace, reply); reader.TryRead(out ResultNode member);)
+        for (ResultReader reader = workspace.ElementsOf(reply); reader.TryRead(out ResultNode member);)
         {
             members.Add(member.Bytes.ToArray());
         }
@@ -145,7 +152,7 @@ internal static class Projection
         {
             Reply found = workspace.Call(type == KeyType.Set ? Function.SMIsMember : Function.ZMScore, [key.Name, .. chunk]);
             List<byte[]> arguments = [key.Name];
-            ResultReader reader = ElementsOf(workspace, found);
+            ResultReader reader = workspace.ElementsOf(found);
             for (int i = 0; reader.TryRead(out ResultNode result); i++)
             {
                 if (result.Kind == ResultKind.Double)
@@ -165,15 +172,6 @@ internal static class Projection
         }
 
         return calls;
-    }
-
-    private static ResultReader ElementsOf(Workspace workspace, Reply array)
-    {
-        // A result that lacks members would be wrong.
-        workspace.Problem ??= array.Fault == FaultCode.None ? null : Encoding.UTF8.GetString(StoredErrors.Explain(array.Payload));
-        var reader = new ResultReader(array.Fault == FaultCode.None ? array.Payload : default);
-        _ = reader.TryRead(out _);
-        return reader;
     }
 
     private static byte[] TextOf(double score) => Encoding.ASCII.GetBytes(

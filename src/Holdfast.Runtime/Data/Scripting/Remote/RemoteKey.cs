@@ -36,6 +36,9 @@ internal sealed class RemoteKey(long copyCost)
     /// <summary>Whether the current run differs from what the leader has executed.</summary>
     public bool IsMissed { get; private set; }
 
+    /// <summary>Whether the current run's last request had neither a reply nor a guess.</summary>
+    public bool LacksLastReply { get; private set; }
+
     /// <summary>Whether the key has to be fetched after all: the requests or replies are too large, or the reruns cost too much.</summary>
     public bool IsAbandoned { get; set; }
 
@@ -43,7 +46,7 @@ internal sealed class RemoteKey(long copyCost)
     public void BeginRun(ulong version, ulong nowMs)
     {
         _requests.Clear();
-        (HasWritten, IsMissed, _guesses) = (false, false, null);
+        (HasWritten, IsMissed, LacksLastReply, _guesses) = (false, false, false, null);
         (TimeMs, _version) = (_version == version ? TimeMs : nowMs, version);
     }
 
@@ -58,7 +61,9 @@ internal sealed class RemoteKey(long copyCost)
         IsMissed = IsMissed || position == _answered.Count || _answered[position].Script != script
             || !_encoded.WrittenSpan.SequenceEqual(_answered[position].Request);
         _requests.Add((script, IsMissed ? _encoded.WrittenSpan.ToArray() : _answered[position].Request));
-        return Reply.TryRead((IsMissed ? Guess(position) : _answered[position].Reply).Span, out reply, out _) == OperationStatus.Done;
+        ReadOnlyMemory<byte> known = IsMissed ? Guess(position) : _answered[position].Reply;
+        LacksLastReply = Reply.TryRead(known.Span, out reply, out _) != OperationStatus.Done;
+        return !LacksLastReply;
     }
 
     /// <summary>A script has ended. If the leader has executed further requests for it, their effects must not be committed.</summary>

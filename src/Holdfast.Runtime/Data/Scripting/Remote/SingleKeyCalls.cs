@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Transactions;
@@ -14,6 +15,15 @@ internal static class SingleKeyCalls
         Reply reply = workspace.Execute(new Request { Operation = function.Operation(), Key = arguments[0], Value = body });
         reply.Payload = reply.Payload.ToArray();
         return reply;
+    }
+
+    /// <summary>Reads the elements of an array. A failure stops the script, because a result that lacks members would be wrong.</summary>
+    public static ResultReader ElementsOf(this Workspace workspace, Reply array)
+    {
+        workspace.Problem ??= array.Fault == FaultCode.None ? null : Encoding.UTF8.GetString(StoredErrors.Explain(array.Payload));
+        var reader = new ResultReader(array.Fault == FaultCode.None ? array.Payload : default);
+        _ = reader.TryRead(out _);
+        return reader;
     }
 
     /// <summary>A key's current type and length; null and zero if it is absent.</summary>
