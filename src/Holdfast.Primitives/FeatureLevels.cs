@@ -55,6 +55,7 @@ public static class FeatureLevels
     public const uint ResultLimits = 18;
 
     /// <summary>The first level at which results hold numbers in the short text of Redis 8, and scripts can use that text.</summary>
+    /// <remarks>From this level on, commands also read and combine floats as Redis 7.4 does.</remarks>
     public const uint NumberText = 18;
 
     /// <summary>The first level at which calls may carry a node's stream settings, and XSETID checks the highest deleted ID.</summary>

@@ -1,6 +1,4 @@
 using System.Buffers;
-using System.Buffers.Text;
-using System.Text;
 using Holdfast.Primitives;
 
 namespace Holdfast.Api;
@@ -41,8 +39,9 @@ public sealed class SortedElements(int count = 0, int totalBytes = 0)
     /// <summary>The places of the elements that are shown, in their new order; null when one is not sorted by a number though it has to be.</summary>
     /// <param name="options">What was asked for.</param>
     /// <param name="isSet">Whether their order means nothing.</param>
+    /// <param name="parseNumber">Reads a number; null if the text is none.</param>
     /// <param name="onStep">Called after each short step, with about how many comparisons that took.</param>
-    public int[]? Sort(SortOptions options, bool isSet, Action<int>? onStep = null)
+    public int[]? Sort(SortOptions options, bool isSet, Func<ReadOnlySpan<byte>, double?> parseNumber, Action<int>? onStep = null)
     {
         // What is stored must not depend on how a set is kept.
         bool sortsSet = options.KeepsOrder && isSet && options.Destination is not null;
@@ -59,7 +58,7 @@ public sealed class SortedElements(int count = 0, int totalBytes = 0)
 
         double[] numbers = [];
         bool isAlphabetic = options.IsAlphabetic || sortsSet;
-        if (!isAlphabetic && !TryReadNumbers(onStep, out numbers))
+        if (!isAlphabetic && !TryReadNumbers(parseNumber, onStep, out numbers))
         {
             return null;
         }
@@ -116,39 +115,22 @@ public sealed class SortedElements(int count = 0, int totalBytes = 0)
         return order[first..(first + shown)];
     }
 
-    private bool TryReadNumbers(Action<int>? onStep, out double[] numbers)
+    private bool TryReadNumbers(Func<ReadOnlySpan<byte>, double?> parseNumber, Action<int>? onStep, out double[] numbers)
     {
         numbers = new double[Count];
         List<(int At, int Length)> texts = _weights.Count > 0 ? _weights : _elements;
         for (int i = 0; i < numbers.Length; i++)
         {
-            if (texts[i].Length > 0 && !TryReadNumber(Bytes(texts[i]), out numbers[i]))
+            if ((texts[i].Length > 0 ? parseNumber(Bytes(texts[i])) : 0) is not { } number)
             {
                 return false;
             }
 
+            numbers[i] = number;
             CountStep(i, onStep);
         }
 
         return true;
-    }
-
-    private static bool TryReadNumber(ReadOnlySpan<byte> text, out double number)
-    {
-        text = text.TrimStart(" \t\n\v\f\r"u8);
-        ReadOnlySpan<byte> digits = text is [(byte)'-' or (byte)'+', ..] ? text[1..] : text;
-        if (Ascii.EqualsIgnoreCase(digits, "inf"u8) || Ascii.EqualsIgnoreCase(digits, "infinity"u8))
-        {
-            number = text[0] == '-' ? double.NegativeInfinity : double.PositiveInfinity;
-            return true;
-        }
-
-        // The parser knows other words, too.
-        number = 0;
-        bool isNumber = digits is [(>= (byte)'0' and <= (byte)'9') or (byte)'.', ..]
-            && Utf8Parser.TryParse(digits, out number, out int read) && read == digits.Length && double.IsFinite(number);
-        number = text is [(byte)'-', ..] ? -number : number;
-        return isNumber;
     }
 
     private int CompareWeights((int At, int Length) x, (int At, int Length) y) =>

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
 
@@ -80,7 +81,7 @@ internal ref struct BoundedIncrement
             return _byInteger is null ? call.Refuse("Increment is not an integer or out of range"u8) : ApplyStatus.Applied;
         }
 
-        _byFloat = LongDouble.TryParse(text, out LongDouble number) ? number : null;
+        _byFloat = LongDouble.TryParse(text, call.HasLegacyFloats, out LongDouble number) ? number : null;
         return _byFloat is null ? call.Refuse("Increment is not a valid float"u8)
             : number.IsInfinite ? call.Refuse("BYFLOAT increment cannot be Infinity"u8)
             : ApplyStatus.Applied;
@@ -143,9 +144,10 @@ internal ref struct BoundedIncrement
     private readonly ApplyStatus AddFloat(in CallContext call, in CallKey key, LongDouble by)
     {
         (LongDouble lowest, LongDouble highest, Lifetime lifetime) = (LongDouble.MaxValue.Negated, LongDouble.MaxValue, default);
+        bool isLegacy = call.HasLegacyFloats;
         ApplyStatus status =
-            _hasLowerBound && !LongDouble.TryParse(_lowerBound, out lowest) ? call.Refuse("LBOUND is not a valid float"u8)
-            : _hasUpperBound && !LongDouble.TryParse(_upperBound, out highest) ? call.Refuse("UBOUND is not a valid float"u8)
+            _hasLowerBound && !LongDouble.TryParse(_lowerBound, isLegacy, out lowest) ? call.Refuse("LBOUND is not a valid float"u8)
+            : _hasUpperBound && !LongDouble.TryParse(_upperBound, isLegacy, out highest) ? call.Refuse("UBOUND is not a valid float"u8)
             : lowest.IsAbove(highest) ? call.Refuse(CrossedBounds)
             : Prepare(call, key, out lifetime);
         if (status != ApplyStatus.Applied)
@@ -155,7 +157,7 @@ internal ref struct BoundedIncrement
 
         ReadOnlySpan<byte> value = call.Get(key, out bool found);
         LongDouble old = default;
-        if ((found && !LongDouble.TryParse(value, out old)) || old.IsInfinite)
+        if ((found && !LongDouble.TryParse(value, isLegacy, out old)) || old.IsInfinite)
         {
             return old.IsInfinite ? call.Refuse("value cannot be Infinity"u8) : call.RefuseFloat();
         }

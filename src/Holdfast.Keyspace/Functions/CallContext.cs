@@ -58,6 +58,9 @@ internal ref struct CallContext
     /// <summary>Whether released functions follow Redis 8 instead of Redis 7.0, with its options and results.</summary>
     public readonly bool FollowsRedis8 => _scope.Store.FeatureLevel >= FeatureLevels.NewerRedis;
 
+    /// <summary>Whether floats are read and combined by the rules below <see cref="FeatureLevels.NumberText"/>.</summary>
+    public readonly bool HasLegacyFloats => _scope.Store.FeatureLevel < FeatureLevels.NumberText;
+
     /// <summary>Whether the partition has reached <see cref="FeatureLevels.StreamSettings"/>.</summary>
     public readonly bool HasStreamSettings => _scope.Store.FeatureLevel >= FeatureLevels.StreamSettings;
 

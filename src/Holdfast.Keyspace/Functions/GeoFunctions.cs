@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
 
@@ -46,7 +47,8 @@ internal static class GeoFunctions
     {
         point = default;
         status = ApplyStatus.Applied;
-        if (!DoubleText.TryParse(call.Next(), out double longitude) || !DoubleText.TryParse(call.Next(), out double latitude))
+        if (!DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out double longitude)
+            || !DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out double latitude))
         {
             status = call.RefuseFloat();
             return false;

@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
 
@@ -269,7 +270,7 @@ internal sealed class GeoSearch
 
     private ApplyStatus ReadRadius(ref CallContext call)
     {
-        if (!DoubleText.TryParse(call.Next(), out double radius))
+        if (!DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out double radius))
         {
             return call.Refuse("need numeric radius"u8);
         }
@@ -285,12 +286,12 @@ internal sealed class GeoSearch
 
     private ApplyStatus ReadBox(ref CallContext call)
     {
-        if (!DoubleText.TryParse(call.Next(), out _width))
+        if (!DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out _width))
         {
             return call.Refuse("need numeric width"u8);
         }
 
-        if (!DoubleText.TryParse(call.Next(), out _height))
+        if (!DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out _height))
         {
             return call.Refuse("need numeric height"u8);
         }

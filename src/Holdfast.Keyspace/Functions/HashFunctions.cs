@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
 
@@ -265,7 +266,7 @@ internal static class HashFunctions
     {
         CallKey key = call.NextKey();
         ReadOnlySpan<byte> field = call.Next();
-        if (!LongDouble.TryParse(call.Next(), out LongDouble by))
+        if (!LongDouble.TryParse(call.Next(), call.HasLegacyFloats, out LongDouble by))
         {
             return call.RefuseFloat();
         }
@@ -281,7 +282,7 @@ internal static class HashFunctions
         }
 
         LongDouble number = default;
-        if (hash.TryGet(field, out ReadOnlySpan<byte> value) && !LongDouble.TryParse(value, out number))
+        if (hash.TryGet(field, out ReadOnlySpan<byte> value) && !LongDouble.TryParse(value, call.HasLegacyFloats, out number))
         {
             return call.Refuse("hash value is not a float"u8);
         }

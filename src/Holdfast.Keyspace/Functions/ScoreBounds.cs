@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
 
@@ -14,9 +15,10 @@ internal readonly struct ScoreBounds
         (_min, _excludesMin, _max, _excludesMax) = (min, excludesMin, max, excludesMax);
 
     /// <summary>Reads two scores; each may have a parenthesis before it, and is then left out itself.</summary>
-    public static bool TryParse(ReadOnlySpan<byte> min, ReadOnlySpan<byte> max, out ScoreBounds bounds)
+    public static bool TryParse(ReadOnlySpan<byte> min, ReadOnlySpan<byte> max, bool isLegacy, out ScoreBounds bounds)
     {
-        bool isRange = TryParse(min, out double from, out bool excludesMin) & TryParse(max, out double to, out bool excludesMax);
+        bool isRange = TryParse(min, isLegacy, out double from, out bool excludesMin)
+            & TryParse(max, isLegacy, out double to, out bool excludesMax);
         bounds = new ScoreBounds(from, excludesMin, to, excludesMax);
         return isRange;
     }
@@ -29,10 +31,10 @@ internal readonly struct ScoreBounds
         return first < end ? new IndexRange(first, end - first) : default;
     }
 
-    private static bool TryParse(ReadOnlySpan<byte> text, out double score, out bool isExcluded)
+    private static bool TryParse(ReadOnlySpan<byte> text, bool isLegacy, out double score, out bool isExcluded)
     {
         isExcluded = text is [(byte)'(', ..];
-        return DoubleText.TryParseBound(isExcluded ? text[1..] : text, out score);
+        return DoubleText.TryParseBound(isExcluded ? text[1..] : text, isLegacy, out score);
     }
 }
 

@@ -10,6 +10,7 @@ internal sealed class ScoreUpdate
     private bool _onlyHigher;
     private bool _onlyLower;
     private bool _countsChanges;
+    private bool _isLegacy;
     private long _added;
     private long _changed;
     private double? _score;
@@ -65,6 +66,7 @@ internal sealed class ScoreUpdate
             _onlyHigher = onlyHigher,
             _onlyLower = onlyLower,
             _countsChanges = countsChanges,
+            _isLegacy = call.HasLegacyFloats,
             IsIncrement = isIncrement,
         };
         status = call.ArgumentsLeft == 0 || call.ArgumentsLeft % 2 != 0 ? call.RefuseSyntax()
@@ -82,7 +84,8 @@ internal sealed class ScoreUpdate
         score = IsIncrement && isThere ? present + score : score;
         if (double.IsNaN(score))
         {
-            return false;
+            // With NX, Redis skips an existing member before it adds.
+            return _onlyNew && !_isLegacy;
         }
 
         bool passes = isThere ? !_onlyNew && !(_onlyHigher && score <= present) && !(_onlyLower && score >= present) : !_onlyPresent;

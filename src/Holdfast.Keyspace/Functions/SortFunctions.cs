@@ -100,9 +100,12 @@ internal static class SortFunctions
         }
 
         WorkMeter meter = call.Meter;
+        bool isLegacy = call.HasLegacyFloats;
         int[]? order = window is not null
             ? SortWindow.OrderOf(elements, options)
-            : elements.Sort(options, isSet: type == KeyType.Set, comparisons => meter.Add(StepsPerComparison * comparisons));
+            : elements.Sort(
+                options, isSet: type == KeyType.Set, text => DoubleText.ParseSortKey(text, isLegacy),
+                comparisons => meter.Add(StepsPerComparison * comparisons));
         return order is null ? call.Refuse("One or more scores can't be converted into double"u8)
             : stores ? Store(call, destination, elements, order, options)
             : Show(call, elements, order, options);

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
 
@@ -14,16 +15,6 @@ internal static class SortedSetAlgebra
         Union,
         Intersection,
         Difference,
-    }
-
-    private enum Aggregate : byte
-    {
-        Sum,
-        Lowest,
-        Highest,
-
-        /// <summary>The sum of the weights; scores are ignored.</summary>
-        Count,
     }
 
     public static FunctionImplementation[] All { get; } =
@@ -44,13 +35,13 @@ internal static class SortedSetAlgebra
             return ApplyStatus.WrongType;
         }
 
-        if (!TryReadOptions(ref call, join, sources, shows: true, out Aggregate aggregate, out bool withScores, out ApplyStatus status))
+        if (!TryReadOptions(ref call, join, ref sources, shows: true, out ScoreRule rule, out bool withScores, out ApplyStatus status))
         {
             return status;
         }
 
         SortedSetEdit result = call.NewUnkept<SortedSetEdit>(KeyType.SortedSet);
-        Combine(call, join, sources, aggregate, result);
+        Combine(call, join, sources, rule, result);
         if (withScores)
         {
             call.Result.Pairs((int)result.Count);
@@ -60,17 +51,36 @@ internal static class SortedSetAlgebra
             call.Result.Array((int)result.Count);
         }
 
+        // A sorted set doesn't keep the sign of zero, but Redis shows it here. Only a weight can produce -0.
+        bool signsZero = !rule.IsLegacy && Array.Exists(sources, static source => source.Weight != 1);
         ItemCursor cursor = result.Items.From(0);
         while (cursor.MoveNext() && !call.HasLongResult)
         {
-            call.WriteElement(SortedSetEdit.Split(cursor.Current, out double score));
+            ReadOnlySpan<byte> member = SortedSetEdit.Split(cursor.Current, out double score);
+            call.WriteElement(member);
             if (withScores)
             {
-                call.Result.Double(score);
+                call.Result.Double(score == 0 && signsZero ? ScoreOf(member, join, sources, rule) : score);
             }
         }
 
         return call.HasLongResult ? call.RefuseLength() : ApplyStatus.Applied;
+    }
+
+    private static double ScoreOf(ReadOnlySpan<byte> member, Join join, JoinSource[] sources, ScoreRule rule)
+    {
+        double? total = null;
+        foreach (JoinSource source in sources)
+        {
+            if (source.Has(member, out double score))
+            {
+                total = total is not { } present ? rule.Weigh(score, source.Weight)
+                    : join == Join.Intersection ? rule.Intersect(present, score, source.Weight)
+                    : rule.Add(present, rule.Weigh(score, source.Weight));
+            }
+        }
+
+        return total ?? 0;
     }
 
     private static ApplyStatus Store(ref CallContext call, Join join)
@@ -81,13 +91,13 @@ internal static class SortedSetAlgebra
             return ApplyStatus.WrongType;
         }
 
-        if (!TryReadOptions(ref call, join, sources, shows: false, out Aggregate aggregate, out _, out ApplyStatus status))
+        if (!TryReadOptions(ref call, join, ref sources, shows: false, out ScoreRule rule, out _, out ApplyStatus status))
         {
             return status;
         }
 
         SortedSetEdit result = call.Replace<SortedSetEdit>(destination, KeyType.SortedSet);
-        Combine(call, join, sources, aggregate, result);
+        Combine(call, join, sources, rule, result);
         call.Result.Integer(result.Count);
         return ApplyStatus.Applied;
     }
@@ -123,18 +133,19 @@ internal static class SortedSetAlgebra
         {
             call.CountWork(walk.Member.Length * sources.Length);
             double score = 0;
-            count += TryAddAll(others, walk, Aggregate.Sum, ref score) ? 1 : 0;
+            count += TryAddAll(others, walk, default, ref score) ? 1 : 0;
         }
 
         call.Result.Integer(count);
         return ApplyStatus.Applied;
     }
 
+    // Also puts the sources into the order in which they are joined.
     private static bool TryReadOptions(
-        ref CallContext call, Join join, JoinSource[] sources, bool shows, out Aggregate aggregate, out bool withScores,
+        ref CallContext call, Join join, ref JoinSource[] sources, bool shows, out ScoreRule rule, out bool withScores,
         out ApplyStatus status)
     {
-        (aggregate, withScores, status) = (Aggregate.Sum, false, ApplyStatus.Applied);
+        (rule, withScores, status) = (new ScoreRule(Aggregate.Sum, call.HasLegacyFloats), false, ApplyStatus.Applied);
         while (status == ApplyStatus.Applied && call.ArgumentsLeft > 0)
         {
             ReadOnlySpan<byte> option = call.Next();
@@ -142,7 +153,7 @@ internal static class SortedSetAlgebra
             {
                 foreach (JoinSource source in sources)
                 {
-                    if (!DoubleText.TryParse(call.Next(), out double weight))
+                    if (!DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out double weight))
                     {
                         status = call.Refuse("weight value is not a float"u8);
                         return false;
@@ -154,9 +165,10 @@ internal static class SortedSetAlgebra
             else if (join != Join.Difference && call.ArgumentsLeft > 0 && Ascii.EqualsIgnoreCase(option, "aggregate"u8))
             {
                 ReadOnlySpan<byte> word = call.Next();
-                aggregate = Ascii.EqualsIgnoreCase(word, "min"u8) ? Aggregate.Lowest : Ascii.EqualsIgnoreCase(word, "max"u8) ? Aggregate.Highest : Aggregate.Sum;
+                Aggregate aggregate = word.Is("min"u8) ? Aggregate.Lowest : word.Is("max"u8) ? Aggregate.Highest : Aggregate.Sum;
                 aggregate = call.FollowsRedis8 && word.Is("count"u8) ? Aggregate.Count : aggregate;
                 status = aggregate == Aggregate.Sum && !Ascii.EqualsIgnoreCase(word, "sum"u8) ? call.RefuseSyntax() : status;
+                rule = rule with { Aggregate = aggregate };
             }
             else if (shows && Ascii.EqualsIgnoreCase(option, "withscores"u8))
             {
@@ -168,30 +180,30 @@ internal static class SortedSetAlgebra
             }
         }
 
-        return status == ApplyStatus.Applied;
-    }
-
-    private static void Combine(in CallContext call, Join join, JoinSource[] sources, Aggregate aggregate, SortedSetEdit result)
-    {
         if (join != Join.Difference)
         {
             // The sums don't depend on the order, but for their rounding: as in Redis, from the smallest set on.
             sources = [.. sources.OrderBy(source => source.WholeCount)];
         }
 
+        return status == ApplyStatus.Applied;
+    }
+
+    private static void Combine(in CallContext call, Join join, JoinSource[] sources, ScoreRule rule, SortedSetEdit result)
+    {
         using (TreeAppender appender = result.AppendTo(result.Members))
         {
             if (join != Join.Union)
             {
-                Filter(call, sources, join == Join.Difference ? new MemberExclusion(call, sources) : null, aggregate, result, appender);
+                Filter(call, sources, join == Join.Difference ? new MemberExclusion(call, sources) : null, rule, result, appender);
             }
             else if (sources.Sum(source => source.Count) >= MinMerged)
             {
-                Merge(call, sources, aggregate, result, appender);
+                Merge(call, sources, rule, result, appender);
             }
             else
             {
-                PutEach(call, sources, aggregate, result);
+                PutEach(call, sources, rule, result);
             }
         }
 
@@ -200,14 +212,14 @@ internal static class SortedSetAlgebra
 
     // Keeps the members of the first source that are not excluded or, without an exclusion, that all sources have.
     private static void Filter(
-        in CallContext call, JoinSource[] sources, MemberExclusion? exclusion, Aggregate aggregate, SortedSetEdit result,
+        in CallContext call, JoinSource[] sources, MemberExclusion? exclusion, ScoreRule rule, SortedSetEdit result,
         TreeAppender appender)
     {
         for (MemberWalk walk = sources[0].Walk(); walk.MoveNext();)
         {
             call.CountWork(walk.Member.Length * sources.Length);
-            double score = exclusion is null ? Weigh(walk.Score, sources[0].Weight, aggregate) : walk.Score;
-            if (exclusion?.Has(walk) ?? !TryAddAll(sources.AsSpan(1), walk, aggregate, ref score))
+            double score = exclusion is null ? rule.Weigh(walk.Score, sources[0].Weight) : walk.Score;
+            if (exclusion?.Has(walk) ?? !TryAddAll(sources.AsSpan(1), walk, rule, ref score))
             {
                 continue;
             }
@@ -223,7 +235,7 @@ internal static class SortedSetAlgebra
         }
     }
 
-    private static void Merge(in CallContext call, JoinSource[] sources, Aggregate aggregate, SortedSetEdit result, TreeAppender appender)
+    private static void Merge(in CallContext call, JoinSource[] sources, ScoreRule rule, SortedSetEdit result, TreeAppender appender)
     {
         for (var merge = new MemberMerge(call, sources); !merge.IsAtEnd;)
         {
@@ -233,8 +245,8 @@ internal static class SortedSetAlgebra
             do
             {
                 call.CountWork(member.Length * sources.Length);
-                double score = Weigh(merge.Current.Score, merge.Weight, aggregate);
-                total = total is { } present ? Add(present, score, aggregate) : score;
+                double score = rule.Weigh(merge.Current.Score, merge.Weight);
+                total = total is { } present ? rule.Add(present, score) : score;
                 merge.Advance();
             }
             while (!merge.IsAtEnd && merge.Current.Name.SequenceEqual(name));
@@ -243,20 +255,20 @@ internal static class SortedSetAlgebra
         }
     }
 
-    private static void PutEach(in CallContext call, JoinSource[] sources, Aggregate aggregate, SortedSetEdit result)
+    private static void PutEach(in CallContext call, JoinSource[] sources, ScoreRule rule, SortedSetEdit result)
     {
         foreach (JoinSource source in sources)
         {
             for (MemberWalk walk = source.WalkAsShown(); walk.MoveNext();)
             {
                 call.CountWork(walk.Member.Length * sources.Length);
-                double score = Weigh(walk.Score, source.Weight, aggregate);
-                result.Put(walk.Member, result.TryGetScore(walk.Member, out double present) ? Add(present, score, aggregate) : score);
+                double score = rule.Weigh(walk.Score, source.Weight);
+                result.Put(walk.Member, result.TryGetScore(walk.Member, out double present) ? rule.Add(present, score) : score);
             }
         }
     }
 
-    private static bool TryAddAll(ReadOnlySpan<JoinSource> sources, MemberWalk walk, Aggregate aggregate, ref double score)
+    private static bool TryAddAll(ReadOnlySpan<JoinSource> sources, MemberWalk walk, ScoreRule rule, ref double score)
     {
         foreach (JoinSource source in sources)
         {
@@ -265,22 +277,9 @@ internal static class SortedSetAlgebra
                 return false;
             }
 
-            score = Add(score, Weigh(other, source.Weight, aggregate), aggregate);
+            score = rule.Intersect(score, other, source.Weight);
         }
 
         return true;
     }
-
-    // What is no number counts as zero: infinity times nothing, or less infinity.
-    private static double Weigh(double score, double weight, Aggregate aggregate) =>
-        aggregate == Aggregate.Count ? weight : ZeroIfNone(score * weight);
-
-    private static double Add(double left, double right, Aggregate aggregate) => aggregate switch
-    {
-        Aggregate.Lowest => Math.Min(left, right),
-        Aggregate.Highest => Math.Max(left, right),
-        _ => ZeroIfNone(left + right),
-    };
-
-    private static double ZeroIfNone(double score) => double.IsNaN(score) ? 0 : score;
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
 
@@ -105,7 +106,8 @@ internal static class StringFunctions
         CallKey key = call.NextKey();
         ReadOnlySpan<byte> value = call.Get(key, out bool found);
         LongDouble number = default;
-        if ((found && !LongDouble.TryParse(value, out number)) || !LongDouble.TryParse(call.Next(), out LongDouble increment))
+        if ((found && !LongDouble.TryParse(value, call.HasLegacyFloats, out number))
+            || !LongDouble.TryParse(call.Next(), call.HasLegacyFloats, out LongDouble increment))
         {
             return call.Refuse("value is not a valid float"u8);
         }

@@ -87,8 +87,14 @@ internal sealed class JoinSource
     public bool Has(MemberWalk walk, out double score)
     {
         score = 1;
-        return walk.IsAscending && IsLarge ? Seek(walk.Name, ref score)
-            : _set?.Contains(walk.Member) ?? _sortedSet!.TryGetScore(walk.Member, out score);
+        return walk.IsAscending && IsLarge ? Seek(walk.Name, ref score) : Has(walk.Member, out score);
+    }
+
+    /// <summary>Looks up any member.</summary>
+    public bool Has(ReadOnlySpan<byte> member, out double score)
+    {
+        score = 1;
+        return _set?.Contains(member) ?? _sortedSet!.TryGetScore(member, out score);
     }
 
     private bool Seek(ReadOnlySpan<byte> name, ref double score)

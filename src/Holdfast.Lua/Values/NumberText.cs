@@ -145,8 +145,7 @@ internal static class NumberText
 
     private static int ReadHex(ReadOnlySpan<byte> text, out double value)
     {
-        value = 0;
-        var (i, digits, exponent, fraction) = (0, 0, 0, false);
+        var (i, digits, mantissa, exponent, fraction) = (0, 0, 0L, 0.0, false);
         for (; i < text.Length && (char.IsAsciiHexDigit((char)text[i]) || (text[i] == '.' && !fraction)); i++)
         {
             if (text[i] == '.')
@@ -155,8 +154,10 @@ internal static class NumberText
                 continue;
             }
 
-            value = (value * 16) + HexDigit(text[i]);
-            exponent -= fraction ? 4 : 0;
+            // Digits beyond a double's precision only set the lowest bit, so that the number is rounded once.
+            var isFull = mantissa >= 1L << 58;
+            mantissa = isFull ? mantissa | (text[i] == '0' ? 0L : 1L) : (mantissa * 16) + HexDigit(text[i]);
+            exponent += (isFull ? 4 : 0) - (fraction ? 4 : 0);
             digits++;
         }
 
@@ -164,14 +165,15 @@ internal static class NumberText
         {
             var start = text[i + 1] is (byte)'+' or (byte)'-' ? i + 2 : i + 1;
             var end = DigitsFrom(text, start);
-            if (end > start && int.TryParse(text[(i + 1)..end], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var power))
+            if (end > start
+                && double.TryParse(text[(i + 1)..end], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var power))
             {
                 exponent += power;
                 i = end;
             }
         }
 
-        value = Math.ScaleB(value, exponent);
+        value = Math.ScaleB(mantissa, (int)Math.Clamp(exponent, -10_000, 10_000));
         return digits > 0 ? i : 0;
     }
 

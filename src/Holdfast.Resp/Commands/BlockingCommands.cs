@@ -1,6 +1,7 @@
-using System.Globalization;
+using System.Numerics;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Redis;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 
@@ -101,13 +102,15 @@ internal static class BlockingCommands
     private static bool TryReadTimeout(RespSession session, ReadOnlySpan<byte> text, out long milliseconds)
     {
         milliseconds = 0;
-        bool isNumber = double.TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out double seconds);
-        string? error = !isNumber || double.IsNaN(seconds) ? "ERR timeout is not a float or out of range"
-            : seconds * 1_000 >= long.MaxValue || Math.Ceiling(seconds * 1_000) < 0 ? "ERR timeout is negative"
+        bool isNumber = LongDouble.TryParse(text, isLegacy: false, out LongDouble seconds);
+        BigInteger timeoutMs = isNumber ? seconds.CeilingOfProduct(1_000) : 0;
+        string? error = !isNumber ? "ERR timeout is not a float or out of range"
+            : timeoutMs < 0 ? "ERR timeout is negative"
+            : timeoutMs > long.MaxValue - (session.Server.Clock.UnixTimeMicroseconds / 1_000) ? "ERR timeout is out of range"
             : null;
         if (error is null)
         {
-            milliseconds = (long)Math.Ceiling(seconds * 1_000);
+            milliseconds = (long)timeoutMs;
             return true;
         }
 

@@ -45,7 +45,9 @@ internal sealed class SortRun(IKeyCopies copies, ScriptBudget budget, SortOption
 
         int[]? order = isWindow
             ? SortWindow.OrderOf(_elements, options)
-            : _elements.Sort(options, isSet, comparisons => budget.Charge((long)comparisons * ComparisonCost));
+            : _elements.Sort(
+                options, isSet, static text => DoubleText.ParseSortKey(text, isLegacy: false),
+                comparisons => budget.Charge((long)comparisons * ComparisonCost));
         Error ??= order is null ? "ERR One or more scores can't be converted into double"u8.ToArray() : null;
         IReadOnlyList<byte[]> patterns = options.Gets.Count > 0 ? options.Gets : ["#"u8.ToArray()];
         List<byte[]?> values = [];

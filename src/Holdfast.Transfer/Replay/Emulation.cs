@@ -48,14 +48,9 @@ internal sealed class Emulation(IReplayTarget target, MissingKeys missing)
     private static int OptionOf(byte[][] words, string option) =>
         words.Length > 3 && Number(words[2]) is > 0 and var keys && keys < words.Length ? IndexOf(words, option, 3 + (int)keys) : -1;
 
-    private static double ParseScore(byte[] word) => Upper(word) switch
-    {
-        "INF" or "+INF" => double.PositiveInfinity,
-        "-INF" => double.NegativeInfinity,
-        var text => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double score)
-            ? score
-            : throw new RedisErrorException("ERR weight value is not a float"),
-    };
+    private static double ParseScore(byte[] word) => DoubleText.TryParse(word, isLegacy: false, out double score)
+        ? score
+        : throw new RedisErrorException("ERR weight value is not a float");
 
     private async Task<RedisReply> ReadAsync(int database, byte[][] words, CancellationToken cancellationToken) =>
         (await target.CallAsync(database, [words], cancellationToken))[0].OrThrow();

@@ -6,6 +6,8 @@ namespace Holdfast.Resp.Tests.Commands;
 /// <summary>The expected texts are replies of Redis 8.8 and, for the old text, of Redis 7.0.</summary>
 public sealed class NumberTextTests
 {
+    private const string NotAFloat = "-ERR value is not a valid float";
+    private const string NotSortable = "-ERR One or more scores can't be converted into double";
     private const string Store = "redis.call('SET', KEYS[1], tonumber(ARGV[1])) return redis.call('GET', KEYS[1])";
 
     [Theory]
@@ -63,6 +65,59 @@ public sealed class NumberTextTests
         client.Call("GEOADD", "g", "13.361389", "38.115556", "m");
         Assert.EndsWith(Bulk(score), client.Call("ZSCAN", "z", "0"), StringComparison.Ordinal);
         Assert.Contains(Bulk(longitude), client.Call("GEOPOS", "g", "m"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ZINCRBY a 0x1.8p3 m", "12", NotAFloat)]
+    [InlineData("ZINCRBY a 0x1.000000000000080000000000000000001 m", "1.0000000000000002", NotAFloat)]
+    [InlineData("ZINCRBY a 0x1p-1075 m", NotAFloat, NotAFloat)]
+    [InlineData("ZINCRBY a 1e400 m", NotAFloat, "inf")]
+    [InlineData("ZINCRBY a 1e-400 m", NotAFloat, "0")]
+    [InlineData("ZINCRBY a 0.0e-400 m", "0", "0")]
+    [InlineData("ZINCRBY a 5e-324 m", "5e-324", "5e-324")]
+    [InlineData("ZADD a inf m;ZADD a NX INCR -inf m", "$-1", "-ERR resulting score is not a number (NaN)")]
+    [InlineData("ZADD a 16 m;ZCOUNT a 0x10 1e400", ":1", "-ERR min or max is not a float")]
+    [InlineData("SET a 0x10;INCRBYFLOAT a -0x.8", "15.5", NotAFloat)]
+    [InlineData("INCRBYFLOAT a 3e-4951", "0", NotAFloat)]
+    [InlineData("HINCRBYFLOAT a f 0XAp-1", "5", NotAFloat)]
+    [InlineData("GEOADD a 0x10 0x10 m", ":1", NotAFloat)]
+    [InlineData("RPUSH a 0x10 3;SORT a", "0x10", NotSortable)]
+    [InlineData("RPUSH a 1e-400;SORT a", NotSortable, "1e-400")]
+    [InlineData("ZADD a 0 m;ZUNION 1 a WEIGHTS -1 WITHSCORES", "-0", "0")]
+    [InlineData("ZADD a 0 m;ZINTER 2 a a WEIGHTS -1 1 AGGREGATE MAX WITHSCORES", "-0", "0")]
+    [InlineData("ZADD a 0 m;ZUNIONSTORE a 1 a WEIGHTS -1;ZSCORE a m", "0", "0")]
+    [InlineData("ZADD a inf m;ZINTERSTORE a 2 a a WEIGHTS 1 0;ZSCORE a m", "0", "inf")]
+    public void Floats_follow_redis_from_the_feature_level_on_and_old_entries_keep_their_rules(string commands, string reply, string old)
+    {
+        Assert.Equal(reply, LastLine(FeatureLevels.NumberText, commands));
+        Assert.Equal(old, LastLine(FeatureLevels.NumberText - 1, commands));
+    }
+
+    [Theory]
+    [InlineData("0x10", "x")]
+    [InlineData("-0.001", "x")]
+    [InlineData("-0.002", "-ERR timeout is negative")]
+    [InlineData("9223372036854775", "-ERR timeout is out of range")]
+    [InlineData("1e400", "-ERR timeout is out of range")]
+    [InlineData("1e5000", "-ERR timeout is not a float or out of range")]
+    public void A_timeout_is_read_as_a_long_double(string timeout, string reply) =>
+        Assert.Equal(reply, LastLine(FeatureLevels.Newest, $"RPUSH a x;BLPOP a {timeout}"));
+
+    [Theory]
+    [InlineData("0x1.00000000000008001", "1.0000000000000002")]
+    [InlineData("0x1p99999999999", "inf")]
+    public void Lua_rounds_a_hexadecimal_number_as_C_does(string number, string text)
+    {
+        using FakeConnection client = new FakeNode().Connect();
+        Assert.Equal(Bulk(text), client.Call("EVAL", Store, "1", "k", number));
+    }
+
+    private static string LastLine(uint level, string commands)
+    {
+        FakeNode node = new();
+        node.Gate.Level = level;
+        using FakeConnection client = node.Connect();
+        return string.Concat(commands.Split(';').Select(command => client.Call(command.Split(' ')))).Split("\r\n")[^2];
     }
 
     private static string Bulk(string text) => $"${text.Length}\r\n{text}\r\n";

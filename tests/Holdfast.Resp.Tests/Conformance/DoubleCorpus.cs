@@ -2,11 +2,24 @@ using System.Globalization;
 
 namespace Holdfast.Resp.Tests.Conformance;
 
-/// <summary>Commands that turn doubles of every size and length into text.</summary>
+/// <summary>Commands that read doubles in every notation, and turn those of every size and length into text.</summary>
 internal static class DoubleCorpus
 {
     private const string Convert = "local out = {} for i, text in ipairs(ARGV) do redis.call('SET', 'n', tonumber(text)) "
         + "out[i] = {redis.call('GET', 'n'), {double = tonumber(text)}} end return out";
+
+    // Only texts that Redis 7.4 and 8 read alike.
+    private const string Notations = "0 -0 -1 .5 5. . 1e inf -Infinity nan 1e17 1e400 -1e400 1e-400 0e400 1e5000 1e-5000 0x10 -0X1.8p3 "
+        + "0x.8 0x 0x1p 0x1e3 0x1.2.3 -0x0 0x1p-1074 0x1p1024 0x1p16384 0x1p-16446 0x1.00000000000008 0x1.000000000000080000000001";
+
+    private static readonly string[] Readers =
+    [
+        "ZADD a $ m;ZSCAN a 0", "ZINCRBY a $ m", "ZADD a -1 m 0 n 16 o inf p;ZCOUNT a ($ inf;ZRANGE a -inf $ BYSCORE",
+        "ZADD a -1 m 0 n inf o;ZUNION 1 a WEIGHTS $ WITHSCORES;ZINTER 2 a a WEIGHTS 1 $ WITHSCORES",
+        "ZADD a -1 m 0 n inf o;ZINTER 2 a a WEIGHTS -1 $ AGGREGATE MAX WITHSCORES;ZUNIONSTORE a 1 a WEIGHTS $;ZSCAN a 0",
+        "INCRBYFLOAT a $", "HSET a f $;HINCRBYFLOAT a f 1", "RPUSH a 3 $ -2;SORT a", "RPUSH a x;BLPOP a $",
+        "GEOADD a 1 1 m;GEORADIUS a 1 2 $ km",
+    ];
 
     public static IEnumerable<string> Lines(int seed)
     {
@@ -15,6 +28,15 @@ internal static class DoubleCorpus
             string members = string.Join(' ', numbers.Select(static (number, i) => $"{number} m{i}"));
             yield return $"DEL z\r\nZADD z {members}\r\nZRANGE z 0 -1 WITHSCORES\r\nZSCAN z 0";
             yield return $"EVAL \"{Convert}\" 0 {string.Join(' ', numbers)}";
+        }
+
+        foreach (string number in Notations.Split(' '))
+        {
+            foreach (string reader in Readers)
+            {
+                string commands = reader.Replace("$", number, StringComparison.Ordinal);
+                yield return $"DEL a;{commands}".Replace(";", "\r\n", StringComparison.Ordinal);
+            }
         }
 
         yield return $"EVAL \"{Convert}\" 0 0 -0 inf -inf nan";

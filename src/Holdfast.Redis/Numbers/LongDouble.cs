@@ -2,13 +2,13 @@ using System.Globalization;
 using System.Numerics;
 using System.Text;
 
-namespace Holdfast.Keyspace;
+namespace Holdfast.Redis;
 
 /// <summary>
 /// A floating-point number with 64 bits of precision, as Redis adds with on x86-64, in integers alone: so all replicas get the same, on
 /// any processor. The value is the mantissa times 2 to the power of the exponent.
 /// </summary>
-internal readonly struct LongDouble
+public readonly struct LongDouble
 {
     private const int Precision = 64;
     private const int MaxExponent = 16_384;
@@ -35,15 +35,20 @@ internal readonly struct LongDouble
     /// <summary>The highest finite number.</summary>
     public static LongDouble MaxValue => new(ulong.MaxValue, MaxExponent - Precision);
 
+    /// <summary>The number with the opposite sign.</summary>
     public LongDouble Negated => new(-_mantissa, _exponent);
 
+    /// <summary>Whether it is below zero.</summary>
     public bool IsNegative => _mantissa.Sign < 0;
 
     /// <summary>Whether it was read from a word for infinity.</summary>
     public bool IsInfinite => _exponent > MaxExponent;
 
-    /// <summary>Reads a decimal number, with or without a point and an exponent; false when the text is none, or out of range.</summary>
-    public static bool TryParse(ReadOnlySpan<byte> text, out LongDouble number)
+    /// <summary>Reads a number as C's <c>strtold</c> does; false when the text is none, or out of range.</summary>
+    /// <param name="text">The text.</param>
+    /// <param name="isLegacy">Selects the rules below feature level 18, which have no hexadecimal numbers.</param>
+    /// <param name="number">The number.</param>
+    public static bool TryParse(ReadOnlySpan<byte> text, bool isLegacy, out LongDouble number)
     {
         number = default;
         bool isNegative = text is [(byte)'-', ..];
@@ -54,9 +59,18 @@ internal readonly struct LongDouble
             return true;
         }
 
+        if (!isLegacy && text.Length < MaxText && HexFloat.TryParse(rest, out HexFloat exact))
+        {
+            HexFloat rounded = exact.Round(Precision, MinExponent, out bool isExact);
+            BigInteger mantissa = rounded.Mantissa;
+            bool isInRange = mantissa.IsZero ? isExact : mantissa.GetBitLength() + rounded.Exponent <= MaxExponent;
+            number = isInRange ? new LongDouble(isNegative ? -mantissa : mantissa, rounded.Exponent) : default;
+            return isInRange;
+        }
+
         int end = rest.IndexOfAny((byte)'e', (byte)'E');
-        int exponent = 0;
-        if (text.Length >= MaxText || (end >= 0 && !TryParseExponent(rest[(end + 1)..], out exponent)))
+        long exponent = 0;
+        if (text.Length >= MaxText || (end >= 0 && !HexFloat.TryParseExponent(rest[(end + 1)..], out exponent)))
         {
             return false;
         }
@@ -80,8 +94,21 @@ internal readonly struct LongDouble
             return true;
         }
 
-        return Math.Abs(exponent) < 2 * MaxText && TryRound(
-            integer * BigInteger.Pow(10, Math.Max(exponent, 0)), BigInteger.Pow(10, Math.Max(-exponent, 0)), isNegative, out number);
+        if (Math.Abs(exponent) >= 2 * MaxText)
+        {
+            return false;
+        }
+
+        var power = BigInteger.Pow(10, (int)Math.Abs(exponent));
+        if (TryRound(exponent < 0 ? integer : integer * power, exponent < 0 ? power : 1, isNegative, out number))
+        {
+            return true;
+        }
+
+        // A number above half of the smallest one rounds up to it.
+        bool roundsUp = !isLegacy && BigInteger.Abs(number._mantissa).GetBitLength() + number._exponent == MinExponent;
+        number = roundsUp ? new LongDouble(number._mantissa.Sign, MinExponent) : number;
+        return roundsUp;
     }
 
     /// <summary>Adds two numbers; false when the sum is out of range.</summary>
@@ -100,6 +127,16 @@ internal readonly struct LongDouble
             BigInteger.Abs(exact) << Math.Max(exponent, 0), BigInteger.One << Math.Max(-exponent, 0), exact.Sign < 0, out sum);
     }
 
+    /// <summary>The product with a positive factor, rounded to this precision and then up to an integer.</summary>
+    public BigInteger CeilingOfProduct(int factor)
+    {
+        _ = TryRound(BigInteger.Abs(_mantissa) * factor, BigInteger.One, IsNegative, out LongDouble product);
+
+        // A shift by a negative count goes to the right, and rounds down.
+        return -(-product._mantissa << (product._exponent + _exponent));
+    }
+
+    /// <summary>Whether it is greater than another number.</summary>
     public bool IsAbove(in LongDouble other)
     {
         int exponent = Math.Min(_exponent, other._exponent);
@@ -115,24 +152,6 @@ internal readonly struct LongDouble
         string decimals = fraction.ToString(CultureInfo.InvariantCulture).PadLeft(Decimals, '0').TrimEnd('0');
         string text = whole.ToString(CultureInfo.InvariantCulture) + (decimals.Length == 0 ? "" : "." + decimals);
         return _mantissa.Sign < 0 && !scaled.IsZero ? "-" + text : text;
-    }
-
-    private static bool TryParseExponent(ReadOnlySpan<byte> text, out int exponent)
-    {
-        exponent = 0;
-        ReadOnlySpan<byte> digits = text is [(byte)'-' or (byte)'+', ..] ? text[1..] : text;
-        if (digits.IsEmpty || digits.ContainsAnyExceptInRange((byte)'0', (byte)'9'))
-        {
-            return false;
-        }
-
-        foreach (byte digit in digits)
-        {
-            exponent = Math.Min((exponent * 10) + digit - '0', 4 * MaxText);
-        }
-
-        exponent = text[0] == '-' ? -exponent : exponent;
-        return true;
     }
 
     // The nearest number to a positive fraction.

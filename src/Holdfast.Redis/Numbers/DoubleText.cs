@@ -1,0 +1,89 @@
+using System.Buffers.Text;
+using System.Text;
+
+namespace Holdfast.Redis;
+
+/// <summary>Reads doubles as Redis 7.4 does with C's <c>strtod</c>. All processors give the same results.</summary>
+/// <remarks>
+/// <c>isLegacy</c> selects the rules below feature level 18, which old log entries need. They have no hexadecimal numbers, and a score
+/// that is out of range becomes infinity or zero.
+/// </remarks>
+public static class DoubleText
+{
+    private const int Precision = 53;
+    private const int MinExponent = -1_074;
+
+    private enum Outcome : byte
+    {
+        Invalid,
+        InRange,
+
+        /// <summary>The number was rounded to infinity.</summary>
+        Overflow,
+
+        /// <summary>The number was rounded to zero or to a subnormal number.</summary>
+        Underflow,
+    }
+
+    /// <summary>Reads a score, weight, coordinate or distance.</summary>
+    public static bool TryParse(ReadOnlySpan<byte> text, bool isLegacy, out double number) => Read(text, isLegacy, out number) switch
+    {
+        Outcome.InRange => true,
+        Outcome.Overflow => isLegacy,
+        Outcome.Underflow => isLegacy || number != 0,
+        _ => false,
+    };
+
+    /// <summary>Reads the end of a range of scores, which may be out of range.</summary>
+    public static bool TryParseBound(ReadOnlySpan<byte> text, bool isLegacy, out double number) =>
+        ReadCString(text, isLegacy, out number) != Outcome.Invalid;
+
+    /// <summary>Reads a value that SORT orders by; null if it is not a number.</summary>
+    public static double? ParseSortKey(ReadOnlySpan<byte> text, bool isLegacy) => ReadCString(text, isLegacy, out double number) switch
+    {
+        Outcome.InRange => number,
+        Outcome.Underflow when isLegacy => number,
+        _ => null,
+    };
+
+    // The text ends at a zero byte, and may start with spaces. An empty text is zero.
+    private static Outcome ReadCString(ReadOnlySpan<byte> text, bool isLegacy, out double number)
+    {
+        number = 0;
+        text = !isLegacy && text.IndexOf((byte)0) is >= 0 and var end ? text[..end] : text;
+        return text.IsEmpty ? Outcome.InRange : Read(text.TrimStart(" \t\n\v\f\r"u8), isLegacy, out number);
+    }
+
+    private static Outcome Read(ReadOnlySpan<byte> text, bool isLegacy, out double number)
+    {
+        Outcome outcome = ReadUnsigned(text is [(byte)'-' or (byte)'+', ..] ? text[1..] : text, isLegacy, out number);
+        number = text is [(byte)'-', ..] ? -number : number;
+        return outcome;
+    }
+
+    private static Outcome ReadUnsigned(ReadOnlySpan<byte> text, bool isLegacy, out double number)
+    {
+        if (Ascii.EqualsIgnoreCase(text, "inf"u8) || Ascii.EqualsIgnoreCase(text, "infinity"u8))
+        {
+            number = double.PositiveInfinity;
+            return Outcome.InRange;
+        }
+
+        if (!isLegacy && HexFloat.TryParse(text, out HexFloat exact))
+        {
+            HexFloat rounded = exact.Round(Precision, MinExponent, out bool isExact);
+            number = Math.ScaleB((ulong)rounded.Mantissa, rounded.Exponent);
+            return OutcomeOf(number, isExact);
+        }
+
+        // The parser also knows words, such as NaN.
+        number = 0;
+        return text is [(>= (byte)'0' and <= (byte)'9') or (byte)'.', ..]
+            && Utf8Parser.TryParse(text, out number, out int read) && read == text.Length
+            ? OutcomeOf(number, isExact: number == 0 && text.TrimStart("0."u8) is [] or [(byte)'e' or (byte)'E', ..])
+            : Outcome.Invalid;
+    }
+
+    private static Outcome OutcomeOf(double number, bool isExact) =>
+        double.IsInfinity(number) ? Outcome.Overflow : double.IsNormal(number) || isExact ? Outcome.InRange : Outcome.Underflow;
+}
