@@ -58,6 +58,9 @@ public static class FeatureLevels
     /// <remarks>From this level on, commands also read and combine floats as Redis 7.4 does.</remarks>
     public const uint NumberText = 18;
 
+    /// <summary>The first level at which an idempotency token is kept for a minute longer than clients may resend it.</summary>
+    public const uint TokenMargin = 18;
+
     /// <summary>The first level at which calls may carry a node's stream settings, and XSETID checks the highest deleted ID.</summary>
     public const uint StreamSettings = 16;
 

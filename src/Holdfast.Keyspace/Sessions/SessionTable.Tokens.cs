@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
@@ -6,6 +7,11 @@ namespace Holdfast.Keyspace;
 internal sealed partial class SessionTable
 {
     public const int FingerprintSize = sizeof(ulong);
+
+    // A retry is looked up when its entry is applied. Before that, it may wait for a leader, for locks and for other partitions.
+    private const ulong TokenMarginMs = 60_000;
+
+    private ulong TokenLifeMs => LifeMs + (FeatureLevel >= FeatureLevels.TokenMargin ? TokenMarginMs : 0);
 
     /// <summary>Finds what is stored under a token's key.</summary>
     public TokenCall Find(ReadOnlySpan<byte> key, ulong timeMs)
@@ -21,7 +27,7 @@ internal sealed partial class SessionTable
     {
         Span<byte> bytes = stackalloc byte[FingerprintSize];
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, fingerprint);
-        Store(call.Place, call.Key, call.Stored, Later(timeMs, LifeMs), bytes, result, batchResults);
+        Store(call.Place, call.Key, call.Stored, Later(timeMs, TokenLifeMs), bytes, result, batchResults);
     }
 }
 

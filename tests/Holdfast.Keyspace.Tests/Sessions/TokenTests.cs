@@ -64,6 +64,20 @@ public sealed class TokenTests : IDisposable
         Assert.Equal(_now + SessionTable.LifeMs, _keyspace.NextDeadlineMs);
     }
 
+    [Theory]
+    [InlineData(17U, 600_000UL)]
+    [InlineData(18U, 660_000UL)]
+    public void A_token_is_kept_a_minute_longer_only_from_level_18_on(uint level, ulong lifeMs)
+    {
+        ApplyResult result = default;
+        _keyspace.Apply(Command.Level(level), ref result);
+        Increment("token"u8, 7);
+        _now = Now + lifeMs - 1;
+        Assert.True(Increment("token"u8, 7).Repeated);
+        _now++;
+        Assert.False(Increment("token"u8, 7).Repeated);
+    }
+
     private (Outcome Outcome, bool Repeated) Increment(ReadOnlySpan<byte> token, ulong fingerprint)
     {
         Command command = Command.Increment(Slot, "n"u8, 1);
