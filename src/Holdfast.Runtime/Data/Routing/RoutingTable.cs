@@ -129,6 +129,13 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>The nodes that hold a partition, in the order of the map.</summary>
     public IReadOnlyList<NodeId> ReplicasOf(PartitionId partition) => _directions[partition.Value].Replicas;
 
+    /// <summary>Whether two partitions have the same nodes, so that each has a quorum whenever the other has one.</summary>
+    public bool AreOnSameNodes(PartitionId one, PartitionId other)
+    {
+        (NodeId[] ones, NodeId[] others) = (_directions[one.Value].Replicas, _directions[other.Value].Replicas);
+        return ones.Length == others.Length && !ones.AsSpan().ContainsAnyExcept(others);
+    }
+
     /// <summary>Remembers who is said to lead a partition.</summary>
     public void Hint(PartitionId partition, NodeId leader)
     {

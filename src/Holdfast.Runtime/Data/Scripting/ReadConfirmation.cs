@@ -24,8 +24,7 @@ internal static class ReadConfirmation
         foreach (PartitionReplica? replica in replicas)
         {
             ulong term = replica!.Raft.Term.Value;
-            var confirmation = new Request { Operation = Operation.ReadIndex, Partition = replica.Group.Partition };
-            services.Send(confirmation, deadlineMicros, (in Reply reply) =>
+            services.ConfirmQuorum(replica.Group.Partition, deadlineMicros, (in Reply reply) =>
             {
                 isConfirmed &= reply.Fault == FaultCode.None && reply.ServedBy == services.Self && reply.Revision.Value == term;
                 if (--open == 0)

@@ -31,6 +31,8 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private MemoryDemand _demand;
     private long _eventBytes;
     private int _events;
+    private int _scripts;
+    private bool _hasKeylessScript;
     private int _acceptedKeys;
     private int _acceptedRanges;
 
@@ -76,6 +78,19 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     /// <summary>The partitions of the batch from <see cref="ToRequest"/>.</summary>
     public IEnumerable<PartitionId> Partitions => _used.Select(static part => part.Partition);
+
+    /// <summary>The partition that decides the batch, after <see cref="Close"/>.</summary>
+    public PartitionId Home { get; private set; }
+
+    /// <summary>Whether this engine leads <see cref="Home"/>, and so coordinates the batch.</summary>
+    public bool IsHomeLedHere => IsLedHere(Home);
+
+    /// <summary>
+    /// Whether <see cref="Home"/> must confirm its quorum before the batch is sent. A batch that was sent to a lost home can't be taken
+    /// back, and would fail the scripts that don't need that partition. A coordinator on this engine confirms the quorum itself.
+    /// </summary>
+    public bool NeedsQuorumFirst => HasEffects && _scripts > 1
+        && (_hasKeylessScript || (!IsHomeLedHere && !_used.TrueForAll(part => services.Table.AreOnSameNodes(part.Partition, Home))));
 
     private int MaxBytes => services.Limits.CommitBytes;
 
@@ -125,6 +140,8 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
 
         (_acceptedKeys, _acceptedRanges) = (workspace.Keys.Count, workspace.Listings.Ranges.Count);
+        _scripts++;
+        _hasKeylessScript |= !workspace.HasUsedKey;
         foreach (Part part in _parts.Values)
         {
             if (part.Operations.Length > 0)
@@ -154,10 +171,10 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     }
 
     /// <summary>
-    /// The batch, without the value that <see cref="WriteOperations"/> writes. Its home is a partition that is led here, if there is one,
-    /// so that this engine coordinates it.
+    /// Completes the batch, and chooses its home: a partition that is led here, if there is one, so that this engine coordinates it. All
+    /// scripts depend on the home, so among those it is the one that most of them use anyway.
     /// </summary>
-    public Request ToRequest()
+    public void Close()
     {
         for (int i = 0; i < _acceptedRanges; i++)
         {
@@ -172,16 +189,18 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             Use(PartOf(default));
         }
 
-        Part? home = _used.Find(part => services.Table.LocalReplica(part.Partition) is { Serves: true });
-        return new Request
-        {
-            Operation = Operation.Batch,
-            Flags = RequestFlags.AnySlot | RequestFlags.WithoutRevisions,
-            Argument = _demand.ToClaim(IsSpread).Argument,
-            Key = KeyOf(home ?? _used[0]),
-            Messages = Messages.Requests,
-        };
+        Home = _used.MaxBy(part => (IsLedHere(part.Partition) ? _scripts + 1 : 0) + part.Scripts)!.Partition;
     }
+
+    /// <summary>The batch after <see cref="Close"/>, without the value that <see cref="WriteOperations"/> writes.</summary>
+    public Request ToRequest() => new()
+    {
+        Operation = Operation.Batch,
+        Flags = RequestFlags.AnySlot | RequestFlags.WithoutRevisions,
+        Argument = _demand.ToClaim(IsSpread).Argument,
+        Key = KeyOf(_parts[Home]),
+        Messages = Messages.Requests,
+    };
 
     /// <summary>Writes the value of the batch from <see cref="ToRequest"/>.</summary>
     public void WriteOperations(TransactionAge age, PooledBuffer operations)
@@ -247,7 +266,11 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
     }
 
-    private bool Fits() => Bytes + workspace.Listings.Bytes <= MaxBytes && (_mayNest || OperationCount <= Limits.MaxSmallBatchOperations);
+    private bool IsLedHere(PartitionId partition) => services.Table.LocalReplica(partition) is { Serves: true };
+
+    // The margin of a shared commit is for the headers of its partitions.
+    private bool Fits() => Bytes + workspace.Listings.Bytes <= MaxBytes && (_mayNest || OperationCount <= Limits.MaxSmallBatchOperations)
+        && (_scripts == 0 || Bytes + _eventBytes + workspace.Listings.Bytes <= RoundLimits.MaxSharedCommitBytes - (256 << 10));
 
     private void AddCopies(List<CollectionCopy>? copies)
     {
@@ -522,6 +545,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
         public bool IsUsed { get; set; }
 
+        /// <summary>How many scripts have added operations.</summary>
+        public int Scripts { get; private set; }
+
         public IEnumerable<ReadOnlyMemory<byte>> Accepted
         {
             get
@@ -534,7 +560,11 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             }
         }
 
-        public void Accept() => (_acceptedBytes, Written) = (Operations.Length, PendingWritten);
+        public void Accept()
+        {
+            Scripts += Operations.Length > _acceptedBytes ? 1 : 0;
+            (_acceptedBytes, Written) = (Operations.Length, PendingWritten);
+        }
 
         // The operations are the last field, and have no length.
         public void WriteEffects(PooledBuffer output)

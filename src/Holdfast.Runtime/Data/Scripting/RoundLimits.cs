@@ -6,6 +6,9 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// <summary>The memory limits of a round of scripts. A small budget lowers them.</summary>
 internal sealed class RoundLimits(BufferBudget budget, Func<uint> featureLevel)
 {
+    /// <summary>A larger commit holds only one script. It waits for an election to end, because another run would be expensive.</summary>
+    public const long MaxSharedCommitBytes = 4 << 20;
+
     private const long FixedFetchedBytes = 256 << 20;
 
     /// <summary>The largest commit on any node. Leaves room for the header of each partition's effects.</summary>

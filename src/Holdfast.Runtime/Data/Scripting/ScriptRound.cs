@@ -45,8 +45,11 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private bool _hasSplit;
     private KeyReadiness? _settling;
 
-    // The last commit, if it has no effects. The round need not wait for its outcome.
-    private RoundCommit? _readOnlyCommit;
+    // The last commit, if it has no effects or is not sent yet. The round need not wait for its outcome.
+    private RoundCommit? _abandonable;
+
+    // Sends the commit whose home has just confirmed its quorum.
+    private Action? _sendConfirmed;
 
     private enum Phase : byte
     {
@@ -88,6 +91,12 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         if (_phase == Phase.HandedOver && !_job!.IsWanted())
         {
             End();
+        }
+
+        if (_sendConfirmed is { } send)
+        {
+            _sendConfirmed = null;
+            send();
         }
 
         if (WaitsForUnavailable())
@@ -172,7 +181,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private bool WaitsForUnavailable() => services.Availability.HasDoubts && _job is null && _phase switch
     {
         Phase.Waiting => Keys.AwaitedPartitions.Any(services.Availability.IsUnavailable),
-        Phase.Committing => _readOnlyCommit?.Partitions.Any(services.Availability.IsUnavailable) == true,
+        Phase.Committing => _abandonable?.Partitions.Any(services.Availability.IsUnavailable) == true,
         _ => false,
     };
 
@@ -405,18 +414,42 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private void Commit(RoundRun run, Workspace workspace)
     {
         RoundCommit commit = run.Commit;
-        Request batch = commit.ToRequest();
+        commit.Close();
         var sent = new SentCommit(
             commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.IsNested, commit.DependsOnDeadlines, workspace.Keys,
             workspace.Listings.Ranges, commit.Messages, commit.OnDatabases);
-        (_phase, _readOnlyCommit) = (Phase.Committing, commit.HasEffects ? null : commit);
+        (_phase, _abandonable) = (Phase.Committing, commit);
+        if (!commit.NeedsQuorumFirst)
+        {
+            Send(commit, sent);
+            return;
+        }
+
+        int attempt = _attempts;
+        services.ConfirmQuorum(commit.Home, _deadlineMicros, (in Reply reply) =>
+        {
+            if (IsCommitting(attempt) && reply.Fault == FaultCode.None)
+            {
+                _sendConfirmed = () => Send(commit, sent);
+            }
+            else if (IsCommitting(attempt))
+            {
+                Rest();
+            }
+        });
+    }
+
+    private bool IsCommitting(int attempt) => _phase == Phase.Committing && attempt == _attempts;
+
+    private void Send(RoundCommit commit, SentCommit sent)
+    {
+        _abandonable = commit.HasEffects ? null : commit;
         int attempt = _attempts;
 
         // Only the queue retries a commit exactly once at another node. A forwarded call must not queue behind its sender's requests.
-        bool isHomeLedHere = services.Table.LocalReplica(services.PartitionOf(services.SlotOf(batch.Key))) is { Serves: true };
-        bool isQueued = !isHomeLedHere || (!commit.HasEffects && calls.TrueForAll(static call => call.Origin.IsNone));
+        bool isQueued = !commit.IsHomeLedHere || (!commit.HasEffects && calls.TrueForAll(static call => call.Origin.IsNone));
         services.Send(
-            batch, _deadlineMicros, (in Reply reply) => OnCommitReply(attempt, sent, reply), isQueued,
+            commit.ToRequest(), _deadlineMicros, (in Reply reply) => OnCommitReply(attempt, sent, reply), isQueued,
             value => commit.WriteOperations(_age, value));
         if (!commit.IsSpread && _conflicts < PromptAttempts)
         {
@@ -427,7 +460,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private void OnCommitReply(int attempt, SentCommit sent, in Reply reply)
     {
-        if (_phase != Phase.Committing || attempt != _attempts)
+        if (!IsCommitting(attempt))
         {
             return;
         }

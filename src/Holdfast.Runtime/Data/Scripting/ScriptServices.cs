@@ -102,6 +102,10 @@ internal sealed class ScriptServices
 
     public PartitionId PartitionOf(Slot slot) => Table.Ranges!.PartitionOf(slot);
 
+    /// <summary>Has a partition's leader confirm that it still has a quorum.</summary>
+    public void ConfirmQuorum(PartitionId partition, long deadlineMicros, ReplyHandler onReply) =>
+        Send(new Request { Operation = Operation.ReadIndex, Partition = partition }, deadlineMicros, onReply);
+
     /// <summary>See <see cref="ScriptRequests.Add"/>.</summary>
     public void Send(
         Request request, long deadlineMicros, ReplyHandler onReply, bool isQueued = false, Action<PooledBuffer>? writeValue = null)

@@ -125,11 +125,10 @@ internal sealed class BatchDispatcher(
     /// </summary>
     private PartitionId SharedHome(PartitionId home)
     {
-        IReadOnlyList<NodeId> replicas = table.ReplicasOf(home);
         for (uint p = 0; p < home.Value; p++)
         {
             var other = new PartitionId(p);
-            if (isOfEngine(other) && table.LeaderOf(other) is not null && AreSameNodes(table.ReplicasOf(other), replicas))
+            if (isOfEngine(other) && table.LeaderOf(other) is not null && table.AreOnSameNodes(other, home))
             {
                 return other;
             }
@@ -137,9 +136,6 @@ internal sealed class BatchDispatcher(
 
         return home;
     }
-
-    private static bool AreSameNodes(IReadOnlyList<NodeId> one, IReadOnlyList<NodeId> other) =>
-        one.Count == other.Count && one.All(other.Contains);
 
     /// <summary>Some key of a partition. A batch's own key only names its home, and is neither read nor locked.</summary>
     private byte[] KeyIn(PartitionId partition, SlotRanges ranges)

@@ -157,7 +157,26 @@ internal sealed partial class Coordinator
         // The later rounds of a plan must lock all keys right behind the aborts (see EndRound).
         long paceUntilMicros = transaction.Rounds > 0 ? _nowMicros : EndOfPacing(transaction, transaction.StartedMicros);
         SendPrepares(transaction, BeginStep(transaction, transaction.Preparing, paceUntilMicros));
+        ConfirmQuorum(transaction);
         DecideIfPrepared(transaction);
+    }
+
+    /// <summary>
+    /// A leader doesn't notice at once that it has lost its quorum. A decision that it proposes then can't be taken back, and the keys in
+    /// other partitions stay locked until the home returns. A prepare on the same nodes shows the quorum too.
+    /// </summary>
+    private void ConfirmQuorum(Transaction transaction)
+    {
+        SpreadBatch.Part home = transaction.Batch.Parts[0];
+        transaction.AwaitsQuorum = transaction.Others.Any()
+            && !transaction.Preparing.Any(part => _table.AreOnSameNodes(part.Partition, home.Partition));
+        if (transaction.AwaitsQuorum)
+        {
+            var read = new Request { Operation = Operation.ReadIndex, Partition = home.Partition, Id = ++_lastNumber };
+            read.TimeoutMs = (uint)Math.Max(1, (DeadlineOf(transaction) - _nowMicros) / 1_000);
+            _asked.Add(read.Id, new Asked(Operation.ReadIndex, transaction, home, transaction.Id));
+            read.Write(_steps);
+        }
     }
 
     /// <summary>Pacing ends halfway to the deadline, so that it causes no timeout. Huge waves move the deadline.</summary>
@@ -288,7 +307,7 @@ internal sealed partial class Coordinator
 
     private void DecideIfPrepared(Transaction transaction)
     {
-        if (!transaction.Preparing.All(part => part.IsDone))
+        if (transaction.AwaitsQuorum || !transaction.Preparing.All(part => part.IsDone))
         {
             return;
         }

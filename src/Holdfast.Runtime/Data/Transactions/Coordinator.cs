@@ -27,9 +27,6 @@ internal sealed partial class Coordinator : IReplySink
     /// <summary>What an attempt may outlive its request by: so long its traces are kept, and no longer.</summary>
     private const ulong GraceMs = 10_000;
 
-    /// <summary>A larger commit is almost all of one script, which would be expensive to run again after each election.</summary>
-    private const long MaxSharedCommitBytes = 4 << 20;
-
     private const uint StepTimeoutMs = 1_000;
     private const long AskAgainMicros = 100_000;
     private const int MostRestMicros = 20_000;
@@ -257,7 +254,11 @@ internal sealed partial class Coordinator : IReplySink
 
         switch (asked.Operation)
         {
-            case Operation.Prepare when transaction.Phase == TransactionPhase.Prepares:
+            case Operation.ReadIndex when transaction.Phase == TransactionPhase.Prepares && reply.Fault == FaultCode.None:
+                transaction.AwaitsQuorum = false;
+                DecideIfPrepared(transaction);
+                break;
+            case Operation.Prepare or Operation.ReadIndex when transaction.Phase == TransactionPhase.Prepares:
                 Prepared(transaction, asked.Part!, reply);
                 break;
             case Operation.Decide when transaction.Phase == TransactionPhase.Decides:
@@ -322,7 +323,7 @@ internal sealed partial class Coordinator : IReplySink
             Abort(transaction);
             _queue.Stall(transaction);
         }
-        else if (transaction.Batch.OperationBytes < MaxSharedCommitBytes)
+        else if (transaction.Batch.OperationBytes < RoundLimits.MaxSharedCommitBytes)
         {
             // A conflict is stored as the result, so it is final even if the commit was resent. The scripts then run again.
             Abort(transaction);

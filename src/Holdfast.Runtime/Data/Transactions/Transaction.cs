@@ -156,6 +156,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether the current attempt goes to its decision without prepares, so that there is nothing to abort.</summary>
     public bool SkipsPrepares { get; set; }
 
+    /// <summary>Whether the decision of the current attempt waits for the home partition to confirm its quorum.</summary>
+    public bool AwaitsQuorum { get; set; }
+
     /// <summary>Whether it is a <see cref="PipelinePack"/>. That runs in a merged round or as a plan, or is refused.</summary>
     public bool IsPack { get; } = request.Operation == Operation.Batch && PipelinePack.IsPack(request.Decode());
 

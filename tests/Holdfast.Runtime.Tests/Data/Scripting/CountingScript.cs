@@ -21,6 +21,7 @@ internal sealed class CountingLoader : IProgramLoader
 /// A portable program of words: <c>+key</c> increments a key, <c>?key</c> reads it, <c>-key</c> deletes it, <c>*prefix</c> counts keys,
 /// <c>&gt;key</c> appends a byte, <c>~key</c> reads its idle time, and <c>!key</c> only declares it. Its result is the sum of the numbers.
 /// <c>@channel</c> publishes the sum so far, <c>#</c> counts all keys by a scan, and <c>.</c> ends the script if the last key was absent.
+/// <c>=key</c> stores a value of 5 MiB.
 /// </summary>
 internal sealed class CountingScript(CountingLoader loader, string text, CountingScript? next) : IPortableProgram
 {
@@ -74,6 +75,7 @@ internal sealed class CountingScript(CountingLoader loader, string text, Countin
             {
                 '+' => Operation.Increment,
                 '>' => Operation.Append,
+                '=' => Operation.Put,
                 '?' => Operation.Get,
                 '-' => Operation.Delete,
                 '~' => Operation.Measure,
@@ -81,6 +83,7 @@ internal sealed class CountingScript(CountingLoader loader, string text, Countin
             };
             request.Argument = word[0] == '~' ? (long)UseMeasure.IdleTime : request.Argument;
             request.Value = word[0] == '*' ? KeyRange.EndOfPrefix(request.Key) : word[0] == '>' ? [1] : [];
+            request.Value = word[0] == '=' ? new byte[5 << 20] : request.Value;
             var replies = new ArrayBufferWriter<byte>();
             copies.CarryOut(Fakes.Requests.Encode(request), replies);
             Assert.Equal(OperationStatus.Done, Reply.TryRead(replies.WrittenSpan, out Reply reply, out _));

@@ -95,6 +95,68 @@ public sealed class LostPartitionTests : IDisposable
         Assert.Equal(access == '+' ? 2 : 0, Call(_survivor, $"?{_a} ?{_b}"));
     }
 
+    [Theory]
+    [InlineData(true, "+A", 1)]
+    [InlineData(false, "+A", 1)]
+    [InlineData(true, "?A", 0)]
+    [InlineData(false, "?A", 0)]
+    [InlineData(true, ".", 0)]
+    [InlineData(false, ".", 0)]
+    public void A_script_leaves_a_shared_commit_whose_home_is_lost(bool leaderSurvives, string shape, int count)
+    {
+        Crash(leaderSurvives, whereLed: leader => leader != _survivor);
+
+        RecordingSink stuck = Begin(_survivor, $"+{_lost}").Sink;
+        RecordingSink healthy = Begin(_survivor, shape.Replace("A", _a, StringComparison.Ordinal)).Sink;
+        _cluster.Until(() => healthy.Replies.Count > 0);
+
+        Assert.True(healthy.Replies[0].IsDone, healthy.Replies[0].Payload);
+        Assert.Empty(stuck.Replies);
+        Array.ForEach(_down, node => _cluster.Restart(node).Engine.ScriptLoader = _loader);
+        _cluster.Until(() => stuck.Replies.Count > 0);
+        Assert.Equal((count, 1), (Call(_survivor, $"?{_a}"), Call(_survivor, $"?{_lost}")));
+    }
+
+    [Fact]
+    public void A_shared_commit_is_decided_in_the_partition_that_all_its_scripts_use()
+    {
+        Choose(leaderSurvives: true, whereLed: leader => leader == _survivor);
+        _ = Begin(_survivor, $"+{_lost} +{_a}");
+        RecordingSink healthy = Begin(_survivor, $"+{_a}").Sink;
+        _cluster.Until(() => _cluster[_survivor].Engine.OpenTransactions > 0);
+
+        CrashChosen();
+        _cluster.Until(() => healthy.Replies.Count > 0);
+
+        Assert.True(healthy.Replies[0].IsDone, healthy.Replies[0].Payload);
+        Assert.Equal(2, Call(_survivor, $"?{_a}"));
+    }
+
+    [Fact]
+    public void A_script_does_not_share_the_commit_of_a_large_one_that_needs_a_lost_partition()
+    {
+        Crash(leaderSurvives: false, whereLed: leader => leader == _survivor);
+
+        RecordingSink healthy = Begin(_survivor, $"+{_a}").Sink;
+        _ = Begin(_survivor, $"={_lost}");
+        _cluster.Steps(MaxDelaySteps);
+
+        Assert.True(Assert.Single(healthy.Replies).IsDone);
+        Assert.Equal(1, Call(_survivor, $"?{_a}"));
+    }
+
+    [Fact]
+    public void A_transaction_leaves_no_locks_if_its_home_was_lost_before_it_started()
+    {
+        Crash(leaderSurvives: true);
+
+        BatchSink stuck = new CommandClient(_cluster).Begin(_survivor, "", $"Put {_lost} 1", $"Put {_a} 1");
+        _cluster.Until(() => stuck.Reply is not null);
+
+        Assert.Equal(1, Call(_survivor, $"+{_a}"));
+        Assert.Equal(Outcome.NotApplied, stuck.Reply!.Outcome);
+    }
+
     [Fact]
     public void Scripts_that_wait_for_a_partition_take_effect_once_when_it_returns()
     {
@@ -162,14 +224,25 @@ public sealed class LostPartitionTests : IDisposable
     private IEnumerable<uint> HoldersOf(int partition) =>
         AllNodes.Where(node => _cluster[node].Engine.FindReplica(new PartitionId((uint)partition).Group) is not null);
 
-    private void Crash(bool leaderSurvives)
+    private void Crash(bool leaderSurvives, Predicate<uint>? whereLed = null)
+    {
+        Choose(leaderSurvives, whereLed);
+        CrashChosen();
+    }
+
+    private void Choose(bool leaderSurvives, Predicate<uint>? whereLed)
     {
         uint leader = _cluster.LeaderOf(0)!.Value;
         _survivor = HoldersOf(0).First(node => (node == leader) == leaderSurvives);
         _down = [.. HoldersOf(0).Where(node => node != _survivor)];
         int[] healthy = [.. Enumerable.Range(0, Partitions).Where(partition => HoldersOf(partition).Intersect(_down).Count() < 2)
             .OrderBy(partition => _down.Contains(_cluster.LeaderOf(partition)!.Value))];
-        (_a, _b) = (KeyIn(healthy[0]), KeyIn(healthy[1]));
+        int first = healthy.First(partition => whereLed?.Invoke(_cluster.LeaderOf(partition)!.Value) != false);
+        (_a, _b) = (KeyIn(first), KeyIn(healthy.First(partition => partition != first)));
+    }
+
+    private void CrashChosen()
+    {
         foreach (uint node in _down)
         {
             _cluster.Crash(node);

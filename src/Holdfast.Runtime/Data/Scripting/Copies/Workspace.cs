@@ -77,6 +77,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>The revision of the copies when the running script started.</summary>
     public Revision ScriptStart { get => field == Revision.None && _scratch is not null ? _scratch.Start : field; private set; }
 
+    /// <summary>Whether the running script has used a key.</summary>
+    public bool HasUsedKey => _firstPartition is not null;
+
     /// <summary>Whether the running script has used keys of several partitions.</summary>
     public bool IsSpanning { get; private set; }
 
