@@ -138,9 +138,21 @@ internal static class NumberText
         var length = Encoding.Latin1.GetChars(text[..Math.Min(text.Length, 8)], name);
         ReadOnlySpan<char> start = name[..length];
         value = start.StartsWith("nan", StringComparison.OrdinalIgnoreCase) ? NotANumber : double.PositiveInfinity;
-        return double.IsNaN(value) ? 3
+        return double.IsNaN(value) ? 3 + PayloadLength(text[3..])
             : start.StartsWith("infinity", StringComparison.OrdinalIgnoreCase) ? 8
             : start.StartsWith("inf", StringComparison.OrdinalIgnoreCase) ? 3 : 0;
+    }
+
+    // strtod also accepts "nan(abc_1)".
+    private static int PayloadLength(ReadOnlySpan<byte> text)
+    {
+        var end = 1;
+        while (end < text.Length && (char.IsAsciiLetterOrDigit((char)text[end]) || text[end] == '_'))
+        {
+            end++;
+        }
+
+        return text.StartsWith((byte)'(') && end < text.Length && text[end] == ')' ? end + 1 : 0;
     }
 
     private static int ReadHex(ReadOnlySpan<byte> text, out double value)
