@@ -95,7 +95,7 @@ internal sealed class ClientPause
         RespServer server = session.Server;
         StoredScript? script = spec.Name switch
         {
-            "eval" when command[1].StartsWith("#!"u8) => server.Scripts.Load(command[1], isKept: false, out _),
+            "eval" when command[1].StartsWith("#!"u8) => server.Scripts.Compile(command[1], out _),
             "evalsha" => server.Scripts.Find(command[1]),
             "fcall" => server.Functions.Current.Find(Encoding.Latin1.GetString(command[1])),
             _ => null,

@@ -10,7 +10,11 @@ namespace Holdfast.Resp.Scripts;
 /// <param name="OperationBytes">The bytes of the operations that come before it.</param>
 /// <param name="Run">The script.</param>
 /// <param name="Cache">Where the script is cached after the commit, if it came with EVAL.</param>
-internal readonly record struct QueuedScript(int OperationBytes, ScriptRun Run, ScriptStore? Cache);
+internal readonly record struct QueuedScript(int OperationBytes, ScriptRun Run, ScriptStore? Cache)
+{
+    /// <summary>Caches the script if it came with EVAL.</summary>
+    public void AddToCache() => Cache?.Add(Run.Script, isKept: false);
+}
 
 /// <summary>A transaction whose scripts, swaps and other operations run on the same copies.</summary>
 /// <param name="operations">The operations of its batch, those that check what is watched first.</param>

@@ -17,6 +17,9 @@ internal sealed class QueuedCode(ScriptStore scripts, FunctionStore functions)
     /// <summary>The functions.</summary>
     public FunctionStore Functions { get; private set; } = functions;
 
+    /// <summary>The length of the different scripts that were loaded.</summary>
+    public int Bytes { get; private set; }
+
     /// <inheritdoc cref="ScriptStore.Find"/>
     public StoredScript? Find(ReadOnlySpan<byte> hash) =>
         _loaded?.GetValueOrDefault(Encoding.Latin1.GetString(hash)) ?? (_isFlushed ? null : scripts.Find(hash));
@@ -25,11 +28,17 @@ internal sealed class QueuedCode(ScriptStore scripts, FunctionStore functions)
     public StoredScript? Load(ReadOnlySpan<byte> text, out string error)
     {
         error = "";
-        if ((_loaded?.GetValueOrDefault(ScriptStore.HashOf(text)) ?? scripts.Compile(text, out error)) is not { } script)
+        if (_loaded?.GetValueOrDefault(ScriptStore.HashOf(text)) is { } known)
+        {
+            return known;
+        }
+
+        if (scripts.Compile(text, out error) is not { } script)
         {
             return null;
         }
 
+        Bytes += text.Length;
         return (_loaded ??= new(StringComparer.OrdinalIgnoreCase))[script.Name] = script;
     }
 

@@ -183,6 +183,12 @@ internal sealed class TransactionExecutor(
         foreach (QueuedScript script in queue.Scripts)
         {
             script.Run.OnCommitted(session, requests, number);
+
+            // The reply may be turned off. If commands run after the commit, they come first, and the reply is always written.
+            if (!queue.HasOfAll)
+            {
+                script.AddToCache();
+            }
         }
     }
 
@@ -252,15 +258,19 @@ internal sealed class TransactionExecutor(
     private string? Add(CommandSpec spec, in RespCommand command)
     {
         Current.BeginCommand();
+
+        // These two need a draft, which can't be combined with a listing below that level.
+        bool runsAfterwards = spec.InTransaction == TransactionRule.Afterwards
+            || (!_queuesListings && spec.FullName is "object|idletime" or "object|freq");
         Current.Queue!.UsesKeysAfterSwap |= Current.Queue.Swaps is not null && spec.Handler != KeyCommands.SwapDatabases
-            && spec is { IsData: true, InTransaction: not TransactionRule.Afterwards };
+            && spec.IsData && !runsAfterwards;
         _hasFlush |= spec.InTransaction == TransactionRule.ChangesAll;
         if (spec.InTransaction == TransactionRule.ChangesAll)
         {
             Current.Queue.FlushedDatabases |= FlushWait.DatabasesOf(spec, QueuedDatabase);
         }
 
-        if (spec.InTransaction == TransactionRule.Afterwards
+        if (runsAfterwards
             || (spec.InTransaction == TransactionRule.ReadsAll && (!_queuesListings || Current.Queue.IsFlushedLast))
             || (spec.InTransaction == TransactionRule.ChangesAll && router.IsCluster))
         {

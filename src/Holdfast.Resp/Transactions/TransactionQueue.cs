@@ -88,7 +88,7 @@ internal sealed class TransactionQueue(int checks)
     public Moment? Moment { get; set; }
 
     /// <summary>The bytes of what is kept of the commands, beside their operations.</summary>
-    public int Bytes => _known.WrittenCount + _keptBytes;
+    public int Bytes => _known.WrittenCount + _keptBytes + (Code?.Bytes ?? 0);
 
     /// <summary>The bytes of the replies that are known.</summary>
     public int KnownBytes => _known.WrittenCount;
@@ -244,7 +244,7 @@ internal sealed class TransactionQueue(int checks)
                 QueuedScript script = _scripts[_scriptsWritten++];
 
                 // Only now, so that it is in order with SCRIPT FLUSH and SCRIPT EXISTS.
-                script.Cache?.Add(script.Run.Script, isKept: false);
+                script.AddToCache();
                 writer.Encoded(script.Run.Result);
                 break;
             case ReplyForm.Shaped:

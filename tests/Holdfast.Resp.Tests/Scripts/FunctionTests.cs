@@ -51,6 +51,18 @@ public sealed class FunctionTests
     }
 
     [Fact]
+    public void A_transaction_caches_its_script_even_if_replies_are_turned_off()
+    {
+        using FakeConnection client = _node.Connect();
+        client.Call("CLIENT", "REPLY", "OFF");
+        client.Call("MULTI");
+        client.Call("EVAL", "return 1", "0");
+        client.Call("EXEC");
+        client.Call("CLIENT", "REPLY", "ON");
+        Assert.Equal(":1\r\n", client.Call("EVALSHA", "e0e1f9fabfc9d4800c877a703b823ac0578ff8db", "0"));
+    }
+
+    [Fact]
     public void A_library_that_is_too_large_aborts_its_transaction()
     {
         using FakeConnection client = _node.Connect();

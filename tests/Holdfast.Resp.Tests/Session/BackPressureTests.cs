@@ -141,6 +141,19 @@ public sealed class BackPressureTests
         Assert.Equal((":0\r\n", 0), (client.Call("EXISTS", "a", "b"), client.Session.QueuedRequestBytes));
     }
 
+    [Fact]
+    public void Each_different_script_counts_toward_the_size_of_a_transaction()
+    {
+        FakeNode node = new(budgetBytes: 1 << 20);
+        using FakeConnection client = node.Connect();
+        string comment = "--".PadRight((int)node.Server.Budget.MaxRequestBytes / 2);
+
+        client.Call("MULTI");
+        Assert.Equal("+QUEUED\r\n", client.Call("EVAL", "return 1" + comment, "0"));
+        Assert.Equal("+QUEUED\r\n", client.Call("EVAL", "return 1" + comment, "0"));
+        Assert.StartsWith("-ERR the transaction exceeds", client.Call("EVAL", "return 2" + comment, "0"));
+    }
+
     private static void Leave(FakeConnection client, long bytes)
     {
         client.Feed("PING\r\n");

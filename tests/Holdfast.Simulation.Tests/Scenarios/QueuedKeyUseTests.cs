@@ -1,3 +1,5 @@
+using Holdfast.Primitives;
+
 namespace Holdfast.Simulation.Tests;
 
 public sealed class QueuedKeyUseTests : IDisposable
@@ -42,6 +44,15 @@ public sealed class QueuedKeyUseTests : IDisposable
         _redis.Exec([.. Keys.SelectMany(static key => (string[])[$"OBJECT IDLETIME {key}", $"GET {key}"])]);
 
         Assert.Equal(["0", "0", "0"], _redis.Pipeline([.. Keys.Select(static key => $"OBJECT IDLETIME {key}")]));
+    }
+
+    [Fact]
+    public void A_transaction_can_list_keys_beside_it_before_an_upgrade_has_finished()
+    {
+        using var redis = new RedisScene(static engine => engine with { MaxFeatureLevel = FeatureLevels.Listings - 1 });
+        redis.Call("SET k v");
+
+        Assert.Matches("^[0-9]+ 1$", redis.Exec("OBJECT IDLETIME k", "DBSIZE"));
     }
 
     public void Dispose() => _redis.Dispose();
