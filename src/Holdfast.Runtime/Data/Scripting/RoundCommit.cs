@@ -172,7 +172,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     /// <summary>
     /// Completes the batch, and chooses its home: a partition that is led here, if there is one, so that this engine coordinates it. All
-    /// scripts depend on the home, so among those it is the one that most of them use anyway.
+    /// scripts depend on the home, so among those it is the one to which most of them have added operations.
     /// </summary>
     public void Close()
     {

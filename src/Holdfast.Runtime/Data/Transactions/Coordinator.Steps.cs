@@ -294,6 +294,13 @@ internal sealed partial class Coordinator
     {
         if (isResult && transaction.IsKept)
         {
+            if (transaction.AwaitsQuorum)
+            {
+                // The home may never reply, and this attempt can't commit anyway.
+                Abort(transaction);
+                transaction.SkipsPrepares = true;
+            }
+
             // An earlier attempt with the same number or token may have been applied. Only the home partition knows.
             transaction.Failure = failure;
             Decide(transaction);

@@ -281,7 +281,9 @@ internal sealed partial class Coordinator : IReplySink
                 _replies.SendLate(transaction, mayBeApplied: true);
                 break;
             case TransactionPhase.Prepares when transaction.Round is { } round:
-                Dissolve(transaction, round.MembersIn(transaction.Others.Where(static part => !part.IsDone)), retryMicros: null);
+                // If only the home's confirmation is late, no member is the cause, and they stay together.
+                HashSet<Transaction> slow = round.MembersIn(transaction.Others.Where(static part => !part.IsDone));
+                Dissolve(transaction, slow, retryMicros: slow.Count == 0 ? _nowMicros : null);
                 break;
             case <= TransactionPhase.Prepares when IsLate(transaction):
                 TimeOut(transaction);

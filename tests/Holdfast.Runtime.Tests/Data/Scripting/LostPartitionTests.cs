@@ -224,6 +224,21 @@ public sealed class LostPartitionTests : IDisposable
     private IEnumerable<uint> HoldersOf(int partition) =>
         AllNodes.Where(node => _cluster[node].Engine.FindReplica(new PartitionId((uint)partition).Group) is not null);
 
+    [Fact]
+    public void A_failed_transaction_releases_its_locks_before_its_lost_home_has_stored_the_failure()
+    {
+        Choose(leaderSurvives: true, whereLed: null);
+        var client = new BatchClient(_cluster);
+        client.Put(_b, "no number", _survivor);
+        CrashChosen();
+
+        client.Add(Operation.Put, _lost).Add(Operation.Put, _a).Add(Operation.Increment, _b);
+        BatchSink failed = client.Begin(_survivor, _lost, token: "once");
+        _cluster.Until(() => failed.Reply is not null);
+
+        Assert.Equal(1, Call(_survivor, $"+{_a}"));
+    }
+
     private void Crash(bool leaderSurvives, Predicate<uint>? whereLed = null)
     {
         Choose(leaderSurvives, whereLed);
