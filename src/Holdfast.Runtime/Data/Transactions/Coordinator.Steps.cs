@@ -141,7 +141,7 @@ internal sealed partial class Coordinator
     private void Prepare(Transaction transaction)
     {
         transaction.Phase = TransactionPhase.Prepares;
-        bool isLarge = transaction.Batch.OperationBytes >= WorkProgress.LargeBytes;
+        bool isLarge = transaction.Batch.OperationBytes >= Math.Min(WorkProgress.LargeBytes, _options.MaxEntryBytes);
         bool walksManyKeys = transaction.Batch.WalksKeys
             && transaction.Home.Machine.State.Count * transaction.Batch.Parts.Count >= ManyKeys;
         SetLifetime(transaction, isLarge || walksManyKeys);
