@@ -118,12 +118,14 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     /// Whether what is in flight is to be sent again, to <paramref name="leader"/>: it went to another node, or was not answered for long while
     /// something waits for that.
     /// </summary>
-    public bool IsToBeRecalled(NodeId leader, long nowMicros)
+    public bool IsToBeRecalled(NodeId leader, bool awaitsReceivers, long nowMicros)
     {
         _leaderChangedMicros = InFlight > 0 && leader != Target ? _leaderChangedMicros ?? nowMicros : null;
 
-        // A former leader that handed over is about to reply, and only it can answer a read that a write has followed.
-        bool hasLeftTarget = leader != Target && (!HasWritesAfterReads || nowMicros - _leaderChangedMicros >= DrainMicros);
+        // A former leader that handed over is about to reply. Only it can answer a read that a write has followed, and only it knows
+        // how many subscribers got a transaction's messages.
+        bool needsTarget = HasWritesAfterReads || awaitsReceivers;
+        bool hasLeftTarget = leader != Target && (!needsTarget || nowMicros - _leaderChangedMicros >= DrainMicros);
         return InFlight > 0 && (hasLeftTarget || (_returned.Count > 0 && nowMicros - ReturnedSinceMicros >= DrainMicros));
     }
 

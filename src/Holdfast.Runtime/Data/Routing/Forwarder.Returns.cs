@@ -22,7 +22,8 @@ internal sealed partial class Forwarder
         if (leader is { } other)
         {
             RefuseAsidesElsewhere(lane, other);
-            if (lane.IsToBeRecalled(other, _nowMicros) && (other != lane.Target || IsRepeatDue(lane)))
+            bool awaitsReceivers = lane.InFlight > 0 && other != lane.Target && HasMessagesInFlight(lane);
+            if (lane.IsToBeRecalled(other, awaitsReceivers, _nowMicros) && (other != lane.Target || IsRepeatDue(lane)))
             {
                 Recall(lane);
             }
@@ -168,6 +169,9 @@ internal sealed partial class Forwarder
 
         return _nowMicros - lane.ReturnedSinceMicros >= Math.Min(lane.ReturnedSinceMicros - firstSentMicros, maxPauseMicros);
     }
+
+    private bool HasMessagesInFlight(ForwardLane lane) =>
+        _inFlight.Values.Any(sent => sent.Lane == lane && sent.IsWrite && !sent.Request.Decode().Messages.IsEmpty);
 
     private void Recall(ForwardLane lane)
     {

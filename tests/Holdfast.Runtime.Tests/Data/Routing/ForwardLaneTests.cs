@@ -180,14 +180,23 @@ public class ForwardLaneTests
     {
         Forwarded inFlight = New();
         Enter(inFlight, Leader);
-        Assert.False(_lane.IsToBeRecalled(Leader, nowMicros: 0));
-        Assert.True(_lane.IsToBeRecalled(Self, nowMicros: 0));
+        Assert.False(_lane.IsToBeRecalled(Leader, awaitsReceivers: false, nowMicros: 0));
+        Assert.True(_lane.IsToBeRecalled(Self, awaitsReceivers: false, nowMicros: 0));
 
         Forwarded write = New();
         write.Order = 1;
         _lane.Return(write, atOnce: false, nowMicros: 100);
-        Assert.False(_lane.IsToBeRecalled(Leader, nowMicros: 200_099));
-        Assert.True(_lane.IsToBeRecalled(Leader, nowMicros: 200_100));
+        Assert.False(_lane.IsToBeRecalled(Leader, awaitsReceivers: false, nowMicros: 200_099));
+        Assert.True(_lane.IsToBeRecalled(Leader, awaitsReceivers: false, nowMicros: 200_100));
+    }
+
+    [Fact]
+    public void A_write_with_messages_waits_for_the_reply_of_a_former_leader_before_it_is_resent()
+    {
+        Enter(New(), Leader);
+
+        Assert.False(_lane.IsToBeRecalled(Self, awaitsReceivers: true, nowMicros: 0));
+        Assert.True(_lane.IsToBeRecalled(Self, awaitsReceivers: true, nowMicros: 200_000));
     }
 
     private void Begin()
