@@ -20,23 +20,23 @@ public sealed class RequestCountsTests
     [Fact]
     public void Latencies_are_those_of_reads_and_writes_of_keys()
     {
-        foreach (Operation operation in Enum.GetValues<Operation>())
-        {
-            _counts.Add(operation, FaultCode.None, Outcome.Done, LatencyOf(operation));
-        }
-
         Operation[] reads = [Operation.Get, Operation.Measure, Operation.List, Operation.Scan, Operation.Count, Operation.Deadline, Operation.Query, Operation.CountRange];
         Operation[] writes =
         [
             Operation.Put, Operation.Append, Operation.Delete, Operation.Increment, Operation.Clear, Operation.Flush, Operation.Expire, Operation.Batch, Operation.Call,
             Operation.Script, Operation.MarkAbsent,
         ];
-        Assert.Equal(reads.Sum(LatencyOf), _counts.Reads.SumMicros);
-        Assert.Equal(writes.Sum(LatencyOf), _counts.Writes.SumMicros);
-    }
+        foreach (Operation operation in Enum.GetValues<Operation>())
+        {
+            (long read, long written) = (_counts.Reads.SumMicros, _counts.Writes.SumMicros);
 
-    /// <summary>Any sum of them tells which they are.</summary>
-    private static long LatencyOf(Operation operation) => Math.Min(1L << (int)operation, LatencyCounts.LongestMicros);
+            _counts.Add(operation, FaultCode.None, Outcome.Done, 1);
+
+            Assert.Equal(
+                (operation, reads.Contains(operation), writes.Contains(operation)),
+                (operation, _counts.Reads.SumMicros > read, _counts.Writes.SumMicros > written));
+        }
+    }
 
     [Fact]
     public void An_unknown_operation_is_counted_as_rejected_but_not_timed()
