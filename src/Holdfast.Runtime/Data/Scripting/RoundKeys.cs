@@ -201,6 +201,9 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         _ranges = ranges;
     }
 
+    /// <summary>Makes the next attempt start with only the keys that the calls declare.</summary>
+    public void Forget() => _known.Clear();
+
     /// <inheritdoc/>
     public void Dispose() => _sources?.Dispose();
 

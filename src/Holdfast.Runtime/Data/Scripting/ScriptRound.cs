@@ -43,6 +43,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private int _spanning;
     private int _maxScripts = calls[0].RunsAlone ? 1 : MaxScripts;
     private bool _hasSplit;
+    private LockProbes? _probes;
     private KeyReadiness? _settling;
 
     // The last commit, if it has no effects or is not sent yet. The round need not wait for its outcome.
@@ -571,12 +572,24 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     // A partition that is slow, or has a stuck lock, must not stall the scripts that don't use it.
     private void ReleaseBystanders()
     {
-        if (!IsSlow || _hasSplit)
+        if (IsSlow && !_hasSplit)
         {
-            return;
+            _hasSplit = true;
+            SplitByPartition();
         }
+        else if (_probes is { } probes && probes.TakeResult(services.NowMicros) && calls.Exists(probes.IsFree)
+            && !calls.TrueForAll(probes.IsFree))
+        {
+            // Further attempts must not reserve the keys of the calls that leave.
+            _probes = null;
+            PutBack(probes.IsFree);
+            Keys.Forget();
+            Rest(isAfterConflict: true);
+        }
+    }
 
-        _hasSplit = true;
+    private void SplitByPartition()
+    {
         List<ScriptCall> stalled = calls.FindAll(Keys.WaitsForKeyOf);
 
         // The awaited key of a pipeline may belong to one of its later scripts.
@@ -587,9 +600,10 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             PutBack(static _ => true);
             End();
         }
-        else if (stalled.Count > 0)
+        else if (stalled.Count > 0 || calls.Exists(static call => call.HasMissedKeys))
         {
-            PutBack(call => !Keys.WaitsForKeyOf(call));
+            PutBack(call => !call.HasMissedKeys && !Keys.WaitsForKeyOf(call));
+            _probes = calls.Count > 1 ? new LockProbes(services, calls, _deadlineMicros) : null;
         }
     }
 

@@ -239,6 +239,29 @@ public sealed class LostPartitionTests : IDisposable
         Assert.Equal(1, Call(_survivor, $"+{_a}"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_script_that_waits_for_a_locked_key_does_not_stall_scripts_on_other_keys_of_that_partition(bool declaresIt)
+    {
+        Choose(leaderSurvives: true, whereLed: null);
+        new CommandClient(_cluster).Begin(_survivor, "", $"Put {_lost} 1", $"Put {_a} 1");
+        _cluster.Until(() => _cluster.Nodes.Any(static node => node.Engine.OpenTransactions > 0));
+        CrashChosen();
+        _cluster.Steps(DetectionSteps);
+
+        foreach (uint node in LiveNodes)
+        {
+            RecordingSink stuck = Begin(node, $"!{_a}{(declaresIt ? "" : "other")} !{_b} +{_a} +{_b}").Sink;
+            RecordingSink healthy = Begin(node, $"!{_a}own !{_b}own +{_a}own +{_b}own").Sink;
+            _cluster.Steps(MaxDelaySteps);
+
+            Assert.True(healthy.Replies is [{ IsDone: true }], $"node {node}");
+            _cluster.Until(() => stuck.Replies.Count > 0);
+            Assert.Equal(Outcome.NotApplied, stuck.Replies[0].Outcome);
+        }
+    }
+
     private void Crash(bool leaderSurvives, Predicate<uint>? whereLed = null)
     {
         Choose(leaderSurvives, whereLed);
