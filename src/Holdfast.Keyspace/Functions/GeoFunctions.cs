@@ -16,15 +16,19 @@ internal static class GeoFunctions
     [
         new(Function.GeoAdd, GeoAdd) { Effort = WriteEffort.PerArgument },
         new(Function.GeoDist, GeoDist),
-        new(Function.GeoHash, (ref call) =>
-            Show(ref call, static (in call, score) => call.Result.Bytes(HashOf(score)), static (in call) => call.Result.Null())),
+        new(Function.GeoHash, (ref call) => Show(
+            ref call, static (in call, score) => call.Result.Bytes(HashOf(PointOf(call, score))), static (in call) => call.Result.Null())),
         new(Function.GeoPos, (ref call) => Show(
-            ref call, static (in call, score) => WritePoint(call, GeoPoint.OfScore(score)), static (in call) => call.Result.NullArray())),
+            ref call, static (in call, score) => WritePoint(call, PointOf(call, score)), static (in call) => call.Result.NullArray())),
     ];
 
     private delegate void ScoreWriter(in CallContext call, double score);
 
     private delegate void NothingWriter(in CallContext call);
+
+    /// <summary>The place of a member with any score. One that is out of range converts to an integer as in Redis on x64.</summary>
+    public static GeoPoint PointOf(in CallContext call, double score) => GeoPoint.OfCell(
+        call.HasLegacyFloats || score is >= 0 and < 18446744073709551616.0 ? (ulong)score : score < 0 ? (ulong)(long)score : 0);
 
     /// <summary>Writes where a place is.</summary>
     public static void WritePoint(in CallContext call, in GeoPoint point)
@@ -149,7 +153,7 @@ internal static class GeoFunctions
 
         if (set.TryGetScore(from, out double fromScore) && set.TryGetScore(to, out double toScore))
         {
-            call.Result.Bytes(GeoPoint.FormatDistance(GeoPoint.OfScore(fromScore).DistanceTo(GeoPoint.OfScore(toScore)) / meters));
+            call.Result.Bytes(GeoPoint.FormatDistance(PointOf(call, fromScore).DistanceTo(PointOf(call, toScore)) / meters));
         }
         else
         {
@@ -183,9 +187,9 @@ internal static class GeoFunctions
     }
 
     // The letters of geohash.org, whose map reaches to the poles. The last one has no bits left.
-    private static byte[] HashOf(double score)
+    private static byte[] HashOf(in GeoPoint point)
     {
-        ulong bits = GeoCell.Of(GeoPoint.OfScore(score), GeoCell.MaxStep, MaxHashedLatitude).Bits;
+        ulong bits = GeoCell.Of(point, GeoCell.MaxStep, MaxHashedLatitude).Bits;
         byte[] letters = new byte[HashLetters];
         for (int i = 0; i < HashLetters; i++)
         {

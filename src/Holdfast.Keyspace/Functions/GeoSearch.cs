@@ -85,7 +85,7 @@ internal sealed class GeoSearch
             {
                 call.Meter.Add((WorkMeter.TreeSteps / 2) + ((_polygon?.VertexCount ?? 0) / 4));
                 SortedSetEdit.Split(cursor.Current, out double score);
-                if (shape.Has(GeoPoint.OfScore(score), out double distance))
+                if (shape.Has(GeoPoint.OfCell((ulong)score), out double distance))
                 {
                     places.Add(new FoundPlace(rank, distance));
                 }
@@ -309,7 +309,7 @@ internal sealed class GeoSearch
     private bool TryFind(in CallContext call, ReadOnlySpan<byte> member, out ApplyStatus status)
     {
         bool isThere = _set.TryGetScore(member, out double score);
-        _center = GeoPoint.OfScore(score);
+        _center = GeoFunctions.PointOf(call, score);
         status = isThere ? ApplyStatus.Applied : call.Refuse("could not decode requested zset member"u8);
         return isThere;
     }

@@ -86,7 +86,7 @@ internal static class GeoSearchFunctions
 
             if (search.WithPoint)
             {
-                GeoFunctions.WritePoint(call, GeoPoint.OfScore(score));
+                GeoFunctions.WritePoint(call, GeoPoint.OfCell((ulong)score));
             }
 
             if (call.HasLongResult)

@@ -24,10 +24,10 @@ internal readonly record struct GeoPoint(double Longitude, double Latitude)
     /// <summary>The score of a member that is there.</summary>
     public double Score => GeoCell.Of(this, GeoCell.MaxStep).Bits;
 
-    /// <summary>Where a member with a score is: in the middle of the cell.</summary>
-    public static GeoPoint OfScore(double score)
+    /// <summary>The middle of one of the finest cells.</summary>
+    public static GeoPoint OfCell(ulong bits)
     {
-        GeoArea area = new GeoCell((ulong)score, GeoCell.MaxStep).Area;
+        GeoArea area = new GeoCell(bits, GeoCell.MaxStep).Area;
         return new GeoPoint(
             Math.Clamp((area.Min.Longitude + area.Max.Longitude) / 2, -MaxLongitude, MaxLongitude),
             Math.Clamp((area.Min.Latitude + area.Max.Latitude) / 2, -MaxLatitude, MaxLatitude));

@@ -18,7 +18,7 @@ internal static class DoubleCorpus
         "ZADD a -1 m 0 n inf o;ZUNION 1 a WEIGHTS $ WITHSCORES;ZINTER 2 a a WEIGHTS 1 $ WITHSCORES",
         "ZADD a -1 m 0 n inf o;ZINTER 2 a a WEIGHTS -1 $ AGGREGATE MAX WITHSCORES;ZUNIONSTORE a 1 a WEIGHTS $;ZSCAN a 0",
         "INCRBYFLOAT a $", "HSET a f $;HINCRBYFLOAT a f 1", "RPUSH a 3 $ -2;SORT a", "RPUSH a x;BLPOP a $",
-        "GEOADD a 1 1 m;GEORADIUS a 1 2 $ km",
+        "GEOADD a 1 1 m;GEORADIUS a 1 2 $ km", "ZADD a 5 m 5 n;ZADD a $ m;GEOHASH a m;GEOPOS a m;GEODIST a m n",
     ];
 
     public static IEnumerable<string> Lines(int seed)
