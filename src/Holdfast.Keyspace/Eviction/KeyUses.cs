@@ -23,6 +23,9 @@ public sealed class KeyUses
         : measure == UseMeasure.Frequency ? _uses.Frequency(_store.LastFound.Use)
         : _uses.IdleSeconds(_store.LastFound.Use);
 
+    /// <summary>Whether the eviction policy tracks a measure.</summary>
+    public bool Keeps(UseMeasure measure) => _uses.Keeps(measure);
+
     /// <summary>Notes a use of each key of a call, unless the call only inspects how the key is stored.</summary>
     /// <param name="body">A whole <see cref="CallBody"/>.</param>
     /// <param name="slots">The slots of its keys, each a u16.</param>

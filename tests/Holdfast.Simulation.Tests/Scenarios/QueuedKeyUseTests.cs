@@ -22,6 +22,7 @@ public sealed class QueuedKeyUseTests : IDisposable
     [InlineData("OBJECT IDLETIME k;DEL k;OBJECT IDLETIME k;SET k v;OBJECT IDLETIME k", $"{Idle} 1  OK 0")]
     [InlineData("EXISTS k;MEMORY USAGE k;OBJECT IDLETIME k;GET k;OBJECT IDLETIME k", $"1 [0-9]+ {Idle} v 0")]
     [InlineData("OBJECT FREQ k;DEL k;OBJECT FREQ k", "ERR An LFU maxmemory policy is not selected[^0-9]* 1 ")]
+    [InlineData("DEL k;SET knew v;OBJECT FREQ knew", "1 OK ERR An LFU maxmemory policy is not selected[^0-9]*")]
     public void A_transaction_shows_the_uses_of_a_key_at_its_place(string commands, string replies)
     {
         string reply = _redis.Exec([.. Keys.SelectMany(key => commands.Replace(" k", $" {key}", StringComparison.Ordinal).Split(';'))]);

@@ -487,7 +487,11 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
         if (!stored.Flags.HasFlag(ReplyFlags.Found))
         {
-            stored = new Reply { Flags = ReplyFlags.Found, Number = isIdleTime ? 0 : UseClock.FirstCount, Payload = UseMeasures.Told };
+            // The leader doesn't have the key yet, so its reply doesn't show the policy.
+            var measure = (UseMeasure)request.Argument;
+            bool isKept = _services.Table.LocalReplicas.All(replica => replica.Machine.State.Uses.Keeps(measure));
+            stored = new Reply { Flags = ReplyFlags.Found, Number = isIdleTime ? 0 : UseClock.FirstCount };
+            stored.Payload = isKept ? UseMeasures.Told : UseMeasures.NotKept;
         }
 
         bool isUsed = key.IsUsed || key.MayBeChanged;
