@@ -26,6 +26,27 @@ public sealed partial class MoveTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
+    public void A_renamed_key_does_not_expire_in_the_middle_of_a_transaction_if_the_time_of_its_new_partition_is_ahead()
+    {
+        Form(nodes: 1, FeatureLevels.Newest);
+        var client = new BatchClient(_cluster);
+        RestartWithClock(600_000);
+        client.Add(Operation.Put, $"{B}stamp", expiry: Expiry.After(1)).Send(0, $"{B}stamp");
+        RestartWithClock(0);
+        _client.Run($"RPush {A} first second");
+        client.Add(Operation.Expire, A, expiry: Expiry.After(60_000)).Send(0, A);
+
+        Assert.Equal("first", _client.Run($"Rename {A} {B}", $"LPop {B}")[1]);
+
+        void RestartWithClock(long aheadMs)
+        {
+            _cluster.Crash(0);
+            _cluster.Restart(0).ClockSetByMs = aheadMs;
+            _cluster.Until(() => _cluster.HasLeaders(Partitions));
+        }
+    }
+
+    [Fact]
     public void Pops_and_moves_on_a_list_of_a_million_elements_allocate_what_one_element_needs()
     {
         Form(nodes: 1, LevelWithSmallLimits);

@@ -10,7 +10,8 @@ namespace Holdfast.Runtime.Data.Transactions.Plans;
 
 /// <summary>
 /// An operation that needs its keys whole, such as RENAME or SUNIONSTORE, in a batch that also pops or moves. Only its own keys are
-/// copied. Each has four steps: two read its content and its deadline, one names its events, and one writes the result.
+/// copied. Each has five steps: two read its content and its deadline, one names its events, one writes the result, and one checks that
+/// the result has not expired.
 /// </summary>
 /// <remarks>
 /// An operation such as SINTERSTORE needs only a part of a large key, so it is left to a draft if it has one. Keys without a replica on
@@ -28,7 +29,7 @@ internal sealed class CopiedOperation : SplitOperation
     private bool _mustMeasure;
 
     private CopiedOperation(in Request operation, byte[][] keys, ScriptServices services)
-        : base(4 * keys.Length)
+        : base(5 * keys.Length)
     {
         _operation.Add(operation);
         (_keys, _services) = (keys, services);
@@ -90,6 +91,7 @@ internal sealed class CopiedOperation : SplitOperation
         if (Results[0] is not null)
         {
             HasFailed = Array.Exists(Results, result => result is { Failed: true })
+                || Array.Exists(Results[(4 * _keys.Length)..], static result => result is { Found: false })
                 || Results.Sum(result => result?.Encoded.Length ?? 0L) > MaxCopiedBytes
                 || !TryDeriveWrites(steps);
         }
@@ -123,11 +125,23 @@ internal sealed class CopiedOperation : SplitOperation
         workspace.BeginScript();
         Reply reply = workspace.Execute(_operation.ToRequest(_keys[0], sequential: true));
         _item = reply.Payload.ToArray();
+        AddExpiryChecks(workspace, steps);
 
         // A draft of the whole batch reports a limit, and handles a key that has expired by this node's clock but not in its partition.
         var commit = new RoundCommit(_services, workspace);
         return reply.Fault == FaultCode.None && workspace is { LacksKey: false, NeedsCommit: false }
             && commit.TryAddScript(replyBytes: 0, out _) && TryPlace(commit.ToOperations(), steps);
+    }
+
+    // A partition's time can be ahead of this node's clock. A key that gets a deadline there could expire in the middle of the batch.
+    private void AddExpiryChecks(Workspace workspace, byte[]?[] steps)
+    {
+        for (int i = 0; i < _keys.Length; i++)
+        {
+            var read = new Request { Operation = Operation.Deadline, Key = _keys[i] };
+            bool hasDeadline = workspace.Execute(read) is { Number: > 0 } reply && reply.Flags.HasFlag(ReplyFlags.Found);
+            steps[(4 * _keys.Length) + i] = hasDeadline ? Encode(read) : null;
+        }
     }
 
     // False if a key needs more than one write.
