@@ -36,7 +36,7 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Its scripts, in their order.</summary>
     public IReadOnlyList<QueuedScript> Scripts => _scripts;
 
-    /// <summary>What its commands see of scripts and functions; null until one needs that.</summary>
+    /// <summary>The scripts and functions that queued commands see; null until a command needs them.</summary>
     public QueuedCode? Code { get; set; }
 
     /// <summary>Its messages; null if all its commands are part of the batch.</summary>

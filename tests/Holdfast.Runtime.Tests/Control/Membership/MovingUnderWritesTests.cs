@@ -17,7 +17,7 @@ public sealed class MovingUnderWritesTests : IDisposable
     private const int LogBytes = 512 * 1024;
     private const int StepsASecond = 1000;
 
-    // Of two partitions, the first has the lower half of the slots.
+    // The first of the two partitions has the lower half of the slots.
     private static readonly string Tag = SpreadScene.KeyIn(0);
     private static readonly string OtherKey = SpreadScene.KeyIn(SpreadScene.Partitions - 1);
 
