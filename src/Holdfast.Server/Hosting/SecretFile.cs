@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Holdfast.Disk;
 using Holdfast.Net.Peers;
 using Holdfast.Runtime;
 using Holdfast.Server.Logging;
@@ -78,7 +79,7 @@ internal static class SecretFile
 
         try
         {
-            File.Move(draft, path, overwrite: false);
+            ExclusiveMove.Run(draft, path);
             return true;
         }
         catch (IOException) when (File.Exists(path))
