@@ -33,8 +33,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
     public bool NeedsSlices => _writes.Count > 0 && !_isRefused && !replica.Pace.StopsWrites && IsLeading && Next is not null
         && (_recentPieces.Count < MaxUncommittedPieces || _recentPieces.Peek() <= replica.Raft.Commit);
 
-    /// <summary>The size of the commands that it holds.</summary>
-    public long Bytes => _writes.Sum(static write => (long)write.ExpectedBytes);
+    /// <summary>The size of the commands that it holds for other nodes.</summary>
+    public long ForwardedBytes => _writes.Sum(static write => write.Key.Session.IsForwarder ? write.ExpectedBytes : 0L);
 
     private Write? Next => _writes.Find(static write => write.IsAbandoned || write.NeedsSlices);
 

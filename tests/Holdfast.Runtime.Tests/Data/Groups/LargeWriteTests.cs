@@ -212,13 +212,31 @@ public sealed class LargeWriteTests : IDisposable
         {
             PartitionReplica[] replicas = [.. _cluster[1].Engine.Replicas.OfType<PartitionReplica>()];
             assembled = Math.Max(assembled, replicas.Sum(replica => replica.Machine.State.Pieces.AssembledBytes));
-            forwarded = Math.Max(forwarded, replicas.Sum(replica => replica.LongWork.Large.Bytes));
+            forwarded = Math.Max(forwarded, replicas.Sum(replica => replica.LongWork.Large.ForwardedBytes));
             return writes.All(write => write.Reply is not null);
         });
 
         Assert.All(writes, write => Assert.Equal(FaultCode.None, write.Reply!.Fault));
         Assert.InRange(assembled, Large.Length, BudgetBytes / 8 * 3);
         Assert.InRange(forwarded, Large.Length, (BudgetBytes / 8) + Large.Length + 100);
+    }
+
+    [Fact]
+    public void A_stream_of_large_writes_at_the_leader_does_not_starve_a_forwarded_one()
+    {
+        Form(static options => options with { Budget = new BufferBudget(32 << 10) }, partitions: 1);
+        int started = 0;
+        BatchSink BeginLocal() => _client.Begin(Leader, Fakes.Requests.Put(1, $"local{started++}", Large));
+        BatchSink[] local = [BeginLocal(), BeginLocal()];
+
+        BatchSink forwarded = _client.Begin(Follower, Fakes.Requests.Put(1, Key, Large));
+        _cluster.Until(() =>
+        {
+            local = Array.ConvertAll(local, write => write.Reply is null ? write : BeginLocal());
+            return forwarded.Reply is not null || started > 20;
+        });
+
+        Assert.Equal(FaultCode.None, forwarded.Reply?.Fault);
     }
 
     [Fact]

@@ -73,11 +73,11 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
 
     /// <summary>
     /// Whether a forwarded write must wait at its sender, because this engine holds too many large writes. The senders' budgets don't
-    /// bound their sum.
+    /// bound their sum. Local writes have this node's budget, and would starve forwarded ones if they counted here.
     /// </summary>
     public bool LacksRoomForPieces(in LeaderRequest write) =>
         write.Request.IsInOrder && !HasPieces(write)
-        && setup.Table.LocalReplicas.Sum(static replica => replica.LongWork.Large.Bytes)
+        && setup.Table.LocalReplicas.Sum(static replica => replica.LongWork.Large.ForwardedBytes)
         >= setup.Options.Budget.Requests.LimitBytes / setup.Options.Engines;
 
     /// <summary>Whether a write is too large for one log entry.</summary>
