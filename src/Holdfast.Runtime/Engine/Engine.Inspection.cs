@@ -40,6 +40,9 @@ public sealed partial class Engine
     internal long ForwardedBytes =>
         _parts.Requests.Router.Transactions.ForwardedBytes + _parts.Requests.Router.Scripts.CountForwardedBytes();
 
+    /// <summary>Whether large work has advanced so recently that requests may outlive their timeouts.</summary>
+    internal bool PostponesTimeouts => _parts.Requests.Table.Deadlines.MayExtend(_clock.Raft.Micros);
+
     /// <inheritdoc cref="EngineClock.IsIdle"/>
     internal bool IsIdle => _clock.IsIdle;
 

@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime;
 
 namespace Holdfast.Simulation;
 
@@ -169,6 +170,13 @@ public sealed class SeedRunner : IDisposable
             () => $"{Membership.Missing(_world)}\n{ExplainNodes()}");
 
         _sides.ForEach(side => side.End());
+
+        // Until then, a write that its client has given up may still be queued, and would take effect after the last reads.
+        Expect(
+            "large work ends in calm",
+            _world.RunUntil(
+                () => !_world.Hosts.Any(PostponesTimeouts), _world.Now + _options.MendMicros, every: 100 * VirtualTime.Millisecond),
+            ExplainNodes);
         CheckWaiting();
         string[] keys = _history.Operations.SelectMany(KeysToRead).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToArray();
         SimClient reader = new(_world, _history, _options.Clients, new ReadEach(_options.Clients, keys), _world.Random.Fork());
@@ -191,6 +199,9 @@ public sealed class SeedRunner : IDisposable
             _world.RunUntil(() => Convergence.Missing(_world) is null, _world.Now + _options.ConvergeMicros),
             () => Convergence.Missing(_world)!);
     }
+
+    private static bool PostponesTimeouts(SimHost host) =>
+        host.Node?.Engines.OfType<Engine>().Any(static engine => engine.PostponesTimeouts) == true;
 
     private string ExplainNodes() => string.Join('\n', _world.Hosts.Where(host => host.Node is not null).Select(host => $"n{host.Index}: {host.Node!.Explanation}"));
 
