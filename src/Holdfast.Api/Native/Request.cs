@@ -67,6 +67,12 @@ public ref struct Request
     public bool IsInOrder;
 
     /// <summary>
+    /// Of a forwarded write: the number in the forwarding node's session that the leader must have taken first. Zero stands for the
+    /// preceding number if the write <see cref="IsInOrder"/>, and otherwise for none.
+    /// </summary>
+    public ulong Follows;
+
+    /// <summary>
     /// A token of 1 to <see cref="Limits.MaxTokenBytes"/> bytes that makes a write that is sent again the same write, in place of a session;
     /// empty for none.
     /// </summary>
@@ -244,7 +250,7 @@ public ref struct Request
         request.Messages = default;
         request.Token = default;
         (request.Expiry, request.Session, request.IsInOrder, request.Fingerprint) = (default, default, false, 0);
-        (request.MaxStalenessMs, request.Cut, request.Collections, request.ReplyLimit) = (null, default, null, 0);
+        (request.MaxStalenessMs, request.Cut, request.Collections, request.ReplyLimit, request.Follows) = (null, default, null, 0, 0);
         return extensionLength == 0
             || (RequestExtension.TryRead(frame.Slice(HeaderBytes, extensionLength), ref request)
                 && (request.IsInOrder || extensionLength <= RequestExtension.MaxBytes));

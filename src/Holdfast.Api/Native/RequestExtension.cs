@@ -16,6 +16,7 @@ namespace Holdfast.Api;
 /// 129 what a page tells of collections: whether all elements u8, the element to go on at i64, its key's revision u64
 /// 130 the follower that forwards a read (<see cref="ReadWitness"/>): replica u64, term u64
 /// 131 the limit for the reply to a write: bytes u32
+/// 132 the forwarded write that this one follows: sequence u64
 /// </code>
 /// A field of an unknown type is skipped when the type is 128 or above. Below, it could change what the request means: the request is
 /// then one for an operation that this version does not know.
@@ -47,6 +48,9 @@ internal static class RequestExtension
     /// <summary>Versions that skip it send no reply above one frame, which every node accepts.</summary>
     private const byte ReplyLimitType = 131;
 
+    /// <summary>Versions that skip it go by the session's numbers alone.</summary>
+    private const byte FollowsType = 132;
+
     /// <summary>Commands don't check results that are always short, so a limit must leave room for those.</summary>
     private const int MinReplyLimit = 64 << 10;
 
@@ -64,7 +68,8 @@ internal static class RequestExtension
         + (request.Messages.IsEmpty ? 0 : FieldHeaderBytes + sizeof(uint))
         + (request.MaxStalenessMs is null ? 0 : FieldHeaderBytes + sizeof(uint))
         + (request.Collections is null ? 0 : FieldHeaderBytes + CollectionsBytes)
-        + (request.ReplyLimit == 0 ? 0 : FieldHeaderBytes + sizeof(uint));
+        + (request.ReplyLimit == 0 ? 0 : FieldHeaderBytes + sizeof(uint))
+        + (request.Follows == 0 ? 0 : FieldHeaderBytes + sizeof(ulong));
 
     /// <summary>Writes the fields into a span of exactly <see cref="SizeOf"/> bytes.</summary>
     public static void Write(in Request request, Span<byte> output)
@@ -119,6 +124,11 @@ internal static class RequestExtension
         if (request.ReplyLimit != 0)
         {
             BinaryPrimitives.WriteInt32LittleEndian(Field(ref output, ReplyLimitType, sizeof(uint)), request.ReplyLimit);
+        }
+
+        if (request.Follows != 0)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(Field(ref output, FollowsType, sizeof(ulong)), request.Follows);
         }
     }
 
@@ -188,6 +198,9 @@ internal static class RequestExtension
                 return TryReadCollections(field, ref request);
             case ReplyLimitType:
                 return TryReadReplyLimit(field, ref request);
+            case FollowsType:
+                request.Follows = field.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(field) : 0;
+                return request.Follows != 0;
             default:
                 request.Operation = type < FirstSkippableType ? default : request.Operation;
                 return true;

@@ -4,6 +4,7 @@ namespace Holdfast.Runtime.Data.Routing;
 internal sealed class ClientLine
 {
     private Forwarded? _last;
+    private (ulong Session, ulong Sequence) _lastNumber;
 
     /// <summary>The oldest request.</summary>
     public Forwarded? First { get; private set; }
@@ -26,6 +27,8 @@ internal sealed class ClientLine
         _last = request;
         First ??= request;
         LastWrite = request.IsWrite ? request : LastWrite;
+        request.Predecessor = _lastNumber;
+        _lastNumber = request.Kind == ForwardKind.InSession ? (request.Session, request.Sequence) : _lastNumber;
     }
 
     /// <summary>Removes a request that has its final reply.</summary>

@@ -21,12 +21,16 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     /// <summary>How long what came back waits for the answers to the rest before that is sent again too: it may be lost.</summary>
     private const long LocalDrainMicros = 200_000;
 
+    /// <summary>A write with messages gets so many times as long, because only the reply to its first copy counts their receivers.</summary>
+    private const int MessageDrainFactor = 10;
+
     private readonly SortedDictionary<ulong, Forwarded> _returned = [];
     private readonly Dictionary<ulong, Forwarded> _writesAfterReads = [];
     private long? _leaderChangedMicros;
     private Wait _wait;
     private bool _mayGoAtOnce;
     private long _plainUntilMicros;
+    private ulong _lastSent;
     private long _inFlightBytes; // Only of what was sent since the target is what it is: a node that stands still must not hold back what another takes.
     private int _turn;
     private Peer? _piecesTo;
@@ -126,7 +130,24 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         // how many subscribers got a transaction's messages.
         bool needsTarget = HasWritesAfterReads || awaitsReceivers;
         bool hasLeftTarget = leader != Target && (!needsTarget || nowMicros - _leaderChangedMicros >= DrainMicros);
-        return InFlight > 0 && (hasLeftTarget || (_returned.Count > 0 && nowMicros - ReturnedSinceMicros >= DrainMicros));
+        long drainMicros = awaitsReceivers ? MessageDrainFactor * DrainMicros : DrainMicros;
+        return InFlight > 0 && (hasLeftTarget || (_returned.Count > 0 && nowMicros - ReturnedSinceMicros >= drainMicros));
+    }
+
+    /// <summary>The <see cref="Request.Follows"/> of a request that is being sent.</summary>
+    public ulong NumberToFollow(Forwarded request)
+    {
+        if (request.Kind == ForwardKind.InSession && request.Session == Session.Id)
+        {
+            // A new leader never sees the writes that its predecessor has answered, so it must not wait for their numbers.
+            bool isNext = request.Sequence == _lastSent + 1;
+            _lastSent = request.Sequence;
+            ulong previous = isNext ? 0 : Session.OpenBefore(request.Sequence);
+            return previous + 1 == request.Sequence ? 0 : previous;
+        }
+
+        (ulong session, ulong sequence) = request.Predecessor;
+        return request.Kind == ForwardKind.Plain && session == Session.Id && Session.IsOpen(sequence) ? sequence : 0;
     }
 
     /// <summary>

@@ -50,6 +50,9 @@ internal sealed class Forwarded
     /// <summary>A write's sequence number, zero before the first attempt. For a read, that of the lane's last write before it.</summary>
     public ulong Sequence { get; set; }
 
+    /// <summary>The number of the last write in the node's session that its client had sent before it.</summary>
+    public (ulong Session, ulong Sequence) Predecessor { get; set; }
+
     /// <summary>Whether it is a write one of whose attempts may have been applied, or may still be.</summary>
     public bool MayBeApplied { get; set; }
 
@@ -120,7 +123,7 @@ internal sealed class Forwarded
     public void Clear()
     {
         Request = default;
-        (Kind, IsLargeStep) = (default, false);
+        (Kind, IsLargeStep, Predecessor) = (default, false, default);
         (Order, AttemptId, Retry, SentMicros, AppliedMicros, Frame, Session, Sequence) = (0, 0, 0, 0, null, 0, 0, 0);
         (MayBeApplied, IsOvertaken, ParkedReply, Line, Earlier, Later) = (false, false, null, null, null, null);
     }

@@ -22,7 +22,7 @@ internal sealed partial class Forwarder
         if (leader is { } other)
         {
             RefuseAsidesElsewhere(lane, other);
-            bool awaitsReceivers = lane.InFlight > 0 && other != lane.Target && HasMessagesInFlight(lane);
+            bool awaitsReceivers = lane.InFlight > 0 && (other != lane.Target || lane.ReturnedCount > 0) && HasMessagesInFlight(lane);
             if (lane.IsToBeRecalled(other, awaitsReceivers, _nowMicros) && (other != lane.Target || IsRepeatDue(lane)))
             {
                 Recall(lane);

@@ -408,9 +408,15 @@ internal sealed partial class Forwarder(
             MarkAsRetry(request);
         }
 
-        if (_limitsReplies && ReplyLimits.Of(options, request) is > 0 and int limit)
+        int limit = _limitsReplies ? ReplyLimits.Of(options, request) : 0;
+        ulong follows = forwarded.Lane.NumberToFollow(forwarded);
+        if (limit > 0 || follows > 0)
         {
-            EncodeWithLimit(request, number, timeoutMs, session, limit, output);
+            Request write = request.Decode();
+            (write.Id, write.TimeoutMs, write.Follows) = (number, timeoutMs, follows);
+            write.ReplyLimit = ReplyLimits.Lower(limit, write.ReplyLimit);
+            (write.Session, write.IsInOrder) = session.IsNone ? (write.Session, write.IsInOrder) : (session, true);
+            write.Write(output);
             return default;
         }
 
@@ -435,19 +441,6 @@ internal sealed partial class Forwarder(
             // Only the log can tell whether an earlier attempt has taken an element.
             Request.SetArgument(write.Bytes, 0);
         }
-    }
-
-    private static void EncodeWithLimit(
-        in PendingRequest request, ulong number, uint timeoutMs, in SessionNumber session, int limit, IBufferWriter<byte> output)
-    {
-        Request write = request.Decode();
-        (write.Id, write.TimeoutMs, write.ReplyLimit) = (number, timeoutMs, ReplyLimits.Lower(limit, write.ReplyLimit));
-        if (!session.IsNone)
-        {
-            (write.Session, write.IsInOrder) = (session, true);
-        }
-
-        write.Write(output);
     }
 
     private void Entered(Forwarded forwarded)

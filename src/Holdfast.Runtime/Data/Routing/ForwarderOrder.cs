@@ -14,9 +14,18 @@ internal struct ForwarderOrder
     private Term _term;
     private ulong _next;
 
-    /// <summary>Whether all writes before this one were taken in this term, or answered before it was sent.</summary>
-    public readonly bool IsTurnOf(in SessionNumber number, Term term) =>
-        number.Sequence <= number.LowestOpen || (_session == number.Session && _term == term && number.Sequence <= _next);
+    /// <summary>Whether the writes before this one were taken in this term, or answered before it was sent.</summary>
+    public readonly bool IsTurnOf(in Request write, Term term)
+    {
+        if (!write.IsInOrder)
+        {
+            return write.Follows == 0 || (_term == term && write.Follows < _next);
+        }
+
+        SessionNumber number = write.Session;
+        ulong previous = write.Follows == 0 ? number.Sequence - 1 : write.Follows;
+        return previous < number.LowestOpen || (_session == number.Session && _term == term && previous < _next);
+    }
 
     /// <summary>A write whose turn it is was proposed, or is answered at once.</summary>
     public void Took(in SessionNumber number, Term term)

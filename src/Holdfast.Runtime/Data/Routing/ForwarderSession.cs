@@ -48,6 +48,21 @@ internal sealed class ForwarderSession(SeededRandom random)
     /// </summary>
     public SessionNumber NumberOf(ulong id, ulong sequence) => new(id, sequence, id == Id ? LowestOpen : sequence);
 
+    /// <summary>Whether a number that was taken is not closed.</summary>
+    public bool IsOpen(ulong sequence) => sequence >= LowestOpen && (Bits(sequence) & Bit(sequence)) == 0;
+
+    /// <summary>The highest open number below one of this session; zero if there is none.</summary>
+    public ulong OpenBefore(ulong sequence)
+    {
+        ulong previous = sequence - 1;
+        while (previous > LowestOpen && !IsOpen(previous))
+        {
+            previous--;
+        }
+
+        return previous < LowestOpen ? 0 : previous;
+    }
+
     /// <summary>
     /// Nobody waits any more for the answer to a number. From when a later write is applied that says so, the partition does not take a late
     /// copy of this one. When it was the first, and is not known to have begun the session, another session takes its place.

@@ -199,6 +199,27 @@ public class ForwardLaneTests
         Assert.True(_lane.IsToBeRecalled(Self, awaitsReceivers: true, nowMicros: 200_000));
     }
 
+    [Fact]
+    public void A_write_with_messages_is_not_resent_to_a_leader_that_is_only_slow()
+    {
+        Enter(New(), Leader);
+        _lane.Return(New(), atOnce: false, nowMicros: 0);
+
+        Assert.False(_lane.IsToBeRecalled(Leader, awaitsReceivers: true, nowMicros: 1_999_999));
+        Assert.True(_lane.IsToBeRecalled(Leader, awaitsReceivers: true, nowMicros: 2_000_000));
+    }
+
+    [Fact]
+    public void A_retry_names_the_open_write_before_it_if_those_between_are_answered()
+    {
+        Begin();
+        Forwarded[] writes = [Sent(), Sent(), Sent(), Sent()];
+        Assert.All(writes, write => Assert.Equal(0UL, _lane.NumberToFollow(write)));
+        Judge(writes[1], FaultCode.None);
+
+        Assert.Equal([0UL, writes[0].Sequence, 0UL], new[] { writes[0], writes[2], writes[3] }.Select(_lane.NumberToFollow).ToArray());
+    }
+
     private void Begin()
     {
         Forwarded first = Sent();

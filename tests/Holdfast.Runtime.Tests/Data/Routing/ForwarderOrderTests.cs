@@ -16,7 +16,7 @@ public class ForwarderOrderTests
         Assert.True(Takes(1, 1, First));
         Assert.True(Takes(2, 1, First));
         Assert.True(Takes(3, 2, First));
-        Assert.False(_order.IsTurnOf(new SessionNumber(7, 5, 2), First));
+        Assert.False(Takes(5, 2, First));
         Assert.True(Takes(4, 2, First));
         Assert.True(Takes(5, 2, First));
     }
@@ -53,14 +53,37 @@ public class ForwarderOrderTests
     public void Another_session_begins_anew()
     {
         Assert.True(Takes(1, 1, First));
-        Assert.False(_order.IsTurnOf(new SessionNumber(8, 2, 1), First));
-        Assert.True(_order.IsTurnOf(new SessionNumber(8, 1, 1), First));
+        Assert.False(_order.IsTurnOf(InOrder(new SessionNumber(8, 2, 1)), First));
+        Assert.True(_order.IsTurnOf(InOrder(new SessionNumber(8, 1, 1)), First));
     }
 
-    private bool Takes(ulong sequence, ulong lowestOpen, Term term)
+    [Fact]
+    public void A_write_waits_only_for_the_number_that_it_names()
+    {
+        Assert.False(Takes(4, 1, First, follows: 1));
+        Assert.True(Takes(1, 1, First));
+        Assert.False(Takes(4, 1, First, follows: 2));
+        Assert.True(Takes(4, 1, First, follows: 1));
+        Assert.True(Takes(5, 1, First));
+    }
+
+    [Fact]
+    public void A_write_with_a_token_waits_for_the_number_that_it_names()
+    {
+        var write = new Request { Token = "t"u8, Follows = 1 };
+        Assert.True(_order.IsTurnOf(write with { Follows = 0 }, First));
+        Assert.False(_order.IsTurnOf(write, First));
+        Assert.True(Takes(1, 1, First));
+        Assert.True(_order.IsTurnOf(write, First));
+        Assert.False(_order.IsTurnOf(write, Second));
+    }
+
+    private static Request InOrder(SessionNumber number) => new() { Session = number, IsInOrder = true };
+
+    private bool Takes(ulong sequence, ulong lowestOpen, Term term, ulong follows = 0)
     {
         var number = new SessionNumber(7, sequence, lowestOpen);
-        if (!_order.IsTurnOf(number, term))
+        if (!_order.IsTurnOf(InOrder(number) with { Follows = follows }, term))
         {
             return false;
         }

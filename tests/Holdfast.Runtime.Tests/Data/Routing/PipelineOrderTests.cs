@@ -206,6 +206,25 @@ public sealed class PipelineOrderTests : IDisposable
     }
 
     [Fact]
+    public void A_locked_write_does_not_delay_other_clients_at_the_next_leader()
+    {
+        (TestNode former, TestNode next, TestProxy proxy) = (_cluster[Leader], _cluster[Follower], StartProxy());
+        (IRequestSession session, IRequestSession other) = (Open(proxy), proxy.Engine.Open(_sink));
+        LockKey();
+        ulong locked = Put(session, Key, "1");
+        ulong before = Put(other, OtherKey, "before");
+        _cluster.Until(() => _sink.Find(before) is not null);
+        Assert.True(former.Engine.TryTransfer(ReplicaOf(former), ReplicaOf(next).Raft.Id));
+        _cluster.Until(() => ReplicaOf(next).Locks.Waiting > 0);
+
+        ulong after = Put(other, OtherKey, "after");
+        _cluster.Until(() => _sink.Find(after) is not null);
+
+        Assert.True(_sink.Find(after)!.IsDone);
+        Assert.Null(_sink.Find(locked));
+    }
+
+    [Fact]
     public void A_refused_read_is_retried_when_the_refusal_of_the_write_behind_it_arrives_later()
     {
         (TestNode former, TestNode next) = (_cluster[Leader], _cluster[Follower]);

@@ -80,7 +80,7 @@ public sealed class RoomTests : IDisposable
     }
 
     [Fact]
-    public void A_read_sees_the_last_write_of_its_connection_that_was_done_also_where_writes_with_tokens_are_refused()
+    public void Forwarded_writes_with_and_without_tokens_wait_for_room_in_their_order()
     {
         using IRequestSession session = _cluster[(Leader + 1) % 3].Engine.Open(_sink);
         const ulong Count = 200;
@@ -98,16 +98,11 @@ public sealed class RoomTests : IDisposable
         }
 
         _cluster.Until(() => _sink.Replies.Count == 2 * (int)Count);
-        string expected = "";
+        Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone, $"{reply}"));
         for (ulong i = 0; i < Count; i++)
         {
-            KeptReply put = _sink.Find(2 * i)!;
-            Assert.True(put.IsDone || (put.Fault, put.Outcome) == (FaultCode.Overloaded, Outcome.NotApplied), $"{put}");
-            expected = put.IsDone ? ValueOf(i) : expected;
-            Assert.Equal(expected, _sink.Find((2 * i) + 1)!.Payload);
+            Assert.Equal(ValueOf(i), _sink.Find((2 * i) + 1)!.Payload);
         }
-
-        Assert.Contains(_sink.Replies, reply => !reply.IsDone);
     }
 
     [Fact]

@@ -51,15 +51,11 @@ internal sealed class WritePath(
             // Applying the write would force those reads to run, and the other node has no room for their replies.
             DeferBehindReads(write);
         }
-        else if (!session.IsForwarder || !write.Request.IsInOrder)
-        {
-            RunStages(write, nowMicros);
-        }
-        else if (!OrderOf(write).IsTurnOf(write.Request.Session, term))
+        else if (session.IsForwarder && !OrderOf(write).IsTurnOf(write.Request, term))
         {
             deferrals.RefuseNotLeader(session, write.Request.Id, write.Partition);
         }
-        else if (RunStages(write, nowMicros) == Disposition.Taken)
+        else if (RunStages(write, nowMicros) == Disposition.Taken && session.IsForwarder && write.Request.IsInOrder)
         {
             OrderOf(write).Took(write.Request.Session, term);
         }
@@ -209,8 +205,8 @@ internal sealed class WritePath(
         // A retry would propose all pieces again, which may be what has used up the room.
         ProposeResult.TooMuchUncommitted when proposer.HasPieces(write) => WaitForRoom(write),
 
-        // Its client's later requests could overtake a retry.
-        ProposeResult.TooMuchUncommitted when write.Session.IsForwarder && !write.Request.IsInOrder =>
+        // A forwarded step's coordinator retries it. Older nodes don't say whose write it is, so a later one could overtake a retry.
+        ProposeResult.TooMuchUncommitted when write.Session.IsForwarder && !write.Request.IsInOrder && !MustWaitHere(write) =>
             Refuse(write, FaultCode.Overloaded, "the partition has too many writes in flight; retry later", 50),
         _ => Defer(write),
     };
@@ -255,8 +251,13 @@ internal sealed class WritePath(
         HasWritesBehindReads = true;
         Term term = write.Replica.Raft.Term;
         ClientKey? client = ClientKey.Of(write.Session, write.Request);
-        bool isInTurn = !write.Request.IsInOrder || OrderOf(write).IsTurnOf(write.Request.Session, term);
-        if (!isInTurn || (client is null && !write.IsSpread))
+        if (!OrderOf(write).IsTurnOf(write.Request, term))
+        {
+            deferrals.RefuseNotLeader(write.Session, write.Request.Id, write.Partition);
+            return;
+        }
+
+        if (client is null && !write.IsSpread)
         {
             Defer(write);
             return;
@@ -276,10 +277,17 @@ internal sealed class WritePath(
         return ref session.OrderOf(write.Partition, setup.Table.Ranges!.Partitions);
     }
 
+    /// <summary>
+    /// A forwarded write with its client's own token or session has no number, so the client's later writes could overtake a retry.
+    /// This node's deferred requests may be waiting for the keys of a step's transaction, or for the room that pieces take.
+    /// </summary>
+    private bool MustWaitHere(in LeaderRequest write) => write.Session.IsForwarder
+        ? !write.Request.IsInOrder && ClientKey.Of(write.Session, write.Request) is not null
+        : write.Request.Operation.Row().IsStep || proposer.HasPieces(write);
+
     private Disposition Defer(in LeaderRequest write)
     {
-        // The node's deferred requests may be waiting for a write that needs the keys of a step's transaction, or the room of pieces.
-        if (!write.Session.IsForwarder && (write.Request.Operation.Row().IsStep || proposer.HasPieces(write)))
+        if (MustWaitHere(write))
         {
             return WaitForRoom(write);
         }
