@@ -45,6 +45,9 @@ public ref struct KeyPrefetch
     /// <summary>Has their memory fetched; gives how many of them have a record, all but never too many.</summary>
     public readonly int Run() => _table.Hashes.Prefetch(((ReadOnlySpan<KeyPlace>)_places)[.._count], _hasCommands);
 
+    /// <summary>Looks up the key that was added at an index, without hashing it again.</summary>
+    internal readonly Record Find(int index, Slot slot, scoped ReadOnlySpan<byte> key) => _table.Find(_places[index], slot, key);
+
     [InlineArray(Capacity)]
     private struct Places
     {

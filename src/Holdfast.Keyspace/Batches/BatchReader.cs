@@ -18,15 +18,20 @@ public static class BatchReader
     /// Whether a key of a batch may have changed after a revision. A key that was created and deleted again has changed, and so has one
     /// that is past its deadline but not removed yet.
     /// </summary>
-    public static bool HasChanged(KeyspaceState keyspace, in Command batch, Revision since, Func<ReadOnlySpan<byte>, Slot> slotOf)
+    public static bool HasChanged(KeyspaceState keyspace, in Command batch, Revision since)
     {
         if (since > keyspace.Revision)
         {
             return true;
         }
 
-        var search = new Search(keyspace, since, slotOf);
-        StoredNames.VisitAll(batch.Value, ref search);
+        var search = new Search(keyspace, since);
+        for (var operations = new BatchOperations(batch.Value); !operations.IsAtEnd;)
+        {
+            operations.Read(out Command operation);
+            search.Check(operation);
+        }
+
         if (search.HasChanged || search.Absent is null)
         {
             return search.HasChanged;
@@ -36,16 +41,36 @@ public static class BatchReader
         return search.HasChanged || scan.More || scan.HasGap;
     }
 
-    private struct Search(KeyspaceState keyspace, Revision since, Func<ReadOnlySpan<byte>, Slot> slotOf) : INameVisitor, IChangeVisitor
+    private struct Search(KeyspaceState keyspace, Revision since) : IChangeVisitor
     {
         public bool HasChanged { get; private set; }
 
         public HashSet<byte[]>? Absent { get; private set; }
 
-        public void Visit(ReadOnlySpan<byte> name, bool isWritten)
+        public void Check(in Command read)
+        {
+            if (read.Kind != CommandKind.Call)
+            {
+                Invariant.Require(read.Kind is CommandKind.Get or CommandKind.Measure or CommandKind.Check, "any other read has one key");
+                Check(read.Slot, read.Key);
+                return;
+            }
+
+            _ = CallBody.TryRead(read.Value, out CallBody call);
+            ArgumentReader keys = call.Arguments;
+            for (int i = 0; i < call.KeyCount; i++)
+            {
+                Check(CallValues.SlotAt(read.Slots, i), keys.Next());
+            }
+        }
+
+        public void Visit(ChangeView change) =>
+            HasChanged |= change.Kind == ChangeKind.Flush || Absent!.GetAlternateLookup<ReadOnlySpan<byte>>().Contains(change.Key);
+
+        private void Check(Slot slot, ReadOnlySpan<byte> name)
         {
             // The read has just loaded this key's part of the hash index into the CPU cache. The ordered index is several times slower.
-            Record record = keyspace.Table.Find(slotOf(name), name);
+            Record record = keyspace.Table.Find(slot, name);
             if (!record.IsNone)
             {
                 HasChanged |= record.Revision > since || record.IsPast(keyspace.TimeMs) || record.HasDueFields(keyspace.TimeMs);
@@ -55,10 +80,5 @@ public static class BatchReader
                 (Absent ??= new(BytesComparer.Instance)).Add(name.ToArray());
             }
         }
-
-        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) => HasChanged = true;
-
-        public void Visit(ChangeView change) =>
-            HasChanged |= change.Kind == ChangeKind.Flush || Absent!.GetAlternateLookup<ReadOnlySpan<byte>>().Contains(change.Key);
     }
 }

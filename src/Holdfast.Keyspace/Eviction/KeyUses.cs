@@ -26,7 +26,10 @@ public sealed class KeyUses
     /// <summary>Whether the eviction policy tracks a measure.</summary>
     public bool Keeps(UseMeasure measure) => _uses.Keeps(measure);
 
-    /// <summary>Notes a use of each key of a call, unless the call only inspects how the key is stored.</summary>
+    /// <summary>
+    /// Notes a use of each key of a call, unless the call only inspects how the key is stored. Do this before the call runs: the keys are
+    /// prefetched in groups here, so its own lookups then hit the CPU cache.
+    /// </summary>
     /// <param name="body">A whole <see cref="CallBody"/>.</param>
     /// <param name="slots">The slots of its keys, each a u16.</param>
     public void NoteCall(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots)
@@ -37,11 +40,25 @@ public sealed class KeyUses
         }
 
         ArgumentReader arguments = call.Arguments;
-        for (int i = 0; i < call.KeyCount; i++)
+        for (int first = 0; first < call.KeyCount; first += KeyPrefetch.Capacity)
         {
-            var slot = new Slot(BinaryPrimitives.ReadUInt16LittleEndian(slots[(i * sizeof(ushort))..]));
-            ReadOnlySpan<byte> key = arguments.Next();
-            Note(_store.Table.Find(slot, key));
+            int count = Math.Min(call.KeyCount - first, KeyPrefetch.Capacity);
+            var group = new KeyPrefetch(_store.Table);
+            ArgumentReader ahead = arguments;
+            for (int i = 0; i < count; i++)
+            {
+                group.Add(CallValues.SlotAt(slots, first + i), ahead.Next());
+            }
+
+            if (count > 1)
+            {
+                group.Run();
+            }
+
+            for (int i = 0; i < count; i++)
+            {
+                Note(group.Find(i, CallValues.SlotAt(slots, first + i), arguments.Next()));
+            }
         }
     }
 

@@ -42,6 +42,7 @@ internal static class CallValues
         return bytes;
     }
 
-    private static Slot SlotAt(ReadOnlySpan<byte> slots, int index) =>
+    /// <summary>The slot of a call's key.</summary>
+    public static Slot SlotAt(ReadOnlySpan<byte> slots, int index) =>
         new(BinaryPrimitives.ReadUInt16LittleEndian(slots[(index * sizeof(ushort))..]));
 }

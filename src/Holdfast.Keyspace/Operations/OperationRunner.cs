@@ -31,6 +31,11 @@ internal sealed class OperationRunner(
             return;
         }
 
+        if (command.Kind == CommandKind.Call)
+        {
+            uses.NoteCall(command.Value, command.Slots);
+        }
+
         KeyTarget target = store.LocateVisible(command.Slot, command.Key);
         if (command.Kind is not (CommandKind.Measure or CommandKind.Call)
             && !(command.Kind == CommandKind.Check && (command.Flags & CommandFlags.NoUse) != CommandFlags.None))
@@ -268,7 +273,6 @@ internal sealed class OperationRunner(
 
     private ApplyStatus Call(in Command command, ref ApplyResult result)
     {
-        uses.NoteCall(command.Value, command.Slots);
         ApplyStatus status = calls.Apply(command, ref result);
         if (status == ApplyStatus.Applied && CallBody.FunctionOf(command.Value) == Function.Restore)
         {

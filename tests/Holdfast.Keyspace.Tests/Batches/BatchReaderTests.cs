@@ -1,4 +1,7 @@
 using System.Buffers;
+using System.Buffers.Binary;
+using System.Text;
+using Holdfast.Api;
 using Holdfast.Keyspace.Tests.Support;
 using Holdfast.Primitives;
 
@@ -72,6 +75,37 @@ public sealed class BatchReaderTests : IDisposable
     }
 
     [Fact]
+    public void Each_key_of_a_call_is_checked_in_its_own_slot()
+    {
+        var other = new Slot(9_000);
+        Command read = MGet(("present", Slot), ("other", other));
+        Assert.False(BatchReader.HasChanged(_keyspace, read, _since));
+
+        Apply(Command.Put(other, "other"u8, "1"u8));
+        Assert.True(BatchReader.HasChanged(_keyspace, read, _since));
+
+        // If the key were looked up in another slot, it would be absent, and a gap in the history would count as a change.
+        Revision since = _keyspace.Revision;
+        Apply(Command.Skip(new Revision(100)));
+        Assert.False(BatchReader.HasChanged(_keyspace, read, since));
+    }
+
+    [Fact]
+    public void A_call_counts_as_a_use_of_each_of_its_keys()
+    {
+        const int Keys = (2 * KeyPrefetch.Capacity) + 2;
+        (string Key, Slot Slot)[] keys = [.. Enumerable.Range(0, Keys).Select(static i => ($"k{i}", new Slot((ushort)i)))];
+        Array.ForEach(keys, key => Apply(Command.Put(key.Slot, Encoding.ASCII.GetBytes(key.Key), "1"u8)));
+        _arena.Uses.Seconds += 100;
+
+        BatchReader.Read(_keyspace, MGet(keys[1..]), nowMs: 1_000, new ArrayBufferWriter<byte>());
+
+        IEnumerable<long?> idleSeconds = keys.Select(key =>
+            _keyspace.TryGet(key.Slot, Encoding.ASCII.GetBytes(key.Key), out _) ? _keyspace.Uses.OfFound(UseMeasure.IdleTime) : null);
+        Assert.Equal([100, .. keys[1..].Select(static _ => (long?)0)], idleSeconds);
+    }
+
+    [Fact]
     public void A_read_that_throws_leaves_neither_results_nor_its_time_to_the_next_batch()
     {
         var batch = new StoredBatch(BatchMode.Sequential);
@@ -87,11 +121,27 @@ public sealed class BatchReaderTests : IDisposable
         Assert.Equal(1_000UL, _keyspace.Scope.ReadTime());
     }
 
+    private static Command MGet(params (string Key, Slot Slot)[] keys)
+    {
+        byte[] body = new byte[CallBody.HeaderBytes + keys.Sum(static key => 1 + key.Key.Length)];
+        byte[] slots = new byte[keys.Length * sizeof(ushort)];
+        var writer = new CallBodyWriter(body, Function.MGet, keys.Length, keys.Length);
+        for (int i = 0; i < keys.Length; i++)
+        {
+            writer.Add(Encoding.ASCII.GetBytes(keys[i].Key));
+            BinaryPrimitives.WriteUInt16LittleEndian(slots.AsSpan(i * sizeof(ushort)), keys[i].Slot.Value);
+        }
+
+        var batch = new StoredBatch(BatchMode.Atomic);
+        batch.Add(Command.Call(body, slots));
+        return batch.ToCommand();
+    }
+
     private bool HasChanged(ReadOnlySpan<byte> key)
     {
         var batch = new StoredBatch(BatchMode.Sequential);
         batch.Add(Command.Get(Slot, key));
-        return BatchReader.HasChanged(_keyspace, batch.ToCommand(), _since, static _ => Slot);
+        return BatchReader.HasChanged(_keyspace, batch.ToCommand(), _since);
     }
 
     private void Apply(Command command, ulong stampMs = 1_000)

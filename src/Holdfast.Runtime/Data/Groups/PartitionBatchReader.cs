@@ -1,7 +1,6 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
-using Holdfast.Placement;
 using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Groups;
@@ -10,7 +9,6 @@ namespace Holdfast.Runtime.Data.Groups;
 internal sealed class PartitionBatchReader(PartitionMachine machine)
 {
     private readonly CommandTranslator _translator = new(PlantedBugs.None);
-    private readonly Func<ReadOnlySpan<byte>, Slot> _slotOf = key => SlotHash.Of(key, machine.PartitionBy);
 
     /// <summary>The reply that the batch would get from the log. It is valid until the machine's next command or read.</summary>
     public Reply Read(scoped in Request request, ulong nowMs, ResultBuffer results)
@@ -25,7 +23,7 @@ internal sealed class PartitionBatchReader(PartitionMachine machine)
             reply.Payload = Encoding.UTF8.GetBytes(LimitErrors.ReplyTooLong);
         }
         else if (reply.Fault == FaultCode.None && (request.Flags & RequestFlags.IfRevision) != RequestFlags.None
-            && BatchReader.HasChanged(machine.State, batch, request.Revision, _slotOf))
+            && BatchReader.HasChanged(machine.State, batch, request.Revision))
         {
             reply.Flags |= ReplyFlags.More;
         }

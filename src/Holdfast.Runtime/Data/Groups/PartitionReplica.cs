@@ -371,6 +371,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public void Answer(EngineSession session, in Request request, Slot slot)
     {
         LongCall? query = null;
+        Machine.NoteUsesOfQuery(request);
         Reply reply = request.Operation == Operation.ReadIndex
             ? new Reply
             {
@@ -443,6 +444,12 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 if (read.Operation.HasKey())
                 {
                     keys.Add(read.Slot.GetValueOrDefault(), Request.KeyOf(read.Bytes));
+                }
+                else if (read.Operation == Operation.ReadBatch)
+                {
+                    // A part of a transaction across partitions often has only one key.
+                    ReadOnlySpan<byte> first = Request.KeyOf(read.Decode().Value);
+                    keys.Add(SlotHash.Of(first, PartitionBy), first);
                 }
             }
 

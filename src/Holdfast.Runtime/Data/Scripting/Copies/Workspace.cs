@@ -555,6 +555,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         {
             long cost = machine.State.Cost;
             bool isDone = true;
+            machine.NoteUsesOfQuery(read);
             if (read.Operation == Operation.Query && key.Elements > 0 && (Slices is not null || RestartsAtLongQuery))
             {
                 isDone = (Slices is null || key.Copy != CopyKind.Content) && machine.TryQuery(read, key.Slot, out reply);
