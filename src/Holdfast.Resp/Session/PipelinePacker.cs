@@ -32,8 +32,7 @@ internal sealed class PipelinePacker
     public void Add(in Request request, int lane) => _held.Add(Held.Of(request) with { Lane = lane });
 
     /// <summary>Adds the connection's next request, which is a batch over partitions.</summary>
-    public void AddSpread(in Request batch, IRouteMap routes) =>
-        _held.Add(Held.Of(batch) with { IsSpread = true, NeedsPlan = PackRules.NeedsPlan(batch, routes) });
+    public void AddSpread(in Request batch, IRouteMap routes) => _held.Add(Held.Of(batch) with { Routes = routes });
 
     /// <summary>Writes the requests that can be sent now.</summary>
     public void WriteNext(IBufferWriter<byte> output)
@@ -46,7 +45,7 @@ internal sealed class PipelinePacker
         // Once the last run of a lane is sent, the session orders later commands behind it.
         int count = CountRun();
         bool isLast = count == _held.Count && !_held[0].IsSpread;
-        int packable = _pause > 0 || isLast ? 0 : CountPackable();
+        int packable = _pause > 0 || count == _held.Count ? 0 : CountPackable();
         if (packable > count)
         {
             WritePack(packable, output);
@@ -155,12 +154,12 @@ internal sealed class PipelinePacker
         }
 
         // A pack with a plan holds its locks longer and is not merged, so it leaves out the requests around those that need the plan.
-        int firstPlanned = _held.FindIndex(0, count, static held => held.NeedsPlan);
+        int firstPlanned = _held.FindIndex(0, count, static held => held.NeedsPlan());
         return firstPlanned switch
         {
             < 0 => count,
             > 0 => firstPlanned,
-            _ => _held.FindLastIndex(count - 1, static held => held.NeedsPlan) + 1,
+            _ => _held.FindLastIndex(count - 1, static held => held.NeedsPlan()) + 1,
         };
     }
 
@@ -184,9 +183,10 @@ internal sealed class PipelinePacker
     {
         public int Lane { get; init; }
 
-        public bool IsSpread { get; init; }
+        /// <summary>The routes, if it is a batch over partitions.</summary>
+        public IRouteMap? Routes { get; init; }
 
-        public bool NeedsPlan { get; init; }
+        public bool IsSpread => Routes is not null;
 
         public static Held Of(in Request request)
         {
@@ -194,6 +194,8 @@ internal sealed class PipelinePacker
             request.Write(encoded);
             return new Held(encoded.WrittenMemory, request.Id, PackRules.CanPack(request));
         }
+
+        public bool NeedsPlan() => Routes is not null && PackRules.NeedsPlan(Decode(), Routes);
 
         public Request Decode()
         {

@@ -38,6 +38,19 @@ public sealed class MultiKeyCommandTests : IDisposable
         Assert.Contains("keyspace_hits:4\r\nkeyspace_misses:2\r\n", _client.Call("INFO", "stats"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void MGET_computes_the_slot_of_each_key_once()
+    {
+        const int Keys = 100;
+        string[] command = ["MGET", _one, _two, .. Enumerable.Range(2, Keys - 2).Select(static i => $"k{i}")];
+        _shards.Hashes = 0;
+
+        Assert.StartsWith($"*{Keys}\r\n", _client.Call(command), StringComparison.Ordinal);
+
+        // The first keys also show that the command spans partitions.
+        Assert.InRange(_shards.Hashes, Keys, Keys + 10);
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("BLOCK 0")]

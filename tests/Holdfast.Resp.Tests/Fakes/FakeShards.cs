@@ -28,7 +28,14 @@ public sealed class FakeShards : IClusterViewSource, IRouteMap
     /// <summary>The partitions that this node does not lead any more, but did lately.</summary>
     public HashSet<uint> Led { get; } = [];
 
-    public int SlotOf(ReadOnlySpan<byte> key) => SlotHash.Of(key, PartitionBy.Key).Value;
+    /// <summary>How many times a key's slot was computed.</summary>
+    public int Hashes { get; set; }
+
+    public int SlotOf(ReadOnlySpan<byte> key)
+    {
+        Hashes++;
+        return SlotHash.Of(key, PartitionBy.Key).Value;
+    }
 
     public PartitionId PartitionOf(int slot) => new((uint)(slot * Partitions / 16384));
 

@@ -80,7 +80,7 @@ internal static class BatchCheck
             }
 
             bool isListing = operation.Operation == Operation.Listing;
-            isSpread |= isListing ? !isPrepare : KeysPlace.Of(operation, ranges, partitionBy) != home;
+            isSpread = isSpread || (isListing ? !isPrepare : KeysPlace.Of(operation, ranges, partitionBy) != home);
 
             // Each partition gets a copy of a listing.
             if (isListing && !isPrepare && (listingBytes += (long)consumed * ranges.Partitions) > Limits.MaxBatchBytes)

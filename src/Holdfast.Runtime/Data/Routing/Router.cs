@@ -497,7 +497,10 @@ internal sealed class Router : IRequestRouter
             return false;
         }
 
-        if (RequestCheck.Refuse(request, ranges, _table.PartitionBy, _table.MaxValueBytesFor(request), out isSpread) is { } fault)
+        // This node makes a ReadBatch only from a batch that it has checked, and refuses a client's (see BatchDispatcher).
+        bool isChecked = request.Operation == Operation.ReadBatch && !session.IsForwarder;
+        if (!isChecked
+            && RequestCheck.Refuse(request, ranges, _table.PartitionBy, _table.MaxValueBytesFor(request), out isSpread) is { } fault)
         {
             session.Refuse(_options.Self, request.Id, fault.Code, Outcome.NotApplied, fault.Detail);
             return false;
