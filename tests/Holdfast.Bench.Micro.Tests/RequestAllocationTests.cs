@@ -38,4 +38,17 @@ public sealed class RequestAllocationTests
         AllocationBudget.Require(1, client.SetEach, MemoryClient.Keys);
         AllocationBudget.Require(1, client.GetEach, MemoryClient.Keys);
     }
+
+    [Fact]
+    public void A_read_across_partitions_allocates_no_copies_of_its_values()
+    {
+        using var cluster = new MemoryCluster(nodes: 3, partitions: 16, stepMicros: 1);
+        cluster.Form();
+        cluster.AwaitNewestLevel();
+        using var client = new MemoryClient(cluster, node: 0, hasRoutes: true);
+        client.SetEach();
+
+        // Each key is in another partition, so this is the cost of a part. One copy of its value would add about 300 bytes.
+        AllocationBudget.Require(900, client.MGet, MemoryClient.Keys);
+    }
 }

@@ -15,6 +15,7 @@ internal sealed class MemoryClient : IDisposable
 
     private const int SetReplyBytes = 5; // +OK and the end of the line.
     private const int GetReplyBytes = 6 + 256 + 2; // $256, the value, and the ends of both lines.
+    private const int ArrayHeadBytes = 5; // *16 and the end of the line.
 
     private readonly FixedOutput _output = new();
     private readonly MemoryCluster _cluster;
@@ -23,17 +24,20 @@ internal sealed class MemoryClient : IDisposable
     private readonly byte[][] _gets;
     private readonly byte[] _allSets;
     private readonly byte[] _allGets;
+    private readonly byte[] _mget;
     private int _awaitedBytes;
 
-    public MemoryClient(MemoryCluster cluster, int node)
+    public MemoryClient(MemoryCluster cluster, int node, bool hasRoutes = false)
     {
         _cluster = cluster;
-        _session = cluster[node].Connect(_output);
+        _session = cluster[node].Connect(_output, hasRoutes);
         string[] keys = KeysOf(cluster[node]);
         _sets = Each(keys, key => $"*3\r\n$3\r\nSET\r\n${key.Length}\r\n{key}\r\n$256\r\n{new string('v', 256)}\r\n");
         _gets = Each(keys, key => $"*2\r\n$3\r\nGET\r\n${key.Length}\r\n{key}\r\n");
         _allSets = [.. _sets.SelectMany(command => command)];
         _allGets = [.. _gets.SelectMany(command => command)];
+        string names = string.Concat(keys.Select(key => $"${key.Length}\r\n{key}\r\n"));
+        _mget = Encoding.ASCII.GetBytes($"*{Keys + 1}\r\n$4\r\nMGET\r\n{names}");
     }
 
     /// <summary>Sets each key, one after the other.</summary>
@@ -47,6 +51,9 @@ internal sealed class MemoryClient : IDisposable
 
     /// <summary>Gets all keys at once.</summary>
     public long GetAll() => Run(_allGets, Keys * GetReplyBytes);
+
+    /// <summary>Gets all keys with one MGET.</summary>
+    public long MGet() => Run(_mget, ArrayHeadBytes + (Keys * GetReplyBytes));
 
     /// <summary>Sends a SET of one key. <see cref="AwaitReplies"/> follows this and the other calls that only send.</summary>
     public void SendSet(int key) => Send(_sets[key], SetReplyBytes);

@@ -33,6 +33,16 @@ internal sealed class MemoryCluster : IDisposable
         }
     }
 
+    /// <summary>Goes on until the front ends of all nodes see the newest feature level.</summary>
+    public void AwaitNewestLevel()
+    {
+        for (int tick = 0; _nodes.Any(static node => node.Engine.View.Current.FeatureLevel?.Active != FeatureLevels.Newest); tick++)
+        {
+            Invariant.Require(tick < 10_000, "a new cluster soon reaches the newest feature level");
+            StepToNextTick();
+        }
+    }
+
     /// <summary>One iteration of each node's loop.</summary>
     public void Step() => Step(_stepMicros);
 

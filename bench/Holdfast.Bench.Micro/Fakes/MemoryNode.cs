@@ -65,9 +65,13 @@ internal sealed class MemoryNode : IRequestGate, ITransport, IDiskLanes, IRespCl
 
     public long MonotonicMicros => _nowMicros;
 
-    /// <summary>A connection of a Redis client.</summary>
-    public RespSession Connect(IRespOutput output) =>
-        new(new RespOptions(), new RespServer(this, Engine.View, this, new RespIdentity { RunId = "bench", Port = 1 }), output, new Caller("127.0.0.1:2", IsLocal: true, "resp"), "127.0.0.1:1");
+    /// <summary>A connection of a Redis client. Commands on keys in several partitions need the routes.</summary>
+    public RespSession Connect(IRespOutput output, bool hasRoutes)
+    {
+        var identity = new RespIdentity { RunId = "bench", Port = 1 };
+        var server = new RespServer(this, Engine.View, this, identity) { Routes = hasRoutes ? Engine.Routes : null };
+        return new(new RespOptions(), server, output, new Caller("127.0.0.1:2", IsLocal: true, "resp"), "127.0.0.1:1");
+    }
 
     /// <summary>One iteration of the node's loop.</summary>
     public void Step(long nowMicros)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
@@ -22,6 +23,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
 
     private readonly Dictionary<ulong, (Reading Reading, int Part)> _inFlight = [];
     private readonly ArrayBufferWriter<byte> _requests = new();
+    private readonly PooledBuffer _payload = new(leastBytes: 4096, keptBytes: 64 << 10);
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
     private readonly RequestCounts _counts;
@@ -136,7 +138,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
             return;
         }
 
-        part.KeepItems(reply.Payload);
+        part.KeepItems(reply.Payload, Session.Buffers);
         if (reading.Since[index] is null || (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
         {
             reading.Changed.Add(index);
@@ -169,7 +171,13 @@ internal sealed class ReadOnlyTransactions : IReplySink
         {
             Answer(reading, TransactionReplies.ReplyTooLong);
         }
-        else if (items.Bytes > JoinedBytesPerTurn && _joining is null)
+        else if (items.Bytes <= JoinedBytesPerTurn)
+        {
+            items.CopyTo(_payload);
+            Answer(reading, new Reply { Number = -1, Payload = _payload.Written });
+            _payload.Clear();
+        }
+        else if (_joining is null)
         {
             _joining = (reading, items);
         }
@@ -207,6 +215,10 @@ internal sealed class ReadOnlyTransactions : IReplySink
     {
         reading.IsOver = true;
         Count--;
+        for (int i = 0; i < reading.Since.Length; i++)
+        {
+            reading.Batch.Parts[i].ReleaseItems(Session.Buffers);
+        }
     }
 
     private sealed class Reading(PendingRequest request, SpreadBatch batch, PartitionId home)

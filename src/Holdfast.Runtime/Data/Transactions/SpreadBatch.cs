@@ -6,6 +6,7 @@ using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Redis;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 
 namespace Holdfast.Runtime.Data.Transactions;
@@ -346,11 +347,13 @@ internal sealed class SpreadBatch
     /// <summary>The operations of one partition.</summary>
     internal sealed class Part(PartitionId partition)
     {
+        private byte[]? _rented;
+
         /// <summary>The partition.</summary>
         public PartitionId Partition => partition;
 
         /// <summary>The operations, in chunks of whole requests. Those of a huge batch stay within it.</summary>
-        public ChunkedBuffer Operations { get; } = new();
+        public ChunkedBuffer Operations { get; } = new(leastBytes: 64);
 
         /// <summary>Where they stand in the batch.</summary>
         public List<int> Indexes { get; } = [];
@@ -391,5 +394,30 @@ internal sealed class SpreadBatch
         /// <summary>Sets <see cref="Items"/> from a reply's payload. A shared one needs no copy.</summary>
         public void KeepItems(ReadOnlySpan<byte> items) =>
             Items = items.Length < LargeCopies.MinBytes ? items.ToArray() : SharedArrays.Keep(items).AsMemory();
+
+        /// <summary>The same, in a pooled array unless the payload is large. It is valid until <see cref="ReleaseItems"/>.</summary>
+        public void KeepItems(ReadOnlySpan<byte> items, RequestBuffers buffers)
+        {
+            ReleaseItems(buffers);
+            if (items.Length >= LargeCopies.MinBytes)
+            {
+                KeepItems(items);
+                return;
+            }
+
+            _rented = buffers.Rent(items.Length);
+            items.CopyTo(_rented);
+            Items = _rented.AsMemory(0, items.Length);
+        }
+
+        /// <summary>Returns the pooled array of its items, if there is one.</summary>
+        public void ReleaseItems(RequestBuffers buffers)
+        {
+            if (_rented is not null)
+            {
+                buffers.Return(_rented);
+                (_rented, Items) = (null, default);
+            }
+        }
     }
 }
