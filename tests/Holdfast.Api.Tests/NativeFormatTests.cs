@@ -154,6 +154,12 @@ public class NativeFormatTests
             Convert.ToHexStringLower(output.WrittenSpan));
         Assert.Equal(OperationStatus.Done, Request.TryRead(output.WrittenSpan, out Request read, out _));
         Assert.Equal(5UL, read.Follows);
+
+        var plain = new ArrayBufferWriter<byte>();
+        var forwarded = new ArrayBufferWriter<byte>();
+        (read with { Follows = null }).Write(plain);
+        Request.Forward(plain.WrittenSpan, id: 2, timeoutMs: 8, default, follows: 5, forwarded);
+        Assert.Equal(output.WrittenSpan, forwarded.WrittenSpan);
     }
 
     [Fact]

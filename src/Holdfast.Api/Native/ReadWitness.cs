@@ -31,7 +31,7 @@ public readonly record struct ReadWitness(ReplicaId Follower, Term Term)
         return true;
     }
 
-    /// <summary>As <see cref="Request.Forward"/>, for a read that <see cref="Fits"/>. Adds this witness to it.</summary>
+    /// <summary>As <c>Request.Forward</c>, for a read that <see cref="Fits"/>. Adds this witness to it.</summary>
     public void Forward(ReadOnlySpan<byte> encoded, ulong id, uint timeoutMs, IBufferWriter<byte> output)
     {
         Span<byte> span = Request.CopyWithRoom(encoded, id, timeoutMs, FieldBytes, output);

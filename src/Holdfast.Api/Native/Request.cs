@@ -67,10 +67,10 @@ public ref struct Request
     public bool IsInOrder;
 
     /// <summary>
-    /// Of a forwarded write: the number in the forwarding node's session that the leader must have taken first. Zero stands for the
-    /// preceding number if the write <see cref="IsInOrder"/>, and otherwise for none.
+    /// Of a forwarded write: the number in the forwarding node's session that the leader must have taken first, or zero for none. A write
+    /// that <see cref="IsInOrder"/> and doesn't say follows the preceding number.
     /// </summary>
-    public ulong Follows;
+    public ulong? Follows;
 
     /// <summary>
     /// A token of 1 to <see cref="Limits.MaxTokenBytes"/> bytes that makes a write that is sent again the same write, in place of a session;
@@ -144,12 +144,26 @@ public ref struct Request
     /// <param name="output">Where it is written.</param>
     /// <remarks>Given only the request's header, it writes what goes before the remaining bytes.</remarks>
     public static void Forward(
-        ReadOnlySpan<byte> encoded, ulong id, uint timeoutMs, in SessionNumber session, IBufferWriter<byte> output)
+        ReadOnlySpan<byte> encoded, ulong id, uint timeoutMs, in SessionNumber session, IBufferWriter<byte> output) =>
+        Forward(encoded, id, timeoutMs, session, follows: null, output);
+
+    /// <summary>The same with a value for <see cref="Follows"/>, which is left out if the extension has no room for it.</summary>
+    public static void Forward(
+        ReadOnlySpan<byte> encoded, ulong id, uint timeoutMs, in SessionNumber session, ulong? follows, IBufferWriter<byte> output)
     {
-        Span<byte> span = CopyWithRoom(encoded, id, timeoutMs, session.IsNone ? 0 : RequestExtension.SessionFieldBytes, output);
+        int sessionBytes = session.IsNone ? 0 : RequestExtension.SessionFieldBytes;
+        bool addsFollows = follows is not null
+            && BinaryPrimitives.ReadUInt16LittleEndian(encoded[42..]) <= RequestExtension.MaxBytes - RequestExtension.FollowsFieldBytes;
+        int room = sessionBytes + (addsFollows ? RequestExtension.FollowsFieldBytes : 0);
+        Span<byte> span = CopyWithRoom(encoded, id, timeoutMs, room, output);
         if (!session.IsNone)
         {
             RequestExtension.WriteForwarder(session, span[HeaderBytes..]);
+        }
+
+        if (addsFollows)
+        {
+            RequestExtension.WriteFollows(follows.GetValueOrDefault(), span[(HeaderBytes + sessionBytes)..]);
         }
 
         output.Advance(span.Length);
@@ -250,7 +264,7 @@ public ref struct Request
         request.Messages = default;
         request.Token = default;
         (request.Expiry, request.Session, request.IsInOrder, request.Fingerprint) = (default, default, false, 0);
-        (request.MaxStalenessMs, request.Cut, request.Collections, request.ReplyLimit, request.Follows) = (null, default, null, 0, 0);
+        (request.MaxStalenessMs, request.Cut, request.Collections, request.ReplyLimit, request.Follows) = (null, default, null, 0, null);
         return extensionLength == 0
             || (RequestExtension.TryRead(frame.Slice(HeaderBytes, extensionLength), ref request)
                 && (request.IsInOrder || extensionLength <= RequestExtension.MaxBytes));

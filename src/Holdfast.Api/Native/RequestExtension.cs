@@ -57,6 +57,9 @@ internal static class RequestExtension
     /// <summary>The bytes that a session takes.</summary>
     public const int SessionFieldBytes = FieldHeaderBytes + SessionBytes;
 
+    /// <summary>The bytes that <see cref="Request.Follows"/> takes.</summary>
+    public const int FollowsFieldBytes = FieldHeaderBytes + sizeof(ulong);
+
     /// <summary>The most bytes of fields, so that a node that forwards the request can add its session.</summary>
     public const int MaxBytes = ushort.MaxValue - SessionFieldBytes;
 
@@ -69,7 +72,7 @@ internal static class RequestExtension
         + (request.MaxStalenessMs is null ? 0 : FieldHeaderBytes + sizeof(uint))
         + (request.Collections is null ? 0 : FieldHeaderBytes + CollectionsBytes)
         + (request.ReplyLimit == 0 ? 0 : FieldHeaderBytes + sizeof(uint))
-        + (request.Follows == 0 ? 0 : FieldHeaderBytes + sizeof(ulong));
+        + (request.Follows is null ? 0 : FollowsFieldBytes);
 
     /// <summary>Writes the fields into a span of exactly <see cref="SizeOf"/> bytes.</summary>
     public static void Write(in Request request, Span<byte> output)
@@ -126,11 +129,15 @@ internal static class RequestExtension
             BinaryPrimitives.WriteInt32LittleEndian(Field(ref output, ReplyLimitType, sizeof(uint)), request.ReplyLimit);
         }
 
-        if (request.Follows != 0)
+        if (request.Follows is { } follows)
         {
-            BinaryPrimitives.WriteUInt64LittleEndian(Field(ref output, FollowsType, sizeof(ulong)), request.Follows);
+            WriteFollows(follows, output);
         }
     }
+
+    /// <summary>Writes <see cref="Request.Follows"/> into a span of <see cref="FollowsFieldBytes"/>.</summary>
+    public static void WriteFollows(ulong sequence, Span<byte> output) =>
+        BinaryPrimitives.WriteUInt64LittleEndian(Field(ref output, FollowsType, sizeof(ulong)), sequence);
 
     /// <summary>Writes the session of a forwarding node into a span of <see cref="SessionFieldBytes"/>.</summary>
     public static void WriteForwarder(in SessionNumber session, Span<byte> output) => WriteSession(ref output, ForwarderType, session);
@@ -199,8 +206,8 @@ internal static class RequestExtension
             case ReplyLimitType:
                 return TryReadReplyLimit(field, ref request);
             case FollowsType:
-                request.Follows = field.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(field) : 0;
-                return request.Follows != 0;
+                request.Follows = field.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(field) : null;
+                return request.Follows is not null;
             default:
                 request.Operation = type < FirstSkippableType ? default : request.Operation;
                 return true;

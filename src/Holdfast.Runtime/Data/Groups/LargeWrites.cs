@@ -33,8 +33,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
     public bool NeedsSlices => _writes.Count > 0 && !_isRefused && !replica.Pace.StopsWrites && IsLeading && Next is not null
         && (_recentPieces.Count < MaxUncommittedPieces || _recentPieces.Peek() <= replica.Raft.Commit);
 
-    /// <summary>The size of the commands that it holds for other nodes.</summary>
-    public long ForwardedBytes => _writes.Sum(static write => write.Key.Session.IsForwarder ? write.ExpectedBytes : 0L);
+    /// <summary>The size of the commands that it holds for the sessions of other nodes.</summary>
+    public long ForwardedBytes => _writes.Sum(static write => write.IsInOrder ? write.ExpectedBytes : 0L);
 
     private Write? Next => _writes.Find(static write => write.IsAbandoned || write.NeedsSlices);
 
@@ -54,11 +54,11 @@ internal sealed class LargeWrites(PartitionReplica replica)
         Find(key) is { } write && (write.NeedsSlices || replica.LongWork.Early.MustWaitInPlace(key.Session, key.Id, write.Command));
 
     /// <summary>Starts to prepare the memory for a command of about this size.</summary>
-    public void Add(WriteKey key, int commandBytes, int pieceBytes)
+    public void Add(WriteKey key, int commandBytes, int pieceBytes, bool isInOrder)
     {
         Update();
         _term = replica.Raft.Term;
-        _writes.Add(new Write(key, ++_lastNumber, commandBytes, pieceBytes));
+        _writes.Add(new Write(key, ++_lastNumber, commandBytes, pieceBytes) { IsInOrder = isInOrder });
         replica.LongWork.Scheduler.Add(replica.LongWork);
     }
 
@@ -212,6 +212,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
         public WriteKey Key => key;
 
         public uint Number => number;
+
+        public bool IsInOrder { get; init; }
 
         public PooledBuffer Buffer { get; } = new(leastBytes: 0, keptBytes: 0);
 

@@ -21,8 +21,11 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     /// <summary>How long what came back waits for the answers to the rest before that is sent again too: it may be lost.</summary>
     private const long LocalDrainMicros = 200_000;
 
-    /// <summary>A write with messages gets so many times as long, because only the reply to its first copy counts their receivers.</summary>
-    private const int MessageDrainFactor = 10;
+    /// <summary>How much longer the lane waits for a reply that a retry can't replace, while the target is up.</summary>
+    private const int SlowLeaderFactor = 10;
+
+    /// <summary>The same after the leader has changed. A former leader may have a hung disk, and never reply.</summary>
+    private const int FormerLeaderFactor = 5;
 
     private readonly SortedDictionary<ulong, Forwarded> _returned = [];
     private readonly Dictionary<ulong, Forwarded> _writesAfterReads = [];
@@ -50,7 +53,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     /// <summary>The numbers of the writes.</summary>
     public ForwarderSession Session { get; } = new(random);
 
-    /// <summary>How many requests are in flight that can be sent again.</summary>
+    /// <summary>How many requests are in flight that retries and requests to another leader wait for.</summary>
     public int InFlight { get; private set; }
 
     /// <summary>Where requests are sent, of late.</summary>
@@ -118,43 +121,38 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         return false;
     }
 
-    /// <summary>
-    /// Whether what is in flight is to be sent again, to <paramref name="leader"/>: it went to another node, or was not answered for long while
-    /// something waits for that.
-    /// </summary>
-    public bool IsToBeRecalled(NodeId leader, bool awaitsReceivers, long nowMicros)
+    /// <summary>Whether the lane stops waiting for the requests in flight: they went to another node, or retries have waited too long.</summary>
+    /// <param name="leader">Who leads the partition now.</param>
+    /// <param name="needsReplies">Whether a request in flight could fail or get another result if it were retried.</param>
+    /// <param name="isTargetUp">Whether the target may still reply.</param>
+    /// <param name="nowMicros">The engine's time.</param>
+    public bool IsToBeRecalled(NodeId leader, bool needsReplies, bool isTargetUp, long nowMicros)
     {
         _leaderChangedMicros = InFlight > 0 && leader != Target ? _leaderChangedMicros ?? nowMicros : null;
-
-        // A former leader that handed over is about to reply. Only it can answer a read that a write has followed, and only it knows
-        // how many subscribers got a transaction's messages.
-        bool needsTarget = HasWritesAfterReads || awaitsReceivers;
-        bool hasLeftTarget = leader != Target && (!needsTarget || nowMicros - _leaderChangedMicros >= DrainMicros);
-        long drainMicros = awaitsReceivers ? MessageDrainFactor * DrainMicros : DrainMicros;
+        long drainMicros = DrainMicros * (!needsReplies || !isTargetUp ? 1 : leader == Target ? SlowLeaderFactor : FormerLeaderFactor);
+        bool hasLeftTarget = leader != Target && (!needsReplies || nowMicros - _leaderChangedMicros >= drainMicros);
         return InFlight > 0 && (hasLeftTarget || (_returned.Count > 0 && nowMicros - ReturnedSinceMicros >= drainMicros));
     }
 
     /// <summary>The <see cref="Request.Follows"/> of a request that is being sent.</summary>
-    public ulong NumberToFollow(Forwarded request)
+    public ulong? NumberToFollow(Forwarded request)
     {
         if (request.Kind == ForwardKind.InSession && request.Session == Session.Id)
         {
             // A new leader never sees the writes that its predecessor has answered, so it must not wait for their numbers.
             bool isNext = request.Sequence == _lastSent + 1;
             _lastSent = request.Sequence;
-            ulong previous = isNext ? 0 : Session.OpenBefore(request.Sequence);
-            return previous + 1 == request.Sequence ? 0 : previous;
+            return isNext ? null : Session.OpenBefore(request.Sequence);
+        }
+
+        if (request is not { Kind: ForwardKind.Plain, Line: not null })
+        {
+            return null;
         }
 
         (ulong session, ulong sequence) = request.Predecessor;
-        return request.Kind == ForwardKind.Plain && session == Session.Id && Session.IsOpen(sequence) ? sequence : 0;
+        return session == Session.Id && Session.IsOpen(sequence) ? sequence : 0;
     }
-
-    /// <summary>
-    /// Whether a retry waits for the reply to a later write of its client. If that write is refused too, both can be retried in order.
-    /// </summary>
-    public bool WaitsForLaterWrites(long nowMicros) =>
-        nowMicros - ReturnedSinceMicros < DrainMicros && _returned.Values.Any(static request => request.HasLaterWriteInFlight);
 
     /// <summary>Notes a write in the lane's session that directly follows a read of its client.</summary>
     public void AddWriteAfterRead(Forwarded write) => _writesAfterReads[write.Sequence] = write;
@@ -193,15 +191,23 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         }
 
         forwarded.Turn = _turn;
-        InFlight += forwarded.IsRepeatable ? 1 : 0;
+        forwarded.IsAwaited = forwarded.IsRepeatable || forwarded.Line is not null;
+        InFlight += forwarded.IsAwaited ? 1 : 0;
         _inFlightBytes += WindowBytesOf(forwarded);
     }
 
     /// <summary>A request that is not a poll was answered, or is not waited for any more.</summary>
     public void Leave(Forwarded forwarded)
     {
-        InFlight -= forwarded.IsRepeatable ? 1 : 0;
+        StopAwaiting(forwarded);
         _inFlightBytes -= forwarded.Turn == _turn ? WindowBytesOf(forwarded) : 0;
+    }
+
+    /// <summary>Lets the lane go on without a request's reply, which may still come.</summary>
+    public void StopAwaiting(Forwarded forwarded)
+    {
+        InFlight -= forwarded.IsAwaited ? 1 : 0;
+        forwarded.IsAwaited = false;
     }
 
     /// <summary>What was held back is about to be tried again.</summary>

@@ -53,6 +53,9 @@ internal sealed class Forwarded
     /// <summary>The number of the last write in the node's session that its client had sent before it.</summary>
     public (ulong Session, ulong Sequence) Predecessor { get; set; }
 
+    /// <summary>Whether it counts in <see cref="ForwardLane.InFlight"/>.</summary>
+    public bool IsAwaited { get; set; }
+
     /// <summary>Whether it is a write one of whose attempts may have been applied, or may still be.</summary>
     public bool MayBeApplied { get; set; }
 

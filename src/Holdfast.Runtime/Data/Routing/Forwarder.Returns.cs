@@ -22,8 +22,9 @@ internal sealed partial class Forwarder
         if (leader is { } other)
         {
             RefuseAsidesElsewhere(lane, other);
-            bool awaitsReceivers = lane.InFlight > 0 && (other != lane.Target || lane.ReturnedCount > 0) && HasMessagesInFlight(lane);
-            if (lane.IsToBeRecalled(other, awaitsReceivers, _nowMicros) && (other != lane.Target || IsRepeatDue(lane)))
+            bool needsReplies = lane.InFlight > 0 && (other != lane.Target || lane.ReturnedCount > 0) && NeedsReplies(lane);
+            bool isTargetUp = needsReplies && peers.IsUp(lane.Target);
+            if (lane.IsToBeRecalled(other, needsReplies, isTargetUp, _nowMicros) && (other != lane.Target || IsRepeatDue(lane)))
             {
                 Recall(lane);
             }
@@ -35,7 +36,7 @@ internal sealed partial class Forwarder
             return true;
         }
 
-        if (lane.InFlight > 0 || leader is not { } to || lane.WaitsForLaterWrites(_nowMicros))
+        if (lane.InFlight > 0 || leader is not { } to)
         {
             return false;
         }
@@ -170,8 +171,9 @@ internal sealed partial class Forwarder
         return _nowMicros - lane.ReturnedSinceMicros >= Math.Min(lane.ReturnedSinceMicros - firstSentMicros, maxPauseMicros);
     }
 
-    private bool HasMessagesInFlight(ForwardLane lane) =>
-        _inFlight.Values.Any(sent => sent.Lane == lane && sent.IsWrite && !sent.Request.Decode().Messages.IsEmpty);
+    // A retry can't answer a read that a write has followed, or count the receivers of messages. A plain write can't be retried at all.
+    private bool NeedsReplies(ForwardLane lane) => lane.HasWritesAfterReads || _inFlight.Values.Any(sent =>
+        sent.Lane == lane && sent is { IsAwaited: true, IsWrite: true } && (!sent.IsRepeatable || !sent.Request.Decode().Messages.IsEmpty));
 
     private void Recall(ForwardLane lane)
     {
@@ -179,6 +181,11 @@ internal sealed partial class Forwarder
         foreach (Forwarded forwarded in _taken)
         {
             ReturnUncertain(forwarded);
+        }
+
+        foreach (Forwarded plain in _inFlight.Values.Where(sent => sent.Lane == lane))
+        {
+            lane.StopAwaiting(plain);
         }
     }
 

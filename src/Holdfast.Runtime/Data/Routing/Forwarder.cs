@@ -408,25 +408,23 @@ internal sealed partial class Forwarder(
             MarkAsRetry(request);
         }
 
-        int limit = _limitsReplies ? ReplyLimits.Of(options, request) : 0;
-        ulong follows = forwarded.Lane.NumberToFollow(forwarded);
-        if (limit > 0 || follows > 0)
+        ulong? follows = forwarded.Lane.NumberToFollow(forwarded);
+        if (_limitsReplies && ReplyLimits.Of(options, request) is > 0 and int limit)
         {
             Request write = request.Decode();
-            (write.Id, write.TimeoutMs, write.Follows) = (number, timeoutMs, follows);
-            write.ReplyLimit = ReplyLimits.Lower(limit, write.ReplyLimit);
-            (write.Session, write.IsInOrder) = session.IsNone ? (write.Session, write.IsInOrder) : (session, true);
+            (write.Id, write.TimeoutMs, write.ReplyLimit) = (number, timeoutMs, ReplyLimits.Lower(limit, write.ReplyLimit));
+            (write.Session, write.IsInOrder, write.Follows) = (session.IsNone ? write.Session : session, !session.IsNone, follows);
             write.Write(output);
             return default;
         }
 
         if (mayShare && (request.IsShared || forwarded.IsLargeStep))
         {
-            Request.Forward(request.Bytes[..Request.HeaderBytes], number, timeoutMs, session, output);
+            Request.Forward(request.Bytes[..Request.HeaderBytes], number, timeoutMs, session, follows, output);
             return request.Memory[Request.HeaderBytes..];
         }
 
-        Request.Forward(request.Bytes, number, timeoutMs, session, output);
+        Request.Forward(request.Bytes, number, timeoutMs, session, follows, output);
         return default;
     }
 

@@ -19,11 +19,11 @@ internal struct ForwarderOrder
     {
         if (!write.IsInOrder)
         {
-            return write.Follows == 0 || (_term == term && write.Follows < _next);
+            return write.Follows is null or 0 || (_term == term && write.Follows < _next);
         }
 
         SessionNumber number = write.Session;
-        ulong previous = write.Follows == 0 ? number.Sequence - 1 : write.Follows;
+        ulong previous = write.Follows ?? number.Sequence - 1;
         return previous < number.LowestOpen || (_session == number.Session && _term == term && previous < _next);
     }
 

@@ -24,7 +24,7 @@ internal sealed class ReplyRoom(EngineOptions options, RoutingTable table)
         estimate = _isPaced ? replica.WriteReplies.Estimate(write) : default;
 
         // These would fail instead of waiting, or keep their locks meanwhile. They still count.
-        if (estimate.Bytes == 0 || session.IsOfTransactions || (session.IsForwarder && !write.IsInOrder)
+        if (estimate.Bytes == 0 || session.IsOfTransactions || (session.IsForwarder && write is { IsInOrder: false, Follows: null })
             || CountBytes() <= (session.IsForwarder ? _limitBytes : _limitBytes / 2))
         {
             return true;

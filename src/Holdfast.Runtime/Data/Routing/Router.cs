@@ -483,7 +483,7 @@ internal sealed class Router : IRequestRouter
             return false;
         }
 
-        if ((request.IsInOrder || request.Follows != 0) && !session.IsForwarder)
+        if ((request.IsInOrder || request.Follows is not null) && !session.IsForwarder)
         {
             session.Refuse(_options.Self, request.Id, FaultCode.BadRequest, Outcome.NotApplied,
                 "only cluster nodes can set the in-order flag on a request");

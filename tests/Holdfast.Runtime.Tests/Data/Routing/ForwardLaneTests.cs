@@ -180,33 +180,29 @@ public class ForwardLaneTests
     {
         Forwarded inFlight = New();
         Enter(inFlight, Leader);
-        Assert.False(_lane.IsToBeRecalled(Leader, awaitsReceivers: false, nowMicros: 0));
-        Assert.True(_lane.IsToBeRecalled(Self, awaitsReceivers: false, nowMicros: 0));
+        Assert.False(_lane.IsToBeRecalled(Leader, needsReplies: false, isTargetUp: true, nowMicros: 0));
+        Assert.True(_lane.IsToBeRecalled(Self, needsReplies: false, isTargetUp: true, nowMicros: 0));
 
         Forwarded write = New();
         write.Order = 1;
         _lane.Return(write, atOnce: false, nowMicros: 100);
-        Assert.False(_lane.IsToBeRecalled(Leader, awaitsReceivers: false, nowMicros: 200_099));
-        Assert.True(_lane.IsToBeRecalled(Leader, awaitsReceivers: false, nowMicros: 200_100));
+        Assert.False(_lane.IsToBeRecalled(Leader, needsReplies: false, isTargetUp: true, nowMicros: 200_099));
+        Assert.True(_lane.IsToBeRecalled(Leader, needsReplies: false, isTargetUp: true, nowMicros: 200_100));
     }
 
-    [Fact]
-    public void A_write_with_messages_waits_for_the_reply_of_a_former_leader_before_it_is_resent()
+    [Theory]
+    [InlineData(false, true, 2_000_000)]
+    [InlineData(true, true, 1_000_000)]
+    [InlineData(true, false, 200_000)]
+    public void A_reply_that_no_retry_can_replace_is_awaited_while_its_node_is_up(bool hasLeaderChanged, bool isTargetUp, long micros)
     {
-        Enter(New(), Leader);
-
-        Assert.False(_lane.IsToBeRecalled(Self, awaitsReceivers: true, nowMicros: 0));
-        Assert.True(_lane.IsToBeRecalled(Self, awaitsReceivers: true, nowMicros: 200_000));
-    }
-
-    [Fact]
-    public void A_write_with_messages_is_not_resent_to_a_leader_that_is_only_slow()
-    {
+        NodeId leader = hasLeaderChanged ? Self : Leader;
         Enter(New(), Leader);
         _lane.Return(New(), atOnce: false, nowMicros: 0);
 
-        Assert.False(_lane.IsToBeRecalled(Leader, awaitsReceivers: true, nowMicros: 1_999_999));
-        Assert.True(_lane.IsToBeRecalled(Leader, awaitsReceivers: true, nowMicros: 2_000_000));
+        Assert.False(_lane.IsToBeRecalled(leader, needsReplies: true, isTargetUp, nowMicros: 0));
+        Assert.False(_lane.IsToBeRecalled(leader, needsReplies: true, isTargetUp, micros - 1));
+        Assert.True(_lane.IsToBeRecalled(leader, needsReplies: true, isTargetUp, micros));
     }
 
     [Fact]
@@ -214,10 +210,12 @@ public class ForwardLaneTests
     {
         Begin();
         Forwarded[] writes = [Sent(), Sent(), Sent(), Sent()];
-        Assert.All(writes, write => Assert.Equal(0UL, _lane.NumberToFollow(write)));
+        Array.ForEach(writes, write => _lane.NumberToFollow(write));
         Judge(writes[1], FaultCode.None);
 
-        Assert.Equal([0UL, writes[0].Sequence, 0UL], new[] { writes[0], writes[2], writes[3] }.Select(_lane.NumberToFollow).ToArray());
+        Assert.Equal(0UL, _lane.NumberToFollow(writes[0]));
+        Assert.Equal(writes[0].Sequence, _lane.NumberToFollow(writes[2]));
+        Assert.Null(_lane.NumberToFollow(writes[3]));
     }
 
     private void Begin()

@@ -80,7 +80,7 @@ public class ForwarderOrderTests
 
     private static Request InOrder(SessionNumber number) => new() { Session = number, IsInOrder = true };
 
-    private bool Takes(ulong sequence, ulong lowestOpen, Term term, ulong follows = 0)
+    private bool Takes(ulong sequence, ulong lowestOpen, Term term, ulong? follows = null)
     {
         var number = new SessionNumber(7, sequence, lowestOpen);
         if (!_order.IsTurnOf(InOrder(number) with { Follows = follows }, term))

@@ -225,6 +225,24 @@ public sealed class PipelineOrderTests : IDisposable
     }
 
     [Fact]
+    public void A_write_with_a_token_that_waits_at_a_former_leader_is_not_abandoned_for_the_next_request()
+    {
+        (TestNode former, TestNode next, TestProxy proxy) = (_cluster[Leader], _cluster[Follower], StartProxy());
+        (IRequestSession session, IRequestSession other) = (Open(proxy), proxy.Engine.Open(_sink));
+        session.Submit(Fakes.Requests.Encode(
+            new Request { Id = ++_id, Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(Key), Value = "1"u8, Token = "token"u8 }));
+        Assert.True(former.Engine.TryTransfer(ReplicaOf(former), ReplicaOf(next).Raft.Id));
+
+        // The refusal of another client's write names the successor.
+        Put(other, OtherKey, "theirs");
+        _cluster.Step();
+        ulong read = Get(session, Key);
+
+        UntilAnswered();
+        Assert.Equal("1", _sink.Find(read)!.Payload);
+    }
+
+    [Fact]
     public void A_refused_read_is_retried_when_the_refusal_of_the_write_behind_it_arrives_later()
     {
         (TestNode former, TestNode next) = (_cluster[Leader], _cluster[Follower]);

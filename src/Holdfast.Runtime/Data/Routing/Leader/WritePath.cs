@@ -147,7 +147,7 @@ internal sealed class WritePath(
             return null;
         }
 
-        return mayWait && (!session.IsForwarder || write.Request.IsInOrder)
+        return mayWait && (!session.IsForwarder || write.Request.IsInOrder || MustWaitHere(write))
             ? Defer(write)
             : Refuse(write, refusal.Code, refusal.Detail, refusal.RetryAfterMs);
     }
@@ -205,7 +205,7 @@ internal sealed class WritePath(
         // A retry would propose all pieces again, which may be what has used up the room.
         ProposeResult.TooMuchUncommitted when proposer.HasPieces(write) => WaitForRoom(write),
 
-        // A forwarded step's coordinator retries it. Older nodes don't say whose write it is, so a later one could overtake a retry.
+        // A step's coordinator retries it. For any other write, its client's later requests could overtake a retry.
         ProposeResult.TooMuchUncommitted when write.Session.IsForwarder && !write.Request.IsInOrder && !MustWaitHere(write) =>
             Refuse(write, FaultCode.Overloaded, "the partition has too many writes in flight; retry later", 50),
         _ => Defer(write),
@@ -278,11 +278,12 @@ internal sealed class WritePath(
     }
 
     /// <summary>
-    /// A forwarded write with its client's own token or session has no number, so the client's later writes could overtake a retry.
+    /// A forwarded write without a number waits here, or its client's later writes could overtake a retry. If an older node hasn't said
+    /// what the write follows, waiting could let it overtake an earlier write instead.
     /// This node's deferred requests may be waiting for the keys of a step's transaction, or for the room that pieces take.
     /// </summary>
     private bool MustWaitHere(in LeaderRequest write) => write.Session.IsForwarder
-        ? !write.Request.IsInOrder && ClientKey.Of(write.Session, write.Request) is not null
+        ? write.Request is { IsInOrder: false, Follows: not null }
         : write.Request.Operation.Row().IsStep || proposer.HasPieces(write);
 
     private Disposition Defer(in LeaderRequest write)

@@ -73,7 +73,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
 
     /// <summary>
     /// Whether a forwarded write must wait at its sender, because this engine holds too many large writes. The senders' budgets don't
-    /// bound their sum. Local writes have this node's budget, and would starve forwarded ones if they counted here.
+    /// bound their sum. Writes that never wait for this room don't count, or a stream of them would starve the others.
     /// </summary>
     public bool LacksRoomForPieces(in LeaderRequest write) =>
         write.Request.IsInOrder && !HasPieces(write)
@@ -92,7 +92,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         LargeWrites large = replica.LongWork.Large;
         if (!large.Has(write.Key))
         {
-            large.Add(write.Key, write.Encoded.Length + CommandSlackBytes, setup.Options.PieceBytes);
+            large.Add(write.Key, write.Encoded.Length + CommandSlackBytes, setup.Options.PieceBytes, write.Request.IsInOrder);
         }
         else if (large.BufferToFill(write.Key) is { } buffer)
         {
