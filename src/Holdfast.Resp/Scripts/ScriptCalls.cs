@@ -4,6 +4,7 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Lua;
 using Holdfast.Primitives;
+using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Scripts;
@@ -62,6 +63,9 @@ internal sealed class ScriptCalls : IRespOutput
         (_gate.Copies, _gate.Messages, _gate.Misses, _gate.Seed) = (copies, run.Messages, run.Report?.Misses, run.Seed);
         _session.Client.Database = run.Database;
     }
+
+    /// <inheritdoc cref="SessionAccess.FindDenial"/>
+    public string? FindDenial(CommandSpec spec, in RespCommand command) => _session!.Access.FindDenial(spec, command);
 
     /// <summary>Runs a command and returns its reply. An error is a table with the field <c>err</c>.</summary>
     /// <exception cref="ScriptLimitException">The command exceeded a limit, or used up the budget.</exception>

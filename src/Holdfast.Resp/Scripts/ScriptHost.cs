@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Lua;
@@ -189,7 +190,6 @@ internal sealed class ScriptHost
         _run.Report?.AddTraffic(_command.Command.Bytes + _calls.ReplyBytes);
         if (reply["err"u8] is { Type: LuaType.String } error)
         {
-            _run.WasDenied |= error.Bytes.StartsWith("NOPERM"u8);
             Fail(call, error.Bytes, raises);
             return;
         }
@@ -247,10 +247,17 @@ internal sealed class ScriptHost
         return spec is null ? "ERR Unknown Redis command called from script"u8
             : !spec.TakesCount(command.Count) ? "ERR Wrong number of args calling Redis command from script"u8
             : (spec.Traits & CommandTraits.NoScript) != CommandTraits.None ? "ERR This Redis command is not allowed from script"u8
+            : _calls.FindDenial(spec, command) is { } denial ? Deny(denial)
             : spec.IsWrite && _run!.IsReadOnly ? "ERR Write commands are not allowed from read-only scripts."u8
             : spec is { OverPartitions: true, Keys.First: 0, Name: not ("keys" or "scan") }
                 ? "ERR scripts can't use commands that operate on all keys"u8
             : default;
+    }
+
+    private byte[] Deny(string reason)
+    {
+        _run!.WasDenied = true;
+        return Encoding.UTF8.GetBytes($"ERR ACL failure in script: {reason}");
     }
 
     private static void Fail(LuaCall call, ReadOnlySpan<byte> error, bool raises)
@@ -304,6 +311,9 @@ internal sealed class ScriptHost
             throw ScriptErrors.Of(call, "Invalid command passed to redis.acl_check_cmd()");
         }
 
-        call.Push(_run!.Login.IsUnchecked || (CommandRights.Of(_run.Login.User)[spec.Number] && CommandRights.FindForbiddenKey(_run.Login.User, spec, _command.Command) is null));
+        User user = _run!.Login.User;
+        call.Push(_run.Login.IsUnchecked || (CommandRights.Of(user)[spec.Number]
+            && CommandRights.FindForbiddenKey(user, spec, _command.Command) is null
+            && CommandRights.FindForbiddenChannel(user, spec, _command.Command) is null));
     }
 }

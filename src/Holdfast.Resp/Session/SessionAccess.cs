@@ -140,6 +140,12 @@ internal sealed class SessionAccess
         return Login.IsUnchecked || (spec.Traits & CommandTraits.NoAuth) != CommandTraits.None || CheckPermissions(spec, command);
     }
 
+    /// <summary>Logs and describes a permission that a command lacks. <see cref="Authorize"/> reports all other problems.</summary>
+    public string? FindDenial(CommandSpec spec, in RespCommand command) =>
+        (IsCurrent || TryRefresh()) && Login is { IsUnchecked: false, IsNobody: false, IsProvisional: false }
+            ? FindMissingPermission(spec, command)
+            : null;
+
     // A call must not block: its caller could leave unnoticed, and the element that it then gets would be lost.
     private static bool IsAllowedInCall(CommandSpec spec, bool inTransaction) =>
         !ConnectionOnlyCommands.Contains(spec.FullName) && (inTransaction || spec is not { MayBlock: true, Keys.StreamsFrom: 0 });
@@ -198,26 +204,36 @@ internal sealed class SessionAccess
             return Deny(FaultText.Starting);
         }
 
+        if (FindMissingPermission(spec, command) is { } missing)
+        {
+            return Deny($"NOPERM {missing}");
+        }
+
+        // A script's traffic is counted from its report, at the caller's node.
+        return _context.Server.Gate is CopiesGate || FindExceededLimit(command) is not { } limit || Deny($"TRYAGAIN not-applied: {limit}");
+    }
+
+    private string? FindMissingPermission(CommandSpec spec, in RespCommand command)
+    {
         if (!_allowedCommands[spec.Number])
         {
             _control.Refused(Login, "command", spec.FullName);
-            return Deny($"NOPERM User {Login.User.Name} has no permissions to run the '{spec.FullName}' command");
+            return $"User {Login.User.Name} has no permissions to run the '{spec.FullName}' command";
         }
 
         if (CommandRights.FindForbiddenKey(Login.User, spec, command) is { } key)
         {
             _control.Refused(Login, "key", key);
-            return Deny("NOPERM No permissions to access a key");
+            return "No permissions to access a key";
         }
 
         if (CommandRights.FindForbiddenChannel(Login.User, spec, command) is { } channel)
         {
             _control.Refused(Login, "channel", channel);
-            return Deny("NOPERM this user has no permissions to access one of the channels used as arguments");
+            return "No permissions to access a channel";
         }
 
-        // A script's traffic is counted from its report, at the caller's node.
-        return _context.Server.Gate is CopiesGate || FindExceededLimit(command) is not { } limit || Deny($"TRYAGAIN not-applied: {limit}");
+        return null;
     }
 
     // A call was counted as one request when its caller was authenticated, so its first command only adds bytes.

@@ -4,7 +4,7 @@ namespace Holdfast.Resp.Tests.Access;
 
 public sealed class ChannelRightTests
 {
-    private const string Refused = "-NOPERM this user has no permissions to access one of the channels used as arguments\r\n";
+    private const string Refused = "-NOPERM No permissions to access a channel\r\n";
 
     private readonly FakeUsers _users = new();
     private readonly FakeNode _node;

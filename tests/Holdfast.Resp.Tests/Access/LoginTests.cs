@@ -86,6 +86,21 @@ public sealed class LoginTests : IDisposable
         Assert.StartsWith("-NOPERM", _client.Call("set", "written/a", "2", "ifeq", "1"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("EVAL", "'get', 'other'", "No permissions to access a key")]
+    [InlineData("EVAL", "'publish', 'other', 'm'", "No permissions to access a channel")]
+    [InlineData("EVAL", "'set', 'app/a', 'v'", "User ada has no permissions to run the 'set' command")]
+    [InlineData("EVAL_RO", "'set', 'app/a', 'v'", "User ada has no permissions to run the 'set' command")]
+    public void A_call_that_a_script_may_not_make_is_an_acl_failure(string eval, string call, string reason)
+    {
+        LogIn("on ~app/* resetchannels &app/* +@all -set");
+        string error = $"-ERR ACL failure in script: {reason}";
+
+        Assert.StartsWith($"{error} script: ", _client.Call(eval, $"return redis.call({call})", "0"), StringComparison.Ordinal);
+        Assert.Equal($"{error}\r\n", _client.Call(eval, $"return redis.pcall({call})", "0"));
+        Assert.Equal("$-1\r\n", _client.Call(eval, $"return redis.acl_check_cmd({call})", "0"));
+    }
+
     [Fact]
     public void A_change_of_a_user_reaches_its_open_connections()
     {
