@@ -16,6 +16,11 @@ internal static class LibraryCommands
 
     public static void Load(RespSession session, in RespCommand command)
     {
+        if (RefusesAtMemoryLimit(session))
+        {
+            return;
+        }
+
         for (int i = 2; i < command.Count - 1; i++)
         {
             if (!Ascii.EqualsIgnoreCase(command[i], "replace"u8))
@@ -57,6 +62,11 @@ internal static class LibraryCommands
 
     public static void Restore(RespSession session, in RespCommand command)
     {
+        if (RefusesAtMemoryLimit(session))
+        {
+            return;
+        }
+
         if (command.Count > 4)
         {
             RefuseForm(session, command);
@@ -178,6 +188,28 @@ internal static class LibraryCommands
             writer.Bulk("library_code"u8);
             writer.Bulk(library.Text.Span);
         }
+    }
+
+    // A transaction is checked when it queues the command, because the command can't fail it after the commit.
+    private static bool RefusesAtMemoryLimit(RespSession session)
+    {
+        bool refuses = !session.IsAfterCommit && IsMemoryFull(session.Server);
+        if (refuses)
+        {
+            session.RefuseOverLimit(FaultCode.MemoryFull.Row().RedisText!);
+        }
+
+        return refuses;
+    }
+
+    // Every node stores the libraries. The cluster view can be a second old, so this node is measured now if it evicts nothing.
+    private static bool IsMemoryFull(RespServer server)
+    {
+        ClusterView view = server.Cluster.Current;
+        IMemoryControl? own = server.Identity.Memory is { MemorySettings.Policy: EvictionPolicy.NoEviction } memory ? memory : null;
+        return (own is { MemorySettings.MaxBytes: > 0 } && own.UsedMemoryBytes >= own.MemorySettings.MaxBytes)
+            || view.Nodes.Any(node => (own is null || node.Id != view.Self)
+                && node is { State: not NodeState.Down, MaxMemoryBytes: > 0, MakesRoom: false } && node.MemoryBytes >= node.MaxMemoryBytes);
     }
 
     private static void Change(RespSession session, Func<FunctionStore, LibraryChange> plan, Func<LibraryChange, string>? name = null)

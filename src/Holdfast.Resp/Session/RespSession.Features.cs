@@ -48,6 +48,9 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     /// <inheritdoc cref="TransactionExecutor.HasCommittedWrites"/>
     internal bool FollowsCommit => _transactions is { HasCommittedWrites: true };
 
+    /// <inheritdoc cref="TransactionExecutor.IsAfterCommit"/>
+    internal bool IsAfterCommit => _transactions is { IsAfterCommit: true };
+
     /// <summary>Starts the connection's scripts.</summary>
     internal ScriptLauncher Scripts => _scripts ??= new(Context, Replies, _requests, Router, this);
 

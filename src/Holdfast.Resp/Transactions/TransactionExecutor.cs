@@ -47,6 +47,9 @@ internal sealed class TransactionExecutor(
     /// </summary>
     public bool HasCommittedWrites => _incomplete is { IsWrite: true };
 
+    /// <summary>Whether the running command is one that its transaction runs after the commit.</summary>
+    public bool IsAfterCommit => _incomplete is not null;
+
     // Without a queued SELECT, later commands run before EXEC's reply arrives, and one of them may select another database.
     private int? DatabaseToRestore => _hasSelect ? context.Client.Database : null;
 

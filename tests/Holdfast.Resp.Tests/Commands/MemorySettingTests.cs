@@ -74,6 +74,27 @@ public sealed class MemorySettingTests
         Assert.EndsWith(":1\r\n", other.Call(subscribe, second), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_library_is_refused_at_the_limit_unless_it_was_queued_before()
+    {
+        const string Refusal = "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
+        const string Library = "#!lua name=l\nredis.register_function('f', function() return 1 end)";
+        using FakeConnection client = new FakeNode(memory: _memory).Connect();
+        client.Call("MULTI");
+        client.Call("FUNCTION", "LOAD", Library);
+        _memory.MemorySettings = _memory.MemorySettings with { MaxBytes = 1 };
+        Assert.Equal("*1\r\n$1\r\nl\r\n", client.Call("EXEC"));
+
+        Assert.Equal(Refusal, client.Call("FUNCTION", "LOAD", "REPLACE", Library));
+        Assert.Equal(Refusal, client.Call("FUNCTION", "RESTORE", "payload"));
+        client.Call("MULTI");
+        Assert.Equal(Refusal, client.Call("FUNCTION", "LOAD", "REPLACE", Library));
+        Assert.StartsWith("-EXECABORT", client.Call("EXEC"), StringComparison.Ordinal);
+
+        _memory.MemorySettings = _memory.MemorySettings with { Policy = EvictionPolicy.AllKeysLru };
+        Assert.Equal("$1\r\nl\r\n", client.Call("FUNCTION", "LOAD", "REPLACE", Library));
+    }
+
     [Theory]
     [InlineData(true, 0)]
     [InlineData(false, 5)]

@@ -86,5 +86,18 @@ public sealed class FullMemoryTests : IDisposable
         Assert.Equal("OK", _redis.Eval("return redis.call('SET', '{a}job', #redis.call('RPOP', '{a}list'))"));
     }
 
+    [Fact]
+    public void Libraries_can_be_deleted_but_not_loaded()
+    {
+        AssertRefused(_redis.Call("FUNCTION LOAD REPLACE", Library));
+        Assert.Equal(40, _redis.Call("SCRIPT LOAD return(1)").Length);
+        Assert.Equal(["OK", "OK"], _redis.Pipeline("FUNCTION DELETE queue", "FUNCTION FLUSH"));
+
+        _redis.Call("DEL filler");
+        _redis.Settle();
+        _redis.Settle();
+        Assert.Equal("queue", _redis.Call("FUNCTION LOAD", Library));
+    }
+
     private static void AssertRefused(string reply) => Assert.StartsWith("OOM ", reply, StringComparison.Ordinal);
 }
