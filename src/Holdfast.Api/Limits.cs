@@ -17,7 +17,7 @@ public static class Limits
     /// <summary>The longest value in bytes, unless the operator sets a lower limit.</summary>
     public const int DefaultMaxValueBytes = 64 * 1024 * 1024;
 
-    /// <summary>The longest value below <see cref="FeatureLevels.Pieces"/>, and the longest published message.</summary>
+    /// <summary>The longest value below <see cref="FeatureLevels.Pieces"/>.</summary>
     public const int MaxSmallValueBytes = 16 * 1024 * 1024;
 
     /// <summary>The longest idempotency key, in bytes.</summary>

@@ -79,7 +79,10 @@ internal sealed class PeerConnection(PeerDialer dialer, PeerHandle peer, PeerAdd
             return false;
         }
 
-        if (pending > 0 && pending > dialer.Options.MaxQueuedBytes(lane) - PeerFraming.LengthBytes - frame.Length)
+        // A large pub/sub message is never sent again, so a few waiting bytes must not keep it out.
+        long maxBytes = dialer.Options.MaxQueuedBytes(lane);
+        long neededBytes = lane == TransportLane.Bulk ? Math.Min(frame.Length, maxBytes / 2) : frame.Length;
+        if (pending > 0 && pending > maxBytes - PeerFraming.LengthBytes - neededBytes)
         {
             return false;
         }

@@ -46,7 +46,7 @@ internal static class PubSubCommands
         new() { Operation = Operation.Publish, Argument = (long)kind, Key = command[1], Value = command[2] };
 
     /// <summary>In a transaction, a message is published after the commit. So its limits are checked when it is queued.</summary>
-    public static void CheckQueued(RespSession session, in RespCommand command) => _ = IsPublishable(session, command);
+    public static void CheckQueued(RespSession session, in RespCommand command) => _ = AreNames(session, command, from: 1, last: 1);
 
     /// <summary>PUBSUB CHANNELS [pattern].</summary>
     public static void Channels(RespSession session, in RespCommand command) => List(session, command, ChannelKind.Channel);
@@ -141,7 +141,7 @@ internal static class PubSubCommands
 
     private static void Say(RespSession session, in RespCommand command, ChannelKind kind)
     {
-        if (IsPublishable(session, command))
+        if (AreNames(session, command, from: 1, last: 1))
         {
             session.Ask(ReplyShape.Number, RequestFor(command, kind));
         }
@@ -173,18 +173,6 @@ internal static class PubSubCommands
         }
 
         new ListenersReply(ListenersShape.Counts, names) { Number = session.NextNumber }.Ask(session, kind, default);
-    }
-
-    /// <summary>Whether the channel and the message are within their limits; replies with an error otherwise.</summary>
-    private static bool IsPublishable(RespSession session, in RespCommand command)
-    {
-        if (command[2].Length > Limits.MaxSmallValueBytes)
-        {
-            session.RefuseOverLimit($"ERR a message must have at most {Limits.MaxSmallValueBytes >> 20} MiB");
-            return false;
-        }
-
-        return AreNames(session, command, from: 1, last: 1);
     }
 
     /// <summary>Whether arguments can be names of channels; answers with an error otherwise.</summary>

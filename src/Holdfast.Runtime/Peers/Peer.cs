@@ -131,12 +131,14 @@ internal sealed class Peer
     /// <summary>Whether a large request may be added to what waits to be sent. Where there is no connection, it is known at once that it wasn't.</summary>
     public bool HasRoomForRequests => QueuedBytes < Math.Min(RequestsBytes, _transport.PeerBytes);
 
+    private long MaxQueuedMessageBytes => Math.Min(MessagesBytes, _transport.PeerBytes);
+
     /// <summary>Whether a message of so many bytes may be added to what waits to be sent, or else is lost; null where there is no connection.</summary>
+    /// <remarks>A large message needs only half of the queue, or else a few waiting bytes would make it get lost.</remarks>
     public bool? HasRoomForMessage(int bytes) => _transport.Unsent(Handle, TransportLane.Bulk) switch
     {
         long.MaxValue => null,
-        0 => true,
-        long unsent => unsent + bytes <= Math.Min(MessagesBytes, _transport.PeerBytes),
+        long unsent => unsent + Math.Min(bytes, MaxQueuedMessageBytes / 2) <= MaxQueuedMessageBytes,
     };
 
     /// <summary>Queues a consensus message on the lane that its kind belongs to.</summary>

@@ -121,6 +121,21 @@ public sealed class PeerTransportTests
     }
 
     [Fact]
+    public void A_bulk_frame_above_the_size_of_the_queue_is_accepted_while_little_waits()
+    {
+        using var deaf = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        deaf.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        deaf.Listen();
+        using var here = new PeerEnd();
+        PeerHandle peer = here.Open($"127.0.0.1:{((IPEndPoint)deaf.LocalEndPoint!).Port}");
+        here.WaitUntilUp(peer);
+
+        Assert.True(here.Send(peer, TransportLane.Bulk, Frame(7 << 20)));
+        Assert.True(here.Send(peer, TransportLane.Bulk, Frame(PeerTransportOptions.MaxFrameBytes)));
+        Assert.False(here.Send(peer, TransportLane.Bulk, Frame(17 << 20)));
+    }
+
+    [Fact]
     public void Requests_and_replies_are_never_dropped_for_being_many_and_their_sender_sees_how_much_waits()
     {
         using var there = new PeerEnd();

@@ -35,18 +35,18 @@ public sealed class ListeningTests
     }
 
     [Fact]
-    public void A_message_that_is_too_long_fails_its_transaction_or_script()
+    public void A_channel_name_that_is_too_long_fails_its_transaction_or_script()
     {
-        const string Refusal = "a message must have at most 16 MiB";
-        const string Script = "redis.call('set', 'k', 'v') redis.call('publish', 'x', ARGV[1])";
+        const string Refusal = "a channel name must have at most 16384 bytes";
+        const string Script = "redis.call('set', 'k', 'v') redis.call('publish', ARGV[1], 'm')";
         FakeNode node = new(4, new NewestCluster());
         using FakeConnection client = node.Connect();
-        string message = new('m', Limits.MaxSmallValueBytes + 1);
+        string channel = new('x', Limits.MaxChannelBytes + 1);
         client.Send("MULTI\r\nSET k v\r\n");
 
-        Assert.Equal($"-ERR {Refusal}\r\n", client.Call("PUBLISH", "x", message));
+        Assert.Equal($"-ERR {Refusal}\r\n", client.Call("PUBLISH", channel, "m"));
         Assert.StartsWith("-EXECABORT ", client.Call("EXEC"), StringComparison.Ordinal);
-        Assert.Contains(Refusal, client.Call("EVAL", Script, "0", message), StringComparison.Ordinal);
+        Assert.Contains(Refusal, client.Call("EVAL", Script, "0", channel), StringComparison.Ordinal);
         Assert.Equal(":0\r\n", client.Call("EXISTS", "k"));
     }
 

@@ -158,7 +158,7 @@ internal sealed class MessageHub(
         : request.Argument is < 0 or > (long)ChannelKind.Shard || (request.Operation == Operation.Publish && request.Argument == (long)ChannelKind.Pattern)
             ? "unknown channel type"
         : request.Key.Length > Limits.MaxChannelBytes ? $"a channel name must have at most {Limits.MaxChannelBytes} bytes"
-        : request.Value.Length > Limits.MaxSmallValueBytes ? "a message must have at most 16 MiB"
+        : request.Value.Length > Limits.DefaultMaxValueBytes ? "a message must have at most 64 MiB"
         : request.Operation == Operation.Subscribe && !session.TakesMessages ? "this connection can't receive pub/sub messages"
         : null;
 
@@ -236,12 +236,15 @@ internal sealed class MessageHub(
         request.Id = except is null ? number.Sequence : ++_last;
         request.Session = number;
         long dueMicros = clock.Micros + clock.Timing.Extend(patienceMicros, roundTrips: 1);
+
+        // A message that is too large for a frame also exceeds the backlog of any subscriber.
+        bool fits = !FrameBuilder.NeedsPieces(request.EncodedBytes);
         foreach (IReadOnlyList<Peer> some in others)
         {
             foreach (Peer peer in some)
             {
                 bool understands = request.Operation == Operation.Broadcast ? peer.TakesBroadcasts : peer.TakesMessages;
-                bool? hasRoom = peer == except || !understands ? null : peer.HasRoomForMessage(request.EncodedBytes);
+                bool? hasRoom = peer == except || !understands ? null : fits ? peer.HasRoomForMessage(request.EncodedBytes) : false;
                 if (hasRoom == true)
                 {
                     request.Write(peer.Messages.BeginItem(request.EncodedBytes));

@@ -30,6 +30,17 @@ public sealed class ChannelTests : IDisposable
         Assert.Equal(0, Publish(_cluster[2].Engine, "weather", "rain"));
     }
 
+    [Theory]
+    [InlineData(17, 1)]
+    [InlineData(32, 0)]
+    public void A_large_message_is_published_and_reaches_other_nodes_if_it_fits_into_a_frame(int mebibytes, int receivers)
+    {
+        var listener = new ListeningSink(_cluster[1].Engine, "news");
+
+        Assert.Equal(receivers, Publish(_cluster[0].Engine, "news", new string('m', mebibytes << 20)));
+        Assert.Equal(receivers, listener.Heard.Count);
+    }
+
     [Fact]
     public void Proxies_hear_and_are_heard_by_all_other_proxies_too()
     {
