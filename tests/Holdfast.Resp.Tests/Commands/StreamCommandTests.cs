@@ -1,4 +1,6 @@
 using System.Text;
+using Holdfast.Api;
+using Holdfast.Resp.Commands;
 using Holdfast.Resp.Tests.Conformance;
 using Holdfast.Resp.Tests.Fakes;
 
@@ -20,6 +22,22 @@ public sealed class StreamCommandTests : IDisposable
     {
         _client.Dispose();
         _other.Dispose();
+    }
+
+    /// <summary>Logs hold these bytes: never change the expectations.</summary>
+    [Theory]
+    [InlineData(null, "05 05 04030201")]
+    [InlineData(9L, "0D 05 0900000000000000 04030201")]
+    public void The_bytes_of_a_delivery_with_a_byte_limit_are_frozen(long? minIdleMs, string options)
+    {
+        var query = new StreamQuery([[.. "s"u8]], [[.. ">"u8]], [.. "g"u8], [.. "c"u8], Count: 7, StreamReadOptions.NoAck)
+        {
+            MinIdleMs = minIdleMs,
+        };
+
+        Assert.Equal(
+            $"D300 0000 0100 06000000 0173 0167 0163 0137 {options} 013E".Replace(" ", "", StringComparison.Ordinal),
+            Convert.ToHexString(query.Within(replyLimit: 2 * 0x01020304, streams: 1).Read(0).ToRequest().Value));
     }
 
     [Fact]
