@@ -15,6 +15,9 @@ public static class FeatureLevels
     /// <summary>The first level at which SORT, LCS, XREADGROUP and XAUTOCLAIM have their higher limits.</summary>
     public const uint LargerCalls = 18;
 
+    /// <summary>The first level at which a logged TOUCH or STRLEN is a use, and a reply for an absent key shows the policy.</summary>
+    public const uint Touches = 18;
+
     /// <summary>The first level at which the flush of one database locks only that database.</summary>
     public const uint DatabaseLocks = 18;
 

@@ -9,7 +9,8 @@ public ref partial struct Command
     public static Command Get(Slot slot, ReadOnlySpan<byte> key) => new() { Kind = CommandKind.Get, Slot = slot, Key = key };
 
     /// <summary>Gives the length of a key's value, so also whether there is one.</summary>
-    public static Command Measure(Slot slot, ReadOnlySpan<byte> key) => new() { Kind = CommandKind.Measure, Slot = slot, Key = key };
+    public static Command Measure(Slot slot, ReadOnlySpan<byte> key, CommandFlags flags = CommandFlags.None) =>
+        new() { Kind = CommandKind.Measure, Slot = slot, Key = key, Flags = flags };
 
     /// <summary>Fails the batch when a condition is not met: by the key as the operations before left it.</summary>
     public static Command Check(Slot slot, ReadOnlySpan<byte> key, Condition condition, CommandFlags flags = CommandFlags.None) =>

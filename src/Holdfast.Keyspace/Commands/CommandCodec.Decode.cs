@@ -380,6 +380,7 @@ public static partial class CommandCodec
         CommandKind.Put => CommandFlags.ReturnOldValue | CommandFlags.Transient | ExpiryFlags,
         CommandKind.Delete => CommandFlags.ReturnOldValue | CommandFlags.Transient,
         CommandKind.Check => CommandFlags.NoUse,
+        CommandKind.Measure => CommandFlags.Use,
         CommandKind.Clear => CommandFlags.RevisionPerKey,
         CommandKind.Copy or CommandKind.Rename => CommandFlags.IfDestinationAbsent,
         CommandKind.Expire => CommandFlags.ReturnOldValue | CommandFlags.HasDeadline | CommandFlags.HasTimeToLive,

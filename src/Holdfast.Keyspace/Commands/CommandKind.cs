@@ -130,6 +130,9 @@ public enum CommandFlags : ushort
     /// <summary>A check doesn't count as a use of its key.</summary>
     NoUse = Transient,
 
+    /// <summary>A measure counts as a use of its key.</summary>
+    Use = Transient,
+
     /// <summary>A block with the leader's time goes before the fields: <see cref="Command.StampMs"/>.</summary>
     HasStamp = 1 << 8,
 

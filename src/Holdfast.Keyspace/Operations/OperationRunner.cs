@@ -37,8 +37,7 @@ internal sealed class OperationRunner(
         }
 
         KeyTarget target = store.LocateVisible(command.Slot, command.Key);
-        if (command.Kind is not (CommandKind.Measure or CommandKind.Call)
-            && !(command.Kind == CommandKind.Check && (command.Flags & CommandFlags.NoUse) != CommandFlags.None))
+        if (IsUse(command))
         {
             // A check counts too: it is all that the leader sees of a key that a script has read at another replica.
             uses.Note(target.Stored);
@@ -82,6 +81,15 @@ internal sealed class OperationRunner(
             store.History.Causes.AddListedAlone(_clock.NextRevision(), store.FeatureLevel, _clock.TimeMs);
         }
     }
+
+    // A call notes the uses of its keys itself.
+    private static bool IsUse(in Command command) => command.Kind switch
+    {
+        CommandKind.Call => false,
+        CommandKind.Measure => (command.Flags & CommandFlags.Use) != CommandFlags.None,
+        CommandKind.Check => (command.Flags & CommandFlags.NoUse) == CommandFlags.None,
+        _ => true,
+    };
 
     private static bool NeedsString(in Command command) =>
         command.ReturnsOldValue || command.Kind is CommandKind.Append or CommandKind.Increment;

@@ -42,13 +42,14 @@ internal static class MultiKeyCommands
 
     private static void Run(RespSession session, in RespCommand command, Function function, Operation ofEachKey)
     {
+        UseMeasure use = function == Function.Touch ? UseMeasure.Touch : UseMeasure.None;
         if (session.QueuingInto is { } transaction)
         {
-            transaction.Take(function == Function.MGet ? ReplyForm.Values : ReplyForm.Count, ofEachKey, command);
+            transaction.Take(function == Function.MGet ? ReplyForm.Values : ReplyForm.Count, ofEachKey, command, use);
         }
         else if (session.SplitsKeys(isWrite: function == Function.Del))
         {
-            KeyScatter.Start(session, command, ofEachKey, function == Function.Touch ? UseMeasure.Touch : default);
+            KeyScatter.Start(session, command, ofEachKey, use);
         }
         else if (!TrySend(session, command, function))
         {

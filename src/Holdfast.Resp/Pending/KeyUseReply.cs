@@ -18,6 +18,11 @@ internal sealed class KeyUseReply(UseMeasure asked) : GatheredReply
     /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
+        if ((reply.Flags & ReplyFlags.Found) == ReplyFlags.None)
+        {
+            return false;
+        }
+
         if (reply.Payload.SequenceEqual(UseMeasures.Told))
         {
             _number = reply.Number;
@@ -30,7 +35,7 @@ internal sealed class KeyUseReply(UseMeasure asked) : GatheredReply
                     : "ERR An LFU maxmemory policy is selected, idle time not tracked."u8,
                 .. " Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust."u8]);
         }
-        else if ((reply.Flags & ReplyFlags.Found) != ReplyFlags.None)
+        else
         {
             Fail("ERR access time and frequency are not available until all nodes are upgraded"u8);
         }

@@ -238,7 +238,7 @@ internal sealed class Transaction(BufferBudget budget)
     }
 
     /// <summary>Takes an operation on each of the command's keys, from argument 1.</summary>
-    public void Take(ReplyForm form, Operation operation, in RespCommand command)
+    public void Take(ReplyForm form, Operation operation, in RespCommand command, UseMeasure use)
     {
         int keys = command.Count - 1;
         long bytes = keys * (long)Request.HeaderBytes;
@@ -255,7 +255,7 @@ internal sealed class Transaction(BufferBudget budget)
         Queue!.Add(new QueuedCommand(form, operation, default, keys));
         for (int i = 1; i <= keys; i++)
         {
-            Add(new Request { Operation = operation, Key = command[i] });
+            Add(new Request { Operation = operation, Key = command[i], Argument = (long)use });
         }
     }
 

@@ -103,6 +103,23 @@ public class CommandCodecTests
         Assert.Equal(bytes, again);
     }
 
+    [Fact]
+    public void The_bytes_that_say_whether_an_operation_is_a_use_are_frozen()
+    {
+        var slot = new Slot(0x3007);
+        Command check = Command.Check(slot, "k"u8, Condition.RevisionIs(new Revision(9)), CommandFlags.NoUse);
+
+        AssertBytes("01 0C 4000 0730 03 0900000000000000 0100 6B", check);
+        AssertBytes("01 0B 4000 0730 0100 6B", Command.Measure(slot, "k"u8, CommandFlags.Use));
+
+        static void AssertBytes(string hex, in Command operation)
+        {
+            var output = new ArrayBufferWriter<byte>();
+            CommandCodec.Encode(operation, output);
+            Assert.Equal(hex.Replace(" ", ""), Convert.ToHexString(output.WrittenSpan));
+        }
+    }
+
     [Theory]
     [InlineData("02 06 0000", CommandError.UnknownVersion)]
     [InlineData("01 00 0000", CommandError.UnknownKind)]

@@ -47,6 +47,39 @@ public sealed class QueuedKeyUseTests : IDisposable
         Assert.Equal(["0", "0", "0"], _redis.Pipeline([.. Keys.Select(static key => $"OBJECT IDLETIME {key}")]));
     }
 
+    [Theory]
+    [InlineData("TOUCH k")]
+    [InlineData("STRLEN k")]
+    [InlineData("TOUCH k;DEL kother")]
+    public void Touching_a_key_in_a_transaction_is_a_use(string commands)
+    {
+        _redis.Exec([.. Keys.SelectMany(key => commands.Replace(" k", $" {key}", StringComparison.Ordinal).Split(';'))]);
+
+        Assert.Equal(["0", "0", "0"], _redis.Pipeline([.. Keys.Select(static key => $"OBJECT IDLETIME {key}")]));
+    }
+
+    [Fact]
+    public void Fetching_a_key_from_another_node_is_a_use_only_if_a_command_uses_it()
+    {
+        using var redis = new RedisScene(static engine => engine, nodes: 5);
+        string[] idleTimes = [.. Keys.Select(static key => $"OBJECT IDLETIME {key}")];
+        redis.Pipeline([.. Keys.Select(static key => $"SET {key} v")]);
+        for (redis.Node = 0; redis.Node < 5; redis.Node++)
+        {
+            redis.Settle();
+            redis.Settle();
+            redis.Exec([.. idleTimes, .. Keys.SelectMany(static key => (string[])[$"EXISTS {key}", $"TTL {key}", $"TYPE {key}"])]);
+            redis.Call($"EVAL return(redis.call('EXISTS',unpack(KEYS))) 3 {string.Join(' ', Keys)}");
+            Assert.All(redis.Pipeline(idleTimes), static reply => Assert.Matches($"^{Idle}$", reply));
+
+            redis.Exec([.. idleTimes, .. Keys.Select(static key => $"GET {key}")]);
+            Assert.All(redis.Pipeline(idleTimes), static reply => Assert.Matches("^[01]$", reply));
+        }
+    }
+
+    [Fact]
+    public void An_absent_key_has_no_frequency_whichever_policy_is_set() => Assert.Equal("", _redis.Call("OBJECT FREQ absent"));
+
     [Fact]
     public void A_transaction_can_list_keys_beside_it_before_an_upgrade_has_finished()
     {

@@ -3,20 +3,20 @@ using Holdfast.Runtime;
 
 namespace Holdfast.Simulation.Tests;
 
-/// <summary>Three nodes without faults, and a Redis client. The tags {a}, {b} and {c} are in different partitions.</summary>
+/// <summary>Nodes without faults, and a Redis client. The tags {a}, {b} and {c} are in different partitions.</summary>
 internal sealed class RedisScene : IDisposable
 {
     private readonly World _world;
     private readonly RespFrontEnds _frontEnds = new();
     private readonly RespPipeline[] _connections;
 
-    public RedisScene(Func<EngineOptions, EngineOptions> configure)
+    public RedisScene(Func<EngineOptions, EngineOptions> configure, int nodes = 3)
     {
         var factory = new EngineFactory
         {
             Configure = options => configure(options with { SnapshotLogBytes = 1 << 30, MaxLogBytes = 1 << 30, Raft = new() }),
         };
-        _world = new World(seed: 1, new WorldOptions { Nodes = 3 }, factory);
+        _world = new World(seed: 1, new WorldOptions { Nodes = nodes }, factory);
         SeedRunner.WatchAll(_world);
         _world.StartFounders();
         _world.Run(3 * VirtualTime.Second);

@@ -18,6 +18,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
 
     private readonly StoredBatch _batch = new(BatchMode.Atomic);
     private readonly KeySlots _slots = new();
+    private CommandFlags _touchFlags;
 
     /// <summary>For <see cref="PlantedBugs.ForgetsTokensOfOthers"/>: a token counts together with this, unless it is zero.</summary>
     public ulong TokenSalt { get; set; }
@@ -38,6 +39,8 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     public void Translate(
         in Request request, Slot slot, PartitionBy partitionBy, ulong stampMs, KeyspaceState state, PooledBuffer output)
     {
+        _touchFlags = state.FeatureLevel >= FeatureLevels.Touches ? CommandFlags.Use : CommandFlags.None;
+
         // CommandOf clears the locals of all its cases, which costs more than a put itself.
         Command command = request.Operation == Operation.Put ? PutOf(request, slot)
             : request.Operation == Operation.Batch ? BatchOf(request)
@@ -72,6 +75,8 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     /// <summary>The stored form of a batch that only reads, valid until the next call.</summary>
     public Command Gather(in Request request, PartitionBy partitionBy)
     {
+        // It is not logged, so it needs no feature level.
+        _touchFlags = CommandFlags.Use;
         _batch.Reset(ModeOf(request));
         ReadOnlySpan<byte> rest = request.Value;
         while (Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done)
@@ -206,6 +211,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         Operation.RaiseRevision => Command.Skip(request.Revision),
         Operation.Listing => Command.Listing(request.Value),
         Operation.Get => Command.Get(slot, request.Key),
+        Operation.Measure when request.Argument == (long)UseMeasure.Touch => Command.Measure(slot, request.Key, _touchFlags),
         Operation.Measure or Operation.Deadline => Command.Measure(slot, request.Key),
         Operation.MarkAbsent => Command.MarkAbsent(slot, request.Key),
         Operation.Check when AbsenceMark.IsCheck(request) => Command.Check(slot, request.Key, Condition.StillAbsent(request.Revision)),

@@ -1,4 +1,6 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Groups;
 
@@ -8,7 +10,8 @@ internal sealed partial class PartitionMachine
     /// <summary>To be called before <see cref="Read"/>, because it also prefetches the keys of a query.</summary>
     public void NoteUsesOfQuery(scoped in Request read)
     {
-        if (read.Operation == Operation.Query)
+        // A draft may fetch a key that it doesn't use. Its commit reports those that it has used.
+        if (read.Operation == Operation.Query && !KeyContent.IsFetch(read))
         {
             State.Uses.NoteCall(read.Value, _slots.Of(read.Value, PartitionBy));
         }
@@ -19,8 +22,16 @@ internal sealed partial class PartitionMachine
     /// </summary>
     public void NoteUses(scoped in Request read, ref Reply reply)
     {
+        bool asksForUses = read is { Operation: Operation.Measure, Argument: (long)UseMeasure.IdleTime or (long)UseMeasure.Frequency };
         if (reply.Flags != ReplyFlags.Found)
         {
+            // A draft that has created the key needs to know the policy. Older front ends would show this as an error.
+            if (asksForUses && reply.Fault == FaultCode.None && State.FeatureLevel >= FeatureLevels.Touches
+                && !State.Uses.Keeps((UseMeasure)read.Argument))
+            {
+                reply.Payload = UseMeasures.NotKept;
+            }
+
             return;
         }
 
@@ -28,7 +39,7 @@ internal sealed partial class PartitionMachine
         {
             State.Uses.NoteFound();
         }
-        else if (read is { Operation: Operation.Measure, Argument: (long)UseMeasure.IdleTime or (long)UseMeasure.Frequency })
+        else if (asksForUses)
         {
             long? told = State.Uses.OfFound((UseMeasure)read.Argument);
             reply.Number = told ?? 0;

@@ -313,7 +313,7 @@ internal sealed partial class PartitionMachine(
     public Reply BeginQuery(in Request request, Slot slot, out LongCall? rest)
     {
         Reply reply;
-        if (request.Argument > 0 && CallBody.FunctionOf(request.Value) == Function.Describe
+        if (KeyContent.IsFetch(request)
             && State.TryGet(slot, request.Key, out ValueView value) && KeyContent.CopyCost(value) > request.Argument)
         {
             // A draft wants the content only up to that cost. It gets the type and size instead.

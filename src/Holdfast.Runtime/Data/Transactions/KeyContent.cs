@@ -31,6 +31,9 @@ internal static class KeyContent
     /// <summary>The call that asks for all that a key holds.</summary>
     public static byte[] Ask(ReadOnlySpan<byte> key) => Call(Function.Describe, key);
 
+    /// <summary>Whether a query is the <see cref="Ask"/> of a draft, whose argument is the highest cost that it accepts.</summary>
+    public static bool IsFetch(in Request query) => query.Argument > 0 && CallBody.FunctionOf(query.Value) == Function.Describe;
+
     /// <summary>The error for a key whose leader has refused to describe it, with this detail.</summary>
     public static string ErrorOf(ReadOnlySpan<byte> detail) =>
         StoredErrors.IsOverBudget(detail) ? Encoding.UTF8.GetString(detail) : LimitErrors.KeyTooLargeToCopy;

@@ -288,7 +288,9 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             : services.FeatureLevel() < FeatureLevels.Collections ? Operation.Get
             : Operation.Query;
         byte[] call = read == Operation.Query ? KeyContent.Ask(key.Name) : [];
-        int maxCost = key is { Detail: FetchDetail.Content, HasContent: true } && HasRemoteKeys ? services.Options.MaxFetchCost : 0;
+        long maxCost = !key.HasContent || !HasRemoteKeys ? 0
+            : key.Detail == FetchDetail.Content ? services.Options.MaxFetchCost
+            : long.MaxValue;
         Send(key, new Request { Operation = read, Key = key.Name, Value = call, Argument = maxCost }, isUnknown);
         Send(key, new Request { Operation = Operation.Deadline, Key = key.Name, Argument = AbsenceMark.Argument });
         return true;

@@ -464,7 +464,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         return reply;
     }
 
-    // Only the leader knows a key's uses. It is queried even if the key is still missing here, because fetching the key is a use.
+    // Only the leader knows a key's uses. It is queried even if the key is still missing here, which saves a run.
     private Reply MeasureUse(scoped in Request request)
     {
         bool exists = Execute(request with { Argument = 0 }).Flags.HasFlag(ReplyFlags.Found);
@@ -487,9 +487,8 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
         if (!stored.Flags.HasFlag(ReplyFlags.Found))
         {
-            // The leader doesn't have the key yet, so its reply doesn't show the policy.
-            var measure = (UseMeasure)request.Argument;
-            bool isKept = _services.Table.LocalReplicas.All(replica => replica.Machine.State.Uses.Keeps(measure));
+            // The leader doesn't have the key yet.
+            bool isKept = !stored.Payload.SequenceEqual(UseMeasures.NotKept);
             stored = new Reply { Flags = ReplyFlags.Found, Number = isIdleTime ? 0 : UseClock.FirstCount };
             stored.Payload = isKept ? UseMeasures.Told : UseMeasures.NotKept;
         }
