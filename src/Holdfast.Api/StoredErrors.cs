@@ -75,7 +75,7 @@ public static class StoredErrors
         : detail.SequenceEqual(LcsTooLong)
             ? "the strings are too long for LCS: the product of their lengths must not exceed 134217728 (16777216 below feature level 18)"u8
         : Ascii.Equals(detail, SortedElements.TooMany)
-            ? "the key has more than 200000 elements, which is too many to sort in a transaction or script, or below feature level 18"u8
+            ? "the key has more than 200000 elements, which is too many to sort below feature level 18"u8
         : detail.SequenceEqual(WorkMemoryExceeded)
             ? "the command needs too much working memory: the limit is 500 MiB, or half of the smallest node's --max-buffer-memory"u8
         : detail.SequenceEqual(SortTooLarge) ? "the elements are too large to sort: the limit is 2 GiB in total"u8

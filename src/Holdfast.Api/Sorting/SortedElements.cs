@@ -8,7 +8,7 @@ namespace Holdfast.Api;
 /// <param name="totalBytes">Their total length.</param>
 public sealed class SortedElements(int count = 0, int totalBytes = 0)
 {
-    /// <summary>The most elements that a partition sorts without a pause, or below <see cref="FeatureLevels.LargerCalls"/>.</summary>
+    /// <summary>The most elements that a partition sorts below <see cref="FeatureLevels.LargerCalls"/>.</summary>
     public const int MaxCount = 200_000;
 
     /// <summary>The memory that sorting takes for each element, besides its bytes.</summary>

@@ -52,11 +52,9 @@ internal sealed class BatchRunner(
             store.BeginUndoable();
         }
 
-        scope.Frame.SharesBatch = batch.Limit > 1;
         int failedAt = step.Members.IsEmpty
             ? Run(batch, use, step.OtherResultBytes, keepsItems: output is not null, ref result)
             : RunMembers(batch, step, use, keepsItems: output is not null, ref result);
-        scope.Frame.SharesBatch = false;
         bool fits = use != BatchUse.Kept || sessions.HasRoom(Results.Size);
         if (mayBeUndone && failedAt < 0 && fits && use != BatchUse.Trial)
         {

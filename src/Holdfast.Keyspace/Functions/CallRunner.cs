@@ -161,7 +161,6 @@ public sealed class CallRunner
         ApplyStatus status = !body.HasRequiredArguments ? call.Refuse("wrong number of arguments"u8)
             : !_store.HasStrings(body, command.Slots) && !call.ChecksTypeItself(body.Function) ? ApplyStatus.WrongType
             : !_store.ValuesFit(body, command.Slots) ? call.Refuse(StoredErrors.ValuesTooLarge)
-            : SortFunctions.IsTooLongWithoutSlices(body.Function, call, _scope) ? SortFunctions.RefuseCount(call)
             : !frame.IsQuery && _lookahead.Take(command, _store.Clock.ActingMs, frame.ResultLimit) is { } done ? Adopt(done)
             : FunctionBodies.Of(body.Function).Run(ref call);
         _collections.EndEdits(frame.Edits, status);

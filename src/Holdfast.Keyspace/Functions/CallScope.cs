@@ -36,12 +36,6 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
     /// <summary>The longest result of the running call or batch, in bytes.</summary>
     public int MaxReplyBytes => Frame.ResultLimit == 0 ? store.MaxReplyBytes : Frame.ResultLimit;
 
-    /// <summary>
-    /// Whether a long call may have to run without slices. Replicas must agree on that for a command from the log, so there it holds for
-    /// each call whose keys another operation could have changed.
-    /// </summary>
-    public bool MayRunUnsliced => Frame.IsQuery || store.Options.IsScratch ? !Meter.HasLimit : Frame.SharesBatch;
-
     /// <summary>The size of the buffers that are kept for the next call.</summary>
     public long BufferBytes
     {

@@ -17,31 +17,6 @@ internal static class SortFunctions
         new(Function.SortStore, (ref call) => Sort(ref call, stores: true)) { Effort = WriteEffort.Sort },
     ];
 
-    /// <summary>Whether a call is a SORT that could stall the engine. It is checked before a result from slices is taken over.</summary>
-    public static bool IsTooLongWithoutSlices(Function function, CallContext call, CallScope scope) =>
-        function is Function.Sort or Function.SortStore && scope.MayRunUnsliced && NeedsSlices(function, call);
-
-    /// <summary>Whether a call is a SORT of more elements than one step may sort.</summary>
-    public static bool NeedsSlices(Function function, CallContext call)
-    {
-        if (function is not (Function.Sort or Function.SortStore) || !call.HasLevel(FeatureLevels.LargerCalls))
-        {
-            return false;
-        }
-
-        CallKey key = call.NextKey();
-        while (call.KeysLeft > 0)
-        {
-            call.NextKey();
-        }
-
-        long size = call.ItemsOf(key);
-        return size > SortedElements.MaxCount && ReadOptions(call, function == Function.SortStore, out _) is { } options
-            && (SortWindow.Of(options, call.TypeOf(key) ?? KeyType.List, size)?.Count ?? size) > SortedElements.MaxCount;
-    }
-
-    public static ApplyStatus RefuseCount(in CallContext call) => call.Refuse(Encoding.ASCII.GetBytes(SortedElements.TooMany));
-
     private static ApplyStatus Sort(ref CallContext call, bool stores)
     {
         CallKey key = call.NextKey();
@@ -87,7 +62,7 @@ internal static class SortFunctions
             call.Meter.Add(StepsPerElement + (cursor.Current.Length / WorkMeter.BytesPerStep));
             if (!isBoundByMemory && elements.Count == SortedElements.MaxCount)
             {
-                return RefuseCount(call);
+                return call.Refuse(Encoding.ASCII.GetBytes(SortedElements.TooMany));
             }
 
             ReadOnlySpan<byte> element = ElementOf(type, ascending is null ? cursor.Current : items[ascending[cursor.Index]]);

@@ -26,9 +26,6 @@ internal sealed class CallFrame(LongCall? owner = null)
     /// <summary>Whether the call is no part of a command from the log.</summary>
     public bool IsQuery { get; set; }
 
-    /// <summary>Whether the call is one of several operations of a batch.</summary>
-    public bool SharesBatch { get; set; }
-
     /// <summary>The clock of a query; zero for a write.</summary>
     public ulong QueryMs { get; set; }
 }

@@ -305,9 +305,8 @@ public sealed class CommandLookahead
         var operations = new BatchOperations(stored);
         for (int i = 0; !operations.IsAtEnd && _calls.Count < MaxCalls && operations.TryRead(out Command operation, out _); i++)
         {
-            // Beside other operations such a SORT is refused, unless they shrink its key first. Either way the work would be wasted,
-            // and at a commit no result limit bounds its memory.
-            if ((i > 0 || !operations.IsAtEnd) && IsLongSort(operation))
+            // Its result would be discarded. And the trial has not checked its memory, if an earlier operation shrinks the key.
+            if (IsLongSort(operation) && IsSourceWritten(operation, stored, i))
             {
                 continue;
             }
@@ -342,10 +341,24 @@ public sealed class CommandLookahead
         }
     }
 
-    private bool IsLongSort(in Command operation) =>
-        operation.Kind == CommandKind.Call && CallBody.FunctionOf(operation.Value) is Function.Sort or Function.SortStore
-        && CallBody.TryRead(operation.Value, out CallBody body) && body.HasRequiredArguments
-        && SortFunctions.NeedsSlices(body.Function, new CallContext(_scope, body, operation.Slots, _scope.Frame.Result));
+    private bool IsLongSort(in Command operation) => operation.Kind == CommandKind.Call
+        && CallBody.FunctionOf(operation.Value) is Function.Sort or Function.SortStore && MayTakeLong(operation);
+
+    // Whether one of so many first operations of a batch may change the first key of a call.
+    private static bool IsSourceWritten(in Command call, ReadOnlySpan<byte> batch, int count)
+    {
+        var search = new WriteSearch(call.Key.ToArray());
+        for (var operations = new BatchOperations(batch); count > 0 && !search.IsWritten; count--)
+        {
+            operations.Read(out Command operation);
+            if (operation.Kind != CommandKind.Listing)
+            {
+                StoredNames.VisitOperation(operation, ref search);
+            }
+        }
+
+        return search.IsWritten;
+    }
 
     // A command that one slice could copy and hash is applied at once.
     private bool IsWorthStaging(ReadOnlySpan<byte> value) =>
@@ -385,5 +398,14 @@ public sealed class CommandLookahead
         // A few large elements gain from slices only if the call needs no copy of them.
         elements += _lasting.IsEmpty ? 0 : write.Value.Length / BytesPerElement;
         return elements > _store.Options.SliceSteps / WorkMeter.TreeSteps && _store.ValuesFit(body, write.Slots);
+    }
+
+    private struct WriteSearch(byte[] key) : INameVisitor
+    {
+        public bool IsWritten { get; private set; }
+
+        public void Visit(ReadOnlySpan<byte> name, bool isWritten) => IsWritten |= isWritten && name.SequenceEqual(key);
+
+        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) => IsWritten |= isWritten;
     }
 }

@@ -24,9 +24,6 @@ internal sealed class WorkMeter
     /// <summary>Is called at the limit. Without it <see cref="CallAbortedException"/> is thrown.</summary>
     public Action? AtLimit { get; set; }
 
-    /// <summary>Whether a long call would be suspended or aborted.</summary>
-    public bool HasLimit => _limit != long.MaxValue;
-
     /// <summary>Allows so many more steps.</summary>
     public void Allow(long steps) => _limit = Steps + steps;
 

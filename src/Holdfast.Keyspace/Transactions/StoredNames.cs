@@ -88,7 +88,8 @@ public static class StoredNames
         public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) => locks.HoldRange(id, age, start, end, isWritten);
     }
 
-    private static void VisitOperation<TVisitor>(in Command operation, ref TVisitor visitor)
+    /// <summary>Gives those of one operation, which is not a listing.</summary>
+    internal static void VisitOperation<TVisitor>(in Command operation, ref TVisitor visitor)
         where TVisitor : INameVisitor
     {
         switch (operation.Kind)

@@ -29,7 +29,7 @@ public sealed class CallLimitTests : IDisposable
     }
 
     [Fact]
-    public void Many_elements_are_sorted_only_where_that_can_pause()
+    public void Many_elements_are_sorted_in_slices_also_in_a_batch()
     {
         foreach (int[] part in Enumerable.Range(0, SortedElements.MaxCount + 1).Chunk(50_000))
         {
@@ -40,25 +40,30 @@ public sealed class CallLimitTests : IDisposable
         Assert.Equal(SortedElements.TooMany, Apply(store));
         Apply(Command.Level(FeatureLevels.LargerCalls));
 
-        Command query = Call(Function.Sort, 1, "l");
-        Assert.False(_keyspace.Calls.TryQuery(query.Value, query.Slots, nowMs: 0, out _, out _));
-        _keyspace.Calls.Query(query.Value, query.Slots, out ReadOnlySpan<byte> withoutPauses);
-        Assert.Equal(SortedElements.TooMany, Encoding.ASCII.GetString(withoutPauses));
-
         Command page = Call(Function.Sort, 1, "l", "BY", "nosort", "LIMIT", 199_999, 5);
-        Assert.Equal(ApplyStatus.Applied, _keyspace.Calls.Query(page.Value, page.Slots, out _));
         Assert.Equal("199999 200000", Apply(page));
 
         var batch = new StoredBatch(BatchMode.Sequential);
-        batch.Add(Call(Function.RPush, 1, "l", -1));
+        batch.Add(Call(Function.RPush, 1, "other", -1));
         batch.Add(store);
-        ApplyResult result = default;
-        _keyspace.Apply(Stored(batch.ToCommand()), ref result, new ArrayBufferWriter<byte>());
-        Assert.Equal(ApplyStatus.LimitExceeded, result.Status);
-
-        Assert.Equal("1", Apply(store));
+        Assert.Equal("", Apply(batch.ToCommand()));
         Assert.InRange(_slices, 100, 1_000);
         Assert.Equal("200000", Apply(Call(Function.LIndex, 1, "d", 0)));
+    }
+
+    [Fact]
+    public void A_batch_does_not_sort_a_key_in_advance_that_it_changes_first()
+    {
+        Apply(Command.Level(FeatureLevels.LargerCalls));
+        Apply(Call(Function.RPush, 1, ["l", .. Enumerable.Range(0, 10_000).Cast<object>()]));
+        var batch = new StoredBatch(BatchMode.Sequential);
+        batch.Add(Call(Function.RPush, 1, "l", -1));
+        batch.Add(Call(Function.SortStore, 2, "l", "d"));
+
+        Assert.Equal("", Apply(batch.ToCommand()));
+
+        Assert.Equal(0, _slices);
+        Assert.Equal("-1", Apply(Call(Function.LIndex, 1, "d", 0)));
     }
 
     [Fact]

@@ -28,7 +28,6 @@ public sealed class LimitsPageTests
         { "Size of a reply", Mebibytes(Limits.MaxReplyBytes) },
         { "Size of a reply to `MGET` or `KEYS`", Mebibytes(Defaults.MaxGatheredBytes) },
         { "Keys returned by `KEYS`", Count(Defaults.MaxListedKeys) },
-        { "Elements of `SORT` in a transaction or script", Count(SortedElements.MaxCount) },
         { "Keys in `SWAPDB`", Count(Defaults.MaxSwappedKeys) },
         { "One function library", Mebibytes(FunctionLibraries.MaxLibraryBytes) },
         { "All function libraries", Mebibytes(FunctionLibraries.MaxBytes) },

@@ -48,6 +48,20 @@ internal static class GuardedRead
         return true;
     }
 
+    /// <summary>The same for the long commands of a batch.</summary>
+    public static bool Step(LongSorts sorts, Incidents incidents, ref Reply reply)
+    {
+        try
+        {
+            return sorts.Step(ref reply);
+        }
+        catch (Exception failure) when (CanContain(failure, incidents))
+        {
+            Fail(failure, incidents, ref reply);
+            return true;
+        }
+    }
+
     private static bool CanContain(Exception failure, Incidents incidents) =>
         failure is not InvariantViolationException && incidents.CanContain(failure);
 

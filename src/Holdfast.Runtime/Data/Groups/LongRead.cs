@@ -6,19 +6,26 @@ using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Groups;
 
-/// <summary>A query that runs in slices, with the rest of its reply as it was when the query began.</summary>
+/// <summary>A read that runs in slices, with the rest of its reply as it was when the read began.</summary>
 internal sealed class LongRead
 {
     // A query that is given up has taken a whole turn's time.
     private const long WorkOfAttempt = 8L << 20;
 
     private readonly EngineSession _session;
-    private readonly LongCall _query;
+    private readonly LongCall? _query;
+    private readonly LongSorts? _sorts;
     private readonly byte[] _reply;
 
     public LongRead(EngineSession session, LongCall query, in Reply reply)
+        : this(session, reply) => _query = query;
+
+    public LongRead(EngineSession session, LongSorts sorts, in Reply reply)
+        : this(session, reply) => _sorts = sorts;
+
+    private LongRead(EngineSession session, in Reply reply)
     {
-        (_session, _query) = (session, query);
+        _session = session;
         var encoded = new ArrayBufferWriter<byte>();
         reply.Write(encoded);
         _reply = encoded.WrittenSpan.ToArray();
@@ -31,7 +38,9 @@ internal sealed class LongRead
     public bool Step(MessageBarrier? messages)
     {
         _ = Reply.TryRead(_reply, out Reply reply, out _);
-        if (!_session.IsClosed && !GuardedRead.Step(_query, _session.Incidents, ref reply))
+        Incidents incidents = _session.Incidents;
+        if (!_session.IsClosed
+            && !(_sorts is null ? GuardedRead.Step(_query!, incidents, ref reply) : GuardedRead.Step(_sorts, incidents, ref reply)))
         {
             return false;
         }
@@ -57,6 +66,7 @@ internal sealed class LongRead
     private void End()
     {
         _session.LongReads--;
-        _query.Dispose();
+        _query?.Dispose();
+        _sorts?.Dispose();
     }
 }

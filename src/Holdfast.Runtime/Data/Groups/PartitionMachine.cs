@@ -323,8 +323,7 @@ internal sealed partial class PartitionMachine(
             return reply;
         }
 
-        rest = TryQuery(request, slot, out reply) ? null
-            : State.Calls.BeginQuery(request.Value, _slots.Of(request.Value, PartitionBy), clock.UnixMs);
+        rest = TryQuery(request, slot, out reply) ? null : BeginLongQuery(request);
         if (reply.Payload.Length > MaxReadBytes)
         {
             RefuseLength(ref reply);
@@ -332,6 +331,10 @@ internal sealed partial class PartitionMachine(
 
         return reply;
     }
+
+    /// <summary>Starts a query in slices, on the state as it is now.</summary>
+    public LongCall BeginLongQuery(scoped in Request query) =>
+        State.Calls.BeginQuery(query.Value, _slots.Of(query.Value, PartitionBy), clock.UnixMs);
 
     /// <summary>As <see cref="Read"/>, for a query. False if it takes long: it is given up, and the reply lacks its result.</summary>
     public bool TryQuery(scoped in Request request, Slot slot, out Reply reply)

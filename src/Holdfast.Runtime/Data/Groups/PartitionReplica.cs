@@ -370,6 +370,14 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>Answers a read from the state as it is now.</summary>
     public void Answer(EngineSession session, in Request request, Slot slot)
     {
+        if (request.Operation == Operation.ReadBatch && LongSorts.TryBegin(Machine, request, LongWork.Scheduler.SliceSteps) is { } sorts)
+        {
+            Reply rest = GuardedRead.Run(Machine, request with { Value = sorts.Operations }, slot, session.Incidents, out _);
+            session.ReplyWillBeLate(request);
+            LongWork.Add(new LongRead(session, sorts, rest));
+            return;
+        }
+
         LongCall? query = null;
         Machine.NoteUsesOfQuery(request);
         Reply reply = request.Operation == Operation.ReadIndex

@@ -576,7 +576,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         }
     }
 
-    /// <summary>Opens the keys of an operation. False if it is about all keys, or none.</summary>
+    /// <summary>Opens the keys of an operation. False if it is about all keys or none, or if it has interrupted the run.</summary>
     private bool TryName(in Request operation)
     {
         _named.Clear();
@@ -601,8 +601,19 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             IsSpanning |= (_firstPartition ??= key.Partition) != key.Partition;
         }
 
+        // Once a SORT has started without slices, it may be unable to stop.
+        if (Slices is null && MaxScriptCost < long.MaxValue && LongSorts.IsSort(operation) && _named.Count > 0
+            && LongSorts.IsLong(operation, ElementsOf(_named[0].Key), _services.Options.SliceSteps))
+        {
+            IsInterrupted = true;
+            return false;
+        }
+
         return _named.Count > 0;
     }
+
+    private long ElementsOf(ScriptKey key) =>
+        !HasChanged(key) ? key.Elements : State!.TryGet(key.Slot, key.Name, out ValueView now) ? now.Elements : 0;
 
     private bool NamesRemoteKey() => _remote is not null && _named.Exists(static named => named.Key.Remote is not null);
 

@@ -1,0 +1,90 @@
+using Holdfast.Api;
+using Holdfast.Buffers;
+using Holdfast.Runtime.Tests.Fakes;
+using static Holdfast.Runtime.Tests.Fakes.Requests;
+
+namespace Holdfast.Runtime.Tests.Data.Groups;
+
+/// <summary>A long SORT runs in slices in transactions and scripts too. Each step of the cluster is one turn here.</summary>
+public sealed class LongSortTests : IDisposable
+{
+    private const int Elements = 20_000;
+
+    // The tags {a} and {b} are in different partitions.
+    private readonly TestCluster _cluster = TestCluster.Formed(
+        nodes: 1, partitions: 2, static options => options with { SliceSteps = 1_000, Budget = new BufferBudget(4 << 20) });
+
+    private readonly CommandClient _client;
+
+    public LongSortTests()
+    {
+        _client = new CommandClient(_cluster);
+        _client.Run($"RPush {{a}}list {string.Join(' ', Enumerable.Range(0, Elements))}");
+        _cluster[0].TakesOneTurn = true;
+    }
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData("{a}absent")]
+    [InlineData("{b}absent")]
+    public void A_read_only_transaction_sorts_the_key_as_it_was_while_others_change_it(string other)
+    {
+        BatchSink read = _client.Begin(
+            node: 0, token: "", "Sort {a}list DESC LIMIT 0 1", $"LLen {other}", "Sort {a}list ALPHA LIMIT 2 1", "LLen {a}list");
+        _cluster.Steps(10);
+
+        Assert.Equal([$"{Elements + 1}"], _client.Run("RPush {a}list 99999"));
+        Assert.Null(read.Reply);
+        Assert.Equal([$"*1 {Elements - 1}", "0", "*1 10", $"{Elements}"], CommandClient.Results(_client.Wait(read)));
+    }
+
+    [Fact]
+    public void An_element_that_is_not_a_number_fails_only_the_sort()
+    {
+        _client.Run("RPush {a}list x");
+
+        Assert.Equal(
+            ["InvalidArgument One or more scores can't be converted into double", $"{Elements + 1}"],
+            _client.Run("Sort {a}list", "LLen {a}list"));
+    }
+
+    [Fact]
+    public void Results_that_are_too_long_together_fail_the_transaction()
+    {
+        BatchSink read = _client.Wait(_client.Begin(node: 0, token: "", [.. Enumerable.Repeat("Sort {a}list BY nosort", 16)]));
+
+        Assert.Equal(FaultCode.ValueTooLarge, read.Reply!.Fault);
+        Assert.Contains("--max-buffer-memory", read.Reply.Payload, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_script_that_stores_the_result_sorts_only_in_slices()
+    {
+        var script = new SortingScript();
+        var sink = new RecordingSink();
+        Assert.True(_cluster[0].Engine.Open(sink).TryRun(1, script, ["{a}list"u8.ToArray()], timeoutMs: 60_000));
+        _cluster.Until(() => script.IsSorting || sink.Find(1) is not null);
+
+        Assert.Equal(["0"], _client.Run("LLen {a}other"));
+        Assert.True(script.IsSorting);
+        _cluster.Until(() => sink.Find(1) is not null);
+        Assert.Equal(1, script.Sorts);
+        Assert.Equal([$"{Elements - 1}"], _client.Run("LIndex {a}sorted 0"));
+    }
+
+    private sealed class SortingScript : IKeyProgram
+    {
+        public bool IsSorting { get; private set; }
+
+        public int Sorts { get; private set; }
+
+        public void Run(IKeyCopies copies)
+        {
+            IsSorting = true;
+            copies.CarryOut(Encode(CommandClient.Parse("SortStore {a}list {a}sorted DESC LIMIT 0 1".Split(' '))), new ChunkedBuffer());
+            IsSorting = false;
+            Sorts += copies.LacksKey ? 0 : 1;
+        }
+    }
+}
