@@ -91,7 +91,9 @@ internal sealed class RequestPath
         _setup = setup;
         (EngineOptions options, RaftClock clock) = (setup.Options, setup.Clock);
         (Table, WallClock, Counts) = (setup.Table, setup.WallClock, setup.Counts);
-        Messages = new MessageHub(options.Self, setup.Random, clock, Counts, setup.MessageTimeoutMicros, setup.MessageTargets);
+        long relayedBytes = options.Budget.Requests.LimitBytes / 2 / options.Engines;
+        Messages = new MessageHub(
+            options.Self, setup.Random, clock, Counts, setup.MessageTimeoutMicros, relayedBytes, setup.MessageTargets);
         SystemRequests = new SystemRequests(
             new UserRequests(options, Records, setup.SystemGroup, clock),
             new LibraryRequests(options.Self, Records, setup.SystemGroup, setup.Peers, clock, setup.Random),

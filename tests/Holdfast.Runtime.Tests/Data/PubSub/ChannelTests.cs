@@ -41,6 +41,24 @@ public sealed class ChannelTests : IDisposable
         Assert.Equal(receivers, listener.Heard.Count);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_burst_that_exceeds_the_queue_to_a_node_waits_and_arrives_in_order(bool isAtProxy)
+    {
+        IEngine engine = isAtProxy ? Started("proxy:1", 0).Engine : _cluster[0].Engine;
+        var listener = new ListeningSink(_cluster[1].Engine, "news");
+        _cluster.Network.Bandwidth = (_, to) => to == TestCluster.AddressOf(1) ? 1 << 20 : long.MaxValue;
+        string[] numbers = [.. Enumerable.Range(0, 12).Select(static i => $"{i:D2}")];
+        IRequestSession session = engine.Open(_sink);
+
+        Array.ForEach(numbers, number => session.Submit(Say("news", number.PadRight(2 << 20))));
+        _cluster.Until(() => _sink.Replies.Count == numbers.Length);
+
+        Assert.All(_sink.Replies, reply => Assert.Equal(1, reply.Number));
+        Assert.Equal(numbers, listener.Heard.Select(static text => text[..2]));
+    }
+
     [Fact]
     public void Proxies_hear_and_are_heard_by_all_other_proxies_too()
     {
@@ -89,12 +107,12 @@ public sealed class ChannelTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Extended")]
-    public void What_a_slow_node_can_not_take_is_dropped_and_counted_and_the_others_get_all()
+    public void Messages_for_a_stuck_node_are_dropped_and_counted_and_the_others_get_all()
     {
         const int Messages = 200;
         ListeningSink slow = new(_cluster[1].Engine, "news");
         ListeningSink quick = new(_cluster[2].Engine, "news");
-        _cluster.Network.Bandwidth = (_, to) => to == TestCluster.AddressOf(1) ? 1 : long.MaxValue;
+        _cluster.Network.Bandwidth = (_, to) => to == TestCluster.AddressOf(1) ? 0 : long.MaxValue;
         IRequestSession session = _cluster[0].Engine.Open(_sink);
         for (int i = 0; i < Messages; i++)
         {
@@ -102,7 +120,8 @@ public sealed class ChannelTests : IDisposable
             _cluster.Steps(i % 4 / 3);
         }
 
-        _cluster.Steps(2);
+        // The stuck node delays the messages once.
+        _cluster.Steps(700);
         MessageCounts counts = _cluster[0].Engine.Requests.Messages;
         Assert.Equal(Messages, quick.Heard.Count);
         Assert.InRange(counts.Dropped, 1, Messages - 1);
