@@ -35,9 +35,10 @@ internal sealed class LongSorts : IDisposable
         && CallBody.FunctionOf(operation.Value) is Function.Sort or Function.SortStore;
 
     /// <summary>Whether a SORT of a key with so many elements takes more than a slice.</summary>
-    public static bool IsLong(in Request sort, long elements, int sliceSteps) => elements > sliceSteps / ElementSteps
+    /// <remarks>A set has no order, so it is read whole even for a short window.</remarks>
+    public static bool IsLong(in Request sort, long elements, bool mayBeSet, int sliceSteps) => elements > sliceSteps / ElementSteps
         && SortOptions.Read(KeyContent.ArgumentsOf(sort.Value).Others, mayStore: true, out _) is { } options
-        && !(options is { KeepsOrder: true, Count: >= 0 } && options.Count <= sliceSteps / ElementSteps);
+        && (mayBeSet || options is not { KeepsOrder: true, Count: >= 0 } || options.Count > sliceSteps / ElementSteps);
 
     /// <summary>Starts the long SORT commands of a <see cref="Operation.ReadBatch"/>; null if it has none.</summary>
     public static LongSorts? TryBegin(PartitionMachine machine, in Request batch, int sliceSteps)
@@ -55,7 +56,8 @@ internal sealed class LongSorts : IDisposable
         {
             if (IsSort(operation) && sorts is not { _sorts.Count: MaxCount }
                 && state.TryGet(SlotHash.Of(operation.Key, machine.PartitionBy), operation.Key, out ValueView value)
-                && value.Type is KeyType.List or KeyType.Set or KeyType.SortedSet && IsLong(operation, value.Elements, sliceSteps))
+                && value.Type is KeyType.List or KeyType.Set or KeyType.SortedSet
+                && IsLong(operation, value.Elements, value.Type == KeyType.Set, sliceSteps))
             {
                 sorts ??= new LongSorts(state.WriteResultLimit);
                 sorts._sorts.Add((i, machine.BeginLongQuery(operation)));
