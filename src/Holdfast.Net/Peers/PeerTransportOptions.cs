@@ -45,7 +45,7 @@ public sealed record PeerTransportOptions
         TransportLane.Liveness => 1L << 20,
         TransportLane.Entries => 64L << 20,
         TransportLane.Requests => long.MaxValue,
-        TransportLane.Bulk => 16L << 20,
+        TransportLane.Bulk => 64L << 20,
         _ => throw Invariant.Unreachable("every lane has a bound"),
     };
 }

@@ -91,9 +91,7 @@ internal sealed class RequestPath
         _setup = setup;
         (EngineOptions options, RaftClock clock) = (setup.Options, setup.Clock);
         (Table, WallClock, Counts) = (setup.Table, setup.WallClock, setup.Counts);
-        long relayedBytes = options.Budget.Requests.LimitBytes / 2 / options.Engines;
-        Messages = new MessageHub(
-            options.Self, setup.Random, clock, Counts, setup.MessageTimeoutMicros, relayedBytes, setup.MessageTargets);
+        Messages = new MessageHub(options.Self, setup.Random, clock, Counts, setup.MessageTimeoutMicros, setup.MessageTargets);
         SystemRequests = new SystemRequests(
             new UserRequests(options, Records, setup.SystemGroup, clock),
             new LibraryRequests(options.Self, Records, setup.SystemGroup, setup.Peers, clock, setup.Random),

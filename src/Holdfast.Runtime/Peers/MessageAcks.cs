@@ -35,9 +35,6 @@ internal sealed class MessageAcks
         (_lastId, _lastMicros) = (id, nowMicros);
     }
 
-    /// <summary>Records that the peer's queue had no room for a message in time.</summary>
-    public void MarkLate() => IsLate = true;
-
     /// <summary>Records an acknowledgment. It also stands for the earlier messages, which have arrived or are lost.</summary>
     public void OnAcknowledged(ulong id, long nowMicros)
     {

@@ -13,8 +13,8 @@ internal sealed class Peer
     private const long RepliesBytes = 4L << 20;
     private const long RequestsBytes = 16L << 20;
 
-    /// <summary>Half of what the lane takes: a flood of messages leaves room for snapshots.</summary>
-    private const long MessagesBytes = 8L << 20;
+    /// <summary>A peer may fall as far behind as a subscriber may. This is half of the lane, which leaves room for snapshots.</summary>
+    private const long MessagesBytes = 32L << 20;
 
     private readonly FrameBuilder _liveness;
     private readonly FrameBuilder _entries;

@@ -14,9 +14,23 @@ internal sealed class PeerEnd : IFrameReceiver, IPeerObserver, IDisposable
 {
     internal const int MaxAssembledBytes = 40 << 20;
 
-    internal PeerEnd(int port = 0, IReadOnlyList<IPEndPoint>? addresses = null, ClusterSecret? secret = null, TlsSettings? tls = null, long connectTimeoutMicros = 500_000)
+    internal PeerEnd(
+        int port = 0,
+        IReadOnlyList<IPEndPoint>? addresses = null,
+        ClusterSecret? secret = null,
+        TlsSettings? tls = null,
+        long connectTimeoutMicros = 500_000,
+        long? peerBytes = null)
     {
-        var options = new PeerTransportOptions { BackoffMinMicros = 1000, BackoffMaxMicros = 20_000, ConnectTimeoutMicros = connectTimeoutMicros, Secret = secret, Tls = tls };
+        var options = new PeerTransportOptions
+        {
+            BackoffMinMicros = 1000,
+            BackoffMaxMicros = 20_000,
+            ConnectTimeoutMicros = connectTimeoutMicros,
+            Secret = secret,
+            Tls = tls,
+            PeerBytes = peerBytes ?? new PeerTransportOptions().PeerBytes,
+        };
         Transport = new PeerTransport(Test.Loop, options, this);
         Listener = PortListener.Open(
             Test.Loop,

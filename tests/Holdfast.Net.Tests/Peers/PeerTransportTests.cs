@@ -126,7 +126,7 @@ public sealed class PeerTransportTests
         using var deaf = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         deaf.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         deaf.Listen();
-        using var here = new PeerEnd();
+        using var here = new PeerEnd(peerBytes: 4 << 20);
         PeerHandle peer = here.Open($"127.0.0.1:{((IPEndPoint)deaf.LocalEndPoint!).Port}");
         here.WaitUntilUp(peer);
 

@@ -17,16 +17,9 @@ namespace Holdfast.Runtime.Data.PubSub;
 /// <param name="clock">The time.</param>
 /// <param name="counts">What is counted.</param>
 /// <param name="patienceMicros">How long others may take to answer.</param>
-/// <param name="maxRelayedBytes">How much of the proxies' messages may wait for room.</param>
 /// <param name="others">Who is told what is said here, as it is at each moment.</param>
 internal sealed class MessageHub(
-    NodeId self,
-    SeededRandom random,
-    RaftClock clock,
-    RequestCounts counts,
-    long patienceMicros,
-    long maxRelayedBytes,
-    params IReadOnlyList<Peer>[] others)
+    NodeId self, SeededRandom random, RaftClock clock, RequestCounts counts, long patienceMicros, params IReadOnlyList<Peer>[] others)
 {
     /// <summary>How long a node waits for the others' answers.</summary>
     public const long NodePatienceMicros = 500_000;
@@ -45,7 +38,6 @@ internal sealed class MessageHub(
     private readonly ListenerTable _listeners = new(counts.Messages);
     private readonly Deliveries _deliveries = new();
     private readonly MessageOrder _order = new();
-    private readonly MessageBacklog _backlog = new(clock, patienceMicros, maxRelayedBytes, others);
     private readonly Dictionary<ulong, OpenQuestion> _open = [];
     private readonly Queue<(ulong Number, long DueMicros)> _due = new();
     private readonly Queue<(ulong Number, long DueMicros)> _dueQueries = new();
@@ -77,7 +69,7 @@ internal sealed class MessageHub(
                 _listeners.Remove((ChannelKind)request.Argument, request.Key, session);
                 break;
             default:
-                Send(new Asker(session, null, request.Id), request);
+                Carry(new Asker(session, null, request.Id), request, NextNumber(), toOthers: true);
                 return;
         }
 
@@ -93,18 +85,14 @@ internal sealed class MessageHub(
         while (Request.TryRead(body, out Request request, out int consumed) == OperationStatus.Done)
         {
             var asker = new Asker(null, from, request.Id);
-            if (request.Operation != Operation.Listeners
-                && !(request.Operation is Operation.Publish or Operation.Broadcast && _order.IsNew(request.Session, clock.Micros)))
+            if (request.Operation == Operation.Listeners
+                || (request.Operation is Operation.Publish or Operation.Broadcast && _order.IsNew(request.Session, clock.Micros)))
             {
-                asker.Answer(new Reply { ServedBy = self, Outcome = Outcome.NotApplied });
-            }
-            else if (passesOn)
-            {
-                Send(asker, request);
+                Carry(asker, request, request.Session, passesOn);
             }
             else
             {
-                Carry(asker, request, toOthers: false);
+                asker.Answer(new Reply { ServedBy = self, Outcome = Outcome.NotApplied });
             }
 
             body = body[consumed..];
@@ -129,8 +117,6 @@ internal sealed class MessageHub(
 
             body = body[consumed..];
         }
-
-        SendBacklog();
     }
 
     /// <summary>Gives messages to those who listen here.</summary>
@@ -139,7 +125,6 @@ internal sealed class MessageHub(
     /// <summary>Time has passed: who has not answered by now is not waited for. And who listens is told when the users have changed.</summary>
     public void Tick(UserDirectory users, bool isIdle)
     {
-        SendBacklog();
         FinishLate(_due);
         FinishLate(_dueQueries);
         _order.Tick(clock.Micros);
@@ -184,29 +169,8 @@ internal sealed class MessageHub(
         return new SessionNumber(_name, ++_last, 1);
     }
 
-    private void Send(in Asker asker, in Request request)
+    private void Carry(in Asker asker, in Request request, in SessionNumber number, bool toOthers)
     {
-        if (_backlog.TryAdd(asker, request))
-        {
-            SendBacklog();
-        }
-        else
-        {
-            Carry(asker, request, toOthers: true);
-        }
-    }
-
-    private void SendBacklog()
-    {
-        while (_backlog.TryTake(out Asker asker, out Request request))
-        {
-            Carry(asker, request, toOthers: true);
-        }
-    }
-
-    private void Carry(in Asker asker, in Request request, bool toOthers)
-    {
-        SessionNumber number = asker.Session is null ? request.Session : NextNumber();
         var question = new OpenQuestion(asker, request.Operation);
         try
         {

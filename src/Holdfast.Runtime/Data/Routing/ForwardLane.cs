@@ -121,7 +121,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         return false;
     }
 
-    /// <summary>Whether the lane stops waiting for the requests in flight: they went to another node, or retries have waited too long.</summary>
+    /// <summary>Whether the lane stops waiting for replies: another node leads now, or retries have waited too long.</summary>
     /// <param name="leader">Who leads the partition now.</param>
     /// <param name="needsReplies">Whether a request in flight could fail or get another result if it were retried.</param>
     /// <param name="isTargetUp">Whether the target may still reply.</param>
