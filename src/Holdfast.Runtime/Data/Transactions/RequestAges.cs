@@ -18,7 +18,8 @@ internal sealed class RequestAges(ClusterClock clock, NodeId self, int engine)
     private ulong _last;
 
     /// <summary>Ages are unique across nodes and engines, because two transactions of equal age would wait for each other.</summary>
-    public TransactionAge Next() => new(clock.UnixMs, _origin | (++_last & CounterMask));
+    /// <remarks>The clock reads zero until the time is known, and in a commit zero stands for no age.</remarks>
+    public TransactionAge Next() => new(Math.Max(1, clock.UnixMs), _origin | (++_last & CounterMask));
 
     /// <summary>Puts a script's age into fields of its <see cref="Operation.Effects"/> that neither the log nor older nodes use.</summary>
     public static Request Stamp(Request effects, TransactionAge age) =>
