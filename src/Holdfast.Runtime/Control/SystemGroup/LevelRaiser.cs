@@ -24,20 +24,24 @@ internal sealed class LevelRaiser(
     private uint PreparedLevel => node.Manifest.Format - NodeRecovery.FormatOfLevelZero;
 
     /// <summary>Called once the node knows its cluster.</summary>
-    public void Start() => tally.Prepared(PreparedLevel);
+    public void Start()
+    {
+        tally.Prepared(PreparedLevel);
+        node.SupportedLevel = tally.Expected;
+    }
 
     /// <summary>The nodes in the manifest may have changed.</summary>
     public void AdoptNodes()
     {
         tally.Members = [.. ClusterNodes.MembersOf(node.Manifest).Select(member => member.Id)];
-        node.SupportedLevel = tally.Supported;
+        node.SupportedLevel = tally.Expected;
     }
 
     /// <summary>Applies what a peer reports about its own level and those of other nodes.</summary>
     public void Apply(uint peer, NodeLevel? level, IEnumerable<NodeLevel> others)
     {
         tally.Hear(peer, level, others);
-        node.SupportedLevel = tally.Supported;
+        node.SupportedLevel = tally.Expected;
     }
 
     public void Tick()

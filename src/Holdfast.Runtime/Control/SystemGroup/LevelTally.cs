@@ -26,6 +26,11 @@ internal sealed class LevelTally(uint self, uint supported, IReadOnlyList<uint> 
     /// <summary>The level that all nodes support as they last said, also those that are down.</summary>
     public uint Supported => Members.Min(SupportedOf);
 
+    /// <summary>
+    /// The level that the cluster has or soon reaches. A node that this process has not heard had supported what this one is prepared for.
+    /// </summary>
+    public uint Expected => Members.Min(member => Find(member)?.Supported ?? Math.Max(PreparedOf(member), PreparedOf(self)));
+
     /// <summary>The level that group 0 may note.</summary>
     public uint Ready => Math.Min(Supported, Members.Min(PreparedOf));
 

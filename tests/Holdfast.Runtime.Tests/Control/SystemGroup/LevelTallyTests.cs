@@ -9,6 +9,16 @@ public sealed class LevelTallyTests
     private readonly LevelTally _tally = new(self: 0, supported: 7, members: [0, 1, 2]);
 
     [Fact]
+    public void A_restarted_node_expects_its_prepared_level_unless_another_node_reports_a_lower_one()
+    {
+        _tally.Prepared(7);
+        Assert.Equal((0U, 7U), (_tally.Supported, _tally.Expected));
+
+        _tally.Hear(1, new NodeLevel { Node = 1, Supported = 5 }, []);
+        Assert.Equal(5U, _tally.Expected);
+    }
+
+    [Fact]
     public void All_nodes_on_record_count_also_those_that_said_nothing_yet()
     {
         Hear(1, supported: 7);
