@@ -64,8 +64,11 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     public bool IsEmpty => _acceptedRanges == 0 && _used.Count == 0 && OnDatabases is null;
 
     /// <summary>Whether the batch needs <see cref="FeatureLevels.LeaderScripts"/>.</summary>
-    public bool IsNested =>
-        _mayNest && (HasEffects || _acceptedRanges > 0 || OnDatabases is not null || OperationCount > Limits.MaxSmallBatchOperations);
+    public bool IsNested => _mayNest
+        && (HasEffects || NeedsAge || _acceptedRanges > 0 || OnDatabases is not null || OperationCount > Limits.MaxSmallBatchOperations);
+
+    /// <summary>Whether the batch carries its round's age even if it only reads. Only a nested batch can.</summary>
+    public bool NeedsAge { get; set; }
 
     /// <summary>Whether the batch fails if a key that one script wrote expires before the next script's change is applied.</summary>
     public bool DependsOnDeadlines { get; private set; }

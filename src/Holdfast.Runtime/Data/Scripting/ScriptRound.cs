@@ -43,6 +43,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private int _spanning;
     private int _maxScripts = calls[0].RunsAlone ? 1 : MaxScripts;
     private bool _hasSplit;
+
+    // Whether a commit has outlasted its reservations and conflicted. It may have waited behind a request that waited for them.
+    private bool _wasDelayed;
     private LockProbes? _probes;
     private KeyReadiness? _settling;
 
@@ -201,7 +204,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             return true;
         }
 
-        if (!services.Pace.HasRoom || !_memory.HasRoomForOutput || _job is { HasRoomForResult: false })
+        // The output may be that of rounds which wait for the reservations of a job's owner.
+        bool lacksRoom = !_memory.HasRoomForOutput && _job is not { IgnoresReservations: true };
+        if (!services.Pace.HasRoom || lacksRoom || _job is { HasRoomForResult: false })
         {
             return false;
         }
@@ -415,6 +420,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private void Commit(RoundRun run, Workspace workspace)
     {
         RoundCommit commit = run.Commit;
+        commit.NeedsAge = _wasDelayed && commit.IsSpread;
         commit.Close();
         var sent = new SentCommit(
             commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.IsNested, commit.DependsOnDeadlines, workspace.Keys,
@@ -449,6 +455,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
         // Only the queue retries a commit exactly once at another node. A forwarded call must not queue behind its sender's requests.
         bool isQueued = !commit.IsHomeLedHere || (!commit.HasEffects && calls.TrueForAll(static call => call.Origin.IsNone));
+        isQueued &= !_wasDelayed || commit.Bytes >= RoundLimits.MaxSharedCommitBytes;
         services.Send(
             commit.ToRequest(), _deadlineMicros, (in Reply reply) => OnCommitReply(attempt, sent, reply), isQueued,
             value => commit.WriteOperations(_age, value));
@@ -508,6 +515,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private void OnConflict(SentCommit sent)
     {
+        _wasDelayed |= _conflicts >= PromptAttempts && services.NowMicros - _attemptMicros >= HoldMicros;
         _conflicts++;
         Keys.Learn(sent.Keys, sent.Ranges);
         _long?.OnConflict(isLocal: sent.Ranges.Exists(static range => range.Replica is { Serves: true }));
