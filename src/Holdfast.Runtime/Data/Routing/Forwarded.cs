@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers;
@@ -10,6 +11,8 @@ internal sealed class Forwarded
 {
     /// <summary>More than forwarding adds to a request.</summary>
     private const int ExtensionBytes = 256;
+
+    private const long FirstRepeatMicros = 1_000_000;
 
     /// <summary>The request.</summary>
     public PendingRequest Request { get; private set; }
@@ -28,6 +31,22 @@ internal sealed class Forwarded
 
     /// <summary>Which of its lane's rounds of retries sent it last; zero for a first attempt.</summary>
     public int Retry { get; set; }
+
+    /// <summary>How often an attempt was sent again under the same id, because it may be lost.</summary>
+    public int Repeats { get; set; }
+
+    /// <summary>
+    /// When it is repeated next if large work postpones its timeout. It may only be slow, so repeats are far apart, and a client's request
+    /// gets the most time. A session's first write and a read index are short, and other clients wait for them.
+    /// </summary>
+    public long RepeatMicros => Kind switch
+    {
+        ForwardKind.InSession when Sequence == 1 => SentMicros + Backoff(Repeats),
+        ForwardKind.Read when Request.Operation == Operation.ReadIndex => SentMicros + Backoff(Repeats),
+        ForwardKind.Read or ForwardKind.InSession => Request.DeadlineMicros + Backoff(Repeats + 1),
+        ForwardKind.Aside when !Request.Operation.IsWrite() => Request.DeadlineMicros + Backoff(Repeats),
+        _ => long.MaxValue,
+    };
 
     /// <summary>Where it was sent last.</summary>
     public NodeId To { get; set; }
@@ -126,10 +145,12 @@ internal sealed class Forwarded
     public void Clear()
     {
         Request = default;
-        (Kind, IsLargeStep, Predecessor) = (default, false, default);
+        (Kind, IsLargeStep, Predecessor, Repeats) = (default, false, default, 0);
         (Order, AttemptId, Retry, SentMicros, AppliedMicros, Frame, Session, Sequence) = (0, 0, 0, 0, null, 0, 0, 0);
         (MayBeApplied, IsOvertaken, ParkedReply, Line, Earlier, Later) = (false, false, null, null, null, null);
     }
+
+    private static long Backoff(int repeats) => FirstRepeatMicros << (3 * repeats);
 }
 
 /// <summary>How a request is forwarded.</summary>

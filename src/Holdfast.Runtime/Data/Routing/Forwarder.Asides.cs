@@ -10,9 +10,6 @@ internal sealed partial class Forwarder
     /// <summary>About as long as a node takes until it looks for a leader again.</summary>
     private const uint PollAgainMs = 50;
 
-    /// <summary>How long after its own deadline a read is first repeated. It may only be slow, so later repeats are far apart.</summary>
-    private const long FirstRepeatMicros = 1_000_000;
-
     /// <summary>Sends one to a node; one that can't be sent, or whose answer will not come, is refused.</summary>
     public void ForwardAside(NodeId? to, PartitionId partition, in PendingRequest request, bool isLargeStep)
     {
@@ -41,24 +38,6 @@ internal sealed partial class Forwarder
             }
         }
     }
-
-    // The sender of a lost read waits for its timeout, which large work can postpone for minutes. The first reply to any copy counts.
-    private void RepeatOverdueReads()
-    {
-        foreach (Forwarded read in _inFlight.Values.Where(IsOverdueRead).ToArray())
-        {
-            if (read.IsInFlight && peers.Find(read.To) is { TakesRequests: true } peer)
-            {
-                read.Retry++;
-                Encode(read, read.AttemptId, peer.Requests.BeginItem(), mayShare: false);
-                peer.Requests.EndItem();
-            }
-        }
-    }
-
-    private bool IsOverdueRead(Forwarded sent) =>
-        sent.Kind == ForwardKind.Aside && _nowMicros >= sent.Request.DeadlineMicros + (FirstRepeatMicros << (3 * sent.Retry))
-        && !sent.Request.Operation.IsWrite() && sent.Request.Bytes.Length < LargeBytes;
 
     // A read changes nothing, and a step of a transaction that did something can be taken back or repeated: but for the one that decides.
     // A batch decides too.

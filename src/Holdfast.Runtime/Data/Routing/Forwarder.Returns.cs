@@ -74,9 +74,9 @@ internal sealed partial class Forwarder
             AnswerLate(forwarded, wasSent: true);
         }
 
-        if (AsideCount > 0 && table.Deadlines.MayExtend(_nowMicros))
+        if (table.Deadlines.MayExtend(_nowMicros))
         {
-            RepeatOverdueReads();
+            RepeatOverdue();
         }
 
         if (_returnedCount == 0)
@@ -101,11 +101,28 @@ internal sealed partial class Forwarder
     private bool IsLate(Forwarded forwarded) =>
         (IsLostForGood(forwarded) ? forwarded.Request.DeadlineMicros : DeadlineOf(forwarded)) <= _nowMicros;
 
-    // The leader replies to a client in order, so the next request is retried if the reply to this one is lost. A plain write can't be
-    // retried, and its client's other requests would wait for as long as large work postpones its timeout.
-    private static bool IsLostForGood(Forwarded forwarded) =>
-        forwarded is { Kind: ForwardKind.Plain, IsInFlight: true, Request.Bytes.Length: < LargeBytes }
-        && forwarded.Later?.Retry > forwarded.Retry;
+    // The leader replies to a client in order, so a reply is lost if the next request is retried, or a later write is answered. Such a
+    // request can't be repeated, and its client would wait for as long as large work postpones its timeout.
+    private static bool IsLostForGood(Forwarded forwarded) => forwarded is { IsInFlight: true, Request.Bytes.Length: < LargeBytes }
+        && (forwarded.IsOvertaken || (forwarded.Kind == ForwardKind.Plain && forwarded.Later?.Retry > forwarded.Retry));
+
+    // The sender of a lost request waits for its timeout, which large work can postpone for minutes. The first reply to any copy counts.
+    private void RepeatOverdue()
+    {
+        foreach (Forwarded sent in _inFlight.Values.Where(IsOverdue).OrderBy(static sent => sent.Order).ToArray())
+        {
+            if (sent.IsInFlight && peers.Find(sent.To) is { TakesRequests: true } peer)
+            {
+                sent.Repeats++;
+                sent.MayBeApplied |= sent.Kind == ForwardKind.InSession;
+                Encode(sent, sent.AttemptId, peer.Requests.BeginItem(), mayShare: false);
+                peer.Requests.EndItem();
+            }
+        }
+    }
+
+    private bool IsOverdue(Forwarded sent) =>
+        _nowMicros >= sent.RepeatMicros && sent.Request.Bytes.Length < LargeBytes && !Guard.IsOvertaken(sent);
 
     // A copy that is still on its way may be applied after this: that is what an unknown outcome means.
     private void AnswerLate(Forwarded forwarded, bool wasSent)

@@ -189,6 +189,26 @@ public sealed class DeadlineTests : IDisposable
         Outlast(large);
     }
 
+    [Theory]
+    [InlineData(Operation.Put)]
+    [InlineData(Operation.Get)]
+    public void A_lost_request_is_repeated_while_large_work_postpones_its_timeout(Operation operation)
+    {
+        Form(replicas: 1, pieceBytes: 100);
+        byte[] key = Encoding.UTF8.GetBytes(Keys[PartitionLedElsewhere()]);
+        BatchSink large = _commands.Begin(Leader, token: "", $"RPush {Keys[0]}2 {Large}");
+        var sink = new RecordingSink();
+        _cluster.Network.Loses = (_, lane, _) => lane == TransportLane.Requests;
+        _cluster[Leader].Engine.Open(sink).Submit(Fakes.Requests.Encode(new Request { Id = 1, Operation = operation, Key = key }));
+        _cluster.Steps(10);
+        _cluster.Network.Loses = (_, _, _) => false;
+
+        _cluster.Until(() => sink.Find(1) is not null);
+
+        Assert.Equal(FaultCode.None, sink.Find(1)!.Fault);
+        Assert.Null(large.Reply);
+    }
+
     [Fact]
     public void A_forwarded_write_behind_large_reads_does_not_make_them_run_again()
     {
