@@ -27,21 +27,21 @@ internal sealed class LevelRaiser(
     public void Start()
     {
         tally.Prepared(PreparedLevel);
-        node.SupportedLevel = tally.Expected;
+        UpdateSupportedLevel();
     }
 
     /// <summary>The nodes in the manifest may have changed.</summary>
     public void AdoptNodes()
     {
         tally.Members = [.. ClusterNodes.MembersOf(node.Manifest).Select(member => member.Id)];
-        node.SupportedLevel = tally.Expected;
+        UpdateSupportedLevel();
     }
 
     /// <summary>Applies what a peer reports about its own level and those of other nodes.</summary>
     public void Apply(uint peer, NodeLevel? level, IEnumerable<NodeLevel> others)
     {
         tally.Hear(peer, level, others);
-        node.SupportedLevel = tally.Expected;
+        UpdateSupportedLevel();
     }
 
     public void Tick()
@@ -65,6 +65,8 @@ internal sealed class LevelRaiser(
         node.FeatureLevel < FeatureLevels.Newest
             ? [.. ClusterNodes.MembersOf(node.Manifest).Select(FindHold).OfType<LevelHoldView>()]
             : []);
+
+    private void UpdateSupportedLevel() => node.SupportedLevel = tally.Expect(node.IsCurrent ? node.FeatureLevel : null);
 
     /// <summary>Marks the directory, so that no version that doesn't know the level opens it again.</summary>
     private void PrepareDirectory(uint level)

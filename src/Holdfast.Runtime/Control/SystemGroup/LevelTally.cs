@@ -26,13 +26,12 @@ internal sealed class LevelTally(uint self, uint supported, IReadOnlyList<uint> 
     /// <summary>The level that all nodes support as they last said, also those that are down.</summary>
     public uint Supported => Members.Min(SupportedOf);
 
-    /// <summary>
-    /// The level that the cluster has or soon reaches. A node that this process has not heard had supported what this one is prepared for.
-    /// </summary>
-    public uint Expected => Members.Min(member => Find(member)?.Supported ?? Math.Max(PreparedOf(member), PreparedOf(self)));
-
     /// <summary>The level that group 0 may note.</summary>
     public uint Ready => Math.Min(Supported, Members.Min(PreparedOf));
+
+    /// <summary>The level that the cluster has or soon reaches. <see cref="Supported"/> can be too low after a restart.</summary>
+    /// <param name="active">The level in group 0; null until this node has caught up with that group.</param>
+    public uint Expect(uint? active) => Math.Max(Supported, active ?? PreparedOf(self));
 
     /// <summary>This node's directory is prepared for a level.</summary>
     public void Prepared(uint level) => Note(self, level);

@@ -9,13 +9,13 @@ public sealed class LevelTallyTests
     private readonly LevelTally _tally = new(self: 0, supported: 7, members: [0, 1, 2]);
 
     [Fact]
-    public void A_restarted_node_expects_its_prepared_level_unless_another_node_reports_a_lower_one()
+    public void A_restarted_node_expects_its_prepared_level_until_it_knows_the_active_one()
     {
         _tally.Prepared(7);
-        Assert.Equal((0U, 7U), (_tally.Supported, _tally.Expected));
 
-        _tally.Hear(1, new NodeLevel { Node = 1, Supported = 5 }, []);
-        Assert.Equal(5U, _tally.Expected);
+        Assert.Equal(0U, _tally.Supported);
+        Assert.Equal(7U, _tally.Expect(active: null));
+        Assert.Equal(5U, _tally.Expect(active: 5));
     }
 
     [Fact]
