@@ -32,18 +32,18 @@ internal sealed class Forwarded
     /// <summary>Which of its lane's rounds of retries sent it last; zero for a first attempt.</summary>
     public int Retry { get; set; }
 
-    /// <summary>How often an attempt was sent again under the same id, because it may be lost.</summary>
+    /// <summary>How often it was sent again because it was overdue.</summary>
     public int Repeats { get; set; }
 
     /// <summary>
-    /// When it is repeated next if large work postpones its timeout. It may only be slow, so repeats are far apart, and a client's request
+    /// When it is repeated next if large work postpones its timeout. It may only be slow, so repeats are far apart, and a client's read
     /// gets the most time. A session's first write and a read index are short, and other clients wait for them.
     /// </summary>
     public long RepeatMicros => Kind switch
     {
-        ForwardKind.InSession when Sequence == 1 => SentMicros + Backoff(Repeats),
+        ForwardKind.InSession when Sequence == 1 => Request.DeadlineMicros + Backoff(Repeats) - FirstRepeatMicros,
         ForwardKind.Read when Request.Operation == Operation.ReadIndex => SentMicros + Backoff(Repeats),
-        ForwardKind.Read or ForwardKind.InSession => Request.DeadlineMicros + Backoff(Repeats + 1),
+        ForwardKind.Read => Request.DeadlineMicros + Backoff(Repeats + 1),
         ForwardKind.Aside when !Request.Operation.IsWrite() => Request.DeadlineMicros + Backoff(Repeats),
         _ => long.MaxValue,
     };

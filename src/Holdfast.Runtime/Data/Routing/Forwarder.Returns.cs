@@ -106,23 +106,31 @@ internal sealed partial class Forwarder
     private static bool IsLostForGood(Forwarded forwarded) => forwarded is { IsInFlight: true, Request.Bytes.Length: < LargeBytes }
         && (forwarded.IsOvertaken || (forwarded.Kind == ForwardKind.Plain && forwarded.Later?.Retry > forwarded.Retry));
 
-    // The sender of a lost request waits for its timeout, which large work can postpone for minutes. The first reply to any copy counts.
+    // The sender of a lost request waits for its timeout, which large work can postpone for minutes.
     private void RepeatOverdue()
     {
-        foreach (Forwarded sent in _inFlight.Values.Where(IsOverdue).OrderBy(static sent => sent.Order).ToArray())
+        foreach (Forwarded sent in _inFlight.Values.Where(IsOverdue).ToArray())
         {
-            if (sent.IsInFlight && peers.Find(sent.To) is { TakesRequests: true } peer)
+            if (sent is { IsInFlight: true, IsWrite: true })
             {
+                // The reply to the first copy must not count any more, because it says nothing about the second.
                 sent.Repeats++;
-                sent.MayBeApplied |= sent.Kind == ForwardKind.InSession;
+                Withdraw(sent);
+                ReturnUncertain(sent);
+            }
+            else if (sent.IsInFlight && peers.Find(sent.To) is { TakesRequests: true } peer)
+            {
+                // The first reply to any copy of a read counts.
+                sent.Repeats++;
                 Encode(sent, sent.AttemptId, peer.Requests.BeginItem(), mayShare: false);
                 peer.Requests.EndItem();
             }
         }
     }
 
-    private bool IsOverdue(Forwarded sent) =>
-        _nowMicros >= sent.RepeatMicros && sent.Request.Bytes.Length < LargeBytes && !Guard.IsOvertaken(sent);
+    // A copy could take effect after a later write of its client.
+    private bool IsOverdue(Forwarded sent) => _nowMicros >= sent.RepeatMicros && sent.Request.Bytes.Length < LargeBytes
+        && !sent.IsOvertaken && !(sent.Line?.LastWrite?.Order > sent.Order);
 
     // A copy that is still on its way may be applied after this: that is what an unknown outcome means.
     private void AnswerLate(Forwarded forwarded, bool wasSent)
