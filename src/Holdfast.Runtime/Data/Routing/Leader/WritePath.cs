@@ -280,11 +280,11 @@ internal sealed class WritePath(
     /// <summary>
     /// A forwarded write without a number waits here, or its client's later writes could overtake a retry. If an older node hasn't said
     /// what the write follows, waiting could let it overtake an earlier write instead.
-    /// This node's deferred requests may be waiting for the keys of a step's transaction, or for the room that pieces take.
+    /// This node's deferred requests may be waiting for a transaction's step, a script's commit, or the room that pieces take.
     /// </summary>
     private bool MustWaitHere(in LeaderRequest write) => write.Session.IsForwarder
         ? write.Request is { IsInOrder: false, Follows: not null }
-        : write.Request.Operation.Row().IsStep || proposer.HasPieces(write);
+        : write.Session.IsOfTransactions || proposer.HasPieces(write);
 
     private Disposition Defer(in LeaderRequest write)
     {
