@@ -52,6 +52,9 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     // Those whose last step is in the log: what is proposed now comes after it, but reads show the state as it is.
     private readonly HashSet<TransactionId> _ending = [];
 
+    // Waiting prepares of attempts that a later one has replaced. If an abort was lost, each would lock its keys until its recovery.
+    private readonly HashSet<TransactionId> _replaced = [];
+
     // Until when a transaction that is to give way may wait, in the engine's time.
     private readonly Dictionary<TransactionId, long> _patience = [];
 
@@ -81,7 +84,8 @@ internal sealed class PartitionLocks(PartitionReplica replica)
                 BeginTerm();
             }
 
-            return _waiters.Count == 0 && _unknownUntil is null && _proposed.IsEmpty && replica.Machine.State.Locks.IsEmpty;
+            return _waiters.Count + _replaced.Count == 0 && _unknownUntil is null && _proposed.IsEmpty
+                && replica.Machine.State.Locks.IsEmpty;
         }
     }
 
@@ -110,6 +114,11 @@ internal sealed class PartitionLocks(PartitionReplica replica)
 
         bool isStep = request.Operation.Row().IsStep;
         TransactionBody body = isStep ? StepRequest.BodyOf(request) : default;
+        if (request.Operation == Operation.Prepare && _replaced.Remove(body.Id))
+        {
+            return GiveWay(body.Id);
+        }
+
         var search = new Search(this, body.Id, request.Operation.IsWrite() ? _ending : null);
         RequestNames.Visit(request, ref search);
         if (!isStep)
@@ -212,6 +221,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         _proposed.Release(id);
         _ending.Remove(id);
         _patience.Remove(id);
+        _replaced.Clear();
         HasFreed = _waiters.Count > 0;
         if (!HasFreed)
         {
@@ -245,6 +255,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         List<Waiter> staying = _waiters.FindAll(IsInPieces);
         _waiters.RemoveAll(IsInPieces);
         PendingRequest[] waiting = [.. _waiters.Select(waiter => waiter.Request)];
+        FindReplaced();
         _ages.Clear();
         foreach (Waiter waiter in _waiters)
         {
@@ -294,6 +305,21 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         }
     }
 
+    // All attempts of a transaction have its age.
+    private void FindReplaced()
+    {
+        _replaced.Clear();
+        Dictionary<TransactionAge, TransactionId>? latest = null;
+        for (int i = _waiters.Count - 1; i >= 0; i--)
+        {
+            if (_waiters[i].Request.Operation == Operation.Prepare && StepRequest.BodyOf(_waiters[i].Request.Decode()) is var body
+                && !(latest ??= []).TryAdd(body.Age, body.Id) && latest[body.Age] != body.Id)
+            {
+                _replaced.Add(body.Id);
+            }
+        }
+    }
+
     private void Add(Waiter waiter)
     {
         _waiters.Add(waiter);
@@ -314,6 +340,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         _proposed.Clear();
         _ending.Clear();
         _patience.Clear();
+        _replaced.Clear();
         if (!replica.IsLeader || replica.StateIndex >= replica.Raft.LastIndex)
         {
             return;
