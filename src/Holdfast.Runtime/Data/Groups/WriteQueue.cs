@@ -16,7 +16,7 @@ internal readonly record struct PendingWrite(
 
 /// <summary>
 /// The proposals of a group that wait for their commit, in the order of their indexes. A replica that lost leadership keeps them: an
-/// entry's fate is known when an entry is committed at its index, and only then.
+/// entry's fate is known when an entry is committed at its index, or one of a later term before it.
 /// </summary>
 internal sealed class WriteQueue
 {
@@ -55,6 +55,12 @@ internal sealed class WriteQueue
         if (_superseded.Count > 0)
         {
             TakeSuperseded(committed, lost, out earlier);
+        }
+
+        // Terms never fall along a log. An idle partition may not reach these indexes for a long time.
+        while (_current.TryPeek(out write) && write.Entry.Term < committed.Term)
+        {
+            lost.Add(_current.Dequeue());
         }
 
         bool isCurrent = false;
@@ -134,7 +140,7 @@ internal sealed class WriteQueue
         for (int i = _superseded.Count - 1; i >= 0; i--)
         {
             PendingWrite write = _superseded[i];
-            if (write.Entry.Index != committed.Index)
+            if (write.Entry.Index != committed.Index && write.Entry.Term >= committed.Term)
             {
                 continue;
             }

@@ -46,6 +46,19 @@ public sealed class WriteQueueTests : IDisposable
     }
 
     [Fact]
+    public void A_commit_of_a_later_term_disproves_all_proposals_of_earlier_terms()
+    {
+        Propose(term: 1, index: 7, id: 10);
+        Propose(term: 2, index: 6, id: 11);
+        Propose(term: 4, index: 8, id: 12);
+
+        Assert.Null(Commit(3, 5));
+
+        Assert.Equal([10UL, 11UL], _lost.Select(write => write.Id));
+        Assert.Equal(1, _queue.Count);
+    }
+
+    [Fact]
     public void A_superseded_proposal_can_still_be_done()
     {
         Propose(term: 1, index: 5, id: 10);
