@@ -454,7 +454,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         int attempt = _attempts;
 
         // Only the queue retries a commit exactly once at another node. A forwarded call must not queue behind its sender's requests.
-        bool isQueued = !commit.IsHomeLedHere || (!commit.HasEffects && calls.TrueForAll(static call => call.Origin.IsNone));
+        bool isQueued = commit.HasEffects ? !commit.IsHomeLedHere : calls.TrueForAll(static call => call.Origin.IsNone);
         isQueued &= !_wasDelayed || commit.Bytes >= RoundLimits.MaxSharedCommitBytes;
         services.Send(
             commit.ToRequest(), _deadlineMicros, (in Reply reply) => OnCommitReply(attempt, sent, reply), isQueued,
