@@ -51,6 +51,7 @@ internal sealed class LevelRaiser(
             return;
         }
 
+        UpdateSupportedLevel();
         PrepareDirectory(Math.Max(tally.Supported, node.FeatureLevel));
         if (tally.Ready > node.FeatureLevel)
         {
@@ -66,7 +67,12 @@ internal sealed class LevelRaiser(
             ? [.. ClusterNodes.MembersOf(node.Manifest).Select(FindHold).OfType<LevelHoldView>()]
             : []);
 
-    private void UpdateSupportedLevel() => node.SupportedLevel = tally.Expect(node.IsCurrent ? node.FeatureLevel : null);
+    private void UpdateSupportedLevel() => node.SupportedLevel = node.FeatureLevel >= FeatureLevels.Newest
+        ? node.FeatureLevel
+        : tally.Expect(node.IsCurrent ? node.FeatureLevel : null, member => !HasGoneDown(member));
+
+    // In a new cluster, a node may be known only by its hello so far.
+    private bool HasGoneDown(uint member) => peers.Find(new NodeId(member)) is { LastHeardMicros: >= 0 } peer && !peers.IsUp(peer);
 
     /// <summary>Marks the directory, so that no version that doesn't know the level opens it again.</summary>
     private void PrepareDirectory(uint level)

@@ -31,7 +31,10 @@ internal sealed class LevelTally(uint self, uint supported, IReadOnlyList<uint> 
 
     /// <summary>The level that the cluster has or soon reaches. <see cref="Supported"/> can be too low after a restart.</summary>
     /// <param name="active">The level in group 0; null until this node has caught up with that group.</param>
-    public uint Expect(uint? active) => Math.Max(Supported, active ?? PreparedOf(self));
+    /// <param name="isUp">Whether a node is up. One that is down can't prepare for a higher level.</param>
+    public uint Expect(uint? active, Predicate<uint> isUp) => Math.Max(
+        active ?? PreparedOf(self),
+        Members.Min(member => isUp(member) ? SupportedOf(member) : Math.Min(SupportedOf(member), PreparedOf(member))));
 
     /// <summary>This node's directory is prepared for a level.</summary>
     public void Prepared(uint level) => Note(self, level);

@@ -14,8 +14,18 @@ public sealed class LevelTallyTests
         _tally.Prepared(7);
 
         Assert.Equal(0U, _tally.Supported);
-        Assert.Equal(7U, _tally.Expect(active: null));
-        Assert.Equal(5U, _tally.Expect(active: 5));
+        Assert.Equal(7U, _tally.Expect(active: null, isUp: _ => true));
+        Assert.Equal(5U, _tally.Expect(active: 5, isUp: _ => true));
+    }
+
+    [Fact]
+    public void A_level_is_not_expected_while_a_node_that_has_not_prepared_for_it_is_down()
+    {
+        _tally.Hear(1, new NodeLevel { Node = 1, Supported = 7, Prepared = 7 }, []);
+        _tally.Hear(2, new NodeLevel { Node = 2, Supported = 7, Prepared = 5 }, []);
+
+        Assert.Equal(7U, _tally.Expect(active: 5, isUp: node => node != 1));
+        Assert.Equal(5U, _tally.Expect(active: 5, isUp: node => node != 2));
     }
 
     [Fact]
