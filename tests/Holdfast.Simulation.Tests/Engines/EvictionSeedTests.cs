@@ -23,6 +23,16 @@ public class EvictionSeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_time_to_live_from_a_node_whose_clock_is_far_behind_does_not_delete_a_remote_key()
+    {
+        using var report = new StringWriter();
+
+        int status = SimulationCommand.Run(["--seed", "12000030", "--locks", "yes", "--eviction", "yes"], new EngineFactory(), report);
+
+        Assert.True(status == 0, report.ToString());
+    }
+
+    [Fact]
     public void A_cache_with_small_limits_holds_the_rules_of_both()
     {
         SeedResult result = SeedRunner.Run(105, Options.Evicting(EvictionPolicy.VolatileLru).WithSmallLimits(), new EngineFactory());

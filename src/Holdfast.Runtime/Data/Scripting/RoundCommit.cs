@@ -20,6 +20,8 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     // Of a longer string, only the bytes that a script has written are logged (docs/adr/0059).
     private const int MaxWholeStringBytes = 2048;
 
+    private const ulong MaxRunAgeMs = 5 * 60_000;
+
     private readonly Dictionary<PartitionId, Part> _parts = [];
     private readonly bool _mayNest = services.FeatureLevel() >= FeatureLevels.LeaderScripts;
 
@@ -488,7 +490,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     // A partition's time never goes back, so it may be far ahead of the time here. A new deadline would then be past as soon as it is set.
     private ulong DeadlineInPartition(ScriptKey key, ulong deadlineMs)
     {
+        // A remote draft has its sender's time. If that is older than any request can be, the sender's clock is behind.
         ulong nowMs = services.Clock.UnixMs;
+        nowMs = workspace.NowMs + MaxRunAgeMs < nowMs ? workspace.NowMs : nowMs;
         return deadlineMs == 0 || deadlineMs == key.DeadlineMs || key.PartitionMs <= nowMs + ClusterClock.ToleranceMs
             ? deadlineMs
             : Math.Min(deadlineMs + (key.PartitionMs - nowMs), long.MaxValue);

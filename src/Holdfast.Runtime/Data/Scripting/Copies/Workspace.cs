@@ -136,6 +136,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <inheritdoc cref="PartialStrings.HasLostPages"/>
     public bool HasLostPages => _scratch is { Strings.HasLostPages: true };
 
+    /// <summary>The time of the run, in ms since the Unix epoch.</summary>
+    public ulong NowMs => _nowMs;
+
     private ScratchSpace Scratch => _scratch ??= _services.Scratch.Take(_services, _nowMs);
 
     private Action? Pause => Slices is not null ? field ??= () => IsInterrupted |= !Slices.Pause() : null;
