@@ -86,6 +86,7 @@ internal static class ScriptCommands
         ScriptRun run = new(ScriptCaller.Of(session), CallsArguments, keys, words, isReadOnly)
         {
             Report = ScriptReport.Of(ScriptReport.PartsFor(session)),
+            IsQueuedCommand = true,
         };
         session.QueuingInto!.Take(run, cache: null);
     }

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
@@ -34,7 +36,15 @@ internal static class SortCommands
             return;
         }
 
+        // As in Redis, a script's result must not depend on the order of a set.
         byte[] key = command[1].ToArray();
+        if (options is { KeepsOrder: true, Destination: null } && session.Server.Gate is CopiesGate { IsQueuedCommand: false } script
+            && new SortRun(script.Copies!, script.Budget!, options, session.Database).IsSet(key))
+        {
+            arguments = ToAlphabetic(options);
+            options = SortOptions.Read(arguments, mayStore, out _)!;
+        }
+
         if (!options.HasPatterns && options.Gets.Count <= MaxDirectGets)
         {
             if (options.Destination is { } destination)
@@ -67,6 +77,17 @@ internal static class SortCommands
         {
             Run(session, key, options);
         }
+    }
+
+    private static byte[][] ToAlphabetic(SortOptions options)
+    {
+        string order = options.IsReversed ? "DESC" : "ASC";
+        string words = string.Create(CultureInfo.InvariantCulture, $"ALPHA {order} LIMIT {options.Offset} {options.Count}");
+        return
+        [
+            .. words.Split(' ').Select(static word => Encoding.ASCII.GetBytes(word)),
+            .. options.Gets.SelectMany(static pattern => new[] { "GET"u8.ToArray(), pattern }),
+        ];
     }
 
     private static void Run(RespSession session, byte[] key, SortOptions options)

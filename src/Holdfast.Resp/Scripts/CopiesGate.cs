@@ -44,6 +44,9 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
     /// <summary>Whether the script can see the result of the current command, so that PUBLISH must count the subscribers.</summary>
     public bool IsResultUsed { get; set; }
 
+    /// <inheritdoc cref="ScriptRun.IsQueuedCommand"/>
+    public bool IsQueuedCommand { get; set; }
+
     /// <summary>The seed that the last command of the present run drew by.</summary>
     public long Seed { get; set; }
 

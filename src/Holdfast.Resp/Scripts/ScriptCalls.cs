@@ -61,6 +61,7 @@ internal sealed class ScriptCalls : IRespOutput
         }
 
         (_gate.Copies, _gate.Messages, _gate.Misses, _gate.Seed) = (copies, run.Messages, run.Report?.Misses, run.Seed);
+        _gate.IsQueuedCommand = run.IsQueuedCommand;
         _session.Client.Database = run.Database;
     }
 

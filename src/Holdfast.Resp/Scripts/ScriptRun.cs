@@ -21,6 +21,9 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <summary>The script.</summary>
     public StoredScript Script => script;
 
+    /// <summary>Whether it stands for a command of a transaction, and is no client's script.</summary>
+    public bool IsQueuedCommand { get; init; }
+
     /// <summary>The keys that the caller names.</summary>
     public byte[][] Keys => keys;
 

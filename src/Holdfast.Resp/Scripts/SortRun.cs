@@ -68,6 +68,9 @@ internal sealed class SortRun(IKeyCopies copies, ScriptBudget budget, SortOption
         return values;
     }
 
+    /// <summary>Whether a key holds a set.</summary>
+    public bool IsSet(byte[] key) => Send(new Request { Operation = Operation.Measure, Key = key }).Payload is [(byte)KeyType.Set, ..];
+
     /// <summary>Replaces a key with a list of the values.</summary>
     public void Store(byte[] destination, List<byte[]?> values, bool namesEvent)
     {

@@ -97,6 +97,20 @@ public sealed class SortCommandTests
         Assert.StartsWith("-WRONGTYPE", _client.Call("EVAL", "return redis.pcall('SORT','w_a','BY','w_*')", "0"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("s", "", "a b c")]
+    [InlineData("s", ",'DESC','LIMIT',1,2", "b a")]
+    [InlineData("s", ",'GET','w_*'", "1 2 0")]
+    [InlineData("list", "", "c a b")]
+    public void A_script_gets_an_unsorted_set_in_alphabetical_order(string key, string options, string expected)
+    {
+        _client.Call("SADD", "s", "c", "a", "b");
+        _client.Call("RPUSH", "list", "c", "a", "b");
+        string script = $"return table.concat(redis.call('SORT',KEYS[1],'BY','nosort'{options}), ' ')";
+
+        Assert.Equal($"${expected.Length}\r\n{expected}\r\n", _client.Call("EVAL", script, "1", key));
+    }
+
     [Fact]
     public void A_key_of_another_type_has_no_value_however_often_it_is_asked()
     {
