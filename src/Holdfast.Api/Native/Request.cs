@@ -67,8 +67,8 @@ public ref struct Request
     public bool IsInOrder;
 
     /// <summary>
-    /// Of a forwarded write: the number in the forwarding node's session that the leader must have taken first, or zero for none. A write
-    /// that <see cref="IsInOrder"/> and doesn't say follows the preceding number.
+    /// The sequence number that the leader must accept before this forwarded write, or zero for none. If it is null, a write that
+    /// <see cref="IsInOrder"/> follows the preceding number.
     /// </summary>
     public ulong? Follows;
 

@@ -203,7 +203,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         _inFlightBytes -= forwarded.Turn == _turn ? WindowBytesOf(forwarded) : 0;
     }
 
-    /// <summary>Lets the lane go on without a request's reply, which may still come.</summary>
+    /// <summary>Stops waiting for a request's reply, which may still arrive.</summary>
     public void StopAwaiting(Forwarded forwarded)
     {
         InFlight -= forwarded.IsAwaited ? 1 : 0;
