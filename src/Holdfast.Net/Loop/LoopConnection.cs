@@ -242,6 +242,10 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
             // Nothing can be sent any more, and the kernel would report it in every iteration.
             Fail(TcpSocket.ConnectError(_fd));
         }
+        else
+        {
+            Watch(_interest & ~PollEvents.Readable);
+        }
     }
 
     internal void StartOpen()
@@ -361,7 +365,8 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
             return;
         }
 
-        Watch((WantsInput || _state == State.Lingering ? PollEvents.Readable : PollEvents.None)
+        // Most pauses end before more input arrives. So only unwanted input ends the interest in it, which saves two system calls.
+        Watch((WantsInput || _state == State.Lingering ? PollEvents.Readable : _interest & PollEvents.Readable)
             | (_isWaitingToWrite ? PollEvents.Writable : PollEvents.None));
     }
 

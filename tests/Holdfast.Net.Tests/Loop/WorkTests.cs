@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net.Sockets;
 using Holdfast.Net.Listening;
 using Holdfast.Net.Loop;
@@ -70,6 +71,39 @@ public sealed class WorkTests
         Eventually.True(() => task.Runs == 1, "the task runs after the work that set it");
         test.Loop.Post(new ActionWork(() => { }));
         Eventually.True(() => task.Runs == 2, "the task runs after the next work");
+    }
+
+    [Fact]
+    public void Input_for_a_paused_connection_does_not_keep_the_loop_awake()
+    {
+        using var test = new TestLoop();
+        var task = new CountingTask(intervalMicros: null);
+        var handler = new TestHandler
+        {
+            Data = (connection, data) =>
+            {
+                connection.Output.Write(data);
+                connection.Pause();
+                return data.Length;
+            },
+        };
+        using PortListener listener = test.Listen(handler);
+        using Socket client = TestClient.Connect(listener);
+        client.Send("*"u8);
+        Assert.Equal("*"u8, client.ReceiveExactly(1));
+
+        client.Send("a"u8);
+        using var isLater = new ManualResetEventSlim();
+        test.OnLoop(() =>
+        {
+            test.Loop.SetTask(task);
+            test.Loop.Schedule(test.Loop.NowMicros + 50_000, new ActionWork(isLater.Set));
+        });
+        Eventually.Set(isLater, "the timer runs");
+
+        Assert.InRange(task.Runs, 1, 20);
+        test.OnLoop(() => handler.Connection!.Resume());
+        Assert.Equal("a"u8, client.ReceiveExactly(1));
     }
 
     [Fact]
