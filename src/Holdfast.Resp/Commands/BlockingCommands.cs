@@ -102,15 +102,16 @@ internal static class BlockingCommands
     private static bool TryReadTimeout(RespSession session, ReadOnlySpan<byte> text, out long milliseconds)
     {
         milliseconds = 0;
-        bool isNumber = LongDouble.TryParse(text, isLegacy: false, out LongDouble seconds);
-        BigInteger timeoutMs = isNumber ? seconds.CeilingOfProduct(1_000) : 0;
-        string? error = !isNumber ? "ERR timeout is not a float or out of range"
+        BigInteger? timeoutMs = IntegerText.TryParse(text, out long whole) ? (BigInteger)whole * 1_000
+            : LongDouble.TryParse(text, isLegacy: false, out LongDouble seconds) ? seconds.CeilingOfProduct(1_000)
+            : null;
+        string? error = timeoutMs is null ? "ERR timeout is not a float or out of range"
             : timeoutMs < 0 ? "ERR timeout is negative"
             : timeoutMs > long.MaxValue - (session.Server.Clock.UnixTimeMicroseconds / 1_000) ? "ERR timeout is out of range"
             : null;
         if (error is null)
         {
-            milliseconds = (long)timeoutMs;
+            milliseconds = (long)timeoutMs!.Value;
             return true;
         }
 
