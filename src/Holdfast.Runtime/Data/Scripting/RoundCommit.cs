@@ -490,12 +490,13 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     // A partition's time never goes back, so it may be far ahead of the time here. A new deadline would then be past as soon as it is set.
     private ulong DeadlineInPartition(ScriptKey key, ulong deadlineMs)
     {
-        // A remote draft has its sender's time. If that is older than any request can be, the sender's clock is behind.
-        ulong nowMs = services.Clock.UnixMs;
-        nowMs = workspace.NowMs + MaxRunAgeMs < nowMs ? workspace.NowMs : nowMs;
-        return deadlineMs == 0 || deadlineMs == key.DeadlineMs || key.PartitionMs <= nowMs + ClusterClock.ToleranceMs
+        // A remote draft has its sender's time. If that is in the future, or older than any request can be, the two clocks differ.
+        ulong ownMs = services.Clock.UnixMs;
+        ulong runMs = workspace.NowMs > ownMs || workspace.NowMs + MaxRunAgeMs < ownMs ? workspace.NowMs : ownMs;
+        ulong commitMs = Math.Max(key.PartitionMs, ownMs);
+        return deadlineMs == 0 || deadlineMs == key.DeadlineMs || commitMs <= runMs + ClusterClock.ToleranceMs
             ? deadlineMs
-            : Math.Min(deadlineMs + (key.PartitionMs - nowMs), long.MaxValue);
+            : Math.Min(deadlineMs + (commitMs - runMs), long.MaxValue);
     }
 
     private Part Use(Part part)
