@@ -7,6 +7,12 @@ public interface IClusterViewSource
 {
     /// <summary>The latest view, at most some 100 ms old. Immutable.</summary>
     ClusterView Current { get; }
+
+    /// <summary>
+    /// The view for the request path, which doesn't make the node build views more often. It is up to a second old, but its active feature
+    /// level is as new as that of <see cref="Current"/>.
+    /// </summary>
+    ClusterView Latest => Current;
 }
 
 /// <summary>What a node knows of its cluster at a moment: its own replicas for certain, the rest as last heard.</summary>

@@ -46,7 +46,7 @@ internal static class FunctionCommands
     {
         CommandSpec spec = CommandTable.Find(command)!;
         if (command.Count > CallBody.MaxSmallArguments
-            && session.Server.Cluster.Current.FeatureLevel is { Active: < FeatureLevels.LargeRequests, HeldBackBy.Count: > 0 })
+            && session.Server.Cluster.Latest.FeatureLevel is { Active: < FeatureLevels.LargeRequests, HeldBackBy.Count: > 0 })
         {
             // An older leader would call the request malformed.
             session.RefuseOverLimit(

@@ -249,7 +249,7 @@ internal static class KeyCommands
         {
             transaction.TakeSwap(one, other);
         }
-        else if (session.Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.Listings)
+        else if (session.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.Listings)
         {
             var program = new SwapProgram(session.Server, one, other, session.Options.MaxSwappedKeys);
             session.Gather(new SwapReply(program, session.Tracking) { Number = number, IsWrite = true, Outstanding = 1 }, exclusive: true);

@@ -85,7 +85,7 @@ internal static class StreamCommands
 
     /// <summary>The size of a reply that a delivery must stay within; 0 if it needs no such limit.</summary>
     public static int DeliveryLimit(RespSession session) =>
-        session.Server.Cluster.Current is { FeatureLevel.Active: >= FeatureLevels.ResultLimits } cluster ? cluster.ReplyLimit : 0;
+        session.Server.Cluster.Latest is { FeatureLevel.Active: >= FeatureLevels.ResultLimits } cluster ? cluster.ReplyLimit : 0;
 
     // A delivery that is too large would be refused every time, so the consumer could never get past its backlog.
     private static void ReadInOneCall(RespSession session, StreamQuery query)

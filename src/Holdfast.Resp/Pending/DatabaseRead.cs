@@ -167,7 +167,7 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
 
     /// <summary>False in a transaction or script, which has its own view, and for cluster clients, which combine nodes.</summary>
     private bool NeedsValidation(RespSession session) => Moment is null && !session.IsOfScript && !session.IsCluster
-        && session.Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.AtomicCommands;
+        && session.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.AtomicCommands;
 
     private void SendProbes(RespSession session)
     {

@@ -86,7 +86,7 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         return first;
     }
 
-    private static bool HasLevel(RespServer server, uint level) => server.Cluster.Current.FeatureLevel?.Active >= level;
+    private static bool HasLevel(RespServer server, uint level) => server.Cluster.Latest.FeatureLevel?.Active >= level;
 
     private static void WriteHead(Login login, ulong librariesVersion, IBufferWriter<byte> output)
     {

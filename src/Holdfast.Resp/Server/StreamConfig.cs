@@ -24,5 +24,5 @@ internal sealed class StreamConfig
 
     /// <summary>The argument that passes the settings to a function; null for the defaults, or while older nodes can't read it.</summary>
     public byte[]? ArgumentFor(IClusterViewSource cluster) =>
-        _argument is { } argument && cluster.Current.FeatureLevel is { Active: >= FeatureLevels.StreamSettings } ? argument : null;
+        _argument is { } argument && cluster.Latest.FeatureLevel is { Active: >= FeatureLevels.StreamSettings } ? argument : null;
 }

@@ -233,7 +233,7 @@ public sealed partial class RespSession
     }
 
     private bool CanPack() => Server.Routes is not null
-        && (Context.HasAtomicCommands || Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.MergedRounds)
+        && (Context.HasAtomicCommands || Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.MergedRounds)
         && (_requests.Packer is not null || Replies.Count == 0 || (Replies.First >= _firstPlain && _requests.HoldsAllFrom(Replies.First)));
 
     // A sequential batch reports a failure with the operation's own error text.

@@ -125,7 +125,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     internal int Database => InTransaction ? Transactions.QueuedDatabase : Client.Database;
 
     /// <summary>The database as a request on all keys encodes it. It is 0, for all databases, while older nodes know only one.</summary>
-    internal int DatabaseAsked => Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.Collections ? Database + 1 : 0;
+    internal int DatabaseAsked => Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.Collections ? Database + 1 : 0;
 
     private bool AcceptsCommand
     {

@@ -71,7 +71,7 @@ internal sealed class SessionContext(RespOptions options, RespServer server, Res
     {
         // A script is atomic anyway, and a request on a single key lets it read the key in place.
         HasAtomicCommands = HasAtomicCommands
-            || (Server.Gate is not CopiesGate && Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.AtomicCommands);
+            || (Server.Gate is not CopiesGate && Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.AtomicCommands);
         OrdersAcrossKeys = HasAtomicCommands && !Options.Cluster && Server.Routes is not null && Server.PipelineOrder.IsStrict;
     }
 

@@ -54,7 +54,7 @@ internal sealed class TransactionExecutor(
     private int? DatabaseToRestore => _hasSelect ? context.Client.Database : null;
 
     private bool CommitsMessages =>
-        context.Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.CommitMessages && !context.Options.Bugs.PublishesAfterReply;
+        context.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.CommitMessages && !context.Options.Bugs.PublishesAfterReply;
 
     /// <summary>Starts queuing commands (MULTI).</summary>
     public void Begin()
@@ -62,7 +62,7 @@ internal sealed class TransactionExecutor(
         _userAtMulti = access.Login.User;
         QueuedDatabase = context.Client.Database;
         (_hasSelect, _usesAllKeys, _hasFlush) = (false, false, false);
-        _queuesListings = context.Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.Listings;
+        _queuesListings = context.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.Listings;
         Current.Open();
     }
 

@@ -20,6 +20,9 @@ internal sealed class LevelRaiser(
 {
     private bool _isPreparing;
 
+    /// <summary>The active level; null until the node knows its cluster.</summary>
+    public uint? Active => node.ClusterTag == 0 ? null : node.FeatureLevel;
+
     /// <summary>The level that this node's directory is prepared for.</summary>
     private uint PreparedLevel => node.Manifest.Format - NodeRecovery.FormatOfLevelZero;
 
@@ -60,8 +63,8 @@ internal sealed class LevelRaiser(
     }
 
     /// <summary>Null until the node knows its cluster.</summary>
-    public FeatureLevelView? Describe() => node.ClusterTag == 0 ? null : new FeatureLevelView(
-        node.FeatureLevel,
+    public FeatureLevelView? Describe() => Active is not { } active ? null : new FeatureLevelView(
+        active,
         FeatureLevels.Newest,
         node.FeatureLevel < FeatureLevels.Newest
             ? [.. ClusterNodes.MembersOf(node.Manifest).Select(FindHold).OfType<LevelHoldView>()]

@@ -45,7 +45,7 @@ public sealed class ClusterViewSource : IClusterViewSource
         }
     }
 
-    /// <summary>The same, up to a second old: for one who always looks, and for whom it need not be kept fresh.</summary>
+    /// <inheritdoc/>
     public ClusterView Latest => Volatile.Read(ref _current);
 
     /// <summary>Whether somebody looked since the last call.</summary>

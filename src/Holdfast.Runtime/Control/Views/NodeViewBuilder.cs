@@ -8,7 +8,9 @@ using Holdfast.Runtime.Durability.Space;
 
 namespace Holdfast.Runtime.Control.Views;
 
-/// <summary>Builds the node's view of its cluster: ten times a second while it has readers, and otherwise once a second.</summary>
+/// <summary>
+/// Builds the node's view of its cluster: ten times a second while it has readers, and otherwise once a second or at a new feature level.
+/// </summary>
 internal sealed class NodeViewBuilder(
     ClusterDescriber describer,
     Readiness readiness,
@@ -36,7 +38,7 @@ internal sealed class NodeViewBuilder(
             _hasReadersUntilMicros = clock.Micros + ReaderTimeoutMicros;
         }
 
-        if (HasReaders || isSecond)
+        if (HasReaders || isSecond || view.Latest.FeatureLevel?.Active != levels.Active)
         {
             view.Refresh();
         }
