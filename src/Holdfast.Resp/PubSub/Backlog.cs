@@ -1,3 +1,5 @@
+using Holdfast.Resp.Server;
+
 namespace Holdfast.Resp.PubSub;
 
 /// <summary>Applies Redis's limits to the messages that wait for one subscriber. The node's budget limits all subscribers together.</summary>
@@ -8,10 +10,17 @@ internal sealed class Backlog(RespOptions options)
     private long? _highSinceMs;
 
     /// <summary>Whether the client must be disconnected, with this many bytes that wait for it.</summary>
-    public bool IsTooMuch(long bytes, long nowMs)
+    public bool IsTooMuch(long bytes, IRespClock clock)
     {
         long maxBytes = options.MaxWaitingMessageBytes;
-        _highSinceMs = bytes > maxBytes / 4 ? _highSinceMs ?? nowMs : null;
+        if (bytes <= maxBytes / 4)
+        {
+            Clear();
+            return false;
+        }
+
+        long nowMs = clock.MonotonicMs;
+        _highSinceMs ??= nowMs;
         return bytes > maxBytes || nowMs - _highSinceMs >= HighMs;
     }
 

@@ -38,7 +38,6 @@ internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPu
     /// <summary>Writes a pub/sub message.</summary>
     public void WriteMessage(in PublishedMessage message)
     {
-        context.ReadClock();
         long written = _output.WrittenBytes;
 
         // As in Redis since 7.2, a client gets the reply to its PUBLISH, script or EXEC before the message.
@@ -48,7 +47,7 @@ internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPu
             (_afterPublish, _publishNumber) = (new(), replies.First);
         }
 
-        PushText.Write(_afterPublish is null ? NextWriter() : new RespWriter(_afterPublish, IsResp3), message);
+        PushText.Write(_afterPublish ?? NextOutput(), IsResp3, message);
         context.Server.Statistics.Give(_output.WrittenBytes - written);
         CheckBacklog(UnsentBytes, notifyOutput: true);
     }
@@ -56,7 +55,6 @@ internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPu
     /// <summary>Writes lines of MONITOR. They look like replies in RESP3 too, so they wait for all pending ones.</summary>
     public void WriteMonitorLines(ReadOnlySpan<byte> lines)
     {
-        context.ReadClock();
         NextWriter().Encoded(lines);
         context.Server.Statistics.Give(lines.Length);
         CheckBacklog(UnsentBytes, notifyOutput: true);
@@ -109,18 +107,19 @@ internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPu
         _backlog.Clear();
     }
 
-    private RespWriter NextWriter() => new(_delayed is null && IsBetweenReplies ? _output.Writer : _delayed ??= new(), IsResp3);
+    private IBufferWriter<byte> NextOutput() => _delayed is null && IsBetweenReplies ? _output.Writer : _delayed ??= new();
+
+    private RespWriter NextWriter() => new(NextOutput(), IsResp3);
 
     private void CountInvalidation(long unsentBefore, bool notifyOutput)
     {
-        context.ReadClock();
         _invalidationBytes += UnsentBytes - unsentBefore;
         CheckBacklog(Math.Min(_invalidationBytes, UnsentBytes), notifyOutput);
     }
 
     private void CheckBacklog(long bytes, bool notifyOutput)
     {
-        if (_backlog.IsTooMuch(bytes, context.NowMs))
+        if (_backlog.IsTooMuch(bytes, context.Server.Clock))
         {
             host.Abort(DisconnectReason.SlowSubscriber);
         }
