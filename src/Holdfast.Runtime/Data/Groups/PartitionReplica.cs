@@ -234,11 +234,16 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
     private void NotifySessionWrite(ReadOnlySpan<byte> data)
     {
-        if (CommandCodec.TryDecodeOuter(data, out Command command) && command.Origin.Kind == CommandOriginKind.Session)
+        if (SessionNumberOf(data) is { IsNone: false } number)
         {
-            BeforeSessionWrite!(this, new SessionNumber(command.Origin.SessionId, command.Origin.Sequence, command.Origin.LowestOpen));
+            BeforeSessionWrite!(this, number);
         }
     }
+
+    private static SessionNumber SessionNumberOf(ReadOnlySpan<byte> data) =>
+        CommandCodec.TryDecodeOuter(data, out Command command) && command.Origin.Kind == CommandOriginKind.Session
+            ? new SessionNumber(command.Origin.SessionId, command.Origin.Sequence, command.Origin.LowestOpen)
+            : default;
 
     /// <summary>Applies a write that was proposed here. Returns whether it succeeded.</summary>
     private bool ApplyAndReply(in Entry entry, in PendingWrite write)
@@ -255,7 +260,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         uint delayMs = Pace.Charge(entry.Size, write.DeadlineMicros);
         reply.RetryAfterMs = reply.Fault == FaultCode.None ? delayMs : reply.RetryAfterMs;
         write.Session.Handover = new Handover(write.ProposedMicros, write.Operation);
-        ReplyToWrite(write, reply);
+        ReplyToWrite(entry, write, reply);
         return isDone;
     }
 
@@ -275,22 +280,22 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         }
     }
 
-    private void ReplyToWrite(in PendingWrite write, Reply reply)
+    private void ReplyToWrite(in Entry entry, in PendingWrite write, in Reply reply)
     {
         if (write.Messages is { } messages && reply.Fault == FaultCode.None)
         {
             // A decision that finds its transaction ended has no effect.
             bool hasEnded = write.Operation == Operation.Decide && (reply.Flags & ReplyFlags.Found) != ReplyFlags.None;
-            if (!Machine.WasRepeated && !hasEnded)
+            if (Machine.WasRepeated || hasEnded)
             {
-                Messages!.Publish(messages, write.Session, reply);
-                return;
+                Messages!.Skip(messages, write.Session, reply, SessionNumberOf(entry.Data.Span));
             }
-
-            reply = BatchMessages.WithReceivers(reply, BatchMessages.UnknownReceivers(messages));
+            else
+            {
+                Messages!.Publish(messages, write.Session, reply, SessionNumberOf(entry.Data.Span));
+            }
         }
-
-        if (Messages?.TryDelay(write.Session, reply) != true)
+        else if (Messages?.TryDelay(write.Session, reply) != true)
         {
             write.Session.ReplyToWrite(reply);
         }

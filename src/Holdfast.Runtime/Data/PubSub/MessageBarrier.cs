@@ -22,6 +22,9 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
     // The last proposal with messages, until it is applied or lost.
     private EntryId? _unapplied;
 
+    /// <summary>The receivers of the recent commits here.</summary>
+    public StoredReceivers Receivers { get; } = new();
+
     /// <summary>Records that an entry with messages was proposed.</summary>
     public void OnProposed(EntryId entry)
     {
@@ -40,15 +43,24 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
     }
 
     /// <summary>Publishes the messages of an entry that has just committed, and replies once they are acknowledged.</summary>
-    public void Publish(ReadOnlySpan<byte> messages, EngineSession session, in Reply reply)
+    public void Publish(ReadOnlySpan<byte> messages, EngineSession session, in Reply reply, SessionNumber number)
     {
         DelayedReply delayed = Delay(session, reply);
         delayed.IsPublishing = true;
         publisher.Publish(messages, receivers =>
         {
             (delayed.Receivers, delayed.IsPublishing) = (receivers, false);
+            Receivers.Add(number, receivers);
             Release();
         });
+    }
+
+    /// <summary>Replies to an entry that publishes nothing. A retry gets the receivers of its first attempt, once they are known.</summary>
+    public void Skip(ReadOnlySpan<byte> messages, EngineSession session, in Reply reply, SessionNumber retried)
+    {
+        DelayedReply delayed = Delay(session, reply);
+        (delayed.Receivers, delayed.Retried) = (BatchMessages.UnknownReceivers(messages), retried);
+        Release();
     }
 
     /// <summary>Keeps a reply behind the messages of earlier entries; false if none is in flight.</summary>
@@ -87,7 +99,8 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
             }
 
             next.Session.Handover = next.Handover;
-            next.Session.ReplyToWrite(next.Receivers is null ? reply : BatchMessages.WithReceivers(reply, next.Receivers));
+            next.Session.ReplyToWrite(
+                next.Receivers is null ? reply : BatchMessages.WithReceivers(reply, Receivers.Find(next.Retried, next.Receivers)));
         }
 
         AllowTransferIfIdle();
@@ -110,5 +123,7 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
         public bool IsPublishing { get; set; }
 
         public byte[]? Receivers { get; set; }
+
+        public SessionNumber Retried { get; set; }
     }
 }

@@ -43,9 +43,16 @@ internal static class DecisionMessages
         {
             if (clients[i].HasMessages)
             {
-                int bytes = BatchMessages.ReceiverBytes(clients[i].Request.Decode().Messages);
-                clients[i].Receivers = reply.Payload[^bytes..].ToArray();
-                reply.Payload = reply.Payload[..^bytes];
+                Request request = clients[i].Request.Decode();
+                byte[] receivers = reply.Payload[^BatchMessages.ReceiverBytes(request.Messages)..].ToArray();
+                clients[i].Receivers = receivers;
+                reply.Payload = reply.Payload[..^receivers.Length];
+
+                // The home partition doesn't know which of a round's messages belong to which member.
+                if (transaction.Round is not null && (reply.Flags & ReplyFlags.Found) == ReplyFlags.None)
+                {
+                    transaction.Home.Messages?.Receivers.Add(request.Session, receivers);
+                }
             }
         }
 
@@ -54,8 +61,15 @@ internal static class DecisionMessages
 
     /// <summary>Adds the receivers to a client's reply, if that is successful.</summary>
     public static Reply AddReceivers(Transaction client, Reply reply) => client.HasMessages && reply.Fault == FaultCode.None
-        ? BatchMessages.WithReceivers(reply, client.Receivers ?? BatchMessages.UnknownReceivers(client.Request.Decode().Messages))
+        ? BatchMessages.WithReceivers(reply, client.Receivers ?? FindEarlierReceivers(client))
         : reply;
+
+    private static byte[] FindEarlierReceivers(Transaction retry)
+    {
+        Request request = retry.Request.Decode();
+        byte[] unknown = BatchMessages.UnknownReceivers(request.Messages);
+        return retry.Home.Messages?.Receivers.Find(request.Session, unknown) ?? unknown;
+    }
 
     // A run on copies that fails is committed too, without changes.
     private static bool Fails(Transaction transaction) => !transaction.Failure.IsEmpty

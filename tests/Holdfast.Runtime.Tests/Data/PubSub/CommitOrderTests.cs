@@ -237,6 +237,27 @@ public sealed class CommitOrderTests : IDisposable
         Assert.Equal(["0"], _listener.Heard);
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    [InlineData(8, true)]
+    public void A_resent_transaction_reports_the_receivers_of_its_first_attempt(int transactions, bool spansPartitions)
+    {
+        uint caller = (Cluster.LeaderOf(0)!.Value + 1) % 3;
+        byte[][] operations = spansPartitions ? [Increment(_slowKey), Increment(_fastKey)] : [Increment(_slowKey)];
+        _scene.Client.Put(_slowKey, "0", caller);
+        string leader = TestCluster.AddressOf(Cluster.LeaderOf(0)!.Value);
+        Cluster.Network.Loses = (from, _, frame) => from.Address == leader && KindOf(frame) == FrameKind.Replies;
+        BatchSink[] sinks = [.. Enumerable.Range(0, transactions).Select(_ => Begin(operations, "once", caller))];
+        Cluster.Until(() => _listener.Heard.Count == transactions);
+
+        Cluster.Network.Loses = static (_, _, _) => false;
+        Cluster[caller].Disconnected(other => other == leader);
+
+        Assert.All(sinks, sink => Assert.Equal(1, _scene.Client.Wait(sink).Items[operations.Length].Number));
+        Assert.Equal(transactions, _listener.Heard.Count);
+    }
+
     [Fact]
     public void A_proxy_that_acknowledges_nothing_delays_one_write_and_is_awaited_again_once_it_has_caught_up()
     {
