@@ -167,7 +167,7 @@ public enum Operation : byte
     /// </summary>
     Subscribe = 35,
 
-    /// <summary>The session gets it no more.</summary>
+    /// <summary>The session gets it no more. Between nodes, it replaces a dropped message, whose subscribers are disconnected.</summary>
     Unsubscribe = 36,
 
     /// <summary>Who listens to what: <see cref="Request.Value"/> is a <see cref="ListenerQuestion"/>.</summary>

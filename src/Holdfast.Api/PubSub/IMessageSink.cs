@@ -28,6 +28,12 @@ public interface IMessageSink
     /// <summary>Somebody published a message. Its bytes are gone after the return.</summary>
     void OnMessage(in PublishedMessage message);
 
+    /// <summary>A message for this subscriber was dropped on its way. A client must be disconnected, so that it sees no gap.</summary>
+    void OnMessageLost()
+    {
+        // The node's own subscribers tolerate gaps.
+    }
+
     /// <summary>The users have changed: this listener may have lost the right to what it listens to.</summary>
     void OnUsersChanged();
 }

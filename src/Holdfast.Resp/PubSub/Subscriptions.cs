@@ -86,6 +86,15 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
         }
     }
 
+    /// <summary>Disconnects the client if it is still a subscriber. In Redis, a connected subscriber never misses a message.</summary>
+    public void OnMessageLost()
+    {
+        if (context.IsOpen && Channels.Count > 0)
+        {
+            host.Abort(DisconnectReason.SlowSubscriber);
+        }
+    }
+
     /// <summary>Delivers a keyspace event, if the client may read the key.</summary>
     /// <param name="key">The key's name.</param>
     /// <param name="channel">The event's channel.</param>

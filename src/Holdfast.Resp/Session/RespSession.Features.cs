@@ -129,6 +129,9 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     void IMessageSink.OnMessage(in PublishedMessage message) => _subscriptions?.OnMessage(message);
 
     /// <inheritdoc/>
+    void IMessageSink.OnMessageLost() => _subscriptions?.OnMessageLost();
+
+    /// <inheritdoc/>
     void IMessageSink.OnUsersChanged() => _subscriptions?.CheckAccess();
 
     /// <inheritdoc/>

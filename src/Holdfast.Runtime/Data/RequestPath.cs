@@ -47,7 +47,7 @@ internal sealed class RequestPathSetup
     /// <summary>Live lists of the nodes and proxies to which published messages are sent.</summary>
     public required IReadOnlyList<Peer>[] MessageTargets { get; init; }
 
-    /// <summary>How long a publisher waits for their replies.</summary>
+    /// <summary>How long a publisher waits for one of them that makes no progress.</summary>
     public required long MessageTimeoutMicros { get; init; }
 
     public required RequestCounts Counts { get; init; }
@@ -91,7 +91,8 @@ internal sealed class RequestPath
         _setup = setup;
         (EngineOptions options, RaftClock clock) = (setup.Options, setup.Clock);
         (Table, WallClock, Counts) = (setup.Table, setup.WallClock, setup.Counts);
-        Messages = new MessageHub(options.Self, setup.Random, clock, Counts, setup.MessageTimeoutMicros, setup.MessageTargets);
+        Messages = new MessageHub(
+            options.Self, setup.Random, clock, Counts, Table.Deadlines, setup.MessageTimeoutMicros, setup.MessageTargets);
         SystemRequests = new SystemRequests(
             new UserRequests(options, Records, setup.SystemGroup, clock),
             new LibraryRequests(options.Self, Records, setup.SystemGroup, setup.Peers, clock, setup.Random),

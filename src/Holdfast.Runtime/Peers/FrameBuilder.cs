@@ -20,6 +20,9 @@ internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, Transp
     /// <summary>The number of the frame that is being gathered.</summary>
     public ulong Frame { get; private set; }
 
+    /// <summary>Whether nothing was gathered since the last frame.</summary>
+    public bool IsEmpty => _frame.Written.Length == 0;
+
     /// <summary>Called with a frame's number when the transport dropped it at once: none of it was sent.</summary>
     public Action<ulong>? Dropped { get; set; }
 
@@ -64,9 +67,12 @@ internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, Transp
     }
 
     /// <summary>Sends what waited, and what was gathered.</summary>
-    public void Flush()
+    public void Flush() => Flush(lane);
+
+    /// <summary>The same on any lane, for frames whose order doesn't matter.</summary>
+    public void Flush(TransportLane onLane)
     {
-        while (_waitingBytes > 0 && transport.Send(peer, lane, _waiting.Peek()))
+        while (_waitingBytes > 0 && transport.Send(peer, onLane, _waiting.Peek()))
         {
             _waitingBytes -= _waiting.Dequeue().Length;
         }
@@ -76,7 +82,7 @@ internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, Transp
             return;
         }
 
-        bool isTaken = (_waitingBytes == 0 && transport.Send(peer, lane, _frame.Written)) || TryKeep(_frame.Written);
+        bool isTaken = (_waitingBytes == 0 && transport.Send(peer, onLane, _frame.Written)) || TryKeep(_frame.Written);
         _frame.Clear();
         ulong frame = Frame++;
         if (!isTaken)

@@ -1,46 +1,52 @@
 namespace Holdfast.Runtime.Peers;
 
 /// <summary>
-/// Tracks whether a peer acknowledges pub/sub messages in time. Publishers stop waiting for a peer that is late, until it has caught up.
-/// A hung peer thus costs one timeout, and not one for each message.
+/// Tracks when a peer last made progress with the pub/sub messages that it was sent. Publishers wait for a slow peer, but not for one that
+/// makes no progress. A hung peer thus costs one timeout, and not one for each message.
 /// </summary>
 internal sealed class MessageAcks
 {
     /// <summary>After such a pause in publishing, a missing acknowledgment is taken to be lost, and not late.</summary>
     private const long PauseMicros = 2_500_000;
 
-    // One message at a time is timed. The id is zero if none is.
-    private ulong _timedId;
-    private long _dueMicros;
-    private ulong _lastId;
-    private long _lastMicros;
+    /// <summary>A shorter queue holds little more than one turn's output, and says nothing about the peer.</summary>
+    private const long LongQueueBytes = 256 << 10;
 
-    /// <summary>Whether the peer has missed a timeout, and has not caught up since.</summary>
-    public bool IsLate { get; private set; }
+    private ulong _sentId;
+    private long _sentMicros;
+    private long _queuedBytes;
+
+    /// <summary>The highest acknowledged id. The earlier messages have arrived or are lost.</summary>
+    public ulong AcknowledgedId { get; private set; }
+
+    /// <summary>When the peer last made progress, or had nothing to acknowledge.</summary>
+    public long ProgressMicros { get; private set; }
 
     /// <summary>Records a message that was sent. Ids rise.</summary>
-    public void OnSent(ulong id, long nowMicros, long dueMicros)
+    public void OnSent(ulong id, long nowMicros)
     {
-        if (nowMicros - _lastMicros > PauseMicros)
+        if (AcknowledgedId == _sentId || nowMicros - _sentMicros > PauseMicros)
         {
-            (_timedId, IsLate) = (0, false);
+            ProgressMicros = nowMicros;
         }
 
-        if (_timedId == 0)
-        {
-            (_timedId, _dueMicros) = (id, dueMicros);
-        }
-
-        IsLate |= nowMicros >= _dueMicros;
-        (_lastId, _lastMicros) = (id, nowMicros);
+        (_sentId, _sentMicros) = (id, nowMicros);
     }
 
-    /// <summary>Records an acknowledgment. It also stands for the earlier messages, which have arrived or are lost.</summary>
+    /// <summary>Records an acknowledgment, unless it is for an earlier run of this process.</summary>
     public void OnAcknowledged(ulong id, long nowMicros)
     {
-        if (id >= _lastId || (_timedId != 0 && id >= _timedId))
+        if (id <= _sentId)
         {
-            (_timedId, IsLate) = (0, id < _lastId && nowMicros >= _dueMicros);
+            (AcknowledgedId, ProgressMicros) = (Math.Max(AcknowledgedId, id), nowMicros);
         }
+    }
+
+    /// <summary>Takes a sample of <see cref="Peer.UnsentBulkBytes"/>. Returns whether a long queue has shrunk, which is progress.</summary>
+    public bool SampleQueue(long queuedBytes, long nowMicros)
+    {
+        bool hasShrunk = _queuedBytes is >= LongQueueBytes and < long.MaxValue && queuedBytes < _queuedBytes;
+        (_queuedBytes, ProgressMicros) = (queuedBytes, hasShrunk ? nowMicros : ProgressMicros);
+        return hasShrunk;
     }
 }

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Peers.Liveness;
@@ -16,11 +17,16 @@ internal sealed class Peer
     /// <summary>A peer may fall as far behind as a subscriber may. This is half of the lane, which leaves room for snapshots.</summary>
     private const long MessagesBytes = 32L << 20;
 
+    /// <summary>A connection with less output delays nothing.</summary>
+    private const long IdleBytes = 64 << 10;
+
     private readonly FrameBuilder _liveness;
     private readonly FrameBuilder _entries;
     private readonly FrameBuilder _bulk;
+    private readonly FrameBuilder _messageReplies;
     private readonly ITransport _transport;
     private readonly Action<GroupId, Message> _sendSingle;
+    private long _excessReplyBytes;
 
     public Peer(ITransport transport, PeerHandle handle, Member member, Func<FrameKind, PeerFrame> header)
     {
@@ -37,7 +43,7 @@ internal sealed class Peer
 
         // A request may come before the connection back is up. Its sender would not learn that the reply was dropped, and would wait in vain.
         Replies = new FrameBuilder(transport, handle, TransportLane.Requests, header(FrameKind.Replies), RepliesBytes);
-        MessageReplies = new FrameBuilder(transport, handle, TransportLane.Requests, header(FrameKind.MessageReplies), RepliesBytes);
+        _messageReplies = new FrameBuilder(transport, handle, TransportLane.Requests, header(FrameKind.MessageReplies), RepliesBytes);
 
         Heartbeats = new HeartbeatSender(transport, handle, header(FrameKind.Heartbeats));
         Answers = new HeartbeatReceiver(transport, handle, header(FrameKind.HeartbeatAnswer));
@@ -86,17 +92,17 @@ internal sealed class Peer
     /// <summary>Whether it said that it takes what is said in channels, and answers it.</summary>
     public bool TakesMessages { get; set; }
 
-    /// <summary>Whether it has announced that it understands <see cref="Api.Operation.Broadcast"/>.</summary>
+    /// <summary>Whether it has announced that it understands <see cref="Operation.Broadcast"/>.</summary>
     public bool TakesBroadcasts { get; set; }
 
     /// <summary>What is said in channels: beside snapshots, where it delays no write.</summary>
     public FrameBuilder Messages { get; }
 
-    /// <summary>Replies to what it said in channels.</summary>
-    public FrameBuilder MessageReplies { get; }
-
-    /// <summary>Whether it acknowledges <see cref="Messages"/> in time.</summary>
+    /// <summary>Its progress with <see cref="Messages"/>.</summary>
     public MessageAcks MessageAcks { get; } = new();
+
+    /// <summary>What was sent since a message found no room; null while there is room.</summary>
+    public MessageOverflow? MessageOverflow { get; set; }
 
     /// <summary>The heartbeats of the groups led here.</summary>
     public HeartbeatSender Heartbeats { get; }
@@ -131,15 +137,34 @@ internal sealed class Peer
     /// <summary>Whether a large request may be added to what waits to be sent. Where there is no connection, it is known at once that it wasn't.</summary>
     public bool HasRoomForRequests => QueuedBytes < Math.Min(RequestsBytes, _transport.PeerBytes);
 
+    /// <summary>The bytes that wait on the connection of messages and snapshots; the largest number if there is none.</summary>
+    public long UnsentBulkBytes => _transport.Unsent(Handle, TransportLane.Bulk);
+
+    /// <summary>The size of a <see cref="MessageOverflow"/>.</summary>
+    public long MessageReserveBytes => MaxQueuedMessageBytes / 8;
+
     private long MaxQueuedMessageBytes => Math.Min(MessagesBytes, _transport.PeerBytes);
 
-    /// <summary>Whether a message of so many bytes may be added to what waits to be sent, or else is lost; null where there is no connection.</summary>
+    /// <summary>Whether a message of so many bytes fits into the queue; null where there is no connection.</summary>
     /// <remarks>A large message needs only half of the queue, or else a few waiting bytes would make it get lost.</remarks>
-    public bool? HasRoomForMessage(int bytes) => _transport.Unsent(Handle, TransportLane.Bulk) switch
+    public bool? HasRoomForMessage(int bytes) => UnsentBulkBytes switch
     {
         long.MaxValue => null,
         long unsent => unsent + Math.Min(bytes, MaxQueuedMessageBytes / 2) <= MaxQueuedMessageBytes,
     };
+
+    /// <summary>Queues a reply to its <see cref="Messages"/>. A peer that reads nothing costs only a few MiB of them.</summary>
+    public void ReplyToMessage(in Reply reply)
+    {
+        int bytes = Reply.HeaderBytes + reply.Payload.Length;
+        bool hasRoom = (reply.Payload.IsEmpty && UnsentBulkBytes < IdleBytes) || HasRoomForReplies;
+        _excessReplyBytes = hasRoom ? 0 : _excessReplyBytes + bytes;
+        if (_excessReplyBytes <= RepliesBytes)
+        {
+            reply.Write(_messageReplies.BeginItem(bytes));
+            _messageReplies.EndItem();
+        }
+    }
 
     /// <summary>Queues a consensus message on the lane that its kind belongs to.</summary>
     public void Send(GroupId group, in Message message)
@@ -171,7 +196,9 @@ internal sealed class Peer
         _entries.Flush();
         Requests.Flush();
         Replies.Flush();
-        MessageReplies.Flush();
+
+        // On the connection of messages, acknowledgments share a write with them, and don't wait behind large entries.
+        _messageReplies.Flush(!_messageReplies.IsEmpty && UnsentBulkBytes < IdleBytes ? TransportLane.Bulk : TransportLane.Requests);
         _bulk.Flush();
         Messages.Flush();
     }

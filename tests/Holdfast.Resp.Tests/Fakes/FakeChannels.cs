@@ -67,6 +67,8 @@ internal sealed class FakeChannels
         }
     }
 
+    public void LoseMessage() => _listeners.Select(listener => listener.Sink).Distinct().ToList().ForEach(sink => sink.OnMessageLost());
+
     public void TellOfUsers() => _listeners.Select(listener => listener.Sink).Distinct().ToList().ForEach(sink => sink.OnUsersChanged());
 
     private int Publish(ChannelKind kind, string channel, string text)

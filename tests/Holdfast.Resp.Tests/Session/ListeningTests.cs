@@ -140,6 +140,33 @@ public sealed class ListeningTests
     }
 
     [Fact]
+    public void A_subscriber_whose_message_was_dropped_is_disconnected()
+    {
+        using FakeConnection subscriber = _node.Connect();
+        subscriber.Call("SUBSCRIBE", "x");
+
+        _node.Gate.Channels.LoseMessage();
+
+        Assert.True(subscriber.IsCutOff);
+        Assert.Equal(1, _node.Server.Incidents.Disconnects(DisconnectReason.SlowSubscriber));
+    }
+
+    [Theory]
+    [InlineData(4_096)]
+    [InlineData(4_097)]
+    public void A_long_message_for_a_long_pattern_arrives_intact(int length)
+    {
+        using FakeConnection subscriber = _node.Connect();
+        using FakeConnection publisher = _node.Connect();
+        (string name, string text) = (new string('c', 10_000), new string('t', length));
+        subscriber.Call("PSUBSCRIBE", name);
+
+        publisher.Call("PUBLISH", name, text);
+
+        Assert.Equal($"*4\r\n$8\r\npmessage\r\n$10000\r\n{name}\r\n$10000\r\n{name}\r\n${length}\r\n{text}\r\n", subscriber.Take());
+    }
+
+    [Fact]
     public void Who_can_not_be_told_messages_can_not_subscribe()
     {
         using FakeConnection client = _node.Connect(new RespOptions { TakesMessages = false });

@@ -19,6 +19,9 @@ internal sealed class ListeningSink : IReplySink, IMessageSink
 
     public List<string> Heard { get; } = [];
 
+    /// <summary>How often a client would have been disconnected.</summary>
+    public int Losses { get; private set; }
+
     public int ToldOfUsers { get; private set; }
 
     /// <summary>Listens to a channel, or no more; with a star the name is a pattern.</summary>
@@ -35,6 +38,8 @@ internal sealed class ListeningSink : IReplySink, IMessageSink
 
     public void OnMessage(in PublishedMessage message) =>
         Heard.Add((message.Kind == ChannelKind.Pattern ? Encoding.UTF8.GetString(message.Pattern) + ": " : "") + Encoding.UTF8.GetString(message.Text));
+
+    public void OnMessageLost() => Losses++;
 
     public void OnUsersChanged() => ToldOfUsers++;
 }

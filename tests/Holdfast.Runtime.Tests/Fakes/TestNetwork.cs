@@ -13,6 +13,7 @@ internal sealed class TestNetwork
     private readonly Dictionary<(string From, string To), long> _partlySent = [];
     private readonly Dictionary<(string From, string To), long> _arrivedInStep = [];
     private readonly HashSet<(string From, string To)> _busyInStep = [];
+    private readonly HashSet<(string From, string To)> _bulkWaitsInStep = [];
     private long _nowMicros;
 
     /// <summary>How much longer than a step a frame takes from one address to another.</summary>
@@ -113,14 +114,21 @@ internal sealed class TestNetwork
 
         _arrivedInStep.Clear();
         _busyInStep.Clear();
+        _bulkWaitsInStep.Clear();
         for (int remaining = _frames.Count; remaining > 0; remaining--)
         {
             Transit transit = _frames.Dequeue();
-            (TestMachine from, string to, _, byte[] frame) = transit;
+            (TestMachine from, string to, TransportLane lane, byte[] frame) = transit;
             long before = _arrivedInStep.GetValueOrDefault((from.Address, to));
+            bool isBehindBulk = lane == TransportLane.Bulk && _bulkWaitsInStep.Contains((from.Address, to));
             if (IsConnected(from.Address, to)
-                && ((frame.Length > SlowBytes && before >= Bandwidth(from.Address, to)) || !TrySendRest(transit)))
+                && (isBehindBulk || (frame.Length > SlowBytes && before >= Bandwidth(from.Address, to)) || !TrySendRest(transit)))
             {
+                if (lane == TransportLane.Bulk)
+                {
+                    _bulkWaitsInStep.Add((from.Address, to));
+                }
+
                 _frames.Enqueue(transit);
             }
             else if (IsConnected(from.Address, to))

@@ -4,43 +4,41 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Peers;
 
 namespace Holdfast.Runtime.Data.PubSub;
 
 /// <summary>
 /// What is said in channels: who listens at this node or proxy, and the way to those who listen elsewhere. Each message goes to all nodes and proxies, which answer how
-/// many got it; nobody needs to know who listens where (docs/adr/0036). Nothing of it is stored, and what can't be sent soon is lost.
+/// many got it; nobody needs to know who listens where (docs/adr/0036). Nothing of it is stored.
 /// </summary>
 /// <param name="self">This node.</param>
 /// <param name="random">Names this run of the process.</param>
 /// <param name="clock">The time.</param>
 /// <param name="counts">What is counted.</param>
-/// <param name="patienceMicros">How long others may take to answer.</param>
+/// <param name="deadlines">Knows of large work in the cluster.</param>
+/// <param name="patienceMicros">How long another node or proxy may make no progress.</param>
 /// <param name="others">Who is told what is said here, as it is at each moment.</param>
 internal sealed class MessageHub(
-    NodeId self, SeededRandom random, RaftClock clock, RequestCounts counts, long patienceMicros, params IReadOnlyList<Peer>[] others)
+    NodeId self,
+    SeededRandom random,
+    RaftClock clock,
+    RequestCounts counts,
+    Deadlines deadlines,
+    long patienceMicros,
+    params IReadOnlyList<Peer>[] others)
 {
-    /// <summary>How long a node waits for the others' answers.</summary>
+    /// <summary>How long a node waits for a peer that makes no progress.</summary>
     public const long NodePatienceMicros = 500_000;
 
     /// <summary>How long a proxy waits, whose node waits too.</summary>
     public const long ProxyPatienceMicros = 2 * NodePatienceMicros;
 
-    /// <summary>Who is silent for longer is sent messages, but nobody waits for its answers.</summary>
-    private const long SilentMicros = 2_500_000;
-
-    /// <summary>
-    /// A count of subscribers that leaves out a slow node is wrong, and scripts act on it. So a query waits until that node is silent.
-    /// </summary>
-    private const long ExtraQueryMicros = SilentMicros - NodePatienceMicros;
-
     private readonly ListenerTable _listeners = new(counts.Messages);
     private readonly Deliveries _deliveries = new();
     private readonly MessageOrder _order = new();
-    private readonly Dictionary<ulong, OpenQuestion> _open = [];
-    private readonly Queue<(ulong Number, long DueMicros)> _due = new();
-    private readonly Queue<(ulong Number, long DueMicros)> _dueQueries = new();
+    private readonly OpenQuestions _open = new(self, clock, deadlines, patienceMicros);
     private UserDirectory? _users;
     private ulong _name;
     private ulong _last;
@@ -86,7 +84,8 @@ internal sealed class MessageHub(
         {
             var asker = new Asker(null, from, request.Id);
             if (request.Operation == Operation.Listeners
-                || (request.Operation is Operation.Publish or Operation.Broadcast && _order.IsNew(request.Session, clock.Micros)))
+                || (request.Operation is Operation.Publish or Operation.Broadcast or MessageOverflow.Notice
+                    && _order.IsNew(request.Session, clock.Micros)))
             {
                 Carry(asker, request, request.Session, passesOn);
             }
@@ -104,17 +103,7 @@ internal sealed class MessageHub(
     {
         while (Reply.TryRead(body, out Reply reply, out int consumed) == OperationStatus.Done)
         {
-            from.MessageAcks.OnAcknowledged(reply.Id, clock.Micros);
-            if (_open.TryGetValue(reply.Id, out OpenQuestion? question))
-            {
-                question.Add(from, reply);
-                if (question.Outstanding == 0)
-                {
-                    _open.Remove(reply.Id);
-                    question.Finish(self);
-                }
-            }
-
+            _open.OnReply(from, reply);
             body = body[consumed..];
         }
     }
@@ -125,8 +114,7 @@ internal sealed class MessageHub(
     /// <summary>Time has passed: who has not answered by now is not waited for. And who listens is told when the users have changed.</summary>
     public void Tick(UserDirectory users, bool isIdle)
     {
-        FinishLate(_due);
-        FinishLate(_dueQueries);
+        _open.Tick(others);
         _order.Tick(clock.Micros);
         Service?.Tick(isIdle);
         if (!ReferenceEquals(users, _users))
@@ -135,18 +123,6 @@ internal sealed class MessageHub(
             foreach (EngineSession session in _listeners.Sessions.Distinct().ToArray())
             {
                 session.TellOfUsers();
-            }
-        }
-    }
-
-    private void FinishLate(Queue<(ulong Number, long DueMicros)> due)
-    {
-        while (due.TryPeek(out (ulong Number, long DueMicros) first) && first.DueMicros <= clock.Micros)
-        {
-            due.Dequeue();
-            if (_open.Remove(first.Number, out OpenQuestion? late))
-            {
-                late.Finish(self);
             }
         }
     }
@@ -211,6 +187,10 @@ internal sealed class MessageHub(
                 Service?.Handle(request.Value, replies);
             }
         }
+        else if (request.Operation == MessageOverflow.Notice)
+        {
+            question.Add(DisconnectSubscribers((ChannelKind)request.Argument, request.Key));
+        }
         else if (question.Names is null)
         {
             int receivers = _deliveries.Add((ChannelKind)request.Argument, request.Key, request.Value, _listeners);
@@ -230,34 +210,38 @@ internal sealed class MessageHub(
         return true;
     }
 
+    // Returns how many would have got the message.
+    private int DisconnectSubscribers(ChannelKind kind, ReadOnlySpan<byte> channel)
+    {
+        List<(EngineSession Session, byte[]? Pattern)> receivers = [];
+        if (kind != MessageOverflow.AllChannels)
+        {
+            _listeners.Find(kind, channel, receivers);
+        }
+
+        IEnumerable<EngineSession> sessions =
+            kind == MessageOverflow.AllChannels ? _listeners.Sessions : receivers.Select(static receiver => receiver.Session);
+        foreach (EngineSession session in sessions.Distinct().ToArray())
+        {
+            session.OnMessageLost();
+        }
+
+        return receivers.Count;
+    }
+
     private void Spread(OpenQuestion question, Peer? except, Request request, in SessionNumber number)
     {
         // What a node passes on for a proxy keeps the proxy's number in its order, and gets one of this node to be answered by.
         request.Id = except is null ? number.Sequence : ++_last;
         request.Session = number;
-        long dueMicros = clock.Micros + clock.Timing.Extend(patienceMicros, roundTrips: 1);
-
-        // A message that is too large for a frame also exceeds the backlog of any subscriber.
-        bool fits = !FrameBuilder.NeedsPieces(request.EncodedBytes);
-        foreach (IReadOnlyList<Peer> some in others)
+        foreach (IReadOnlyList<Peer> peers in others)
         {
-            foreach (Peer peer in some)
+            for (int i = 0; i < peers.Count; i++)
             {
-                bool understands = request.Operation == Operation.Broadcast ? peer.TakesBroadcasts : peer.TakesMessages;
-                bool? hasRoom = peer == except || !understands ? null : fits ? peer.HasRoomForMessage(request.EncodedBytes) : false;
-                if (hasRoom == true)
+                Peer peer = peers[i];
+                if (peer != except && (request.Operation == Operation.Broadcast ? peer.TakesBroadcasts : peer.TakesMessages))
                 {
-                    request.Write(peer.Messages.BeginItem(request.EncodedBytes));
-                    peer.Messages.EndItem();
-                    peer.MessageAcks.OnSent(request.Id, clock.Micros, dueMicros);
-
-                    // Writes wait for messages (docs/adr/0075). Queries delay only their own client, and need all replies.
-                    bool isLate = request.Operation == Operation.Publish && peer.MessageAcks.IsLate;
-                    question.SentTo(peer, isAwaited: !isLate && clock.Micros - peer.LastHeardMicros < SilentMicros);
-                }
-                else if (hasRoom == false)
-                {
-                    counts.Messages.Drop();
+                    Send(question, peer, request);
                 }
             }
         }
@@ -265,8 +249,47 @@ internal sealed class MessageHub(
         if (question.Outstanding > 0)
         {
             _open.Add(request.Id, question);
-            bool isQuery = request.Operation == Operation.Listeners;
-            (isQuery ? _dueQueries : _due).Enqueue((request.Id, dueMicros + (isQuery ? ExtraQueryMicros : 0)));
         }
+    }
+
+    private void Send(OpenQuestion question, Peer peer, in Request request)
+    {
+        int bytes = request.EncodedBytes;
+        if (peer.HasRoomForMessage(bytes) is not { } hasRoom)
+        {
+            return;
+        }
+
+        if (hasRoom || peer.MessageAcks.AcknowledgedId >= peer.MessageOverflow?.FirstId)
+        {
+            peer.MessageOverflow = null;
+        }
+
+        // A message that is too large for a frame also exceeds the backlog of any subscriber.
+        if (hasRoom && !FrameBuilder.NeedsPieces(bytes))
+        {
+            Write(question, peer, request);
+            return;
+        }
+
+        Request fitted = request;
+        bool isSent = request.Operation is Operation.Publish or MessageOverflow.Notice
+            && (peer.MessageOverflow ??= new MessageOverflow(request.Id, peer.MessageReserveBytes)).TryFit(ref fitted);
+        if (isSent)
+        {
+            Write(question, peer, fitted);
+        }
+
+        if (!isSent || fitted.Operation != request.Operation)
+        {
+            counts.Messages.Drop();
+        }
+    }
+
+    private void Write(OpenQuestion question, Peer peer, in Request request)
+    {
+        request.Write(peer.Messages.BeginItem(request.EncodedBytes));
+        peer.Messages.EndItem();
+        _open.OnSent(question, peer, request);
     }
 }

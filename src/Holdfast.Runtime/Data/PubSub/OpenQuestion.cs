@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
@@ -17,11 +18,9 @@ internal readonly record struct Asker(EngineSession? Session, Peer? Peer, ulong 
         {
             Session.Reply(reply);
         }
-        else if (Peer!.HasRoomForReplies)
+        else
         {
-            // It waits for no answer for long, so one that reads nothing costs no memory.
-            reply.Write(Peer.MessageReplies.BeginItem(Reply.HeaderBytes + reply.Payload.Length));
-            Peer.MessageReplies.EndItem();
+            Peer!.ReplyToMessage(reply);
         }
     }
 }
@@ -32,7 +31,7 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     private const int MostBytes = 16 << 20;
 
     // The peers that have not replied, and whether the reply waits for each.
-    private Dictionary<Peer, bool>? _pending;
+    private List<(Peer Peer, bool IsAwaited)>? _pending;
     private long _number;
     private bool _hasTooMany;
 
@@ -48,10 +47,20 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     /// <summary>Records that a peer was sent the request, and whether the reply waits for that peer.</summary>
     public void SentTo(Peer peer, bool isAwaited)
     {
-        if ((_pending ??= []).TryAdd(peer, isAwaited) && isAwaited)
+        (_pending ??= []).Add((peer, isAwaited));
+        Outstanding += isAwaited ? 1 : 0;
+    }
+
+    /// <summary>When an awaited peer last made progress. One that has acknowledged a later request has lost this one.</summary>
+    public long LastProgressMicros(ulong id)
+    {
+        long micros = long.MinValue;
+        foreach ((Peer peer, bool isAwaited) in CollectionsMarshal.AsSpan(_pending))
         {
-            Outstanding++;
+            micros = isAwaited && peer.MessageAcks.AcknowledgedId < id ? Math.Max(micros, peer.MessageAcks.ProgressMicros) : micros;
         }
+
+        return micros;
     }
 
     /// <summary>Adds the number of those who got a message.</summary>
@@ -64,12 +73,11 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     public void Add(Peer from, in Reply reply)
     {
         // A restarted proxy replies twice, because it also gets the requests for its predecessor at the same address.
-        if (_pending is null || !_pending.Remove(from, out bool isAwaited))
+        if (!TryRemovePending(from))
         {
             return;
         }
 
-        Outstanding -= isAwaited ? 1 : 0;
         _hasTooMany |= reply.Fault != FaultCode.None;
         _number += reply.Number;
         Replies?.Write(reply.Payload);
@@ -118,5 +126,20 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
         }
 
         asker.Answer(reply);
+    }
+
+    private bool TryRemovePending(Peer peer)
+    {
+        for (int i = 0; i < _pending?.Count; i++)
+        {
+            if (_pending[i].Peer == peer)
+            {
+                Outstanding -= _pending[i].IsAwaited ? 1 : 0;
+                _pending.RemoveAt(i);
+                return true;
+            }
+        }
+
+        return false;
     }
 }

@@ -231,6 +231,15 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         }
     }
 
+    /// <inheritdoc cref="IMessageSink.OnMessageLost"/>
+    public void OnMessageLost()
+    {
+        if (!IsClosed)
+        {
+            ((IMessageSink)sink).OnMessageLost();
+        }
+    }
+
     /// <summary>Tells a caller that listens that the users have changed.</summary>
     public void TellOfUsers()
     {

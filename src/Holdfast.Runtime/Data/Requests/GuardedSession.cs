@@ -121,13 +121,17 @@ public class GuardedSession : IRequestSession, IReplySink, IBudgetedSink
             }
         }
 
-        public void OnUsersChanged()
+        public void OnMessageLost() => Notify(static subscriber => subscriber.OnMessageLost());
+
+        public void OnUsersChanged() => Notify(static subscriber => subscriber.OnUsersChanged());
+
+        private void Notify(Action<IMessageSink> call)
         {
             try
             {
                 if (!_hasFailed)
                 {
-                    messages.OnUsersChanged();
+                    call(messages);
                 }
             }
             catch (Exception failure) when (IsContained(failure))

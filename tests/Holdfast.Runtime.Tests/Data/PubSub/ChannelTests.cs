@@ -31,14 +31,89 @@ public sealed class ChannelTests : IDisposable
     }
 
     [Theory]
-    [InlineData(17, 1)]
-    [InlineData(32, 0)]
-    public void A_large_message_is_published_and_reaches_other_nodes_if_it_fits_into_a_frame(int mebibytes, int receivers)
+    [InlineData(17, false, 1)]
+    [InlineData(32, false, 0)]
+    [InlineData(32, true, 0)]
+    public void A_large_message_reaches_the_subscribers_on_other_nodes_or_disconnects_them(int mebibytes, bool isAtProxy, int messages)
+    {
+        IEngine engine = isAtProxy ? Started("proxy:1", 0).Engine : _cluster[0].Engine;
+        ListeningSink[] listeners = [new(_cluster[1].Engine, "news"), new(_cluster[2].Engine, "n*")];
+        var unrelated = new ListeningSink(_cluster[1].Engine, "weather");
+
+        Assert.Equal(2, Publish(engine, "news", new string('m', mebibytes << 20)));
+        Assert.All(listeners, listener => Assert.Equal((messages, 1 - messages), (listener.Heard.Count, listener.Losses)));
+        Assert.Equal(0, unrelated.Losses);
+    }
+
+    [Fact]
+    public void A_node_is_counted_although_a_large_message_and_the_one_behind_it_take_seconds_to_arrive()
     {
         var listener = new ListeningSink(_cluster[1].Engine, "news");
+        _cluster.Network.BytesPerStep = 256;
+        IRequestSession session = _cluster[0].Engine.Open(_sink);
 
-        Assert.Equal(receivers, Publish(_cluster[0].Engine, "news", new string('m', mebibytes << 20)));
-        Assert.Equal(receivers, listener.Heard.Count);
+        session.Submit(Say("news", new string('m', 1 << 20)));
+        _cluster.Steps(3_000);
+        session.Submit(Say("news", "small"));
+        _cluster.Until(() => _sink.Replies.Count == 2);
+
+        Assert.Equal([1L, 1L], _sink.Replies.Select(static reply => reply.Number));
+        Assert.Equal(2, listener.Heard.Count);
+    }
+
+    [Fact]
+    public void A_node_is_counted_although_it_is_busy_with_a_large_message_for_a_second()
+    {
+        _ = new ListeningSink(_cluster[1].Engine, "news");
+        _cluster[1].IsPaused = true;
+
+        _cluster[0].Engine.Open(_sink).Submit(Say("news", new string('m', 1 << 20)));
+        _cluster.Steps(1_000);
+        _cluster[1].IsPaused = false;
+        _cluster.Until(() => _sink.Replies.Count == 1);
+
+        Assert.Equal(1, _sink.Replies[0].Number);
+    }
+
+    [Fact]
+    public void A_lost_message_times_out_although_later_ones_are_acknowledged()
+    {
+        IRequestSession session = _cluster[0].Engine.Open(_sink);
+        _cluster.Network.Loses = static (_, _, frame) => frame.AsSpan().EndsWith("lost"u8);
+        session.Submit(Say("news", "lost"));
+        for (int i = 0; i < 60; i++)
+        {
+            _cluster.Steps(10);
+            session.Submit(Say("news", "later"));
+        }
+
+        Assert.NotNull(_sink.Find(1));
+    }
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(300, 1)]
+    public void A_full_queue_disconnects_the_subscribers_that_miss_a_message_and_all_if_the_notices_fill_it_too(int channels, int losses)
+    {
+        var missing = new ListeningSink(_cluster[1].Engine, "news");
+        var quiet = new ListeningSink(_cluster[1].Engine, "weather");
+        IRequestSession session = _cluster[0].Engine.Open(_sink);
+        session.Submit(Say("other", new string('m', 15 << 20)));
+        session.Submit(Say("other", new string('m', 18 << 20)));
+        session.Submit(Say("weather", "rain"));
+        session.Submit(Say("news", new string('m', 3 << 20)));
+        session.Submit(Say("news", "after the gap"));
+        for (int i = 0; i < channels; i++)
+        {
+            session.Submit(Say($"{i}".PadRight(Limits.MaxChannelBytes), ""));
+        }
+
+        _cluster.Until(() => _sink.Replies.Count == 5 + channels);
+
+        Assert.Equal((1L, 1L, 0L), (_sink.Find(3)!.Number, _sink.Find(4)!.Number, _sink.Find(5)!.Number));
+        Assert.Equal((0, 1 + losses), (missing.Heard.Count, missing.Losses));
+        Assert.Equal((1, losses), (quiet.Heard.Count, quiet.Losses));
+        Assert.Equal(1, Publish(_cluster[0].Engine, "news", "with room again"));
     }
 
     [Theory]
@@ -107,7 +182,7 @@ public sealed class ChannelTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Extended")]
-    public void Messages_for_a_stuck_node_are_dropped_and_counted_and_the_others_get_all()
+    public void The_subscribers_of_a_stuck_node_are_disconnected_at_the_first_dropped_message_and_the_others_get_all()
     {
         const int Messages = 200;
         ListeningSink slow = new(_cluster[1].Engine, "news");
@@ -127,7 +202,8 @@ public sealed class ChannelTests : IDisposable
         _cluster.Network.Bandwidth = (_, _) => long.MaxValue;
         _cluster.Steps(30);
         Assert.Equal(Messages - counts.Dropped, slow.Heard.Count);
-        Assert.Equal(slow.Heard.Order(StringComparer.Ordinal), slow.Heard);
+        Assert.Equal(quick.Heard.Take(slow.Heard.Count), slow.Heard);
+        Assert.Equal((1, 0), (slow.Losses, quick.Losses));
     }
 
     [Fact]
