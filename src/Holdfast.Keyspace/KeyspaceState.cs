@@ -349,7 +349,7 @@ public sealed class KeyspaceState : IDisposable
     {
         Table.Loan?.Recall();
         Lookahead.Clear();
-        Array.ForEach([.. Scope.LongCalls], static call => call.Dispose());
+        Array.ForEach([.. Scope.CopyHolders], static holder => holder.Dispose());
         _lastSnapshot?.Dispose();
         Store.Close();
         Store.Tables.Discard(Sessions.State.Heap);

@@ -10,6 +10,9 @@ internal ref struct BatchOperations(ReadOnlySpan<byte> operations)
     /// <summary>Whether all operations were read.</summary>
     public readonly bool IsAtEnd => _reader.IsAtEnd;
 
+    /// <summary>The bytes of the operations that were not read yet.</summary>
+    public readonly int Remaining => _reader.Remaining;
+
     /// <summary>Whether a batch may hold commands of a kind.</summary>
     public static bool MayHold(CommandKind kind) =>
         kind is (>= CommandKind.Put and <= CommandKind.Increment) or CommandKind.Expire or (>= CommandKind.Get and <= CommandKind.Rename)

@@ -38,6 +38,10 @@ internal sealed class BatchRunner(
         return counts && store.TryGet(operation.Slot, operation.Key, out ValueView value) ? value.Value.Length : 0;
     }
 
+    /// <summary>Lowers the budget of a batch that has a result limit, because some replica has little memory.</summary>
+    public static long BudgetAt(long budget, int resultLimit) =>
+        resultLimit > 0 ? Math.Min(budget, Math.Max(KeyspaceOptions.MaxSmallBatchWorkBytes, 2L * resultLimit)) : budget;
+
     /// <summary>Applies a batch, and undoes it if it fails or is a trial.</summary>
     public void Apply(
         in Command batch, BatchUse use, ref ApplyResult result, IBufferWriter<byte>? output, scoped TransactionBody step = default)
@@ -222,12 +226,7 @@ internal sealed class BatchRunner(
             RemoveResultLimit();
         }
 
-        if (scope.Frame.ResultLimit is > 0 and int resultLimit)
-        {
-            // Some replica has little memory.
-            budget = Math.Min(budget, Math.Max(KeyspaceOptions.MaxSmallBatchWorkBytes, 2L * resultLimit));
-        }
-
+        budget = BudgetAt(budget, scope.Frame.ResultLimit);
         _skipsChecks = use == BatchUse.Flushed;
         (_abortsOnLimits, _budget, _replyRoom) = (AbortsOnLimits(use), budget, scope.MaxReplyBytes - otherResultBytes);
     }

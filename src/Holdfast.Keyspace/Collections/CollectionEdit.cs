@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -13,7 +14,7 @@ internal abstract class CollectionEdit
     public const int MostEmbedded = 1024;
 
     /// <summary>What more was done than so many bytes tell is not told. Part of what snapshots mean: never changes.</summary>
-    private const int MostTold = 24 << 20;
+    public const int MostTold = 24 << 20;
 
     // The limits of a compact collection. The bytes suffice for fields and values of 64 bytes with deadlines. They never change.
     private const int MaxCompactItems = 128;
@@ -68,7 +69,7 @@ internal abstract class CollectionEdit
     public bool IsLarge { get; protected set; }
 
     /// <summary>Whether it is short enough to be scanned in one step and, if it is a hash, to keep its insertion order.</summary>
-    public bool IsCompact => _mayBeCompact && Count <= MaxCompactItems && Bytes <= MaxCompactBytes;
+    public bool IsCompact => _mayBeCompact && HasCompactSize(Count, Bytes);
 
     /// <summary>What the record of a hash with field deadlines has after its head; default for all others.</summary>
     public virtual FieldTimes FieldTimes => default;
@@ -196,6 +197,24 @@ internal abstract class CollectionEdit
     /// <summary>Begins to add many items at the end of one of its trees.</summary>
     public TreeAppender AppendTo(BlockTree tree) => new(tree, Blocks);
 
+    /// <summary>The value of its record: the head of a large collection, or all of a small one. It is not empty.</summary>
+    /// <param name="buffer">Has <see cref="MostEmbedded"/> bytes.</param>
+    public Span<byte> WriteValue(Span<byte> buffer)
+    {
+        if (!IsLarge)
+        {
+            Items.Root.Embed(buffer[..Items.Root.Size]);
+            return buffer[..Items.Root.Size];
+        }
+
+        MemoryMarshal.Write(buffer, Head);
+        MemoryMarshal.Write(buffer[CollectionHead.Size..], FieldTimes);
+        return buffer[..Record.SizeOfTree(FieldTimes)];
+    }
+
+    /// <summary>The deadline that its key gets, given the record that the key has.</summary>
+    public ulong DeadlineAfter(Record record) => DeadlineMs ?? (Replaces || record.IsNone ? 0 : record.DeadlineMs);
+
     /// <summary>Ends the work with it. What is not the key's goes.</summary>
     public virtual void End(bool isStored)
     {
@@ -209,6 +228,9 @@ internal abstract class CollectionEdit
 
     /// <summary>The bytes that an item takes in a snapshot.</summary>
     public static int StoredBytesOf(ReadOnlySpan<byte> item) => ByteWriter.SizeOfVarint((uint)item.Length) + item.Length;
+
+    /// <summary>Whether a collection of this size can be <see cref="IsCompact"/>.</summary>
+    public static bool HasCompactSize(long count, long bytes) => count <= MaxCompactItems && bytes <= MaxCompactBytes;
 
     /// <summary>Whether no record has the items.</summary>
     protected bool HasOwnItems(bool isStored) => IsChanged && !(IsLarge && isStored);

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -109,27 +108,15 @@ internal sealed class CollectionWriter(RecordStore store)
         }
         else
         {
-            ulong deadlineMs = edit.DeadlineMs ?? (edit.Replaces || record.IsNone ? 0 : record.DeadlineMs);
-            record = edit.IsLarge ? PlaceLarge(target, edit, deadlineMs) : PlaceSmall(target, edit, deadlineMs);
+            record = Place(target, edit);
         }
 
         store.History.AddEdit(record, edit.Log, _clock.TimeMs);
     }
 
-    private Record PlaceLarge(scoped in KeyTarget target, CollectionEdit edit, ulong deadlineMs)
+    private Record Place(scoped in KeyTarget target, CollectionEdit edit)
     {
-        Span<byte> value = stackalloc byte[CollectionHead.Size + FieldTimes.Size];
-        MemoryMarshal.Write(value, edit.Head);
-        MemoryMarshal.Write(value[CollectionHead.Size..], edit.FieldTimes);
-        return store.Place(target, edit.Type, isTree: true, value[..Record.SizeOfTree(edit.FieldTimes)], deadlineMs);
-    }
-
-    private Record PlaceSmall(scoped in KeyTarget target, CollectionEdit edit, ulong deadlineMs)
-    {
-        Block leaf = edit.Items.Root;
-        Span<byte> value = stackalloc byte[CollectionEdit.MostEmbedded];
-        value = value[..leaf.Size];
-        leaf.Embed(value);
-        return store.Place(target, edit.Type, isTree: false, value, deadlineMs);
+        Span<byte> buffer = stackalloc byte[CollectionEdit.MostEmbedded];
+        return store.Place(target, edit.Type, edit.IsLarge, edit.WriteValue(buffer), edit.DeadlineAfter(target.Record));
     }
 }

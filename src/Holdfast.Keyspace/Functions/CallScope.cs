@@ -21,8 +21,8 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
     /// <summary>The state of the running call.</summary>
     public CallFrame Frame { get; private set; } = new();
 
-    /// <summary>The long calls that are not disposed yet.</summary>
-    public List<LongCall> LongCalls { get; } = [];
+    /// <summary>The long calls and predictions that are not disposed yet. They must be before the keyspace is.</summary>
+    public HashSet<IDisposable> CopyHolders { get; } = [];
 
     /// <inheritdoc cref="CallRunner.WholeCounts"/>
     public Dictionary<byte[], long>? WholeCounts { get; set; }

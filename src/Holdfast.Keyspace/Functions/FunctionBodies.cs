@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
 
@@ -10,7 +11,8 @@ internal static class FunctionBodies
     [
         .. BitFieldFunctions.All, .. BitFunctions.All, .. BoundedIncrement.All, .. CommonSubsequence.All, .. ConditionalWrites.All,
         .. HyperLogLogFunctions.All, .. KeyFunctions.All, .. LockFunctions.All, .. SortFunctions.All, .. StringFunctions.All,
-        .. WholeFunctions.All, .. StoredTypes.All.SelectMany(static type => type.Functions),
+        .. WholeFunctions.All,
+        .. StoredTypes.All.SelectMany(static type => type.Functions.Select(own => own with { IsOfCollection = !type.Number.IsHidden() })),
     ]);
 
     /// <summary>The implementation of a function that was validated when its request or log entry was read.</summary>

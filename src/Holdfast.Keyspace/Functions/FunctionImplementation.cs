@@ -30,4 +30,10 @@ internal sealed record FunctionImplementation(Function Function, FunctionBody Ru
 
     /// <summary>For a write that may take long, and for a slow query. The work of other writes must be bounded by their request.</summary>
     public WriteEffort? Effort { get; init; }
+
+    /// <summary>Whether it belongs to a collection type that clients see.</summary>
+    public bool IsOfCollection { get; init; }
+
+    /// <summary>Whether a write can be a <see cref="LongCall"/>, which must change nothing but its own copies.</summary>
+    public bool CanRunAhead => IsOfCollection || Effort is not null;
 }

@@ -13,8 +13,8 @@ internal static class SortFunctions
 
     public static FunctionImplementation[] All { get; } =
     [
-        new(Function.Sort, (ref call) => Sort(ref call, stores: false)) { Effort = WriteEffort.Sort },
-        new(Function.SortStore, (ref call) => Sort(ref call, stores: true)) { Effort = WriteEffort.Sort },
+        new(Function.Sort, (ref call) => Sort(ref call, stores: false)) { Effort = new(call => Estimate(call, stores: false)) },
+        new(Function.SortStore, (ref call) => Sort(ref call, stores: true)) { Effort = new(call => Estimate(call, stores: true)) },
     ];
 
     private static ApplyStatus Sort(ref CallContext call, bool stores)
@@ -84,6 +84,21 @@ internal static class SortFunctions
         return order is null ? call.Refuse("One or more scores can't be converted into double"u8)
             : stores ? Store(call, destination, elements, order, options)
             : Show(call, elements, order, options);
+    }
+
+    private static long Estimate(CallContext call, bool stores)
+    {
+        // Reading the options of a small key would cost more than it can save.
+        const int MinWindowedElements = 128;
+        CallKey key = call.NextKey();
+        _ = stores ? call.NextKey() : key;
+        long count = call.ItemsOf(key);
+        if (count > MinWindowedElements && call.HasAtomicLimits && ReadOptions(call, stores, out _) is { } options)
+        {
+            count = SortWindow.Of(options, call.TypeOf(key)!.Value, count)?.Count ?? count;
+        }
+
+        return count * (1 + call.ArgumentsLeft);
     }
 
     private static SortOptions? ReadOptions(CallContext call, bool stores, out string error)

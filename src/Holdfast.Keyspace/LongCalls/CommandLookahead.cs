@@ -6,15 +6,18 @@ namespace Holdfast.Keyspace;
 
 /// <summary>
 /// Runs the long calls of the next command ahead of it, in slices, so that applying it takes only a moment. It changes no key: a command
-/// has the same effect with and without it. A call whose keys an earlier operation of its batch changes is run again when it is applied.
-/// It also stages the command's long strings and its prepared transaction, and prefaults the memory for its stored result.
+/// has the same effect with and without it. It also stages the command's long strings and its prepared transaction, and prefaults the
+/// memory for its stored result.
 /// </summary>
 public sealed class CommandLookahead
 {
-    // Each holds its result in memory until the batch is applied.
-    private const int MaxCalls = 16;
-
     private const int MaxWalks = 8;
+
+    // A call of a batch is tried for this fraction of a slice, because most are far shorter than their keys suggest.
+    private const int TriedFraction = 8;
+
+    // An element takes at least about so many bytes of a batch.
+    private const int BytesPerArgument = 8;
 
     // Storing so many bytes takes about as long as changing a tree.
     private const int BytesPerElement = 64 * WorkMeter.TreeSteps;
@@ -23,10 +26,10 @@ public sealed class CommandLookahead
     private readonly CallScope _scope;
     private readonly RecordStore _store;
     private readonly SessionTable _sessions;
-    private readonly List<LongCall> _calls = [];
     private readonly List<KeyWalk> _walks = [];
     private readonly PrefaultedMemory _memory;
     private readonly KeyspaceArena _arena;
+    private CallSequence? _calls;
     private StagedRecords? _staged;
     private bool _isPlanned;
     private bool _keepsResults;
@@ -44,7 +47,9 @@ public sealed class CommandLookahead
     public bool WalksKeys { get; set; }
 
     /// <summary>The steps that its calls have taken.</summary>
-    public long Steps => _calls.Sum(static call => call.Frame.Meter.Steps);
+    public long Steps => _calls?.Steps ?? 0;
+
+    private int ManyElements => _store.Options.SliceSteps / WorkMeter.TreeSteps;
 
     private long LargeKeyBytes => 2L * _store.Options.SliceSteps * WorkMeter.BytesPerStep;
 
@@ -74,7 +79,7 @@ public sealed class CommandLookahead
         return hasWork;
     }
 
-    /// <summary>As <see cref="Begin"/>, but runs nothing. True if some call may take long, by its estimate.</summary>
+    /// <summary>As <see cref="Begin"/>, but runs only short calls. True if some call may take long, by its estimate.</summary>
     public bool Plan(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null) => MayHoldLongCalls(stored) && PlanCalls(stored, earlier);
 
     /// <summary>As <see cref="Plan"/>, for a command whose bytes stay as they are.</summary>
@@ -88,9 +93,17 @@ public sealed class CommandLookahead
 
     /// <summary>Whether a query shows elements of its first key, and that is a collection too large to copy in a slice or two.</summary>
     public bool MayShowMuch(ReadOnlySpan<byte> body, Slot slot, ReadOnlySpan<byte> key) =>
-        _store.Table.LogicalBytes >= LargeKeyBytes && CallBody.FunctionOf(body) is var function
-        && FunctionBodies.Find(function) is not null && function.Row() is { IsWrite: false, ShowsValues: true }
+        _store.Table.LogicalBytes >= LargeKeyBytes && ShowsElements(body)
         && _store.TryGet(slot, key, out ValueView value) && value.Type != KeyType.String && value.Bytes >= LargeKeyBytes;
+
+    /// <summary>Whether a key holds a collection on which a call may take long.</summary>
+    public bool IsLarge(Slot slot, ReadOnlySpan<byte> key) => _store.Table.Collections > 0 && _store.TryGet(slot, key, out ValueView value)
+        && value.Type != KeyType.String && (value.Elements > ManyElements || value.Bytes >= LargeKeyBytes);
+
+    private static bool ShowsElements(ReadOnlySpan<byte> body) => CallBody.FunctionOf(body) is var function
+        && FunctionBodies.Find(function) is { FirstString: null } && function.Row() is { IsWrite: false, ShowsValues: true };
+
+    private static bool IsSort(in Command call) => CallBody.FunctionOf(call.Value) is Function.Sort or Function.SortStore;
 
     private bool PlanCalls(ReadOnlySpan<byte> stored, CommandLookahead? earlier)
     {
@@ -115,9 +128,16 @@ public sealed class CommandLookahead
         }
 
         ulong actingMs = Math.Max(_store.Clock.TimeMs, command.StampMs);
-        if (command.Kind is CommandKind.Call or CommandKind.Put)
+        if (command.Kind == CommandKind.Put)
         {
-            Add(command, actingMs, command.ResultLimit, earlier);
+            StageIfLong(command);
+        }
+        else if (command.Kind == CommandKind.Call)
+        {
+            if (HasRun(earlier, command) || (EstimateOf(command) is { } estimate && MayTakeLong(command, estimate)))
+            {
+                CallsAt(actingMs, command.ResultLimit).AddCall(Keep(command.Value), command.Slots, isLong: true);
+            }
         }
         else if (command.Kind == CommandKind.Batch)
         {
@@ -140,19 +160,21 @@ public sealed class CommandLookahead
             _staged?.TakeOver(filled);
         }
 
-        return _calls.Count > 0 || !AreRecordsReady;
+        if (earlier?._calls is { } finished)
+        {
+            _calls?.TakeOver(finished);
+        }
+
+        return _calls is not null || !AreRecordsReady;
     }
 
-    /// <summary>Gives each planned call one slice on the caller's stack. False as soon as one needs more.</summary>
+    /// <summary>Gives the planned calls one slice on the caller's stack. False if they need more.</summary>
     public bool TryAtOnce()
     {
-        foreach (LongCall call in _calls.Where(static call => !call.IsDone))
+        _calls?.RunSlice();
+        if (_calls is { IsDone: false })
         {
-            call.TryAtOnce();
-            if (!call.IsDone)
-            {
-                return false;
-            }
+            return false;
         }
 
         ExpectKeptResults();
@@ -162,17 +184,10 @@ public sealed class CommandLookahead
     /// <summary>Runs one slice; true once nothing is left.</summary>
     public bool Step()
     {
-        long work = 0;
-        foreach (LongCall call in _calls)
+        if (_calls is { IsDone: false })
         {
-            // A batch refuses its remaining calls once it has used up its budget.
-            if (!call.IsDone && work < _store.MaxWorkBytes)
-            {
-                call.Step();
-                return false;
-            }
-
-            work += call.Frame.Work + call.Result.Length;
+            _calls.RunSlice();
+            return false;
         }
 
         if (_walks.Find(static walk => !walk.IsDone) is not { } next
@@ -201,19 +216,8 @@ public sealed class CommandLookahead
     }
 
     /// <summary>Takes the finished call that stands for one which is applied now; null if there is none.</summary>
-    internal LongCall? Take(in Command call, ulong actingMs, int resultLimit)
-    {
-        for (int i = 0; i < _calls.Count; i++)
-        {
-            if (_calls[i] is var done && done.Frame.ResultLimit == resultLimit && done.StandsFor(call, _store.Table, actingMs))
-            {
-                _calls.RemoveAt(i);
-                return done;
-            }
-        }
-
-        return null;
-    }
+    internal LongCall? Take(in Command call, ulong actingMs, int resultLimit) =>
+        _calls?.Finished.Take(call.Value, actingMs, resultLimit, keys: null);
 
     /// <summary>Discards what was not taken.</summary>
     public void Clear()
@@ -221,8 +225,8 @@ public sealed class CommandLookahead
         if (_isPlanned)
         {
             _isPlanned = _keepsResults = false;
-            _calls.ForEach(static call => call.Dispose());
-            _calls.Clear();
+            _calls?.Dispose();
+            _calls = null;
             _walks.Clear();
             _memory.Clear();
             _staged?.Clear();
@@ -234,7 +238,7 @@ public sealed class CommandLookahead
         if (_keepsResults)
         {
             _keepsResults = false;
-            _memory.Expect(_calls.Sum(static call => (long)call.Result.Length));
+            _memory.Expect(_calls?.Finished.ResultBytes ?? 0);
         }
     }
 
@@ -242,7 +246,7 @@ public sealed class CommandLookahead
     private bool MayHoldLongCalls(ReadOnlySpan<byte> stored) => stored.Length > 1 && (CommandKind)stored[1] switch
     {
         CommandKind.Call or CommandKind.Batch or CommandKind.Prepare or CommandKind.Decide =>
-            _store.Table.Collections > 0 || stored.Length > _store.Options.SliceSteps / WorkMeter.TreeSteps,
+            _store.Table.Collections > 0 || stored.Length > ManyElements,
         CommandKind.Finish => true,
         CommandKind.Put => !_lasting.IsEmpty,
         _ => false,
@@ -251,7 +255,7 @@ public sealed class CommandLookahead
     // A small partition is listed when the prepare is applied. A merged round has no listings.
     private bool PlanWalks(ReadOnlySpan<byte> prepare)
     {
-        if (!WalksKeys || _store.Table.Count <= _store.Options.SliceSteps / WorkMeter.TreeSteps
+        if (!WalksKeys || _store.Table.Count <= ManyElements
             || !StoredNames.TryFindStep(prepare, out _, out TransactionBody step) || !step.Members.IsEmpty
             || !CommandCodec.TryDecodeOuter(step.Operations, out Command batch))
         {
@@ -302,62 +306,80 @@ public sealed class CommandLookahead
 
     private void AddAll(ReadOnlySpan<byte> stored, ulong actingMs, int resultLimit, CommandLookahead? earlier)
     {
+        BatchDependencies? found = null;
         var operations = new BatchOperations(stored);
-        for (int i = 0; !operations.IsAtEnd && _calls.Count < MaxCalls && operations.TryRead(out Command operation, out _); i++)
+        for (int at = 0; !operations.IsAtEnd && operations.TryRead(out Command operation, out _); at = stored.Length - operations.Remaining)
         {
-            // Its result would be discarded. And the trial has not checked its memory, if an earlier operation shrinks the key.
-            if (IsLongSort(operation) && IsSourceWritten(operation, stored, i))
+            switch (operation.Kind)
             {
-                continue;
+                case CommandKind.Put:
+                    StageIfLong(operation);
+                    break;
+                case CommandKind.Call when HasRun(earlier, operation) || MayFindLargeKeys(operation, at, found)
+                    || (MayTakeLong(operation) && (found is { HasLongCalls: true } || !IsShort(operation, actingMs, resultLimit))):
+                    (found ??= new BatchDependencies()).AddLongCall(operation, at);
+                    break;
+                case CommandKind.Copy or CommandKind.Rename or CommandKind.Call
+                    when found?.UsesLargeWrite(operation) == true
+                    || (operation.Kind != CommandKind.Call && IsLarge(operation.Slot, operation.Key)):
+                    (found ??= new BatchDependencies()).AddLargeWrite(operation);
+                    break;
+                case CommandKind.Effects when operation.Value.Length > _store.Options.SliceSteps
+                    && ScriptEffects.TryRead(operation.Value, out ScriptEffects effects):
+                    AddAll(effects.Operations, actingMs, resultLimit, earlier);
+                    break;
+                default:
+                    break;
             }
+        }
 
-            if (operation.Kind != CommandKind.Effects)
+        if (found is { HasLongCalls: true })
+        {
+            AddFound(found, stored, CallsAt(actingMs, resultLimit));
+        }
+    }
+
+    private void AddFound(BatchDependencies found, ReadOnlySpan<byte> stored, CallSequence calls)
+    {
+        // A transaction whose watched key has changed runs no call.
+        for (var checks = new BatchOperations(stored); checks.TryRead(out Command check, out _) && check.Kind == CommandKind.Check;)
+        {
+            if (!calls.Keys.Meets(check))
             {
-                Add(operation, actingMs, resultLimit, earlier);
+                return;
             }
-            else if (operation.Value.Length > _store.Options.SliceSteps
-                && ScriptEffects.TryRead(operation.Value, out ScriptEffects effects))
+        }
+
+        foreach ((Range bytes, bool isLong) in found.Select(stored))
+        {
+            _ = CommandCodec.TryDecodeOperation(stored[bytes], out Command operation, out _);
+            if (operation.Kind == CommandKind.Call)
             {
-                AddAll(effects.Operations, actingMs, resultLimit, earlier);
+                calls.AddCall(Keep(operation.Value), operation.Slots, isLong);
+            }
+            else
+            {
+                calls.AddOperation(Keep(stored[bytes]));
             }
         }
     }
 
-    private void Add(in Command operation, ulong actingMs, int resultLimit, CommandLookahead? earlier)
+    private CallSequence CallsAt(ulong actingMs, int resultLimit) => _calls ??= new CallSequence(_scope, actingMs, resultLimit);
+
+    private static bool HasRun(CommandLookahead? earlier, in Command call) => earlier?._calls?.Finished.MayHave(call.Value) == true;
+
+    // Whether a call may take long because of what the earlier operations of its batch store. Only SORT takes much longer for an element
+    // than the short calls that have added it.
+    private bool MayFindLargeKeys(in Command call, int earlierBytes, BatchDependencies? found) =>
+        (earlierBytes / BytesPerArgument > ManyElements && IsSort(call))
+        || (found is not null && (EstimateOf(call) is not null || ShowsElements(call.Value)) && found.UsesLargeWrite(call));
+
+    private void StageIfLong(in Command put)
     {
-        if (operation.Kind == CommandKind.Put && IsWorthStaging(operation.Value))
+        if (IsWorthStaging(put.Value))
         {
-            Stage(operation.Slot, Keep(operation.Key), operation.Value, headBytes: 0);
+            Stage(put.Slot, Keep(put.Key), put.Value, headBytes: 0);
         }
-        else if (operation.Kind == CommandKind.Call && earlier?.Take(operation, actingMs, resultLimit) is { } finished)
-        {
-            // Comparing a call with itself takes no time when it is applied.
-            finished.Body = _lasting.IsEmpty ? finished.Body : Keep(operation.Value);
-            _calls.Add(finished);
-        }
-        else if (operation.Kind == CommandKind.Call && MayTakeLong(operation))
-        {
-            _calls.Add(new LongCall(_scope, Keep(operation.Value), operation.Slots, actingMs, resultLimit));
-        }
-    }
-
-    private bool IsLongSort(in Command operation) => operation.Kind == CommandKind.Call
-        && CallBody.FunctionOf(operation.Value) is Function.Sort or Function.SortStore && MayTakeLong(operation);
-
-    // Whether one of so many first operations of a batch may change the first key of a call.
-    private static bool IsSourceWritten(in Command call, ReadOnlySpan<byte> batch, int count)
-    {
-        var search = new WriteSearch(call.Key.ToArray());
-        for (var operations = new BatchOperations(batch); count > 0 && !search.IsWritten; count--)
-        {
-            operations.Read(out Command operation);
-            if (operation.Kind != CommandKind.Listing)
-            {
-                StoredNames.VisitOperation(operation, ref search);
-            }
-        }
-
-        return search.IsWritten;
     }
 
     // A command that one slice could copy and hash is applied at once.
@@ -370,22 +392,21 @@ public sealed class CommandLookahead
     private ReadOnlyMemory<byte> Keep(ReadOnlySpan<byte> body) =>
         _lasting.Span.Overlaps(body, out int offset) ? _lasting.Slice(offset, body.Length) : body.ToArray();
 
-    private bool MayTakeLong(in Command call) =>
-        WriteEffort.Of(CallBody.FunctionOf(call.Value), call.Value.Length, _store.Options.SliceSteps) is { } estimate
-            ? MayTakeLong(call, estimate)
-            : IsLongQuery(call);
+    private WriteEffort.Estimate? EstimateOf(in Command call) =>
+        WriteEffort.Of(CallBody.FunctionOf(call.Value), call.Value.Length, _store.Options.SliceSteps);
 
-    // A query of a batch that shows elements of a large collection is tried, because most show only a few.
-    private bool IsLongQuery(in Command query)
+    private bool MayTakeLong(in Command call) => EstimateOf(call) is { } estimate ? MayTakeLong(call, estimate) : MayShowMuch(call);
+
+    private bool MayShowMuch(in Command query)
     {
-        if (_store.Table.LogicalBytes < LargeKeyBytes || !CallBody.TryRead(query.Value, out CallBody body) || body.KeyCount == 0)
+        if (_store.Table.LogicalBytes < LargeKeyBytes || !CallBody.TryRead(query.Value, out CallBody body)
+            || body is not { HasRequiredArguments: true, KeyCount: > 0 })
         {
             return false;
         }
 
         CallKey key = new CallContext(_scope, body, query.Slots, _scope.Frame.Result).NextKey();
-        return MayShowMuch(query.Value, key.Slot, key.Key)
-            && !_state.Calls.TryQuery(query.Value, query.Slots, nowMs: 0, out _, out _, maxSteps: _store.Options.SliceSteps / 8);
+        return MayShowMuch(query.Value, key.Slot, key.Key);
     }
 
     // Whether a write is valid and, by its estimate, may take more than a slice.
@@ -397,15 +418,16 @@ public sealed class CommandLookahead
 
         // A few large elements gain from slices only if the call needs no copy of them.
         elements += _lasting.IsEmpty ? 0 : write.Value.Length / BytesPerElement;
-        return elements > _store.Options.SliceSteps / WorkMeter.TreeSteps && _store.ValuesFit(body, write.Slots);
+        return elements > ManyElements && _store.ValuesFit(body, write.Slots);
     }
 
-    private struct WriteSearch(byte[] key) : INameVisitor
+    // Tries a call on the stored keys. SORT has an exact estimate, and could allocate memory for a key that the batch removes first.
+    private bool IsShort(in Command call, ulong actingMs, int resultLimit)
     {
-        public bool IsWritten { get; private set; }
-
-        public void Visit(ReadOnlySpan<byte> name, bool isWritten) => IsWritten |= isWritten && name.SequenceEqual(key);
-
-        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) => IsWritten |= isWritten;
+        int maxSteps = _store.Options.SliceSteps / TriedFraction;
+        return EstimateOf(call) is null
+            ? _state.Calls.TryQuery(call.Value, call.Slots, nowMs: 0, out _, out _, maxSteps)
+            : !IsSort(call) && Steps < _store.Options.SliceSteps && call.Value.Length <= maxSteps
+                && CallsAt(actingMs, resultLimit).TryShort(Keep(call.Value), call.Slots, maxSteps);
     }
 }

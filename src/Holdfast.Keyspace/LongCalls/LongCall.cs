@@ -20,20 +20,21 @@ public sealed class LongCall : IDisposable
     private bool _isAborted;
     private bool _isDisposed;
 
-    internal LongCall(CallScope scope, ReadOnlyMemory<byte> body, ReadOnlySpan<byte> slots, ulong actingMs, int resultLimit)
+    internal LongCall(
+        CallScope scope, ReadOnlyMemory<byte> body, ReadOnlySpan<byte> slots, ulong actingMs, int resultLimit, PredictedKeys? keys = null)
     {
         (_scope, Table, ActingMs) = (scope, scope.Store.Tables.Acquire(), actingMs);
-        scope.LongCalls.Add(this);
+        scope.CopyHolders.Add(this);
         (_featureLevel, _maxValueBytes) = (scope.Store.FeatureLevel, scope.Store.MaxValueBytes);
         Body = body;
         _slots = slots.ToArray();
         _coroutine = new Coroutine(Run);
         Frame = new CallFrame(this) { ResultLimit = resultLimit };
         _ = CallBody.TryRead(body.Span, out CallBody call);
-        ArgumentReader keys = call.Arguments;
+        ArgumentReader names = call.Arguments;
         for (int at = 0; at < slots.Length; at += sizeof(ushort))
         {
-            Pin(new CallKey(new Slot(BinaryPrimitives.ReadUInt16LittleEndian(slots[at..])), keys.Next()));
+            Pin(new CallKey(new Slot(BinaryPrimitives.ReadUInt16LittleEndian(slots[at..])), names.Next()), keys);
         }
     }
 
@@ -102,14 +103,14 @@ public sealed class LongCall : IDisposable
             Table.Records.Free(input.Copy);
         }
 
-        _scope.LongCalls.Remove(this);
+        _scope.CopyHolders.Remove(this);
         _scope.Store.Tables.Release(Table);
     }
 
-    /// <summary>Tries to finish within one slice on the caller's stack, which saves starting a coroutine.</summary>
-    internal void TryAtOnce()
+    /// <summary>Tries to finish within so many steps on the caller's stack, which saves starting a coroutine.</summary>
+    internal void TryAtOnce(int maxSteps)
     {
-        Frame.Meter.Allow(_scope.Store.Options.SliceSteps);
+        Frame.Meter.Allow(maxSteps);
         _scope.RunIn(this, Run);
     }
 
@@ -121,26 +122,20 @@ public sealed class LongCall : IDisposable
         return input.Copy;
     }
 
-    /// <summary>Whether running a call on a table at a group time would give exactly what this one gave.</summary>
-    internal bool StandsFor(in Command call, RecordTable table, ulong actingMs) =>
-        IsDone && !NeedsKeyspace && table == Table && (!UsesTime || actingMs == ActingMs) && call.Value.SequenceEqual(Body.Span)
-        && _featureLevel == _scope.Store.FeatureLevel && _maxValueBytes == _scope.Store.MaxValueBytes
+    /// <summary>Whether running a call on the predicted keys, or else on the stored ones, would give exactly what this one gave.</summary>
+    internal bool StandsFor(ReadOnlySpan<byte> body, ulong actingMs, int resultLimit, PredictedKeys? keys) =>
+        IsDone && !NeedsKeyspace && Table == _scope.Store.Table && (!UsesTime || actingMs == ActingMs) && resultLimit == Frame.ResultLimit
+        && body.SequenceEqual(Body.Span) && _featureLevel == _scope.Store.FeatureLevel && _maxValueBytes == _scope.Store.MaxValueBytes
         && _inputs.All(input => !input.Value.IsRead
-            || RevisionOf(FindLive(new CallKey(input.Value.Slot, input.Key), actingMs)) == RevisionOf(input.Value.Copy));
+            || PredictedKeys.Matches(input.Value.Copy, FindLive(new CallKey(input.Value.Slot, input.Key), actingMs, keys)));
 
-    private static Revision RevisionOf(Record record) => record.IsNone ? Revision.None : record.Revision;
+    private Record FindLive(in CallKey key, ulong actingMs, PredictedKeys? keys) => keys?.Find(key) ?? Table.FindLive(key, actingMs);
 
-    private Record FindLive(in CallKey key, ulong actingMs)
-    {
-        Record record = Table.Find(key.Slot, key.Key);
-        return record.IsNone || record.IsPast(actingMs) ? Record.None : record;
-    }
-
-    private void Pin(in CallKey key)
+    private void Pin(in CallKey key, PredictedKeys? keys)
     {
         if (!_inputs.GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(key.Key))
         {
-            Record record = FindLive(key, ActingMs);
+            Record record = FindLive(key, ActingMs, keys);
             _inputs.Add(key.Key.ToArray(), new Input(key.Slot, record.IsNone ? Record.None : Table.Records.Clone(record)));
         }
     }

@@ -25,8 +25,6 @@ internal sealed record WriteEffort(WriteEffort.Estimate Elements, bool GrowsWith
     /// <summary>The write removes as many elements as its last argument says, or one.</summary>
     public static WriteEffort Pop { get; } = new(Popped);
 
-    public static WriteEffort Sort { get; } = new(call => SizeOfKeys(ref call) * (1 + call.ArgumentsLeft));
-
     public static WriteEffort ListScan { get; } = new(call => SizeOfKeys(ref call) / ScanDiscount);
 
     public static WriteEffort ListTrim { get; } = new(call => Trimmed(call) / ScanDiscount);

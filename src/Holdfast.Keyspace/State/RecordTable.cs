@@ -113,6 +113,10 @@ internal sealed class RecordTable
 
     public Record Find(Slot slot, ReadOnlySpan<byte> key) => Hashes.Find(PlaceOf(slot, key), slot, key);
 
+    /// <summary>Finds a key that has not expired at a time.</summary>
+    public Record FindLive(in CallKey key, ulong timeMs) =>
+        Find(key.Slot, key.Key) is { IsNone: false } record && !record.IsPast(timeMs) ? record : Record.None;
+
     /// <summary>Finds a key whose slot is not known, through the ordered index.</summary>
     public Record FindByName(ReadOnlySpan<byte> key) =>
         Seek(key, exclusive: false).Current is { IsNone: false } record && record.Key.SequenceEqual(key) ? record : Record.None;

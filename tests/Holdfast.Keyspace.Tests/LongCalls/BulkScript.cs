@@ -8,7 +8,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Keyspace.Tests.LongCalls;
 
 /// <summary>Random commands that join, cut and store collections of very different sizes. A seed always gives the same ones.</summary>
-internal sealed class BulkScript(ulong seed)
+internal sealed class BulkScript(ulong seed, int keysOfType = BulkScript.KeysOfType)
 {
     public const int KeysOfType = 12;
 
@@ -40,6 +40,30 @@ internal sealed class BulkScript(ulong seed)
         };
         command.StampMs = _stamp += (ulong)_random.Next(2);
         return Stored(command);
+    }
+
+    /// <summary>A batch that also has short writes. With few keys, most of its operations depend on earlier ones.</summary>
+    public byte[] NextMixedBatch()
+    {
+        var batch = new StoredBatch(_random.Chance(0.2) ? BatchMode.Atomic : BatchMode.Sequential);
+        for (int i = _random.Next(2, 8); i > 0; i--)
+        {
+            batch.Add(_random.Next(20) switch
+            {
+                0 => Command.Copy(default, Text(AnyKey()), default, Text(AnyKey())),
+                1 => _random.Chance(0.2) ? Command.Put(default, Text(AnyKey()), "1"u8) : Command.Delete(default, Text(AnyKey())),
+                2 => Command.Rename(default, Text(Key('s')), default, Text(Key('s'))),
+                3 => Command.Expire(default, Text(AnyKey()), Lifetime.After((ulong)_random.Next(20))),
+                4 => Call(Function.SMove, 2, Key('s'), Key('s'), Member(_random.Next(9))),
+                5 => Call(Function.ZIncrBy, 1, Key('z'), 1, Member(_random.Next(9))),
+                6 => Call(Function.LMove, 2, Key('l'), Key('l'), "LEFT", "RIGHT"),
+                7 => Call(Function.SortStore, 2, AnyKey(), Key('l'), "ALPHA"),
+                < 11 => Query(),
+                _ => Write(),
+            });
+        }
+
+        return Stored(batch.ToCommand() with { StampMs = _stamp += (ulong)_random.Next(2) });
     }
 
     /// <summary>A call that changes nothing.</summary>
@@ -131,7 +155,9 @@ internal sealed class BulkScript(ulong seed)
 
     private byte[] Seed() => BitConverter.GetBytes(_random.NextUInt64());
 
-    private string Key(char type) => $"{type}{_random.Next(KeysOfType)}";
+    private string Key(char type) => $"{type}{_random.Next(keysOfType)}";
+
+    private string AnyKey() => Key("szl"[_random.Next(3)]);
 
     private T Pick<T>(params T[] choices) => choices[_random.Next(choices.Length)];
 }

@@ -52,21 +52,6 @@ public sealed class CallLimitTests : IDisposable
     }
 
     [Fact]
-    public void A_batch_does_not_sort_a_key_in_advance_that_it_changes_first()
-    {
-        Apply(Command.Level(FeatureLevels.LargerCalls));
-        Apply(Call(Function.RPush, 1, ["l", .. Enumerable.Range(0, 10_000).Cast<object>()]));
-        var batch = new StoredBatch(BatchMode.Sequential);
-        batch.Add(Call(Function.RPush, 1, "l", -1));
-        batch.Add(Call(Function.SortStore, 2, "l", "d"));
-
-        Assert.Equal("", Apply(batch.ToCommand()));
-
-        Assert.Equal(0, _slices);
-        Assert.Equal("-1", Apply(Call(Function.LIndex, 1, "d", 0)));
-    }
-
-    [Fact]
     public void A_small_replica_limits_the_memory_of_a_sort()
     {
         Apply(Command.Level(FeatureLevels.LargerCalls));

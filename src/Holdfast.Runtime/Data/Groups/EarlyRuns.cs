@@ -39,7 +39,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
 
     /// <summary>A quick check that spares most writes from <see cref="MustWait"/>.</summary>
     /// <param name="request">The write.</param>
-    /// <param name="replica">Has the keys that the queries of a batch show; null to leave those out.</param>
+    /// <param name="replica">Has the keys that a batch shows, copies or renames; null to leave those out.</param>
     public static bool MayBeLong(in Request request, PartitionReplica? replica) => request.Operation == Operation.Batch
         ? MayAnyBeLong(request.Value, replica)
         : request.Operation == Operation.Call && CommandLookahead.MayBeLong(request.Value);
@@ -49,8 +49,8 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         ReadOnlySpan<byte> rest = operations;
         while (Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done)
         {
-            if ((operation.Operation == Operation.Call && CommandLookahead.MayBeLong(operation.Value))
-                || (operation.Operation == Operation.Query && replica is not null && ShowsLargeKey(operation, replica)))
+            if ((operation.Operation is Operation.Call or Operation.Query && CommandLookahead.MayBeLong(operation.Value))
+                || (replica is not null && UsesLargeKey(operation, replica)))
             {
                 return true;
             }
@@ -194,8 +194,13 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         }
     }
 
-    private static bool ShowsLargeKey(in Request query, PartitionReplica replica) =>
-        replica.Machine.State.Lookahead.MayShowMuch(query.Value, replica.SlotOf(query), query.Key);
+    // A later call may use the destination of a copy, which is not large yet.
+    private static bool UsesLargeKey(in Request operation, PartitionReplica replica) => operation.Operation switch
+    {
+        Operation.Query => replica.Machine.State.Lookahead.MayShowMuch(operation.Value, replica.SlotOf(operation), operation.Key),
+        Operation.Copy or Operation.Rename => replica.Machine.State.Lookahead.IsLarge(replica.SlotOf(operation), operation.Key),
+        _ => false,
+    };
 
     private void Add(Run run)
     {

@@ -12,9 +12,6 @@ namespace Holdfast.Runtime.Data.Groups;
 /// </summary>
 internal sealed class LongSorts : IDisposable
 {
-    // Each holds its result in memory until the reply is sent.
-    private const int MaxCount = 16;
-
     // The steps of EngineOptions.SliceSteps that sorting takes for one element, at least.
     private const int ElementSteps = 16;
 
@@ -54,7 +51,7 @@ internal sealed class LongSorts : IDisposable
         ReadOnlySpan<byte> operations = batch.Value;
         for (int i = 0, at = 0; Request.TryRead(operations[at..], out Request operation, out int used) == OperationStatus.Done; i++)
         {
-            if (IsSort(operation) && sorts is not { _sorts.Count: MaxCount }
+            if (IsSort(operation)
                 && state.TryGet(SlotHash.Of(operation.Key, machine.PartitionBy), operation.Key, out ValueView value)
                 && value.Type is KeyType.List or KeyType.Set or KeyType.SortedSet
                 && IsLong(operation, value.Elements, value.Type == KeyType.Set, sliceSteps))

@@ -39,6 +39,37 @@ public sealed class LongSortTests : IDisposable
         Assert.Equal([$"*1 {Elements - 1}", "0", "*1 10", $"{Elements}"], CommandClient.Results(_client.Wait(read)));
     }
 
+    [Theory]
+    [InlineData("RPush {a}list 99999", "{a}list", "99999")]
+    [InlineData("Rename {a}list {a}new", "{a}new", "19999")]
+    public void Other_keys_are_served_while_a_transaction_sorts_a_key_that_it_has_written(string write, string key, string highest)
+    {
+        string[] commands = [write, $"Sort {key} DESC LIMIT 0 1"];
+        BatchSink transaction = _client.Begin(node: 0, token: "once", commands);
+        _cluster.Steps(10);
+
+        Assert.Equal(["1"], _client.Run("RPush {a}other 1"));
+        Assert.Equal([$"{Elements}"], _client.Run("LLen {a}list"));
+        BatchSink later = _client.Begin(node: 0, token: "", $"RPush {key} 100000");
+        Assert.Null(transaction.Reply);
+        Assert.Equal($"*1 {highest}", CommandClient.Results(_client.Wait(transaction))[1]);
+        string[] length = CommandClient.Results(_client.Wait(later));
+
+        Assert.Equal(transaction.Payload, _client.Wait(_client.Begin(node: 0, token: "once", commands)).Payload);
+        Assert.Equal(length, _client.Run($"LLen {key}"));
+    }
+
+    [Fact]
+    public void Other_partitions_are_served_while_a_transaction_across_partitions_sorts_a_key_that_it_has_written()
+    {
+        BatchSink transaction = _client.Begin(node: 0, token: "", "RPush {a}list 99999", "Sort {a}list DESC LIMIT 0 1", "RPush {b}log 1");
+        _cluster.Steps(50);
+
+        Assert.Equal(["1"], _client.Run("RPush {b}other 1"));
+        Assert.Null(transaction.Reply);
+        Assert.Equal([$"{Elements + 1}", "*1 99999", "1"], CommandClient.Results(_client.Wait(transaction)));
+    }
+
     [Fact]
     public void An_element_that_is_not_a_number_fails_only_the_sort()
     {

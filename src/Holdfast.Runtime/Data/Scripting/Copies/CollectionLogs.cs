@@ -14,9 +14,6 @@ namespace Holdfast.Runtime.Data.Scripting.Copies;
 /// </summary>
 internal sealed class CollectionLogs : IChangeVisitor
 {
-    // An edit of a key that its batch has changed before can't run ahead in slices.
-    private const int MaxStepBytesAfterCopy = 1 << 20;
-
     private readonly Dictionary<byte[], KeyLog> _logs = new(BytesComparer.Instance);
     private readonly Workspace _workspace;
     private readonly bool _commitsCopies;
@@ -50,7 +47,6 @@ internal sealed class CollectionLogs : IChangeVisitor
 
         foreach (KeyLog log in _logs.Values.Where(static log => log.LastCopy is not null))
         {
-            log.IsUntold |= log.Steps.WrittenCount > MaxStepBytesAfterCopy;
             for (CollectionCopy? copy = log.IsUntold ? null : log.LastCopy; copy is { IsNeeded: false }; copy = copy.Previous)
             {
                 copy.IsNeeded = true;

@@ -1,0 +1,167 @@
+using Holdfast.Api;
+using Holdfast.Primitives;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>
+/// Runs the long calls of one command in slices and in their order, together with the operations that change their keys before them. Each
+/// sees the keys as the earlier ones have left them in <see cref="Keys"/>. Only the results of the long calls are kept.
+/// </summary>
+internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLimit) : IDisposable
+{
+    // The steps of copying an operation's keys.
+    private const int OperationSteps = 8 * WorkMeter.TreeSteps;
+
+    // A result holds its own version of the blocks that it has changed. That isn't worth it for less than this fraction of a slice.
+    private const int KeptFraction = 64;
+
+    // The edit logs of the results may take the batch's budget of memory, or this much if the budget is smaller.
+    private const long MinLogBytes = 16L * CollectionEdit.MostTold;
+
+    private readonly Queue<Planned> _planned = new();
+    private readonly long _budget = BatchRunner.BudgetAt(scope.Store.MaxWorkBytes, resultLimit);
+    private FinishedCalls? _earlier;
+    private (LongCall Call, bool IsLong)? _running;
+    private long _steps;
+    private long _work;
+    private long _resultBytes;
+    private long _logBytes;
+
+    public PredictedKeys Keys { get; } = new(scope, actingMs);
+
+    public FinishedCalls Finished { get; private set; } = new();
+
+    public bool IsDone => _running is null && _planned.Count == 0;
+
+    public long Steps => _steps + (_running?.Call.Frame.Meter.Steps ?? 0);
+
+    /// <summary>Adds a call whose bytes stay as they are.</summary>
+    public void AddCall(ReadOnlyMemory<byte> body, ReadOnlySpan<byte> slots, bool isLong) =>
+        _planned.Enqueue(new Planned(body, slots.ToArray(), isLong));
+
+    /// <summary>Adds an encoded operation of a batch that is not a call.</summary>
+    public void AddOperation(ReadOnlyMemory<byte> operation) => _planned.Enqueue(new Planned(operation, Slots: null, IsLong: false));
+
+    /// <summary>Takes the results of an earlier run of the same command. Those that still hold are not computed again.</summary>
+    public void TakeOver(CallSequence earlier) => (_earlier, earlier.Finished) = (earlier.Finished, new FinishedCalls());
+
+    /// <summary>Runs a call on the stored keys, for a few steps at most. True if it has succeeded within those; it is then kept.</summary>
+    public bool TryShort(ReadOnlyMemory<byte> body, ReadOnlySpan<byte> slots, int maxSteps)
+    {
+        var call = new LongCall(scope, body, slots, actingMs, resultLimit);
+        call.TryAtOnce(maxSteps);
+        _steps += OperationSteps + call.Frame.Meter.Steps;
+        if (call is { IsDone: true, Status: ApplyStatus.Applied })
+        {
+            Finished.Add(call);
+            return true;
+        }
+
+        call.Dispose();
+        return false;
+    }
+
+    /// <summary>Runs one slice. The first one starts no coroutine.</summary>
+    public void RunSlice()
+    {
+        if (_running is var (running, isLong))
+        {
+            if (running.Step())
+            {
+                (_running, _steps) = (null, Steps);
+                Finish(running, isLong);
+            }
+
+            return;
+        }
+
+        // The predicted keys can't be combined with those after a flush.
+        if (Keys.Table != scope.Store.Table)
+        {
+            _planned.Clear();
+        }
+
+        for (long end = _steps + scope.Store.Options.SliceSteps; _steps < end && _running is null && _planned.Count > 0;)
+        {
+            _steps += OperationSteps;
+            Start(_planned.Dequeue());
+        }
+    }
+
+    /// <summary>Discards all that was not taken.</summary>
+    public void Dispose()
+    {
+        _running?.Call.Dispose();
+        _earlier?.Dispose();
+        Finished.Dispose();
+        Keys.Dispose();
+    }
+
+    private void Start(Planned next)
+    {
+        if (next.Slots is null)
+        {
+            bool isValid = CommandCodec.TryDecodeOperation(next.Bytes.Span, out Command operation, out _);
+            Invariant.Require(isValid, "a planned operation was read before");
+            Keys.Apply(operation);
+            return;
+        }
+
+        if (!CallBody.TryRead(next.Bytes.Span, out CallBody body) || !body.HasRequiredArguments || !scope.Store.ValuesFit(body, next.Slots))
+        {
+            // It is refused when it is applied.
+            return;
+        }
+
+        if (_earlier?.Take(next.Bytes.Span, actingMs, resultLimit, Keys) is { } known)
+        {
+            // Comparing a call with itself takes no time when it is applied.
+            known.Body = next.Bytes;
+            Finish(known, next.IsLong);
+            return;
+        }
+
+        var call = new LongCall(scope, next.Bytes, next.Slots, actingMs, resultLimit, Keys);
+        call.TryAtOnce(scope.Store.Options.SliceSteps);
+        if (call.IsDone)
+        {
+            _steps += call.Frame.Meter.Steps;
+            Finish(call, next.IsLong);
+        }
+        else
+        {
+            _running = (call, next.IsLong);
+        }
+    }
+
+    private void Finish(LongCall call, bool isLong)
+    {
+        _work += call.Frame.Work + call.Result.Length;
+        _resultBytes += call.Result.Length;
+        bool isLast = _planned.Count == 0;
+        if (!isLast)
+        {
+            Keys.Apply(call);
+        }
+
+        if (isLong && (isLast || call.Frame.Meter.Steps >= scope.Store.Options.SliceSteps / KeptFraction))
+        {
+            _logBytes += call.Frame.Edits.Open.Sum(static edit => (long)edit.Log.Length);
+            Finished.Add(call);
+        }
+        else
+        {
+            call.Dispose();
+        }
+
+        // A batch refuses its remaining calls once it has used up its budget, and fails once its reply is too long.
+        if (_work >= _budget || _resultBytes > (resultLimit == 0 ? scope.Store.MaxReplyBytes : resultLimit)
+            || _logBytes > Math.Max(_budget, MinLogBytes))
+        {
+            _planned.Clear();
+        }
+    }
+
+    /// <summary>The body and slots of a call, or another encoded operation without slots.</summary>
+    private readonly record struct Planned(ReadOnlyMemory<byte> Bytes, byte[]? Slots, bool IsLong);
+}

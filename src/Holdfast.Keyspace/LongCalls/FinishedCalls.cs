@@ -1,0 +1,59 @@
+using Holdfast.Primitives;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>Calls that have run ahead, until their operations take them. Each call of a batch looks here, so they are hashed.</summary>
+internal sealed class FinishedCalls : IDisposable
+{
+    private const int MaxHashedBytes = 256;
+
+    private readonly Dictionary<int, List<LongCall>> _byBody = [];
+
+    public long ResultBytes => All.Sum(static call => (long)call.Result.Length);
+
+    private IEnumerable<LongCall> All => _byBody.Values.SelectMany(static calls => calls);
+
+    public void Add(LongCall call)
+    {
+        int hash = HashOf(call.Body.Span);
+        if (!_byBody.TryGetValue(hash, out List<LongCall>? calls))
+        {
+            _byBody.Add(hash, calls = []);
+        }
+
+        calls.Add(call);
+    }
+
+    /// <summary>Whether a call with this body is probably here.</summary>
+    public bool MayHave(ReadOnlySpan<byte> body) => _byBody.ContainsKey(HashOf(body));
+
+    /// <summary>Takes a call of which <see cref="LongCall.StandsFor"/> holds; null if there is none.</summary>
+    public LongCall? Take(ReadOnlySpan<byte> body, ulong actingMs, int resultLimit, PredictedKeys? keys)
+    {
+        List<LongCall>? calls = _byBody.GetValueOrDefault(HashOf(body));
+        for (int i = 0; i < calls?.Count; i++)
+        {
+            if (calls[i] is var call && call.StandsFor(body, actingMs, resultLimit, keys))
+            {
+                calls.RemoveAt(i);
+                return call;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Discards the calls that were not taken.</summary>
+    public void Dispose()
+    {
+        foreach (LongCall call in All)
+        {
+            call.Dispose();
+        }
+
+        _byBody.Clear();
+    }
+
+    private static int HashOf(ReadOnlySpan<byte> body) =>
+        BytesComparer.Instance.GetHashCode(body[..Math.Min(body.Length, MaxHashedBytes)]) ^ body.Length;
+}

@@ -1,0 +1,223 @@
+using System.Buffers;
+using Holdfast.Api;
+using Holdfast.Keyspace.Tests.Support;
+using Holdfast.Primitives;
+using static Holdfast.Keyspace.Tests.LongCalls.BulkScript;
+
+namespace Holdfast.Keyspace.Tests.LongCalls;
+
+/// <summary>Long calls on keys that their batch writes first, compared with a keyspace that runs nothing ahead.</summary>
+public sealed class DependentCallTests : IDisposable
+{
+    private const int Elements = 3000;
+
+    private readonly KeyspaceArena _arena = new();
+    private readonly KeyspaceState _sliced;
+    private readonly KeyspaceState _plain;
+
+    public DependentCallTests()
+    {
+        _sliced = new KeyspaceState(_arena, Collect.Options with { SliceSteps = 8000 });
+        _plain = new KeyspaceState(_arena, Collect.Options);
+        Apply(Stored(Command.Level(FeatureLevels.Newest)));
+        Apply(Stored(Call(Function.RPush, 1, ["$l", .. Enumerable.Range(0, Elements).Cast<object>()])));
+        Apply(Stored(Call(Function.SAdd, 1, ["$s", .. Enumerable.Range(0, Elements).Cast<object>()])));
+        Apply(Stored(Call(Function.ZUnionStore, 2, "$z", "$s")));
+    }
+
+    public static TheoryData<string> LongBatches =>
+    [
+        "RPush $l -1; Sort $l",
+        "LSet $l 0 7; LMove $l $l LEFT RIGHT; Expire $l; SortStore $l $l DESC; Sort $l ALPHA",
+        "RPush $o 5; LMove $o $l LEFT LEFT; Sort $l",
+        "Rename $l $t; Sort $t; Delete $t",
+        "Copy $s $t; SRem $t 1; ZUnionStore $u $t $z; ZIncrBy $u 5 2; ZRemRangeByRank $u 1 2500; Sort $u",
+        "Delete $l; SAdd $l x; ZUnionStore $u $l $s",
+        "SUnionStore $t $s $s; Sort $t",
+        "Put $o; ZUnionStore $o $s $z; ZRangeStore $p $o 1 -1; Sort $p",
+        string.Join("; ", Enumerable.Repeat("Sort $l LIMIT 0 1", 20)),
+        string.Join("; ", Enumerable.Repeat($"RPush $o {string.Join(' ', Enumerable.Range(100, 60))}", 50)) + "; Sort $o",
+    ];
+
+    public void Dispose()
+    {
+        _sliced.Dispose();
+        _plain.Dispose();
+        _arena.Dispose();
+    }
+
+    [Theory]
+    [MemberData(nameof(LongBatches))]
+    public void A_long_call_is_computed_once_and_before_its_batch_is_applied(string commands)
+    {
+        byte[] batch = Batch(commands, stampMs: 1000);
+        ulong before = _sliced.Checksum;
+        CommandLookahead early = RunEarly(batch);
+        Assert.Equal(before, _sliced.RecomputeChecksum());
+
+        // The key's new revision and deadline differ from those that the early run has assumed.
+        Apply(Stored(Command.Put(default, "other"u8, "1"u8)));
+        batch = Batch(commands, stampMs: 2000);
+        Finish(_sliced.Lookahead, _sliced.Lookahead.Begin(batch, early));
+        early.Clear();
+        Assert.InRange(_sliced.Lookahead.Steps, 0, 20 * Elements);
+
+        Assert.True(AdoptsResults(batch));
+        AssertNothingLeaks();
+    }
+
+    [Theory]
+    [InlineData("LSet $l 5 -5")]
+    [InlineData("LMove $l $l LEFT RIGHT")]
+    [InlineData("Delete $l")]
+    [InlineData("Flush")]
+    public void A_result_is_not_used_if_its_prediction_was_wrong(string meanwhile)
+    {
+        byte[] batch = Batch("RPush $l -1; SortStore $l $d BY nosort; LPush $d 1; Sort $d BY nosort");
+        CommandLookahead early = _sliced.NewLookahead();
+        Assert.True(early.Begin(batch));
+        early.Step();
+
+        Apply(meanwhile == "Flush" ? Stored(Command.Flush()) : Batch(meanwhile));
+        Finish(early, isRunning: true);
+        _sliced.Lookahead.Begin(batch, early);
+        early.Clear();
+
+        Apply(batch);
+        AssertNothingLeaks();
+    }
+
+    [Fact]
+    public void A_result_is_not_used_if_an_operation_that_is_not_predicted_changes_its_key()
+    {
+        // The string makes the move fail, so the list keeps its order.
+        byte[] batch = Batch("Put $o; LMove $l $o LEFT LEFT; LMove $o $l LEFT RIGHT; Sort $l BY nosort");
+        Finish(_sliced.Lookahead, _sliced.Lookahead.Begin(batch));
+
+        Assert.False(AdoptsResults(batch));
+        AssertNothingLeaks();
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [LongRunData(2)]
+    [LongRunData(3)]
+    public void Random_batches_have_their_usual_effect_whatever_is_applied_during_their_early_run(ulong seed)
+    {
+        var script = new BulkScript(seed, keysOfType: 2);
+        var random = new SeededRandom(seed);
+        for (int i = 0; i < LongRun.Count(200, 600); i++)
+        {
+            byte[] batch = script.NextMixedBatch();
+            CommandLookahead early = _sliced.NewLookahead();
+            for (bool isRunning = early.Begin(batch); isRunning; isRunning = !early.Step())
+            {
+                _sliced.Reclaim(long.MaxValue);
+                if (random.Chance(0.03))
+                {
+                    Apply(random.Chance(0.02) ? Stored(Command.Flush()) : script.Next());
+                }
+            }
+
+            bool isLong = _sliced.Lookahead.Begin(batch, early);
+            early.Clear();
+            Finish(_sliced.Lookahead, isLong && random.Chance(0.9));
+            Apply(batch);
+        }
+
+        Apply(Stored(Command.Advance(_sliced.TimeMs + 1000, 1000)));
+        AssertNothingLeaks();
+    }
+
+    [Theory]
+    [InlineData("ZAdd $z 1 a; ZRange $z 0 9")]
+    [InlineData("RPush $l 1; Sort $l BY nosort LIMIT 0 5")]
+    [InlineData("RPush $l 1; LTrim $l 1 -1")]
+    [InlineData("RPush $o 1; Sort $o")]
+    [InlineData("Rename $l $t; Expire $t")]
+    public void A_short_batch_runs_nothing_ahead(string commands) => Assert.False(_sliced.Lookahead.Plan(Batch(commands)));
+
+    [Fact]
+    public void A_batch_whose_check_fails_runs_no_call()
+    {
+        Assert.False(_sliced.Lookahead.Begin(Batch("Absent $s; RPush $l 1; Sort $l")));
+        Assert.True(_sliced.Lookahead.Begin(Batch("Absent $o; RPush $l 1; Sort $l")));
+    }
+
+    [Fact]
+    public void A_keyspace_can_be_disposed_during_an_early_run()
+    {
+        CommandLookahead early = _sliced.NewLookahead();
+        Assert.True(early.Begin(Batch("RPush $l 1; Sort $l")));
+        Assert.False(early.Step());
+
+        _sliced.Dispose();
+        early.Clear();
+
+        Assert.Equal(0, _sliced.MemoryBytes);
+    }
+
+    // Keys start with a dollar sign.
+    private static byte[] Batch(string commands, ulong stampMs = 0)
+    {
+        var batch = new StoredBatch(BatchMode.Sequential);
+        foreach (string[] words in commands.Split("; ").Select(static command => command.Split(' ')))
+        {
+            batch.Add(words[0] switch
+            {
+                "Put" => Command.Put(default, Text(words[1]), "1"u8),
+                "Delete" => Command.Delete(default, Text(words[1])),
+                "Absent" => Command.Check(default, Text(words[1]), Condition.Absent),
+                "Expire" => Command.Expire(default, Text(words[1]), Lifetime.After(1_000_000)),
+                "Copy" => Command.Copy(default, Text(words[1]), default, Text(words[2])),
+                "Rename" => Command.Rename(default, Text(words[1]), default, Text(words[2])),
+                _ => Call(Enum.Parse<Function>(words[0]), words.Count(static word => word[0] == '$'), words[1..]),
+            });
+        }
+
+        return Stored(batch.ToCommand() with { StampMs = stampMs });
+    }
+
+    private static void Finish(CommandLookahead lookahead, bool isRunning)
+    {
+        while (isRunning)
+        {
+            isRunning = !lookahead.Step();
+        }
+    }
+
+    private static (ApplyStatus, string, ulong) Apply(KeyspaceState keyspace, byte[] command)
+    {
+        var results = new ArrayBufferWriter<byte>();
+        ApplyResult result = default;
+        keyspace.Apply(command, ref result, results);
+        return (result.Status, Convert.ToHexString(results.WrittenSpan), keyspace.Checksum);
+    }
+
+    private void Apply(byte[] command) => Assert.Equal(Apply(_plain, command), Apply(_sliced, command));
+
+    private CommandLookahead RunEarly(byte[] batch)
+    {
+        CommandLookahead early = _sliced.NewLookahead();
+        Assert.True(early.Begin(batch));
+        Finish(early, isRunning: true);
+        return early;
+    }
+
+    // Each of these calls reads at least a byte of each element, unless its result is adopted.
+    private bool AdoptsResults(byte[] batch)
+    {
+        long before = _sliced.Store.TouchedBytes;
+        Apply(batch);
+        return _sliced.Store.TouchedBytes - before < Elements;
+    }
+
+    private void AssertNothingLeaks()
+    {
+        Assert.Equal(_plain.Checksum, _sliced.RecomputeChecksum());
+        _sliced.ListAll().ForEach(pair => Apply(Stored(Command.Delete(default, pair.Key))));
+        _sliced.Reclaim(long.MaxValue);
+        _plain.Reclaim(long.MaxValue);
+        Assert.Equal(_plain.UsedBytes, _sliced.UsedBytes);
+    }
+}
