@@ -41,9 +41,8 @@ internal sealed class FileImport(
 
         await Evictions.UpdateAsync(client, cancellationToken);
         _guard = content.OpenCommands is null ? null : BeginGuard();
-        HasPostponedDeadlines = content.HasPostponedDeadlines;
-        await Records.RunAsync(content.Records, showCount, cancellationToken);
-        source.SkipReport.Missing.Add(Records.Oversized);
+
+        // Before the keys, which may fill the memory. Redis loads a file in the same order.
         foreach (byte[] library in content.Libraries)
         {
             if (await target.LoadAsync(library, cancellationToken) is { IsError: true } refusal)
@@ -52,6 +51,9 @@ internal sealed class FileImport(
             }
         }
 
+        HasPostponedDeadlines = content.HasPostponedDeadlines;
+        await Records.RunAsync(content.Records, showCount, cancellationToken);
+        source.SkipReport.Missing.Add(Records.Oversized);
         if (content.OpenCommands is { } open)
         {
             await RunAsync(await open(), cancellationToken);

@@ -102,9 +102,10 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
     }
 
     /// <summary>Loads a library of functions; returns the reply.</summary>
+    /// <exception cref="ImportStoppedException">The cluster's memory is full.</exception>
     public Task<RedisReply> LoadAsync(byte[] library, CancellationToken cancellationToken) => RetryAsync(
         async link => await link.CallAsync(["FUNCTION", "LOAD", "REPLACE", library], cancellationToken) is var reply
-            && reply.IsError && IsTransient(reply.Text!) ? reply.OrThrow() : reply,
+            && reply.IsError && (IsTransient(reply.Text!) || IsMemoryFull(reply.Text!)) ? reply.OrThrow() : reply,
         cancellationToken);
 
     /// <inheritdoc/>
@@ -113,7 +114,8 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
     /// <summary>Other errors than those for limits mean that the cluster had keys of its own, which must not be deleted.</summary>
     public void CheckFailure(ReplayCommand command, string error)
     {
-        bool isTolerated = command.Name == "FUNCTION" || SizeErrors.Any(text => error.Contains(text, StringComparison.Ordinal))
+        bool isTolerated = (command.Name == "FUNCTION" && !IsMemoryFull(error))
+            || SizeErrors.Any(text => error.Contains(text, StringComparison.Ordinal))
             || (MayLackKeys && (error.StartsWith("ERR no such key", StringComparison.Ordinal) || error == "ERR Bad data format"));
         if (!isTolerated)
         {
@@ -139,6 +141,8 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
 
     private static bool IsTransient(string error) =>
         error.Split(' ', 2)[0] is "TRYAGAIN" or "CLUSTERDOWN" or "LOADING" or "UNKNOWN" or "EXECABORT";
+
+    private static bool IsMemoryFull(string error) => error.StartsWith("OOM ", StringComparison.Ordinal);
 
     private async Task<ReplayOutcome> SendAsync(
         RedisLink link, IReadOnlyList<ReplayCommand> commands, string next, CancellationToken cancellationToken)

@@ -3,15 +3,16 @@ using Holdfast.RedisClient;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
-/// <summary>Gives a Redis the libraries of functions that a cluster has. Watches don't show their changes.</summary>
+/// <summary>Gives a server the libraries of functions that a cluster has. Watches don't show their changes.</summary>
 internal static class FunctionMirror
 {
     /// <summary>
     /// Loads the libraries that differ, and deletes those that the cluster lacks. Returns why it couldn't; null if it could.
+    /// A server at its memory limit refuses to load any, and then keeps all that it has.
     /// </summary>
     /// <param name="cluster">A connection to the cluster.</param>
-    /// <param name="server">A connection to the Redis.</param>
-    /// <param name="deletes">False if the Redis has libraries that the cluster couldn't take.</param>
+    /// <param name="server">A connection to a Redis, or to another cluster.</param>
+    /// <param name="deletes">False if the server has libraries that the cluster couldn't take.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="IOException">A connection was lost.</exception>
     public static async Task<string?> RunAsync(RedisLink cluster, RedisLink server, bool deletes, CancellationToken cancellationToken)
@@ -26,19 +27,13 @@ internal static class FunctionMirror
 
         Dictionary<string, byte[]> wanted = LibrariesIn(here);
         Dictionary<string, byte[]> found = LibrariesIn(there);
-        if (wanted.All(library => library.Value.AsSpan().SequenceEqual(found.GetValueOrDefault(library.Key)))
-            && (!deletes || wanted.Count == found.Count))
-        {
-            return null;
-        }
+        bool hasAll = wanted.All(library => library.Value.AsSpan().SequenceEqual(found.GetValueOrDefault(library.Key)));
 
         // One payload, so that a function can move from one library to another.
         byte[] payload = FunctionDump.Write(wanted.Values.Select(code => (ReadOnlyMemory<byte>)code)).ToArray();
-        RedisWord[][] commands =
-        [
-            .. found.Keys.Where(name => deletes && !wanted.ContainsKey(name)).Select(name => (RedisWord[])["FUNCTION", "DELETE", name]),
-            ["FUNCTION", "RESTORE", payload, "REPLACE"],
-        ];
+        IEnumerable<RedisWord[]> commands = hasAll
+            ? found.Keys.Where(name => deletes && !wanted.ContainsKey(name)).Select(name => (RedisWord[])["FUNCTION", "DELETE", name])
+            : [["FUNCTION", "RESTORE", payload, deletes ? "FLUSH" : "REPLACE"]];
         string? error = null;
         foreach (RedisWord[] command in commands)
         {

@@ -137,9 +137,9 @@ internal sealed class HoldfastFollower(TimeProvider clock, IHoldfastClient clust
     private async Task<string?> AwaitLastAsync(IHoldfastClient old, ClusterCopy copy, CancellationToken cancellationToken)
     {
         long began = clock.GetTimestamp();
-        if (await CopyFunctionsAsync(cancellationToken) is { IsError: true } refusal)
+        if (await CopyFunctionsAsync(cancellationToken) is { } refusal)
         {
-            return $"can't copy the function libraries: {refusal.Text}";
+            return $"can't copy the function libraries: {refusal}";
         }
 
         // What comes between the two is written by somebody who hasn't stopped.
@@ -168,12 +168,11 @@ internal sealed class HoldfastFollower(TimeProvider clock, IHoldfastClient clust
         return null;
     }
 
-    /// <summary>Takes the libraries of functions along; gives the last reply.</summary>
-    private async Task<RedisReply> CopyFunctionsAsync(CancellationToken cancellationToken)
+    /// <summary>Copies the function libraries. Returns why it couldn't; null if it could.</summary>
+    private async Task<string?> CopyFunctionsAsync(CancellationToken cancellationToken)
     {
         await using RedisLink from = await RedisLink.OpenAsync(oldOptions, cancellationToken);
         await using RedisLink to = await LinkAsync(cancellationToken);
-        RedisReply libraries = await from.CallAsync(["FUNCTION", "DUMP"], cancellationToken);
-        return libraries.IsError ? libraries : await to.CallAsync(["FUNCTION", "RESTORE", libraries.Bytes!, "FLUSH"], cancellationToken);
+        return await FunctionMirror.RunAsync(from, to, deletes: true, cancellationToken);
     }
 }
