@@ -23,7 +23,7 @@ public sealed class RoomReferencesTests
         ["Redis"] = ["Api", "Primitives"],
         ["EtcdWatch"] = ["Api", "Primitives"],
         ["Runtime"] = [.. BelowRuntime, "Buffers", "Redis"],
-        ["Lua"] = [],
+        ["Lua"] = ["Redis"],
         ["Net"] = ["Buffers", "Primitives"],
         ["Disk"] = ["Primitives"],
         ["Resp"] = ["Access", "Api", "Buffers", "Lua", "Primitives", "Redis"],

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Holdfast.Redis;
 
 namespace Holdfast.Lua;
 
@@ -73,10 +74,10 @@ internal static class NumberText
     {
         var sign = text.Length > 0 && text[0] is (byte)'-' or (byte)'+' ? 1 : 0;
         var rest = text[sign..];
-        int length;
-        if (rest.Length > 2 && rest[0] == '0' && (rest[1] | 0x20) == 'x' && ReadHex(rest[2..], out value) is > 0 and var digits)
+        var length = HexFloat.ReadPrefix(rest, out var hexadecimal);
+        if (length > 0)
         {
-            length = digits + 2;
+            value = hexadecimal.ToDouble(out _);
         }
         else if (rest.Length > 0 && !IsDigit(rest[0]) && rest[0] != '.')
         {
@@ -153,40 +154,6 @@ internal static class NumberText
         }
 
         return text.StartsWith((byte)'(') && end < text.Length && text[end] == ')' ? end + 1 : 0;
-    }
-
-    private static int ReadHex(ReadOnlySpan<byte> text, out double value)
-    {
-        var (i, digits, mantissa, exponent, fraction) = (0, 0, 0L, 0.0, false);
-        for (; i < text.Length && (char.IsAsciiHexDigit((char)text[i]) || (text[i] == '.' && !fraction)); i++)
-        {
-            if (text[i] == '.')
-            {
-                fraction = true;
-                continue;
-            }
-
-            // Digits beyond a double's precision only set the lowest bit, so that the number is rounded once.
-            var isFull = mantissa >= 1L << 58;
-            mantissa = isFull ? mantissa | (text[i] == '0' ? 0L : 1L) : (mantissa * 16) + HexDigit(text[i]);
-            exponent += (isFull ? 4 : 0) - (fraction ? 4 : 0);
-            digits++;
-        }
-
-        if (i + 1 < text.Length && (text[i] | 0x20) == 'p')
-        {
-            var start = text[i + 1] is (byte)'+' or (byte)'-' ? i + 2 : i + 1;
-            var end = DigitsFrom(text, start);
-            if (end > start
-                && double.TryParse(text[(i + 1)..end], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var power))
-            {
-                exponent += power;
-                i = end;
-            }
-        }
-
-        value = Math.ScaleB(mantissa, (int)Math.Clamp(exponent, -10_000, 10_000));
-        return digits > 0 ? i : 0;
     }
 
     private static bool IsDigit(byte c) => c is >= (byte)'0' and <= (byte)'9';

@@ -10,9 +10,6 @@ namespace Holdfast.Redis;
 /// </remarks>
 public static class DoubleText
 {
-    private const int Precision = 53;
-    private const int MinExponent = -1_074;
-
     private enum Outcome : byte
     {
         Invalid,
@@ -71,8 +68,7 @@ public static class DoubleText
 
         if (!isLegacy && HexFloat.TryParse(text, out HexFloat exact))
         {
-            HexFloat rounded = exact.Round(Precision, MinExponent, out bool isExact);
-            number = Math.ScaleB((ulong)rounded.Mantissa, rounded.Exponent);
+            number = exact.ToDouble(out bool isExact);
             return OutcomeOf(number, isExact);
         }
 

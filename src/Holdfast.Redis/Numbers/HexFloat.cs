@@ -1,7 +1,7 @@
 namespace Holdfast.Redis;
 
 /// <summary>A number such as <c>0x1.8p3</c>, without a sign. Its value is the mantissa times 2 to the power of the exponent.</summary>
-internal readonly record struct HexFloat(UInt128 Mantissa, int Exponent)
+public readonly record struct HexFloat(UInt128 Mantissa, int Exponent)
 {
     // More than any format's precision. Further digits only set the lowest bit, which is enough for rounding.
     private const int MantissaBits = 120;
@@ -9,34 +9,32 @@ internal readonly record struct HexFloat(UInt128 Mantissa, int Exponent)
     // Far outside every format's range.
     private const int MaxExponent = 1 << 20;
 
-    public static bool TryParse(ReadOnlySpan<byte> text, out HexFloat number)
+    private const int DoublePrecision = 53;
+    private const int MinDoubleExponent = -1_074;
+
+    /// <summary>Reads a text that is such a number and nothing else.</summary>
+    public static bool TryParse(ReadOnlySpan<byte> text, out HexFloat number) =>
+        ReadPrefix(text, out number) is > 0 and var length && length == text.Length;
+
+    /// <summary>Reads the number that a text begins with, as C's <c>strtod</c> does. Returns its length, or 0 if there is none.</summary>
+    public static int ReadPrefix(ReadOnlySpan<byte> text, out HexFloat number)
     {
         number = default;
-        if (text is not [(byte)'0', (byte)'x' or (byte)'X', .. var digits])
+        if (text is not [(byte)'0', (byte)'x' or (byte)'X', ..])
         {
-            return false;
+            return 0;
         }
 
-        long exponent = 0;
-        int end = digits.IndexOfAny((byte)'p', (byte)'P');
-        if (end >= 0 && !TryParseExponent(digits[(end + 1)..], out exponent))
-        {
-            return false;
-        }
-
+        (int length, long exponent) = (2, 0);
         UInt128 mantissa = 0;
         (bool hasPoint, bool hasDigit) = (false, false);
-        foreach (byte digit in end < 0 ? digits : digits[..end])
+        for (; length < text.Length && (text[length] == '.' ? !hasPoint : char.IsAsciiHexDigit((char)text[length])); length++)
         {
-            if (digit == '.' && !hasPoint)
+            byte digit = text[length];
+            if (digit == '.')
             {
                 hasPoint = true;
                 continue;
-            }
-
-            if (!char.IsAsciiHexDigit((char)digit))
-            {
-                return false;
             }
 
             uint value = (uint)(digit <= '9' ? digit - '0' : (digit | 0x20) - 'a' + 10);
@@ -46,8 +44,18 @@ internal readonly record struct HexFloat(UInt128 Mantissa, int Exponent)
             hasDigit = true;
         }
 
+        if (text[length..] is [(byte)'p' or (byte)'P', .. var rest])
+        {
+            int sign = rest is [(byte)'-' or (byte)'+', ..] ? 1 : 0;
+            int end = rest[sign..].IndexOfAnyExceptInRange((byte)'0', (byte)'9') is >= 0 and var digits ? sign + digits : rest.Length;
+            if (TryParseExponent(rest[..end], out long power))
+            {
+                (length, exponent) = (length + 1 + end, exponent + power);
+            }
+        }
+
         number = new HexFloat(mantissa, mantissa == 0 ? 0 : (int)Math.Clamp(exponent, -MaxExponent, MaxExponent));
-        return hasDigit;
+        return hasDigit ? length : 0;
     }
 
     /// <summary>Reads a decimal exponent with an optional sign. A huge one is cut to a size that no digits before it can offset.</summary>
@@ -67,6 +75,13 @@ internal readonly record struct HexFloat(UInt128 Mantissa, int Exponent)
 
         exponent = text[0] == '-' ? -exponent : exponent;
         return true;
+    }
+
+    /// <summary>The nearest double, which may be zero or infinite.</summary>
+    public double ToDouble(out bool isExact)
+    {
+        HexFloat rounded = Round(DoublePrecision, MinDoubleExponent, out isExact);
+        return Math.ScaleB((ulong)rounded.Mantissa, rounded.Exponent);
     }
 
     /// <summary>The nearest number with so many bits and at least this exponent. A tie goes to the even mantissa.</summary>
