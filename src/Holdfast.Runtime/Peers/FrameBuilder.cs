@@ -26,7 +26,7 @@ internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, Transp
     /// <summary>Called with a frame's number when the transport dropped it at once: none of it was sent.</summary>
     public Action<ulong>? Dropped { get; set; }
 
-    /// <summary>Where the next item of a frame, of about so many bytes, is written; <see cref="EndItem"/> follows.</summary>
+    /// <summary>Where the next item of a frame, of about so many bytes, is written; <see cref="EndItem()"/> follows.</summary>
     public IBufferWriter<byte> BeginItem(int size = 0)
     {
         if (size >= FrameBytes)
@@ -43,18 +43,21 @@ internal sealed class FrameBuilder(ITransport transport, PeerHandle peer, Transp
     }
 
     /// <summary>Ends an item. A full frame leaves at once.</summary>
-    public void EndItem()
+    public void EndItem() => EndItem(lane);
+
+    /// <summary>The same on any lane, for frames whose order doesn't matter.</summary>
+    public void EndItem(TransportLane onLane)
     {
         if (_frame.Written.Length >= FrameBytes)
         {
-            Flush();
+            Flush(onLane);
         }
     }
 
     /// <summary>Whether an item is too long for <see cref="ITransport.Send"/>.</summary>
     public static bool NeedsPieces(int itemBytes) => itemBytes > ITransport.MaxFrameBytes - PeerFrame.HeaderBytes;
 
-    /// <summary>Ends an item that began after a <see cref="Flush"/>, and sends it with <see cref="ITransport.SendInPieces"/>.</summary>
+    /// <summary>Ends an item that began after a <see cref="Flush()"/>, and sends it with <see cref="ITransport.SendInPieces"/>.</summary>
     /// <param name="rest">The end of the item, which must never change and is not copied.</param>
     public void EndItemInPieces(ReadOnlyMemory<byte> rest)
     {

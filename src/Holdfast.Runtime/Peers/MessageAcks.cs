@@ -16,29 +16,43 @@ internal sealed class MessageAcks
     private long _sentMicros;
     private long _queuedBytes;
 
+    // One message at a time is timed.
+    private (ulong Id, long SentMicros)? _timed;
+    private long _lastLagMicros;
+
     /// <summary>The highest acknowledged id. The earlier messages have arrived or are lost.</summary>
     public ulong AcknowledgedId { get; private set; }
 
     /// <summary>When the peer last made progress, or had nothing to acknowledge.</summary>
     public long ProgressMicros { get; private set; }
 
+    /// <summary>How long the peer takes to acknowledge a message, as of the last one that was sent.</summary>
+    public long LagMicros(long nowMicros) => Math.Max(_lastLagMicros, nowMicros - (_timed?.SentMicros ?? nowMicros));
+
     /// <summary>Records a message that was sent. Ids rise.</summary>
     public void OnSent(ulong id, long nowMicros)
     {
         if (AcknowledgedId == _sentId || nowMicros - _sentMicros > PauseMicros)
         {
-            ProgressMicros = nowMicros;
+            (ProgressMicros, _timed, _lastLagMicros) = (nowMicros, null, 0);
         }
 
+        _timed ??= (id, nowMicros);
         (_sentId, _sentMicros) = (id, nowMicros);
     }
 
     /// <summary>Records an acknowledgment, unless it is for an earlier run of this process.</summary>
     public void OnAcknowledged(ulong id, long nowMicros)
     {
-        if (id <= _sentId)
+        if (id > _sentId)
         {
-            (AcknowledgedId, ProgressMicros) = (Math.Max(AcknowledgedId, id), nowMicros);
+            return;
+        }
+
+        (AcknowledgedId, ProgressMicros) = (Math.Max(AcknowledgedId, id), nowMicros);
+        if (_timed is { } timed && id >= timed.Id)
+        {
+            (_timed, _lastLagMicros) = (null, nowMicros - timed.SentMicros);
         }
     }
 

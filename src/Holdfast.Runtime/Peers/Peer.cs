@@ -145,6 +145,9 @@ internal sealed class Peer
 
     private long MaxQueuedMessageBytes => Math.Min(MessagesBytes, _transport.PeerBytes);
 
+    // On the connection of messages, acknowledgments share a write with them, and don't wait behind large entries.
+    private TransportLane MessageReplyLane => UnsentBulkBytes < IdleBytes ? TransportLane.Bulk : TransportLane.Requests;
+
     /// <summary>Whether a message of so many bytes fits into the queue; null where there is no connection.</summary>
     /// <remarks>A large message needs only half of the queue, or else a few waiting bytes would make it get lost.</remarks>
     public bool? HasRoomForMessage(int bytes) => UnsentBulkBytes switch
@@ -157,12 +160,13 @@ internal sealed class Peer
     public void ReplyToMessage(in Reply reply)
     {
         int bytes = Reply.HeaderBytes + reply.Payload.Length;
-        bool hasRoom = (reply.Payload.IsEmpty && UnsentBulkBytes < IdleBytes) || HasRoomForReplies;
+        TransportLane lane = MessageReplyLane;
+        bool hasRoom = (reply.Payload.IsEmpty && lane == TransportLane.Bulk) || HasRoomForReplies;
         _excessReplyBytes = hasRoom ? 0 : _excessReplyBytes + bytes;
         if (_excessReplyBytes <= RepliesBytes)
         {
             reply.Write(_messageReplies.BeginItem(bytes));
-            _messageReplies.EndItem();
+            _messageReplies.EndItem(lane);
         }
     }
 
@@ -196,9 +200,7 @@ internal sealed class Peer
         _entries.Flush();
         Requests.Flush();
         Replies.Flush();
-
-        // On the connection of messages, acknowledgments share a write with them, and don't wait behind large entries.
-        _messageReplies.Flush(!_messageReplies.IsEmpty && UnsentBulkBytes < IdleBytes ? TransportLane.Bulk : TransportLane.Requests);
+        _messageReplies.Flush(_messageReplies.IsEmpty ? TransportLane.Requests : MessageReplyLane);
         _bulk.Flush();
         Messages.Flush();
     }

@@ -32,6 +32,14 @@ public sealed class MessageReplyTests
     }
 
     [Fact]
+    public void Acknowledgments_that_fill_several_frames_stay_on_one_connection()
+    {
+        Acknowledge(messages: 3_000);
+
+        Assert.Equal([TransportLane.Bulk], _transport.Sent.Select(static frame => frame.Lane).Distinct());
+    }
+
+    [Fact]
     public void A_peer_that_reads_nothing_gets_only_a_few_mebibytes_of_acknowledgments()
     {
         (_transport.EntryBytes, _transport.BulkBytes) = (Full, Full);

@@ -15,7 +15,8 @@ internal sealed class CommitPublisher : IReplySink
     private int _inFlightBytes;
     private ulong _lastId;
 
-    public CommitPublisher(IRequestRouter router) => Session = new EngineSession(router, this, isForwarder: false) { IsCounted = false };
+    public CommitPublisher(IRequestRouter router) =>
+        Session = new EngineSession(router, this, isForwarder: false) { IsCounted = false, PublishesCommits = true };
 
     /// <summary>The session that publishes. It lasts as long as the engine.</summary>
     public EngineSession Session { get; }

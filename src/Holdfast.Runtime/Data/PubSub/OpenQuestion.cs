@@ -35,6 +35,9 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     private long _number;
     private bool _hasTooMany;
 
+    /// <summary>Whether the request is a commit's message, for which the other requests of a partition wait (docs/adr/0075).</summary>
+    public bool IsOfCommit => asker.Session is { PublishesCommits: true };
+
     /// <summary>How many of the awaited peers have not replied.</summary>
     public int Outstanding { get; private set; }
 

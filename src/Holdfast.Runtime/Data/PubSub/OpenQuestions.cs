@@ -7,7 +7,10 @@ using Holdfast.Runtime.Peers;
 
 namespace Holdfast.Runtime.Data.PubSub;
 
-/// <summary>The requests that wait for the replies of other nodes and proxies. They wait for as long as those make progress.</summary>
+/// <summary>
+/// The requests that wait for the replies of other nodes and proxies. They wait for as long as those make progress. The messages of commits
+/// wait for only one timeout, because they delay other clients.
+/// </summary>
 /// <param name="self">This node.</param>
 /// <param name="clock">The time.</param>
 /// <param name="deadlines">Knows of large work in the cluster.</param>
@@ -30,6 +33,7 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
 
     private readonly Dictionary<ulong, OpenQuestion> _open = [];
     private readonly Line _messages = new();
+    private readonly Line _commits = new();
     private readonly Line _queries = new();
 
     private long TimeoutMicros => Extend(deadlines.MayExtend(clock.Micros) ? LargeWorkFactor * timeoutMicros : timeoutMicros);
@@ -44,9 +48,10 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
 
         peer.MessageAcks.OnSent(request.Id, clock.Micros);
 
-        // Writes wait for messages (docs/adr/0075). Queries delay only their own client, and need all replies.
+        // Queries need all replies, so they wait for a late peer too.
         bool isLate = request.Operation is Operation.Publish or MessageOverflow.Notice
-            && clock.Micros - peer.MessageAcks.ProgressMicros >= TimeoutMicros;
+            && (clock.Micros - peer.MessageAcks.ProgressMicros >= TimeoutMicros
+                || (question.IsOfCommit && peer.MessageAcks.LagMicros(clock.Micros) >= TimeoutMicros));
         question.SentTo(peer, isAwaited: !isLate && !IsSilent(peer));
     }
 
@@ -54,7 +59,7 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
     public void Add(ulong id, OpenQuestion question)
     {
         _open.Add(id, question);
-        (question.Names is null ? _messages : _queries).Waiting.Enqueue((id, clock.Micros));
+        (question.IsOfCommit ? _commits : question.Names is null ? _messages : _queries).Waiting.Enqueue((id, clock.Micros));
     }
 
     public void OnReply(Peer from, in Reply reply)
@@ -79,8 +84,10 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
             Array.ForEach(peers, SampleQueues);
         }
 
-        FinishLate(_messages, TimeoutMicros);
-        FinishLate(_queries, Math.Max(TimeoutMicros, Extend(timeoutMicros + ExtraQueryMicros)));
+        long limitMicros = TimeoutMicros;
+        FinishLate(_commits, limitMicros, maxMicros: limitMicros);
+        FinishLate(_messages, limitMicros, MaxWaitMicros);
+        FinishLate(_queries, Math.Max(limitMicros, Extend(timeoutMicros + ExtraQueryMicros)), MaxWaitMicros);
     }
 
     private long Extend(long micros) => clock.Timing.Extend(micros, roundTrips: 1);
@@ -91,7 +98,7 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
     {
         for (int i = 0; i < peers.Count; i++)
         {
-            // The requests that wait behind a commit's messages must not time out either.
+            // The requests that wait behind a commit's many messages must not time out either.
             if (!IsSilent(peers[i]) && peers[i].MessageAcks.SampleQueue(peers[i].UnsentBulkBytes, clock.Micros))
             {
                 deadlines.Progress.Note();
@@ -99,14 +106,14 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
         }
     }
 
-    private void FinishLate(Line line, long limitMicros)
+    private void FinishLate(Line line, long limitMicros, long maxMicros)
     {
         while (line.Waiting.TryPeek(out (ulong Id, long SentMicros) first))
         {
             if (_open.TryGetValue(first.Id, out OpenQuestion? question))
             {
                 line.ProgressMicros = Math.Max(Math.Max(line.ProgressMicros, first.SentMicros), question.LastProgressMicros(first.Id));
-                if (clock.Micros - line.ProgressMicros < limitMicros && clock.Micros - first.SentMicros < MaxWaitMicros)
+                if (clock.Micros - line.ProgressMicros < limitMicros && clock.Micros - first.SentMicros < maxMicros)
                 {
                     return;
                 }

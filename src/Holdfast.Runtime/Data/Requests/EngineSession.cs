@@ -44,6 +44,9 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>Whether the cluster itself uses it: another node, a proxy or a part of the engine, and no client.</summary>
     public bool IsOfCluster => isForwarder || !IsCounted;
 
+    /// <summary>Whether it publishes the messages of commits.</summary>
+    public bool PublishesCommits { get; init; }
+
     /// <summary>Whether it asks for the steps of transactions that are led on this node.</summary>
     public bool IsOfTransactions { get; init; }
 

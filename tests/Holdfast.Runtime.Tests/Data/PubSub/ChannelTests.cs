@@ -90,6 +90,23 @@ public sealed class ChannelTests : IDisposable
         Assert.NotNull(_sink.Find(1));
     }
 
+    [Fact]
+    public void A_burst_that_fills_the_queue_does_not_disconnect_the_subscribers_of_another_channel()
+    {
+        var quiet = new ListeningSink(_cluster[1].Engine, "weather");
+        IRequestSession session = _cluster[0].Engine.Open(_sink);
+        string text = new('m', 64 << 10);
+        for (int i = 0; i < 600; i++)
+        {
+            session.Submit(Say("burst", text));
+        }
+
+        session.Submit(Say("weather", text));
+        _cluster.Until(() => _sink.Replies.Count == 601);
+
+        Assert.Equal((1, 0), (quiet.Heard.Count, quiet.Losses));
+    }
+
     [Theory]
     [InlineData(0, 0)]
     [InlineData(300, 1)]

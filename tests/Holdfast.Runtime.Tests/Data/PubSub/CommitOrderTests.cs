@@ -272,6 +272,21 @@ public sealed class CommitOrderTests : IDisposable
     }
 
     [Fact]
+    public void A_proxy_that_acknowledges_steadily_but_seconds_late_does_not_delay_writes()
+    {
+        uint node = Cluster.LeaderOf(0)!.Value;
+        Cluster.Network.DelayMs = (from, to) => from == TestCluster.AddressOf(node) && to == ProxyAddress ? 2_000 : 0;
+        IRequestSession session = _engines[node].Open(_sink);
+        for (int i = 0; i < 30; i++)
+        {
+            session.Submit(Encode(new Request { Id = ++_lastId, Operation = Operation.Publish, Key = "other"u8 }));
+            Cluster.Steps(100);
+        }
+
+        Assert.InRange(MeasureWrite(), 0, SlowMs / 2);
+    }
+
+    [Fact]
     public void Other_partitions_do_not_wait_for_a_message()
     {
         uint node = Cluster.LeaderOf(0)!.Value;
