@@ -12,6 +12,9 @@ public static class FeatureLevels
     /// <summary>The first level at which commands and frames may travel in pieces, and the size limits are the higher ones.</summary>
     public const uint Pieces = 18;
 
+    /// <summary>The first level at which a node can ask another whether it still has a forwarded request.</summary>
+    public const uint Probes = 18;
+
     /// <summary>The first level at which SORT, LCS, XREADGROUP and XAUTOCLAIM have their higher limits.</summary>
     public const uint LargerCalls = 18;
 

@@ -244,6 +244,12 @@ public enum Operation : byte
     /// the query. Such a batch reports no revisions of its changes.
     /// </summary>
     Listing = 53,
+
+    /// <summary>
+    /// Between nodes: <see cref="Request.Value"/> holds the ids (u64 each) of the sender's earlier requests to a partition. The reply
+    /// lists those that the receiver doesn't have, because they never arrived or were answered.
+    /// </summary>
+    Probe = 54,
 }
 
 /// <summary>How an operation is to be done. The numbers are on the wire: never change or reuse one.</summary>

@@ -86,6 +86,7 @@ public static class OperationTable
         {
             Command = "list", Access = KeyAccess.Read, IsWrite = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Listings,
         },
+        new("probe", OperationPlace.Request, KeyUse.None) { IsAdmin = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Probes },
     }];
 
     private static OperationRow OfScripts(string name, OperationPlace place, KeyUse keys) =>

@@ -8,7 +8,7 @@ namespace Holdfast.Runtime.Peers;
 
 /// <summary>
 /// Sends replies to the node that forwarded their requests. A large reply travels in pieces, and the replies to other clients pass it.
-/// Those to its own client must not, because the node would take it for lost (docs/adr/0049).
+/// Those to its own client must not, because the node would take it for lost (docs/adr/0049). Nor must the reply to a probe.
 /// </summary>
 internal sealed class PeerReplySink(Peer peer) : IReplySink
 {
@@ -53,6 +53,7 @@ internal sealed class PeerReplySink(Peer peer) : IReplySink
 
     private void SendInPieces(ReadOnlySpan<byte> reply, ushort client)
     {
+        _clientsInPieces.Add(Probes.Tag);
         if (client != 0)
         {
             _clientsInPieces.Add(client);

@@ -120,6 +120,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         pfmerge: writer admin
         place: admin
         prepare: admin
+        probe: admin
         publish: writer admin
         put: writer admin
         raise-revision: admin

@@ -31,6 +31,8 @@ internal abstract class TestMachine(TestNetwork network, string address) : ITran
     public long Unsent(PeerHandle peer, TransportLane lane) =>
         _opened[peer.Value] is { } to && !network.IsConnecting(this, lane) ? network.Unsent(this, to) : long.MaxValue;
 
+    public long UnsentPieces(PeerHandle peer) => _opened[peer.Value] is { } to ? network.UnsentPieces(this, to) : 0;
+
     public void Disconnected(Predicate<string> match)
     {
         for (int handle = 0; handle < _opened.Count; handle++)

@@ -13,7 +13,7 @@ internal sealed class TestNetwork
     private readonly Dictionary<(string From, string To), long> _partlySent = [];
     private readonly Dictionary<(string From, string To), long> _arrivedInStep = [];
     private readonly HashSet<(string From, string To)> _busyInStep = [];
-    private readonly HashSet<(string From, string To)> _bulkWaitsInStep = [];
+    private readonly HashSet<(string From, string To, TransportLane Lane)> _waitsInStep = [];
     private long _nowMicros;
 
     /// <summary>How much longer than a step a frame takes from one address to another.</summary>
@@ -68,11 +68,11 @@ internal sealed class TestNetwork
 
         if (DelayMs(from.Address, to) is > 0 and int delayMs)
         {
-            _delayed.Enqueue(new Transit(from, to, lane, copy), (_nowMicros + (delayMs * 1_000L), Sent.Count));
+            _delayed.Enqueue(new Transit(from, to, lane, copy, isInPieces), (_nowMicros + (delayMs * 1_000L), Sent.Count));
         }
         else
         {
-            _frames.Enqueue(new Transit(from, to, lane, copy));
+            _frames.Enqueue(new Transit(from, to, lane, copy, isInPieces));
         }
 
         return true;
@@ -83,6 +83,11 @@ internal sealed class TestNetwork
         ? _frames.Where(frame => frame.From == from && frame.To == to).Sum(frame => (long)frame.Frame.Length)
             - _partlySent.GetValueOrDefault((from.Address, to))
         : long.MaxValue;
+
+    /// <summary>Short frames pass the long ones that wait for <see cref="Bandwidth"/>, as they pass pieces.</summary>
+    public long UnsentPieces(TestMachine from, string to) => Bandwidth(from.Address, to) == long.MaxValue ? 0 : _frames
+        .Where(frame => frame.From == from && frame.To == to && frame is { Lane: TransportLane.Requests, Frame.Length: > SlowBytes })
+        .Sum(frame => (long)frame.Frame.Length);
 
     /// <summary>Parts a node from all others; their connections break.</summary>
     public void CutOff(string address)
@@ -114,21 +119,17 @@ internal sealed class TestNetwork
 
         _arrivedInStep.Clear();
         _busyInStep.Clear();
-        _bulkWaitsInStep.Clear();
+        _waitsInStep.Clear();
         for (int remaining = _frames.Count; remaining > 0; remaining--)
         {
             Transit transit = _frames.Dequeue();
-            (TestMachine from, string to, TransportLane lane, byte[] frame) = transit;
+            (TestMachine from, string to, TransportLane lane, byte[] frame, bool isInPieces) = transit;
             long before = _arrivedInStep.GetValueOrDefault((from.Address, to));
-            bool isBehindBulk = lane == TransportLane.Bulk && _bulkWaitsInStep.Contains((from.Address, to));
+            bool isBehind = (lane == TransportLane.Bulk || isInPieces) && _waitsInStep.Contains((from.Address, to, lane));
             if (IsConnected(from.Address, to)
-                && (isBehindBulk || (frame.Length > SlowBytes && before >= Bandwidth(from.Address, to)) || !TrySendRest(transit)))
+                && (isBehind || (frame.Length > SlowBytes && before >= Bandwidth(from.Address, to)) || !TrySendRest(transit)))
             {
-                if (lane == TransportLane.Bulk)
-                {
-                    _bulkWaitsInStep.Add((from.Address, to));
-                }
-
+                _waitsInStep.Add((from.Address, to, lane));
                 _frames.Enqueue(transit);
             }
             else if (IsConnected(from.Address, to))
@@ -158,5 +159,5 @@ internal sealed class TestNetwork
 
     private TestMachine? Find(string address) => Nodes.TryGetValue(address, out TestNode? node) ? node : Proxies.GetValueOrDefault(address);
 
-    private readonly record struct Transit(TestMachine From, string To, TransportLane Lane, byte[] Frame);
+    private readonly record struct Transit(TestMachine From, string To, TransportLane Lane, byte[] Frame, bool IsInPieces);
 }

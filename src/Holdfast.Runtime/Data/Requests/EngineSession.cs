@@ -29,6 +29,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     private ForwarderOrder[] _orders = [];
     private ClientLine?[] _lines = [];
     private OpenRequests? _open;
+    private OpenIds? _openOfNode;
     private ReplyOrder? _order;
     private List<(ulong Id, SlowRequest Request)>? _slow;
 
@@ -220,7 +221,14 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         {
             (_open ??= new()).Add(request.Id, request.Operation, nowMicros);
         }
+        else if (isForwarder)
+        {
+            (_openOfNode ??= new()).Add(request.Id);
+        }
     }
+
+    /// <summary>False if a request never arrived, or if its reply goes out before any that is added now.</summary>
+    public bool MayOweReply(ulong id) => _open?.Contains(id) == true || _openOfNode?.MayContain(id) == true || _order?.Holds(id) == true;
 
     /// <summary>A counted request is carried out over several partitions from now on.</summary>
     public void BeginSteps(ulong id, long nowMicros) => _open?.BeginSteps(id, nowMicros);
@@ -263,6 +271,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         }
         else
         {
+            _openOfNode?.Remove(reply.Id);
             router.AnsweredNode(this, handover, reply);
         }
 

@@ -27,6 +27,9 @@ internal sealed class OpenRequests
         }
     }
 
+    /// <summary>Whether a request has come and is not answered.</summary>
+    public bool Contains(ulong id) => _firstId == id || _open.ContainsKey(new Number(id));
+
     /// <summary>A request is carried out over several partitions from now on.</summary>
     public void BeginSteps(ulong id, long nowMicros)
     {

@@ -21,6 +21,9 @@ internal sealed class ReplyOrder(EngineSession session)
         places.Add(new Place(id, default));
     }
 
+    /// <summary>Whether the reply to a request waits here.</summary>
+    public bool Holds(ulong id) => _byClient.TryGetValue(TagOf(id), out List<Place>? places) && places.Exists(place => place.Id == id);
+
     /// <summary>Takes a reply if its client has a reserved place, and passes on all that are due; false if it can be sent as usual.</summary>
     public bool TryTake(in Reply reply)
     {

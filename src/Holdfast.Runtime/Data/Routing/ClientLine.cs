@@ -18,6 +18,9 @@ internal sealed class ClientLine
     /// <summary>The order of the last write that was applied while an earlier read had no reply. Such a read may have seen it.</summary>
     public ulong LastEarlyWrite { get; set; }
 
+    /// <summary>Whether the client has sent no write in the node's session after this one, answered or not.</summary>
+    public bool IsLastInSession(Forwarded write) => _lastNumber == (write.Session, write.Sequence);
+
     /// <summary>Adds a request that is being sent for the first time.</summary>
     public void Append(Forwarded request)
     {

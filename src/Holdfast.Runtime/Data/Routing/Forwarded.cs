@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers;
@@ -11,8 +10,6 @@ internal sealed class Forwarded
 {
     /// <summary>More than forwarding adds to a request.</summary>
     private const int ExtensionBytes = 256;
-
-    private const long FirstRepeatMicros = 1_000_000;
 
     /// <summary>The request.</summary>
     public PendingRequest Request { get; private set; }
@@ -31,22 +28,6 @@ internal sealed class Forwarded
 
     /// <summary>Which of its lane's rounds of retries sent it last; zero for a first attempt.</summary>
     public int Retry { get; set; }
-
-    /// <summary>How often it was sent again because it was overdue.</summary>
-    public int Repeats { get; set; }
-
-    /// <summary>
-    /// When it is repeated next if large work postpones its timeout. It may only be slow, so repeats are far apart, and a client's read
-    /// gets the most time. A session's first write and a read index are short, and other clients wait for them.
-    /// </summary>
-    public long RepeatMicros => Kind switch
-    {
-        ForwardKind.InSession when Sequence == 1 => Request.DeadlineMicros + Backoff(Repeats) - FirstRepeatMicros,
-        ForwardKind.Read when Request.Operation == Operation.ReadIndex => SentMicros + Backoff(Repeats),
-        ForwardKind.Read => Request.DeadlineMicros + Backoff(Repeats + 1),
-        ForwardKind.Aside when !Request.Operation.IsWrite() => Request.DeadlineMicros + Backoff(Repeats),
-        _ => long.MaxValue,
-    };
 
     /// <summary>Where it was sent last.</summary>
     public NodeId To { get; set; }
@@ -145,12 +126,10 @@ internal sealed class Forwarded
     public void Clear()
     {
         Request = default;
-        (Kind, IsLargeStep, Predecessor, Repeats) = (default, false, default, 0);
+        (Kind, IsLargeStep, Predecessor) = (default, false, default);
         (Order, AttemptId, Retry, SentMicros, AppliedMicros, Frame, Session, Sequence) = (0, 0, 0, 0, null, 0, 0, 0);
         (MayBeApplied, IsOvertaken, ParkedReply, Line, Earlier, Later) = (false, false, null, null, null, null);
     }
-
-    private static long Backoff(int repeats) => FirstRepeatMicros << (3 * repeats);
 }
 
 /// <summary>How a request is forwarded.</summary>

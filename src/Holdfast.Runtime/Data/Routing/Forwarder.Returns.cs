@@ -52,15 +52,12 @@ internal sealed partial class Forwarder
         TakeInFlight(forwarded => forwarded.To == to);
         foreach (Forwarded forwarded in _taken)
         {
-            if (forwarded.Kind == ForwardKind.Plain)
-            {
-                AnswerUnknown(forwarded, "the connection to the partition's leader was lost; the write may have been applied");
-            }
-            else
+            if (forwarded.Kind != ForwardKind.Plain)
             {
                 table.Refused(forwarded.Lane.Partition, to, named: null);
-                ReturnUncertain(forwarded);
             }
+
+            OnLost(forwarded);
         }
     }
 
@@ -74,11 +71,7 @@ internal sealed partial class Forwarder
             AnswerLate(forwarded, wasSent: true);
         }
 
-        if (table.Deadlines.MayExtend(_nowMicros))
-        {
-            RepeatOverdue();
-        }
-
+        ProbeOverdue();
         if (_returnedCount == 0)
         {
             return;
@@ -96,41 +89,28 @@ internal sealed partial class Forwarder
         }
     }
 
-    private long DeadlineOf(Forwarded forwarded) => table.Deadlines.Extend(forwarded.Request.DeadlineMicros, forwarded.Lane.Partition);
+    // Without probes, a lost request would wait for as long as large work postpones its timeout.
+    private long DeadlineOf(Forwarded forwarded) => MayPostpone(forwarded.Request.DeadlineMicros)
+        ? table.Deadlines.Extend(forwarded.Request.DeadlineMicros, forwarded.Lane.Partition)
+        : forwarded.Request.DeadlineMicros;
 
-    private bool IsLate(Forwarded forwarded) =>
-        (IsLostForGood(forwarded) ? forwarded.Request.DeadlineMicros : DeadlineOf(forwarded)) <= _nowMicros;
+    private bool MayPostpone(long deadlineMicros) =>
+        table.Deadlines.MayExtend(deadlineMicros) && systemGroup.FeatureLevel >= FeatureLevels.Probes;
 
-    // The leader replies to a client in order, so a reply is lost if the next request is retried, or a later write is answered. Such a
-    // request can't be repeated, and its client would wait for as long as large work postpones its timeout.
-    private static bool IsLostForGood(Forwarded forwarded) => forwarded is { IsInFlight: true, Request.Bytes.Length: < LargeBytes }
-        && (forwarded.IsOvertaken || (forwarded.Kind == ForwardKind.Plain && forwarded.Later?.Retry > forwarded.Retry));
+    private bool IsLate(Forwarded forwarded) => DeadlineOf(forwarded) <= _nowMicros;
 
-    // The sender of a lost request waits for its timeout, which large work can postpone for minutes.
-    private void RepeatOverdue()
+    /// <summary>No reply will come for a request that was just withdrawn. It may have been executed.</summary>
+    private void OnLost(Forwarded forwarded)
     {
-        foreach (Forwarded sent in _inFlight.Values.Where(IsOverdue).ToArray())
+        if (forwarded.Kind == ForwardKind.Plain)
         {
-            if (sent is { IsInFlight: true, IsWrite: true })
-            {
-                // The reply to the first copy must not count any more, because it says nothing about the second.
-                sent.Repeats++;
-                Withdraw(sent);
-                ReturnUncertain(sent);
-            }
-            else if (sent.IsInFlight && peers.Find(sent.To) is { TakesRequests: true } peer)
-            {
-                // The first reply to any copy of a read counts.
-                sent.Repeats++;
-                Encode(sent, sent.AttemptId, peer.Requests.BeginItem(), mayShare: false);
-                peer.Requests.EndItem();
-            }
+            AnswerUnknown(forwarded, "the write or its reply was lost between nodes; the write may have been applied");
+        }
+        else
+        {
+            ReturnUncertain(forwarded);
         }
     }
-
-    // A copy could take effect after a later write of its client.
-    private bool IsOverdue(Forwarded sent) => _nowMicros >= sent.RepeatMicros && sent.Request.Bytes.Length < LargeBytes
-        && !sent.IsOvertaken && !(sent.Line?.LastWrite?.Order > sent.Order);
 
     // A copy that is still on its way may be applied after this: that is what an unknown outcome means.
     private void AnswerLate(Forwarded forwarded, bool wasSent)

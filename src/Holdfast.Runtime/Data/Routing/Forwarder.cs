@@ -5,6 +5,7 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers;
@@ -26,8 +27,10 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <param name="router">Routes the requests held back behind forwarded ones, and those that this node now leads.</param>
 /// <param name="outbox">Takes the replies that are for another engine; null if the node has no others.</param>
 /// <param name="clock">Has the round-trip time.</param>
+/// <param name="systemGroup">Has the feature level.</param>
 internal sealed partial class Forwarder(
-    EngineOptions options, PeerTable peers, RoutingTable table, SeededRandom random, Router router, EngineOutbox? outbox, RaftClock clock)
+    EngineOptions options, PeerTable peers, RoutingTable table, SeededRandom random, Router router, EngineOutbox? outbox, RaftClock clock,
+    ISystemGroup systemGroup)
     : IReplySink, IForwardedRequests
 {
     private const int LargeBytes = 64 * 1024;
@@ -108,6 +111,10 @@ internal sealed partial class Forwarder(
 
                 Receive(forwarded, ref reply);
                 List(lane);
+            }
+            else if (reply.Id == ProbeId)
+            {
+                OnProbeReply(reply);
             }
             else
             {

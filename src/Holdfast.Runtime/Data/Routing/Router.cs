@@ -67,7 +67,7 @@ internal sealed class Router : IRequestRouter
         _otherEngines = setup.Outbox is { } outbox
             ? new EngineDispatcher(_options, _table, systemRequests, outbox, this, setup.Clock)
             : null;
-        Forwarder = new Forwarder(_options, setup.Peers, _table, setup.Random, this, setup.Outbox, setup.Clock);
+        Forwarder = new Forwarder(_options, setup.Peers, _table, setup.Random, this, setup.Outbox, setup.Clock, _systemGroup);
         _publisher = new CommitPublisher(this);
         _availability = new PartitionAvailability(_options.Self, _table, setup.Peers, setup.Clock, this);
         var services = ScriptServices.Of(setup, this, _publisher, _availability);
@@ -327,6 +327,12 @@ internal sealed class Router : IRequestRouter
         {
             // Also before the cluster is known: who listens then hears what is said later.
             _messages.Ask(session, request);
+            return;
+        }
+
+        if (request.Operation == Operation.Probe)
+        {
+            Probes.Answer(session, request);
             return;
         }
 

@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Tests.Fakes;
+using Holdfast.Wire.Frames;
 
 namespace Holdfast.Runtime.Tests.Data.Routing;
 
@@ -52,8 +53,7 @@ public sealed class DeadlineTests : IDisposable
     {
         Form(replicas: 3);
         _client.Put(Keys[0], operation == Operation.Get ? Large : "");
-        TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);
-        _cluster.Until(() => proxy.WaitingFor is null);
+        TestProxy proxy = StartProxy();
         _cluster.Network.BytesPerStep = SlowBytesPerStep;
 
         var sink = new BatchSink();
@@ -155,16 +155,16 @@ public sealed class DeadlineTests : IDisposable
     [Fact]
     public void A_lost_read_of_a_script_is_repeated_while_large_work_postpones_its_timeout()
     {
-        Form(replicas: 1, pieceBytes: 100);
+        Form(replicas: 1, pieceBytes: 100, entryBytes: 10_000);
         int remote = PartitionLedElsewhere();
-        _commands.Begin(Leader, token: "", $"RPush {Keys[0]}2 {Large}");
+        BatchSink large = BeginLargeWork();
         _cluster.Network.Loses = (_, lane, _) => lane == TransportLane.Requests;
         BatchSink sink = BeginScript(Leader, $"RPush {Keys[0]} a", $"RPush {Keys[remote]} a");
         _cluster.Steps(10);
         _cluster.Network.Loses = (_, _, _) => false;
 
-        Outlast(sink);
-
+        Assert.Equal(FaultCode.None, _client.Wait(sink).Fault);
+        Assert.Null(large.Reply);
         Assert.Equal(["1"], _commands.Run($"LLen {Keys[remote]}"));
     }
 
@@ -190,23 +190,112 @@ public sealed class DeadlineTests : IDisposable
     }
 
     [Theory]
-    [InlineData(Operation.Put)]
-    [InlineData(Operation.Get)]
-    public void A_lost_request_is_repeated_while_large_work_postpones_its_timeout(Operation operation)
+    [InlineData(Operation.Increment, FrameKind.Requests, false)]
+    [InlineData(Operation.Increment, FrameKind.Replies, false)]
+    [InlineData(Operation.Increment, FrameKind.Replies, true)]
+    [InlineData(Operation.Get, FrameKind.Requests, true)]
+    [InlineData(Operation.Get, FrameKind.Replies, false)]
+    public void A_lost_request_is_retried_while_large_work_postpones_its_timeout(Operation operation, FrameKind lost, bool isAtProxy)
     {
         Form(replicas: 1, pieceBytes: 100);
-        byte[] key = Encoding.UTF8.GetBytes(Keys[PartitionLedElsewhere()]);
-        BatchSink large = _commands.Begin(Leader, token: "", $"RPush {Keys[0]}2 {Large}");
         var sink = new RecordingSink();
-        _cluster.Network.Loses = (_, lane, _) => lane == TransportLane.Requests;
-        _cluster[Leader].Engine.Open(sink).Submit(Fakes.Requests.Encode(new Request { Id = 1, Operation = operation, Key = key }));
-        _cluster.Steps(10);
-        _cluster.Network.Loses = (_, _, _) => false;
+        TestMachine sender = isAtProxy ? StartProxy() : _cluster[Leader];
+        IRequestSession session = sender.Engine.Open(sink);
+        session.Submit(OnRemoteKey(1, Operation.Increment));
+        _cluster.Until(() => sink.Find(1) is not null);
+        BatchSink large = BeginLargeWork();
 
+        Lose(lost, () => session.Submit(OnRemoteKey(2, operation)));
+        _cluster.Until(() => sink.Find(2) is not null);
+
+        Assert.Equal(FaultCode.None, sink.Find(2)!.Fault);
+        Assert.Null(large.Reply);
+        Assert.Equal(operation == Operation.Get ? "1" : "2", _client.Get(Leader, Keys[PartitionLedElsewhere()]));
+    }
+
+    [Fact]
+    public void A_write_whose_refusal_is_lost_is_not_retried_after_the_next_write_of_its_connection()
+    {
+        Form(replicas: 1, pieceBytes: 100);
+        var sink = new RecordingSink();
+        IRequestSession session = _cluster[Leader].Engine.Open(sink);
+        TestNode remote = _cluster[_cluster.LeaderOf(PartitionLedElsewhere())!.Value];
+        session.Submit(OnRemoteKey(1, Operation.Increment));
+        _cluster.Until(() => sink.Find(1) is not null);
+        BatchSink large = BeginLargeWork();
+        MemorySettings memory = remote.Engine.MemorySettings;
+        remote.Engine.MemorySettings = memory with { MaxBytes = 1 };
+        _cluster.Steps(20);
+
+        Lose(FrameKind.Replies, () => session.Submit(OnRemoteKey(2, Operation.Increment)));
+        remote.Engine.MemorySettings = memory;
+        _cluster.Steps(20);
+        session.Submit(OnRemoteKey(3, Operation.Increment));
+        _cluster.Until(() => sink.Replies.Count == 3);
+
+        Assert.Equal((Outcome.Unknown, 2), (sink.Find(2)!.Outcome, sink.Find(3)!.Number));
+        Assert.Null(large.Reply);
+        Assert.Equal("2", _client.Get(Leader, Keys[PartitionLedElsewhere()]));
+    }
+
+    [Theory]
+    [InlineData(FrameKind.Requests)]
+    [InlineData(FrameKind.Replies)]
+    public void An_overdue_transaction_is_retried_when_its_prepare_is_lost(FrameKind lost)
+    {
+        Form(replicas: 1, pieceBytes: 100, entryBytes: 10_000);
+        BatchSink large = BeginLargeWork();
+        BatchSink sink = null!;
+
+        Lose(
+            lost,
+            () => sink = _commands.Begin(Leader, token: "", $"RPush {Keys[0]} a", $"RPush {Keys[PartitionLedElsewhere()]} a"),
+            ms: 2 * Limits.DefaultTimeoutMs);
+
+        Assert.Equal(["1", "1"], CommandClient.Results(_commands.Wait(sink)));
+        Assert.Null(large.Reply);
+    }
+
+    [Fact]
+    public void A_write_with_a_token_does_not_wait_for_a_former_leader_that_is_silent()
+    {
+        Form(replicas: 3, pieceBytes: 100);
+        int remote = PartitionLedElsewhere();
+        BatchSink large = BeginLargeWork();
+        _cluster[_cluster.LeaderOf(remote)!.Value].IsPaused = true;
+        TestNode node = _cluster.Nodes.First(static node => !node.IsPaused);
+        var sink = new RecordingSink();
+        byte[] key = Encoding.UTF8.GetBytes(Keys[remote]);
+
+        node.Engine.Open(sink).Submit(Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.Put, Key = key, Token = "t"u8 }));
         _cluster.Until(() => sink.Find(1) is not null);
 
-        Assert.Equal(FaultCode.None, sink.Find(1)!.Fault);
+        Assert.Equal(Outcome.Unknown, sink.Find(1)!.Outcome);
         Assert.Null(large.Reply);
+    }
+
+    [Fact]
+    public void A_slow_write_with_a_token_is_not_taken_for_lost()
+    {
+        Form(replicas: 3, pieceBytes: 300);
+        _commands.Begin(Leader, token: "", $"RPush {Keys[0]} {Large}");
+
+        Assert.Equal(["2"], CommandClient.Results(Outlast(_commands.Begin(Other, token: "t", $"RPush {Keys[0]} small"))));
+    }
+
+    [Fact]
+    public void Below_the_level_for_probes_a_lost_request_keeps_its_own_deadline()
+    {
+        Form(replicas: 1, level: FeatureLevels.Probes - 1);
+        BatchSink sink = null!;
+        Lose(FrameKind.Requests, () => sink = _client.Begin(Leader, OnRemoteKey(1, Operation.Get)));
+
+        // A long turn counts as large work.
+        _cluster.StepMicros = 500_000;
+        _cluster.Steps(Limits.DefaultTimeoutMs / 500);
+
+        Assert.True(_cluster[0].Engine.PostponesTimeouts);
+        Assert.Equal(FaultCode.Timeout, sink.Reply?.Fault);
     }
 
     [Fact]
@@ -240,12 +329,13 @@ public sealed class DeadlineTests : IDisposable
         Assert.InRange(_cluster.NowMs - stoppedMs, Limits.DefaultTimeoutMs - 200, Limits.DefaultTimeoutMs + 1_200);
     }
 
-    private void Form(int replicas, int? pieceBytes = null)
+    private void Form(int replicas, int? pieceBytes = null, int? entryBytes = null, uint level = FeatureLevels.Newest)
     {
         _cluster = TestCluster.Formed(nodes: 3, Partitions, options => options with
         {
             Replicas = replicas,
-            MaxEntryBytes = pieceBytes ?? options.MaxEntryBytes,
+            MaxFeatureLevel = level,
+            MaxEntryBytes = entryBytes ?? pieceBytes ?? options.MaxEntryBytes,
             PieceBytes = pieceBytes ?? options.PieceBytes,
         });
         _cluster.StepMicros = StepMs * 1_000;
@@ -253,6 +343,32 @@ public sealed class DeadlineTests : IDisposable
     }
 
     private int PartitionLedElsewhere() => Enumerable.Range(0, Partitions).First(partition => _cluster.LeaderOf(partition) != Leader);
+
+    private TestProxy StartProxy()
+    {
+        TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);
+        _cluster.Until(() => proxy.WaitingFor is null);
+        return proxy;
+    }
+
+    private BatchSink BeginLargeWork() => _commands.Begin(Leader, token: "", $"RPush {Keys[0]}2 {Large}");
+
+    private byte[] OnRemoteKey(ulong id, Operation operation) => Fakes.Requests.Encode(new Request
+    {
+        Id = id,
+        Operation = operation,
+        Key = Encoding.UTF8.GetBytes(Keys[PartitionLedElsewhere()]),
+        Argument = operation == Operation.Increment ? 1 : 0,
+    });
+
+    /// <summary>Starts a request, and loses all frames of a kind for a while. No connection breaks.</summary>
+    private void Lose(FrameKind kind, Action start, int ms = 100)
+    {
+        _cluster.Network.Loses = (_, _, frame) => PeerFrame.TryRead(frame, out PeerFrame header, out _) && header.Kind == kind;
+        start();
+        _cluster.Steps(ms / StepMs);
+        _cluster.Network.Loses = (_, _, _) => false;
+    }
 
     /// <summary>Waits for a request that succeeds only after its timeout.</summary>
     private BatchSink Outlast(BatchSink sink)
