@@ -295,8 +295,18 @@ internal sealed class Router : IRequestRouter
         foreach (PartitionId partition in _held.Partitions)
         {
             Release(partition);
+            if (_table.LocalReplica(partition) is { Serves: true } replica)
+            {
+                Array.ForEach(_held.TakeAll(partition, request => PassesHeld(request.Session, replica)), _routeAgain ??= Again);
+            }
         }
     }
+
+    /// <summary>
+    /// A new leader holds its clients' requests until those that it had forwarded are done. A script's commit has no place in their
+    /// order, and they may be waiting for its memory.
+    /// </summary>
+    private static bool PassesHeld(EngineSession session, PartitionReplica? replica) => session.IsOfCluster && replica is { Serves: true };
 
     /// <summary>Fails every request whose deadline has passed.</summary>
     public void ExpireLate() => _timeouts.Expire(_nowMicros);
@@ -379,7 +389,8 @@ internal sealed class Router : IRequestRouter
             Forwarder.ForwardAside(server, partition, PendingRequest.Keep(session, encoded, request, deadlineMicros), isLargeStep);
         }
         else if (replica is { HasLeftovers: true }
-            || (!session.IsForwarder && (_held.HasBefore(partition) || Forwarder.HoldsBack(partition, server, encoded.Length))))
+            || (!session.IsForwarder && (_held.HasBefore(partition) || Forwarder.HoldsBack(partition, server, encoded.Length))
+                && !PassesHeld(session, replica)))
         {
             // Others wait already, perhaps of this session: they go first, even if a leader is known by now.
             _deferrals.Defer(session, encoded, request, partition, deadlineMicros);

@@ -1,0 +1,186 @@
+using System.Buffers;
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Buffers;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Tests.Fakes;
+
+namespace Holdfast.Runtime.Tests.Data.Scripting;
+
+/// <summary>A script's commit doesn't wait behind requests that wait for the script.</summary>
+public sealed class QueuedCommitTests : IDisposable
+{
+    private const int Partitions = 4;
+
+    // Three of these fill a node's window for forwarded requests, and a quarter of a budget of 4 MiB.
+    private static readonly string Large = new('v', 400_000);
+
+    // Partition i of four begins with partition 4i of sixteen.
+    private static readonly string[] Keys = [.. Enumerable.Range(0, Partitions).Select(i => $"{{{SpreadScene.KeyIn(4 * i)}}}")];
+
+    private readonly RecordingSink _sink = new();
+    private readonly CountingLoader _loader = new();
+    private TestCluster _cluster = null!;
+    private ulong _lastId;
+
+    private TestNode Leader => _cluster[_cluster.LeaderOf(0)!.Value];
+
+    private TestNode Follower => _cluster[(_cluster.LeaderOf(0)!.Value + 1) % 3];
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Fact]
+    public void A_queued_commit_does_not_keep_its_memory_from_a_script_that_the_new_leader_had_forwarded()
+    {
+        Form(options => options with { Budget = new BufferBudget(4 << 20) });
+        (TestNode former, TestNode next) = (Leader, Follower);
+        LoseRequestsOf(next);
+        ulong forwarded = Run(next, $"!{Keys[0]} +{Keys[0]}");
+        _cluster.Step();
+        FillWindow(next.Engine.Open(_sink));
+        for (int i = 0; i < 3; i++)
+        {
+            Assert.True(next.Engine.Open(_sink).TryRun(++_lastId, new Script(Fakes.Requests.Put(1, $"{Keys[0]}out{i}", Large)), [], 0));
+            _cluster.Steps(300);
+        }
+
+        Assert.Null(_sink.Find(forwarded));
+        Assert.True(former.Engine.TryTransfer(ReplicaOf(former), ReplicaOf(next).Raft.Id));
+
+        AssertAllSucceed();
+    }
+
+    [Fact]
+    public void The_commit_of_a_script_that_the_new_leader_had_forwarded_waits_for_room_in_the_log()
+    {
+        Form(options => options with { Raft = options.Raft with { MaxUncommittedBytes = 1_000 } });
+        (TestNode former, TestNode next) = (Leader, Follower);
+        LoseRequestsOf(next);
+        string other = Keys[Enumerable.Range(1, Partitions - 1).First(partition => _cluster.LeaderOf(partition) >= _cluster.LeaderOf(0))];
+
+        // The two run in different rounds, and the long key makes each commit fill the log.
+        string key = Keys[0] + new string('k', 1_000);
+        Run(next, $"!{key}1 +{key}1");
+        Run(next, $"!{key}2 !{other} +{key}2");
+        _cluster.Step();
+        Assert.True(former.Engine.TryTransfer(ReplicaOf(former), ReplicaOf(next).Raft.Id));
+        _cluster.Until(() => ReplicaOf(next).IsLeader);
+
+        // This write is held until both scripts are done.
+        Put(next, Keys[0], "1");
+
+        AssertAllSucceed();
+    }
+
+    [Fact]
+    public void A_commit_does_not_keep_waiting_behind_writes_that_wait_for_its_reservations()
+    {
+        Form(options => options);
+        TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);
+        _cluster.Until(() => proxy.WaitingFor is null);
+        Put(proxy, Keys[0], "0");
+        AssertAllSucceed();
+        int runs = 0;
+        var script = new Script(Fakes.Requests.Get(1, Keys[0]), Fakes.Requests.Put(1, $"{Keys[0]}out", "1"))
+        {
+            OnRun = () =>
+            {
+                Assert.InRange(++runs, 1, 8);
+                IRequestSession session = proxy.Engine.Open(_sink);
+                session.Submit(Fakes.Requests.Put(++_lastId, Keys[0], $"{runs}"));
+                FillWindow(session);
+            },
+        };
+
+        Assert.True(proxy.Engine.Open(_sink).TryRun(++_lastId, script, [Encoding.UTF8.GetBytes(Keys[0])], 0));
+
+        AssertAllSucceed();
+        Assert.InRange(runs, 4, 8);
+    }
+
+    [Fact]
+    public void The_check_of_a_forwarded_script_that_only_reads_passes_the_requests_of_its_runner()
+    {
+        Form(options => options with { Replicas = 1 });
+        (TestNode runner, TestNode sender) = (Leader, Follower);
+        string remote = Keys[Enumerable.Range(0, Partitions).First(partition => _cluster.LeaderOf(partition) != _cluster.LeaderOf(0))];
+        Put(sender, Keys[0], "0");
+        AssertAllSucceed();
+
+        // The runner forwards nothing to the partition while the first write of its session has no reply.
+        LoseRequestsOf(runner, opensSession: false);
+        ulong stuck = Put(runner, $"{remote}other", "0");
+        _cluster.Step();
+        _cluster.Network.Loses = (_, _, _) => false;
+        ulong script = Run(sender, $"!{Keys[0]} ?{remote}");
+        _cluster.Until(() => _sink.Find(script) is not null);
+
+        Assert.True(_sink.Find(script)!.IsDone);
+        Assert.Null(_sink.Find(stuck));
+    }
+
+    private static PartitionReplica ReplicaOf(TestNode node) => (PartitionReplica)node.Engine.FindReplica(new PartitionId(0).Group)!;
+
+    private void Form(Func<EngineOptions, EngineOptions> change)
+    {
+        _cluster = TestCluster.Formed(nodes: 3, Partitions, change, segmentBytes: 16 << 20);
+        foreach (TestNode node in _cluster.Nodes)
+        {
+            node.Engine.ScriptLoader = _loader;
+        }
+    }
+
+    private void LoseRequestsOf(TestNode node, bool opensSession = true)
+    {
+        if (opensSession)
+        {
+            Put(node, Keys[0], "0");
+            AssertAllSucceed();
+        }
+
+        _cluster.Network.Loses = (from, lane, _) => from == node && lane == TransportLane.Requests;
+    }
+
+    /// <summary>Sends so many bytes that the node holds back its next requests to partition 0.</summary>
+    private void FillWindow(IRequestSession session)
+    {
+        for (int i = 0; i < 3; i++)
+        {
+            session.Submit(Fakes.Requests.Put(++_lastId, $"{Keys[0]}large{i}", Large));
+        }
+    }
+
+    private ulong Put(TestMachine machine, string key, string value)
+    {
+        machine.Engine.Open(_sink).Submit(Fakes.Requests.Put(++_lastId, key, value));
+        return _lastId;
+    }
+
+    private ulong Run(TestNode node, string text)
+    {
+        CountingScript script = CountingScript.Parse(_loader, [text]);
+        Assert.True(node.Engine.Open(_sink).TryRun(++_lastId, script, [.. script.Keys], timeoutMs: 0));
+        return _lastId;
+    }
+
+    private void AssertAllSucceed()
+    {
+        _cluster.Until(() => _sink.Replies.Count == (int)_lastId);
+        Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone, $"{reply}"));
+    }
+
+    private sealed class Script(params byte[][] requests) : IKeyProgram
+    {
+        public Action? OnRun { get; init; }
+
+        public void Run(IKeyCopies copies)
+        {
+            Array.ForEach(requests, request => copies.CarryOut(request, new ArrayBufferWriter<byte>()));
+            if (!copies.LacksKey)
+            {
+                OnRun?.Invoke();
+            }
+        }
+    }
+}
