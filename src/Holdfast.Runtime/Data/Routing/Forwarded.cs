@@ -62,6 +62,9 @@ internal sealed class Forwarded
     /// <summary>Whether a later write of its client may have taken effect before it.</summary>
     public bool IsOvertaken { get; set; }
 
+    /// <summary>Its <see cref="Retry"/> when a later write of its client was answered. Later attempts are out of order.</summary>
+    public int? LastRetryInOrder { get; set; }
+
     /// <summary>The encoded result of a retried read, until the reply to the next write shows whether it is valid.</summary>
     public byte[]? ParkedReply { get; set; }
 
@@ -126,7 +129,7 @@ internal sealed class Forwarded
     public void Clear()
     {
         Request = default;
-        (Kind, IsLargeStep, Predecessor) = (default, false, default);
+        (Kind, IsLargeStep, Predecessor, LastRetryInOrder) = (default, false, default, null);
         (Order, AttemptId, Retry, SentMicros, AppliedMicros, Frame, Session, Sequence) = (0, 0, 0, 0, null, 0, 0, 0);
         (MayBeApplied, IsOvertaken, ParkedReply, Line, Earlier, Later) = (false, false, null, null, null, null);
     }

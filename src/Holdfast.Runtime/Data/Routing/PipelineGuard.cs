@@ -91,7 +91,8 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
             }
             else if (effect != WriteEffect.None && !options.Bugs.RetriesOvertakenReads && !options.Bugs.RetriesReadsBehindOtherClients)
             {
-                // The leader takes the writes of a session in order, so the earlier one was applied first and keeps its result.
+                // The leader takes the writes of a session in order. So the earlier one has a stored result, unless it was refused.
+                earlier.LastRetryInOrder ??= earlier.Retry;
                 earlier.IsOvertaken |= !(write.Kind == ForwardKind.InSession && earlier.Kind == ForwardKind.InSession
                     && (earlier.MayBeApplied || earlier.IsInFlight));
             }
@@ -175,8 +176,9 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
     {
         ClientLine line = write.Line!;
 
-        // An earlier write was refused in a reply that got lost, and succeeded when it was retried.
-        if (write.IsOvertaken || (IsRepeated(reply) && write.Retry > 0 && write.Retry == line.RetryOfFreshWrite))
+        // This write or an earlier one was refused in a reply that got lost, and succeeded when it was retried.
+        if (write.IsOvertaken
+            || (IsRepeated(reply) ? write.Retry > 0 && write.Retry == line.RetryOfFreshWrite : write.Retry > write.LastRetryInOrder))
         {
             write.MayBeApplied = true;
             requests.Fail(write, "the write was applied, but possibly out of order with other writes on this connection");

@@ -213,8 +213,10 @@ public sealed class DeadlineTests : IDisposable
         Assert.Equal(operation == Operation.Get ? "1" : "2", _client.Get(Leader, Keys[PartitionLedElsewhere()]));
     }
 
-    [Fact]
-    public void A_write_whose_refusal_is_lost_is_not_retried_after_the_next_write_of_its_connection()
+    [Theory]
+    [InlineData(false, "2")]
+    [InlineData(true, "3")]
+    public void A_write_whose_refusal_is_lost_does_not_succeed_after_the_next_write_of_its_connection(bool reconnects, string value)
     {
         Form(replicas: 1, pieceBytes: 100);
         var sink = new RecordingSink();
@@ -231,11 +233,19 @@ public sealed class DeadlineTests : IDisposable
         remote.Engine.MemorySettings = memory;
         _cluster.Steps(20);
         session.Submit(OnRemoteKey(3, Operation.Increment));
+        _cluster.Until(() => sink.Find(3) is not null);
+        if (reconnects)
+        {
+            _cluster.Network.CutOff(remote.Address);
+            _cluster.Steps(2);
+            _cluster.Network.Reconnect(remote.Address);
+        }
+
         _cluster.Until(() => sink.Replies.Count == 3);
 
         Assert.Equal((Outcome.Unknown, 2), (sink.Find(2)!.Outcome, sink.Find(3)!.Number));
         Assert.Null(large.Reply);
-        Assert.Equal("2", _client.Get(Leader, Keys[PartitionLedElsewhere()]));
+        Assert.Equal(value, _client.Get(Leader, Keys[PartitionLedElsewhere()]));
     }
 
     [Theory]
