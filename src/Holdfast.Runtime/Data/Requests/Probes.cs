@@ -29,8 +29,14 @@ internal static class Probes
         }
     }
 
-    public static void Answer(EngineSession session, in Request probe)
+    public static void Answer(NodeId self, EngineSession session, in Request probe)
     {
+        if (!session.IsForwarder)
+        {
+            session.Refuse(self, probe.Id, FaultCode.BadRequest, Outcome.NotApplied, "only nodes can send probes");
+            return;
+        }
+
         List<ulong> missing = [];
         for (var ids = new ByteReader(probe.Value); !ids.IsAtEnd && !ids.Failed;)
         {

@@ -342,7 +342,7 @@ internal sealed class Router : IRequestRouter
 
         if (request.Operation == Operation.Probe)
         {
-            Probes.Answer(session, request);
+            Probes.Answer(_options.Self, session, request);
             return;
         }
 

@@ -294,6 +294,16 @@ public sealed class DeadlineTests : IDisposable
     }
 
     [Fact]
+    public void A_client_cannot_send_a_probe()
+    {
+        Form(replicas: 1);
+
+        byte[] probe = Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.Probe, Value = new byte[8] });
+
+        Assert.Equal(FaultCode.BadRequest, _client.Wait(_client.Begin(Leader, probe)).Fault);
+    }
+
+    [Fact]
     public void Below_the_level_for_probes_a_lost_request_keeps_its_own_deadline()
     {
         Form(replicas: 1, level: FeatureLevels.Probes - 1);
