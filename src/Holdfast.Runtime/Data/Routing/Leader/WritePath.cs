@@ -284,7 +284,7 @@ internal sealed class WritePath(
     /// </summary>
     private bool MustWaitHere(in LeaderRequest write) => write.Session.IsForwarder
         ? write.Request is { IsInOrder: false, Follows: not null }
-        : write.Session.IsOfTransactions || proposer.HasPieces(write);
+        : write.Session.IsOfCluster || proposer.HasPieces(write);
 
     private Disposition Defer(in LeaderRequest write)
     {
