@@ -16,16 +16,18 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     private Claim? _claim;
     private LinkedListNode<RoundMemory>? _largeClaim;
     private long _claimBytes;
+    private long _queuedBytes;
 
     /// <summary>Whether the next attempt waits for memory.</summary>
     public bool IsWaiting => _claim is { IsGranted: false } || (_claim is null && _largeClaim is not null);
 
-    /// <summary>Whether scripts may run. They wait while the output of this engine's earlier rounds fills its part of the share.</summary>
-    public bool HasRoomForOutput => services.OutputBytes < Share.LimitBytes / services.Options.Engines;
-
     private BudgetShare Share => services.Options.Budget.Scripts;
 
     private Reservation Fetched => _fetched ??= new Reservation(Share);
+
+    /// <summary>Whether scripts may run. They wait while the output of this engine's earlier rounds fills its part of the share.</summary>
+    public bool HasRoomForOutput(bool areForwarded) =>
+        services.OutputBytes - (areForwarded ? services.QueuedOutputBytes : 0) < Share.LimitBytes / services.Options.Engines;
 
     /// <summary>Whether the next attempt may start.</summary>
     public bool TryReserve()
@@ -66,6 +68,17 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
         }
     }
 
+    /// <summary>
+    /// The commit is queued for another node, possibly behind scripts that wait there for the same reason. So the scripts of other nodes
+    /// must not wait for this output.
+    /// </summary>
+    public void QueueOutput()
+    {
+        long bytes = _output?.Bytes ?? 0;
+        services.QueuedOutputBytes += bytes - _queuedBytes;
+        _queuedBytes = bytes;
+    }
+
     /// <summary>The fetched data is gone.</summary>
     public void ReleaseFetched()
     {
@@ -78,8 +91,9 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     public void ReleaseOutput()
     {
         services.OutputBytes -= _output?.Bytes ?? 0;
+        services.QueuedOutputBytes -= _queuedBytes;
         _output?.Dispose();
-        _output = null;
+        (_output, _queuedBytes) = (null, 0);
     }
 
     /// <inheritdoc/>

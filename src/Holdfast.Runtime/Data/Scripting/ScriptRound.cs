@@ -78,6 +78,8 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private RoundKeys Keys => field ??= new RoundKeys(services, number, _age, calls, _memory);
 
+    private bool HasForwardedCall => calls.Exists(static call => !call.Origin.IsNone);
+
     private bool IsSlow => services.NowMicros >= _slowMicros;
 
     /// <summary>How long an attempt holds up writes. Repeated conflicts show that commits take longer here, so it grows.</summary>
@@ -205,7 +207,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         }
 
         // The output may be that of rounds which wait for the reservations of a job's owner.
-        bool lacksRoom = !_memory.HasRoomForOutput && _job is not { IgnoresReservations: true };
+        bool lacksRoom = !_memory.HasRoomForOutput(HasForwardedCall) && _job is not { IgnoresReservations: true };
         if (!services.Pace.HasRoom || lacksRoom || _job is { HasRoomForResult: false })
         {
             return false;
@@ -454,8 +456,13 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         int attempt = _attempts;
 
         // Only the queue retries a commit exactly once at another node. A forwarded call must not queue behind its sender's requests.
-        bool isQueued = commit.HasEffects ? !commit.IsHomeLedHere : calls.TrueForAll(static call => call.Origin.IsNone);
+        bool isQueued = commit.HasEffects ? !commit.IsHomeLedHere : !HasForwardedCall;
         isQueued &= !_wasDelayed || commit.Bytes >= RoundLimits.MaxSharedCommitBytes;
+        if (isQueued && !commit.IsHomeLedHere)
+        {
+            _memory.QueueOutput();
+        }
+
         services.Send(
             commit.ToRequest(), _deadlineMicros, (in Reply reply) => OnCommitReply(attempt, sent, reply), isQueued,
             value => commit.WriteOperations(_age, value));

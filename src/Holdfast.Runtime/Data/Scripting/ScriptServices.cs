@@ -72,6 +72,9 @@ internal sealed class ScriptServices
     /// <summary>The bytes of the commits and results of the rounds that wait for their outcome.</summary>
     public long OutputBytes { get; set; }
 
+    /// <summary>The part of <see cref="OutputBytes"/> whose commits wait in the queue for other nodes.</summary>
+    public long QueuedOutputBytes { get; set; }
+
     /// <summary>The engine's time.</summary>
     public long NowMicros { get; set; }
 

@@ -5,6 +5,7 @@ using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
+using Holdfast.Wire.Frames;
 
 namespace Holdfast.Runtime.Tests.Data.Scripting;
 
@@ -49,6 +50,30 @@ public sealed class QueuedCommitTests : IDisposable
         Assert.True(former.Engine.TryTransfer(ReplicaOf(former), ReplicaOf(next).Raft.Id));
 
         AssertAllSucceed();
+    }
+
+    [Fact]
+    public void A_queued_commit_does_not_keep_its_memory_from_the_scripts_of_other_nodes()
+    {
+        Form(options => options with { Budget = new BufferBudget(4 << 20) });
+        int own = Enumerable.Range(0, Partitions).First(partition => _cluster.LeaderOf(partition) != _cluster.LeaderOf(0));
+        TestNode runner = _cluster[_cluster.LeaderOf(own)!.Value];
+        LoseRequestsOf(runner);
+        _cluster.Network.Loses = (from, _, frame) =>
+            from == runner && PeerFrame.TryRead(frame, out PeerFrame header, out ReadOnlySpan<byte> _) && header.Kind == FrameKind.Requests;
+        FillWindow(runner.Engine.Open(_sink));
+        for (int i = 0; i < 3; i++)
+        {
+            Assert.True(runner.Engine.Open(_sink).TryRun(++_lastId, new Script(Fakes.Requests.Put(1, $"{Keys[0]}out{i}", Large)), [], 0));
+            _cluster.Steps(300);
+        }
+
+        ulong queued = _lastId;
+        ulong forwarded = Run(Leader, $"!{Keys[own]} +{Keys[own]}");
+        _cluster.Until(() => _sink.Find(forwarded) is not null);
+
+        Assert.True(_sink.Find(forwarded)!.IsDone);
+        Assert.Null(_sink.Find(queued - 2));
     }
 
     [Fact]
