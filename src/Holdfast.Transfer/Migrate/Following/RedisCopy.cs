@@ -38,6 +38,14 @@ internal sealed class RedisCopy(IHoldfastClient client, FollowedCluster cluster,
     public async Task<long> RunAsync(Stream dump, DumpSummary summary, ChangeApplier applier, CancellationToken cancellationToken)
     {
         await applier.ClearAsync(cancellationToken);
+
+        // Before the keys, which may fill the memory. The cluster would then refuse the libraries until some is freed.
+        await LoadAsync([Word("FUNCTION"), Word("FLUSH")], cancellationToken);
+        foreach (byte[] library in summary.Libraries)
+        {
+            await LoadAsync([Word("FUNCTION"), Word("LOAD"), Word("REPLACE"), library], cancellationToken);
+        }
+
         dump.Position = 0;
         var importer = new Importer(client, RetryFor, skipReport, applier.Evictions, clock) { OnKey = applier.Guard.Add };
         var records = new RdbRecordReader(Unknown, skipReport, clock) { Later = new PostponedDeadlines(applier.Record.LaterMs), PassesLibraries = true };
@@ -60,12 +68,6 @@ internal sealed class RedisCopy(IHoldfastClient client, FollowedCluster cluster,
 
         await copying;
         skipReport.Missing.Add(importer.Oversized);
-        await LoadAsync([Word("FUNCTION"), Word("FLUSH")], cancellationToken);
-        foreach (byte[] library in summary.Libraries)
-        {
-            await LoadAsync([Word("FUNCTION"), Word("LOAD"), Word("REPLACE"), library], cancellationToken);
-        }
-
         return importer.Acknowledged;
     }
 
