@@ -21,6 +21,9 @@ public sealed class CallRunner
     /// <summary>The work of the last call or count, mostly bytes read and copied. It limits batches, so replicas agree on it.</summary>
     public long Work => _scope.Frame.Work;
 
+    /// <summary>The work and result bytes after which a read-only batch refuses its remaining calls.</summary>
+    public long ReadBudget => BatchRunner.BudgetAt(_store.MaxWorkBytes, _store.ReadResultLimit);
+
     /// <summary>Runs a query. The result (<see cref="ResultReader"/>) or error text is valid until the next call or change.</summary>
     /// <param name="body">The call.</param>
     /// <param name="slots">The slots of its keys.</param>

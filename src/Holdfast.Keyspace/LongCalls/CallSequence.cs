@@ -15,8 +15,8 @@ internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLi
     // A result holds its own version of the blocks that it has changed. That isn't worth it for less than this fraction of a slice.
     private const int KeptFraction = 64;
 
-    // The edit logs of the results may take the batch's budget of memory, or this much if the budget is smaller.
-    private const long MinLogBytes = 16L * CollectionEdit.MostTold;
+    // So many results are kept whatever their size. More are kept only while all of them take less memory than the longest reply.
+    private const int MinKept = 16;
 
     private readonly Queue<Planned> _planned = new();
     private readonly long _budget = BatchRunner.BudgetAt(scope.Store.MaxWorkBytes, resultLimit);
@@ -25,7 +25,8 @@ internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLi
     private long _steps;
     private long _work;
     private long _resultBytes;
-    private long _logBytes;
+    private long _keptBytes;
+    private int _kept;
 
     public PredictedKeys Keys { get; } = new(scope, actingMs);
 
@@ -45,20 +46,23 @@ internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLi
     /// <summary>Takes the results of an earlier run of the same command. Those that still hold are not computed again.</summary>
     public void TakeOver(CallSequence earlier) => (_earlier, earlier.Finished) = (earlier.Finished, new FinishedCalls());
 
-    /// <summary>Runs a call on the stored keys, for a few steps at most. True if it has succeeded within those; it is then kept.</summary>
+    /// <summary>Runs a call on the stored keys, for a few steps at most. True if it has succeeded within those.</summary>
     public bool TryShort(ReadOnlyMemory<byte> body, ReadOnlySpan<byte> slots, int maxSteps)
     {
         var call = new LongCall(scope, body, slots, actingMs, resultLimit);
         call.TryAtOnce(maxSteps);
         _steps += OperationSteps + call.Frame.Meter.Steps;
-        if (call is { IsDone: true, Status: ApplyStatus.Applied })
+        bool isShort = call is { IsDone: true, Status: ApplyStatus.Applied };
+
+        // A repeated write will find its keys changed, so its result would only hide those that follow it.
+        if (isShort && !Finished.MayHave(body.Span))
         {
             Finished.Add(call);
             return true;
         }
 
         call.Dispose();
-        return false;
+        return isShort;
     }
 
     /// <summary>Runs one slice. The first one starts no coroutine.</summary>
@@ -146,7 +150,8 @@ internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLi
 
         if (isLong && (isLast || call.Frame.Meter.Steps >= scope.Store.Options.SliceSteps / KeptFraction))
         {
-            _logBytes += call.Frame.Edits.Open.Sum(static edit => (long)edit.Log.Length);
+            _kept++;
+            _keptBytes += call.EditBytes;
             Finished.Add(call);
         }
         else
@@ -155,8 +160,8 @@ internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLi
         }
 
         // A batch refuses its remaining calls once it has used up its budget, and fails once its reply is too long.
-        if (_work >= _budget || _resultBytes > (resultLimit == 0 ? scope.Store.MaxReplyBytes : resultLimit)
-            || _logBytes > Math.Max(_budget, MinLogBytes))
+        int maxBytes = resultLimit == 0 ? scope.Store.MaxReplyBytes : resultLimit;
+        if (_work >= _budget || _resultBytes > maxBytes || (_kept >= MinKept && _keptBytes > maxBytes))
         {
             _planned.Clear();
         }

@@ -7,7 +7,10 @@ internal sealed class FinishedCalls : IDisposable
 {
     private const int MaxHashedBytes = 256;
 
-    private readonly Dictionary<int, List<LongCall>> _byBody = [];
+    // Calls are taken in the order in which they ran. Searching further would make a batch of equal calls quadratic.
+    private const int MaxCandidates = 8;
+
+    private readonly Dictionary<int, LinkedList<LongCall>> _byBody = [];
 
     public long ResultBytes => All.Sum(static call => (long)call.Result.Length);
 
@@ -16,27 +19,27 @@ internal sealed class FinishedCalls : IDisposable
     public void Add(LongCall call)
     {
         int hash = HashOf(call.Body.Span);
-        if (!_byBody.TryGetValue(hash, out List<LongCall>? calls))
+        if (!_byBody.TryGetValue(hash, out LinkedList<LongCall>? calls))
         {
             _byBody.Add(hash, calls = []);
         }
 
-        calls.Add(call);
+        calls.AddLast(call);
     }
 
     /// <summary>Whether a call with this body is probably here.</summary>
     public bool MayHave(ReadOnlySpan<byte> body) => _byBody.ContainsKey(HashOf(body));
 
-    /// <summary>Takes a call of which <see cref="LongCall.StandsFor"/> holds; null if there is none.</summary>
+    /// <summary>Takes a call of which <see cref="LongCall.StandsFor"/> holds; null if none of the next few is one.</summary>
     public LongCall? Take(ReadOnlySpan<byte> body, ulong actingMs, int resultLimit, PredictedKeys? keys)
     {
-        List<LongCall>? calls = _byBody.GetValueOrDefault(HashOf(body));
-        for (int i = 0; i < calls?.Count; i++)
+        LinkedListNode<LongCall>? next = _byBody.GetValueOrDefault(HashOf(body))?.First;
+        for (int i = 0; i < MaxCandidates && next is not null; i++, next = next.Next)
         {
-            if (calls[i] is var call && call.StandsFor(body, actingMs, resultLimit, keys))
+            if (next.Value.StandsFor(body, actingMs, resultLimit, keys))
             {
-                calls.RemoveAt(i);
-                return call;
+                next.List!.Remove(next);
+                return next.Value;
             }
         }
 

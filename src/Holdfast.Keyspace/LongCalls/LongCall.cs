@@ -11,12 +11,16 @@ namespace Holdfast.Keyspace;
 /// </summary>
 public sealed class LongCall : IDisposable
 {
+    // About what the objects of a call take: its frame, its edits and its coroutine.
+    private const int OverheadBytes = 4 << 10;
+
     private readonly CallScope _scope;
     private readonly byte[] _slots;
     private readonly Dictionary<byte[], Input> _inputs = new(BytesComparer.Instance);
-    private readonly Coroutine _coroutine;
     private readonly uint _featureLevel;
     private readonly int _maxValueBytes;
+    private Coroutine _coroutine;
+    private long _blockBytes;
     private bool _isAborted;
     private bool _isDisposed;
 
@@ -47,6 +51,12 @@ public sealed class LongCall : IDisposable
     /// <summary>The result, or why there is none.</summary>
     public ReadOnlySpan<byte> Result => Frame.Result.WrittenSpan;
 
+    /// <inheritdoc cref="CallRunner.Work"/>
+    public long Work => Frame.Work;
+
+    /// <summary>About how much memory it holds besides its result, mostly its own versions of the blocks that it has changed.</summary>
+    internal long EditBytes => OverheadBytes + Math.Max(0, _blockBytes) + Frame.Edits.Open.Sum(static edit => (long)edit.Log.Length);
+
     /// <summary>The call. It may be replaced by the same bytes in another place.</summary>
     internal ReadOnlyMemory<byte> Body { get; set; }
 
@@ -73,10 +83,20 @@ public sealed class LongCall : IDisposable
         {
             Frame.Meter.AtLimit ??= Suspend;
             Frame.Meter.Allow(_scope.Store.Options.SliceSteps);
-            _scope.RunIn(this, () => _coroutine.Resume());
+            RunSlice(() => _coroutine.Resume());
         }
 
         return IsDone;
+    }
+
+    /// <summary>Replaces a query that is done by another one with the same keys, which sees them as the first one did.</summary>
+    public void Restart(ReadOnlyMemory<byte> body)
+    {
+        Invariant.Require(IsDone, "a query is done before the next one starts");
+        DiscardEdits();
+        _coroutine.Dispose();
+        _coroutine = new Coroutine(Run);
+        (Body, IsDone, Frame.HasOmittedElement) = (body, false, false);
     }
 
     /// <summary>Hands over the array that holds the result.</summary>
@@ -111,7 +131,7 @@ public sealed class LongCall : IDisposable
     internal void TryAtOnce(int maxSteps)
     {
         Frame.Meter.Allow(maxSteps);
-        _scope.RunIn(this, Run);
+        RunSlice(Run);
     }
 
     /// <summary>What a key held when the call began.</summary>
@@ -138,6 +158,13 @@ public sealed class LongCall : IDisposable
             Record record = FindLive(key, ActingMs, keys);
             _inputs.Add(key.Key.ToArray(), new Input(key.Slot, record.IsNone ? Record.None : Table.Records.Clone(record)));
         }
+    }
+
+    private void RunSlice(Action slice)
+    {
+        long before = Table.Heap.UsedBytes;
+        _scope.RunIn(this, slice);
+        _blockBytes += Table.Heap.UsedBytes - before;
     }
 
     private void Run()

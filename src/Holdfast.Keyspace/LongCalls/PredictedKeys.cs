@@ -8,7 +8,7 @@ namespace Holdfast.Keyspace;
 /// The collections as the earlier operations of a batch will leave them, so that its long calls can run ahead. They share their blocks
 /// with the stored ones. A wrong prediction only costs time, because a call's inputs are compared with the keys before its result is used.
 /// </summary>
-/// <remarks>Strings are not predicted. A key that gets one counts as absent.</remarks>
+/// <remarks>Only the removal of a string is predicted. A key that gets a string instead of a collection counts as absent.</remarks>
 internal sealed class PredictedKeys : IDisposable
 {
     // No stored record has this revision.
@@ -47,21 +47,23 @@ internal sealed class PredictedKeys : IDisposable
     {
         var key = new CallKey(operation.Slot, operation.Key);
         Record record = Find(key);
-        if (!IsCollection(record) || operation.ReturnsOldValue || !Meets(operation))
+        if (record.IsNone || record.IsHidden || (operation.ReturnsOldValue && !IsString(record)) || !Meets(operation))
         {
             return;
         }
 
         switch (operation.Kind)
         {
-            case CommandKind.Put or CommandKind.Delete:
+            case CommandKind.Put when !IsString(record):
+            case CommandKind.Delete:
                 Set(key.Key, Record.None);
                 break;
             case CommandKind.Expire:
                 ulong deadlineMs = operation.Lifetime.DeadlineAt(_actingMs, record.DeadlineMs);
-                if (operation.DeadlineCondition.IsMetBy(record.DeadlineMs, deadlineMs))
+                if (operation.DeadlineCondition.IsMetBy(record.DeadlineMs, deadlineMs)
+                    && (!IsString(record) || operation.Lifetime.IsPast(_actingMs)))
                 {
-                    Set(key, record.Type, record.IsTree, record.Value, deadlineMs);
+                    Set(key, record, deadlineMs);
                 }
 
                 break;
@@ -112,7 +114,7 @@ internal sealed class PredictedKeys : IDisposable
         }
     }
 
-    private static bool IsCollection(Record record) => record is { IsNone: false, IsHidden: false, Type: not KeyType.String };
+    private static bool IsString(Record record) => record.Type == KeyType.String;
 
     private void Copy(Record source, in Command operation)
     {
@@ -123,10 +125,22 @@ internal sealed class PredictedKeys : IDisposable
             return;
         }
 
-        Set(destination, source.Type, source.IsTree, source.Value, source.DeadlineMs);
+        Set(destination, source, source.DeadlineMs);
         if (operation.Kind == CommandKind.Rename)
         {
             Set(operation.Key, Record.None);
+        }
+    }
+
+    private void Set(in CallKey key, Record source, ulong deadlineMs)
+    {
+        if (IsString(source))
+        {
+            Set(key.Key, Record.None);
+        }
+        else
+        {
+            Set(key, source.Type, source.IsTree, source.Value, deadlineMs);
         }
     }
 

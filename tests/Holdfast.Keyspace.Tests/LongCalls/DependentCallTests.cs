@@ -23,6 +23,7 @@ public sealed class DependentCallTests : IDisposable
         Apply(Stored(Call(Function.RPush, 1, ["$l", .. Enumerable.Range(0, Elements).Cast<object>()])));
         Apply(Stored(Call(Function.SAdd, 1, ["$s", .. Enumerable.Range(0, Elements).Cast<object>()])));
         Apply(Stored(Call(Function.ZUnionStore, 2, "$z", "$s")));
+        Apply(Batch("Put $k"));
     }
 
     public static TheoryData<string> LongBatches =>
@@ -33,6 +34,8 @@ public sealed class DependentCallTests : IDisposable
         "Rename $l $t; Sort $t; Delete $t",
         "Copy $s $t; SRem $t 1; ZUnionStore $u $t $z; ZIncrBy $u 5 2; ZRemRangeByRank $u 1 2500; Sort $u",
         "Delete $l; SAdd $l x; ZUnionStore $u $l $s",
+        "Delete $k; CopyNew $l $k; Sort $k",
+        "Rename $k $t; LMove $l $k LEFT LEFT; Sort $l",
         "SUnionStore $t $s $s; Sort $t",
         "Put $o; ZUnionStore $o $s $z; ZRangeStore $p $o 1 -1; Sort $p",
         string.Join("; ", Enumerable.Repeat("Sort $l LIMIT 0 1", 20)),
@@ -138,6 +141,30 @@ public sealed class DependentCallTests : IDisposable
     public void A_short_batch_runs_nothing_ahead(string commands) => Assert.False(_sliced.Lookahead.Plan(Batch(commands)));
 
     [Fact]
+    public void Short_calls_do_not_hide_the_result_of_an_equal_long_one()
+    {
+        const string Insert = "LInsert $l BEFORE 1 7";
+        byte[] batch = Batch(string.Join("; ", [.. Enumerable.Repeat(Insert, 12), "SortStore $l $l DESC", Insert]));
+        Finish(_sliced.Lookahead, _sliced.Lookahead.Begin(batch));
+
+        Assert.True(AdoptsResults(batch));
+        AssertNothingLeaks();
+    }
+
+    [Fact]
+    public void The_results_of_many_long_calls_take_no_more_memory_than_a_reply()
+    {
+        const int ResultLimit = 128 << 10;
+        byte[] batch = Batch(string.Join("; ", Enumerable.Repeat("LInsert $l BEFORE 2000 x", 500)), resultLimit: ResultLimit);
+        long before = _sliced.UsedBytes;
+        Finish(_sliced.Lookahead, _sliced.Lookahead.Begin(batch));
+
+        Assert.InRange(_sliced.UsedBytes - before, 1, ResultLimit);
+        Apply(batch);
+        AssertNothingLeaks();
+    }
+
+    [Fact]
     public void A_batch_whose_check_fails_runs_no_call()
     {
         Assert.False(_sliced.Lookahead.Begin(Batch("Absent $s; RPush $l 1; Sort $l")));
@@ -158,7 +185,7 @@ public sealed class DependentCallTests : IDisposable
     }
 
     // Keys start with a dollar sign.
-    private static byte[] Batch(string commands, ulong stampMs = 0)
+    private static byte[] Batch(string commands, ulong stampMs = 0, int resultLimit = 0)
     {
         var batch = new StoredBatch(BatchMode.Sequential);
         foreach (string[] words in commands.Split("; ").Select(static command => command.Split(' ')))
@@ -170,12 +197,13 @@ public sealed class DependentCallTests : IDisposable
                 "Absent" => Command.Check(default, Text(words[1]), Condition.Absent),
                 "Expire" => Command.Expire(default, Text(words[1]), Lifetime.After(1_000_000)),
                 "Copy" => Command.Copy(default, Text(words[1]), default, Text(words[2])),
+                "CopyNew" => Command.Copy(default, Text(words[1]), default, Text(words[2]), CommandFlags.IfDestinationAbsent),
                 "Rename" => Command.Rename(default, Text(words[1]), default, Text(words[2])),
                 _ => Call(Enum.Parse<Function>(words[0]), words.Count(static word => word[0] == '$'), words[1..]),
             });
         }
 
-        return Stored(batch.ToCommand() with { StampMs = stampMs });
+        return Stored(batch.ToCommand() with { StampMs = stampMs, ResultLimit = resultLimit });
     }
 
     private static void Finish(CommandLookahead lookahead, bool isRunning)

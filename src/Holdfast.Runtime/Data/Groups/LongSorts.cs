@@ -15,14 +15,17 @@ internal sealed class LongSorts : IDisposable
     // The steps of EngineOptions.SliceSteps that sorting takes for one element, at least.
     private const int ElementSteps = 16;
 
-    private readonly List<(int Index, LongCall Query)> _sorts = [];
+    // The sorts of one key take turns in one query, which holds the key as it was.
+    private readonly Dictionary<byte[], LongCall> _queries = new(BytesComparer.Instance);
+    private readonly List<(int Index, LongCall Query, byte[] Body)> _sorts = [];
+    private readonly List<(ApplyStatus Status, ArraySegment<byte> Bytes)> _results = [];
     private readonly ArrayBufferWriter<byte> _operations = new();
     private readonly int _maxResultBytes;
     private long _resultBytes;
-    private int _done;
+    private long _budget;
 
-    private LongSorts(int resultLimit) =>
-        _maxResultBytes = resultLimit is > 0 and < Limits.MaxReplyBytes ? resultLimit : Limits.MaxReplyBytes;
+    private LongSorts(int resultLimit, long budget) =>
+        (_maxResultBytes, _budget) = (resultLimit is > 0 and < Limits.MaxReplyBytes ? resultLimit : Limits.MaxReplyBytes, budget);
 
     /// <summary>The operations of the batch, in which each long SORT only measures its key.</summary>
     public ReadOnlySpan<byte> Operations => _operations.WrittenSpan;
@@ -56,8 +59,8 @@ internal sealed class LongSorts : IDisposable
                 && value.Type is KeyType.List or KeyType.Set or KeyType.SortedSet
                 && IsLong(operation, value.Elements, value.Type == KeyType.Set, sliceSteps))
             {
-                sorts ??= new LongSorts(state.WriteResultLimit);
-                sorts._sorts.Add((i, machine.BeginLongQuery(operation)));
+                sorts ??= new LongSorts(state.WriteResultLimit, state.Calls.ReadBudget);
+                sorts.Add(machine, i, operation);
                 sorts._operations.Write(operations[copied..at]);
                 new Request { Operation = Operation.Measure, Key = operation.Key, Argument = (long)UseMeasure.Touch }
                     .Write(sorts._operations);
@@ -79,22 +82,36 @@ internal sealed class LongSorts : IDisposable
             return true;
         }
 
-        (int index, LongCall query) = _sorts[_done];
+        (int index, LongCall query, byte[] body) = _sorts[_results.Count];
+        if (_budget <= 0)
+        {
+            Fail(StoredErrors.Explain(StoredErrors.BudgetUsed).ToArray(), index, ref reply);
+            return true;
+        }
+
+        if (query.IsDone)
+        {
+            query.Restart(body);
+        }
+
         if (!query.Step())
         {
             return false;
         }
 
-        _resultBytes += query.Result.Length;
-        if (query.Status == ApplyStatus.InvalidArgument && StoredErrors.IsLimit(query.Result))
+        ArraySegment<byte> result = query.TakeResult();
+        _results.Add((query.Status, result));
+        _resultBytes += result.Count;
+        _budget -= query.Work + result.Count;
+        if (query.Status == ApplyStatus.InvalidArgument && StoredErrors.IsLimit(result))
         {
-            Fail(StoredErrors.Explain(query.Result).ToArray(), index, ref reply);
+            Fail(StoredErrors.Explain(result).ToArray(), index, ref reply);
         }
         else if (_resultBytes + reply.Payload.Length > _maxResultBytes)
         {
             Fail(StoredErrors.ResultOverBudget(_maxResultBytes), index, ref reply);
         }
-        else if (++_done < _sorts.Count)
+        else if (_results.Count < _sorts.Count)
         {
             return false;
         }
@@ -107,7 +124,13 @@ internal sealed class LongSorts : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _sorts.ForEach(static sort => sort.Query.Dispose());
+    public void Dispose()
+    {
+        foreach (LongCall query in _queries.Values)
+        {
+            query.Dispose();
+        }
+    }
 
     private static void Fail(byte[] detail, int index, ref Reply reply)
     {
@@ -115,15 +138,26 @@ internal sealed class LongSorts : IDisposable
         reply.Payload = detail;
     }
 
+    private void Add(PartitionMachine machine, int index, in Request sort)
+    {
+        var byKey = _queries.GetAlternateLookup<ReadOnlySpan<byte>>();
+        if (!byKey.TryGetValue(sort.Key, out LongCall? query))
+        {
+            byKey[sort.Key] = query = machine.BeginLongQuery(sort);
+        }
+
+        _sorts.Add((index, query, sort.Value.ToArray()));
+    }
+
     private ReadOnlySpan<byte> WithResults(scoped ReadOnlySpan<byte> items)
     {
         var all = new ArrayBufferWriter<byte>(items.Length + (int)_resultBytes);
         for (int i = 0, next = 0; BatchItem.TryRead(ref items, out BatchItem item); i++)
         {
-            if (next < _sorts.Count && _sorts[next] is var (index, query) && index == i)
+            if (next < _sorts.Count && _sorts[next].Index == i)
             {
                 Reply sorted = default;
-                PartitionMachine.SetResult(query.Status, query.Result, ref sorted);
+                PartitionMachine.SetResult(_results[next].Status, _results[next].Bytes, ref sorted);
                 (item.Fault, item.Flags, item.Length) = (sorted.Fault, item.Flags | BatchItemFlags.HasPayload, 0);
                 item.Payload = sorted.Payload;
                 next++;

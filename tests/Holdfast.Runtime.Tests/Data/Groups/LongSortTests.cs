@@ -90,6 +90,17 @@ public sealed class LongSortTests : IDisposable
     }
 
     [Fact]
+    public void Sorts_that_read_too_much_together_fail_the_transaction()
+    {
+        _client.Run($"RPush {{a}}wide {string.Join(' ', Enumerable.Range(0, 64).Select(static i => $"{i}".PadRight(4000, 'x')))}");
+
+        BatchSink read = _client.Wait(_client.Begin(node: 0, token: "", [.. Enumerable.Repeat("Sort {a}wide ALPHA LIMIT 99 1", 300)]));
+
+        Assert.Equal(FaultCode.ValueTooLarge, read.Reply!.Fault);
+        Assert.Contains("limit for values read and copied", read.Reply.Payload, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_script_that_stores_the_result_sorts_only_in_slices()
     {
         var script = new SortingScript();
