@@ -203,6 +203,9 @@ internal sealed partial class Forwarder
         }
 
         forwarded.MayBeApplied |= forwarded.Kind == ForwardKind.InSession;
+
+        // If this attempt has applied the write out of order, the stored result won't show that.
+        forwarded.IsOvertaken |= forwarded.Retry > forwarded.LastRetryInOrder;
         Return(forwarded, atOnce: false);
     }
 

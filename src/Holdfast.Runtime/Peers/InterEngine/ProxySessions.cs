@@ -13,6 +13,7 @@ internal enum SessionTraits : byte
     IsCounted = 2,
     IsOfTransactions = 4,
     IsOrdered = 8,
+    PublishesCommits = 16,
 }
 
 /// <summary>
@@ -137,7 +138,8 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
         public SessionTraits Traits { get; } = (session.IsForwarder ? SessionTraits.IsForwarder : SessionTraits.None)
             | (session.IsCounted ? SessionTraits.IsCounted : SessionTraits.None)
             | (session.IsOfTransactions ? SessionTraits.IsOfTransactions : SessionTraits.None)
-            | (session.IsOrdered ? SessionTraits.IsOrdered : SessionTraits.None);
+            | (session.IsOrdered ? SessionTraits.IsOrdered : SessionTraits.None)
+            | (session.PublishesCommits ? SessionTraits.PublishesCommits : SessionTraits.None);
 
         /// <summary>One bit for each engine that has a proxy session.</summary>
         public int Engines { get; set; }
@@ -172,6 +174,7 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
                 IsCounted = first.Traits.HasFlag(SessionTraits.IsCounted),
                 IsOfTransactions = first.Traits.HasFlag(SessionTraits.IsOfTransactions),
                 IsOrdered = first.Traits.HasFlag(SessionTraits.IsOrdered),
+                PublishesCommits = first.Traits.HasFlag(SessionTraits.PublishesCommits),
                 QueuedBytes = () => outbox.UnreadBy(engine),
             };
         }
