@@ -28,6 +28,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
     private Term _term;
     private uint _lastNumber;
     private bool _isRefused;
+    private bool _isTurnOfShortest;
 
     /// <summary>Whether <see cref="RunSlice"/> has something to do.</summary>
     public bool NeedsSlices => _writes.Count > 0 && !_isRefused && !replica.Pace.StopsWrites && IsLeading && Next is not null
@@ -36,7 +37,10 @@ internal sealed class LargeWrites(PartitionReplica replica)
     /// <summary>The size of the commands that it holds for the sessions of other nodes.</summary>
     public long ForwardedBytes => _writes.Sum(static write => write.IsInOrder ? write.ExpectedBytes : 0L);
 
-    private Write? Next => _writes.Find(static write => write.IsAbandoned || write.NeedsSlices);
+    // Every second piece is for the write that has the least left. A step may hold locks elsewhere, and must not wait for a huge write.
+    private Write? Next => _isTurnOfShortest
+        ? _writes.Where(static write => write.HasWork).MinBy(static write => write.ExpectedBytes - write.SentBytes)
+        : _writes.Find(static write => write.HasWork);
 
     private bool IsLeading => replica.Serves && replica.Raft.Term == _term;
 
@@ -114,6 +118,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
         }
 
         groups.MarkDirty(replica);
+        _isTurnOfShortest = !_isTurnOfShortest;
         _recentPieces.Enqueue(entry.Index);
         if (_recentPieces.Count > MaxUncommittedPieces)
         {
@@ -232,6 +237,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
         public bool IsSent => IsEncoded && SentBytes == Command.Length;
 
         public bool NeedsSlices => IsEncoded ? !IsSent : _prefaultedBytes < expectedBytes;
+
+        public bool HasWork => IsAbandoned || NeedsSlices;
 
         /// <summary>Whether it only waits for the entry that removes its pieces.</summary>
         public bool IsAbandoned { get; set; }

@@ -240,6 +240,19 @@ public sealed class LargeWriteTests : IDisposable
     }
 
     [Fact]
+    public void A_write_in_pieces_does_not_wait_for_a_much_larger_one()
+    {
+        Form();
+        BatchSink huge = _client.Begin(Leader, Fakes.Requests.Put(1, Neighbor, new string('v', 20 * Large.Length)));
+        _cluster.Steps(100);
+
+        Assert.Equal(FaultCode.None, _client.Wait(_client.Begin(Leader, Fakes.Requests.Put(1, Key, Large))).Fault);
+
+        Assert.Null(huge.Reply);
+        Assert.Equal(FaultCode.None, _client.Wait(huge).Fault);
+    }
+
+    [Fact]
     public void Later_requests_of_the_same_connection_keep_their_order()
     {
         Form();
