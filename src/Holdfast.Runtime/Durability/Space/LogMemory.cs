@@ -7,7 +7,7 @@ using Holdfast.Runtime.Durability.Wal;
 namespace Holdfast.Runtime.Durability.Space;
 
 /// <summary>
-/// Keeps the log entries of an engine's partitions within the node's budget (docs/adr/0072). It first drops entries that no replica needs
+/// Keeps the log entries of an engine's groups within the node's budget (docs/adr/0072). It first drops entries that no replica needs
 /// soon, and then delays new writes. It never affects an entry that is committed.
 /// </summary>
 internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlockPool blocks, LogPipeline log, RaftClock clock)
@@ -111,7 +111,7 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
     public void Dispose() => _reported.Dispose();
 
     /// <summary>The last entry that none of the leader's followers needs, of those that <paramref name="counts"/> selects.</summary>
-    private static LogIndex UnneededBy(PartitionReplica replica, Func<ReplicaProgress, bool> counts) => replica.Raft.Progress
+    private static LogIndex UnneededBy(Replica replica, Func<ReplicaProgress, bool> counts) => replica.Raft.Progress
         .Where(follower => follower.Replica != replica.Raft.Id && counts(follower))
         .Aggregate(replica.Raft.UnneededByCopies, static (index, follower) => LogIndex.Min(index, follower.Match));
 
@@ -120,7 +120,7 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
 
     private void DropEntries(long limit)
     {
-        foreach (PartitionReplica replica in groups.Partitions)
+        foreach (Replica replica in groups.All)
         {
             replica.Raft.Compact(replica.Raft.HeldByAll);
             _leaderlessBytes += replica.Raft.Leader is null ? replica.Raft.UncommittedBytes : 0;
@@ -133,21 +133,21 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
         _fullSinceMicros = UsedBytes >= limit ? _fullSinceMicros ?? clock.Micros : null;
         if (clock.Micros - _fullSinceMicros >= FollowerTimeoutMicros)
         {
-            DropLargest(limit / 2, static replica => replica.Pace.HasAdvancingCopy ? replica.Raft.UnneededByCopies : replica.Raft.Applied);
+            DropLargest(limit / 2, static replica =>
+                replica is PartitionReplica { Pace.HasAdvancingCopy: true } ? replica.Raft.UnneededByCopies : replica.Raft.Applied);
             _fullSinceMicros = null;
         }
     }
 
-    private void DropLargest(long targetBytes, Func<PartitionReplica, LogIndex> upTo)
+    private void DropLargest(long targetBytes, Func<Replica, LogIndex> upTo)
     {
         if (UsedBytes <= targetBytes)
         {
             return;
         }
 
-        IEnumerable<PartitionReplica> retaining =
-            groups.Partitions.Where(static replica => replica.Raft.FirstIndex <= replica.Raft.Applied);
-        foreach (PartitionReplica replica in retaining.OrderBy(static replica => (replica.IsLeader, -replica.Raft.LogBytes)))
+        IEnumerable<Replica> retaining = groups.All.Where(static replica => replica.Raft.FirstIndex <= replica.Raft.Applied);
+        foreach (Replica replica in retaining.OrderBy(static replica => (replica.IsLeader, -replica.Raft.LogBytes)))
         {
             replica.Raft.Compact(upTo(replica));
             if (UsedBytes <= targetBytes)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Tests.Fakes;
 
@@ -30,6 +31,34 @@ public sealed class LibraryRequestsTests : IDisposable
         Assert.All(_cluster.Nodes, node => Assert.Equal([("b", "three")], TextsOf(node.Engine)));
         Assert.Equal(FaultCode.None, Answer(asked, new LibraryChange(4) { RemovesAll = true, Put = [new FunctionLibrary("c", "four"u8.ToArray())] }).Fault);
         Assert.All(_cluster.Nodes, node => Assert.Equal([("c", "four")], TextsOf(node.Engine)));
+    }
+
+    [Fact]
+    public void Libraries_that_are_logged_for_a_missing_node_do_not_keep_writes_from_a_small_log()
+    {
+        using var small = TestCluster.Formed(
+            nodes: 3, partitions: 4, static options => options with { Budget = new BufferBudget(2 << 20) }, segmentBytes: 16 << 20);
+        uint leader = small.LeaderOf(0)!.Value;
+        uint missing = (leader + 1) % 3;
+        small.Crash(missing);
+        small.Steps(3_000);
+        IRequestSession session = small[leader].Engine.Open(_sink);
+        for (ulong version = 0; version < 15; version++)
+        {
+            Submit(session, Put(version, "library", new string('t', 100_000)));
+            small.Until(() => _sink.Find(_id) is not null);
+        }
+
+        for (int i = 0; i < 3; i++)
+        {
+            session.Submit(Fakes.Requests.Put(++_id, "key", new string('v', 200_000)));
+            small.Until(() => _sink.Find(_id) is not null);
+        }
+
+        Assert.All(_sink.Replies, static reply => Assert.Equal(FaultCode.None, reply.Fault));
+        Assert.InRange(small[leader].Engine.Replicas.Sum(static replica => replica.Raft.LogBytes), 0, 768 << 10);
+        small.Restart(missing);
+        small.Until(() => small[missing].Engine.Libraries.Version == 15);
     }
 
     [Fact]
