@@ -53,7 +53,7 @@ internal static class StreamCommands
         for (int at = 1; error is null && query.Keys.Length == 0; at++)
         {
             error = at == command.Count ? Syntax
-                : IsOption(command, at, "block"u8, arguments: 1) ? ReadTimeout(command, ++at, out milliseconds)
+                : IsOption(command, at, "block"u8, arguments: 1) ? ReadTimeout(session, command[++at], out milliseconds)
                 : ReadOption(command, ref at, hasGroup, ref query);
         }
 
@@ -146,12 +146,13 @@ internal static class StreamCommands
             : "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.";
     }
 
-    private static string? ReadTimeout(in RespCommand command, int at, out long? milliseconds)
+    private static string? ReadTimeout(RespSession session, ReadOnlySpan<byte> text, out long? milliseconds)
     {
-        bool isNumber = IntegerText.TryParse(command[at], out long given);
+        bool isNumber = IntegerText.TryParse(text, out long given);
         milliseconds = given;
         return !isNumber ? "ERR timeout is not an integer or out of range"
             : given < 0 ? "ERR timeout is negative"
+            : given > long.MaxValue - (session.Server.Clock.UnixTimeMicroseconds / 1_000) ? "ERR timeout is out of range"
             : null;
     }
 

@@ -103,6 +103,10 @@ public sealed class NumberTextTests
     public void A_timeout_is_read_as_a_long_double(string timeout, string reply) =>
         Assert.Equal(reply, LastLine(FeatureLevels.Newest, $"RPUSH a x;BLPOP a {timeout}"));
 
+    [Fact]
+    public void A_stream_read_refuses_a_timeout_that_overflows() =>
+        Assert.Equal("-ERR timeout is out of range", LastLine(FeatureLevels.Newest, $"XREAD BLOCK {long.MaxValue} STREAMS s $"));
+
     [Theory]
     [InlineData("0x1.00000000000008001", "1.0000000000000002")]
     [InlineData("0x1p99999999999", "inf")]
