@@ -21,6 +21,9 @@ public sealed class CallRunner
     /// <summary>The work of the last call or count, mostly bytes read and copied. It limits batches, so replicas agree on it.</summary>
     public long Work => _scope.Frame.Work;
 
+    /// <summary>The steps of the applied calls, each about 20 ns. The owner may reset it.</summary>
+    public long AppliedSteps { get; set; }
+
     /// <summary>The work and result bytes after which a read-only batch refuses its remaining calls.</summary>
     public long ReadBudget => BatchRunner.BudgetAt(_store.MaxWorkBytes, _store.ReadResultLimit);
 
@@ -148,7 +151,9 @@ public sealed class CallRunner
     /// <summary>Applies a call of a command or a batch.</summary>
     internal ApplyStatus Apply(in Command command, ref ApplyResult result)
     {
+        long steps = _scope.Meter.Steps;
         ApplyStatus status = Run(command);
+        AppliedSteps += _scope.Meter.Steps - steps;
         result.Payload = _scope.Frame.Result.WrittenSpan;
         return status;
     }

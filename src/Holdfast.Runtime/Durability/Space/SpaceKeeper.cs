@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Consensus;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Data.Groups;
@@ -85,9 +86,13 @@ internal sealed class SpaceKeeper(
             long memoryBytes = replica.MemoryBytes;
             replica.PeakMemoryBytes = Math.Max(replica.PeakMemoryBytes, memoryBytes);
             bool hasShrunk = replica.PeakMemoryBytes - memoryBytes > Math.Max(MinShrinkBytes, memoryBytes);
-            if (hasShrunk || replica.LoggedBytes > Math.Max(snapshotLogBytes, replica.SnapshotBytes))
+
+            // Short entries such as SORT can take long to replay. A step takes about as long as a byte of ordinary entries.
+            CallRunner? calls = (replica as PartitionReplica)?.Machine.State.Calls;
+            if (hasShrunk || Math.Max(replica.LoggedBytes, calls?.AppliedSteps ?? 0) > Math.Max(snapshotLogBytes, replica.SnapshotBytes))
             {
                 snapshots.Want(replica);
+                calls?.AppliedSteps = 0;
             }
         }
 

@@ -39,6 +39,24 @@ public sealed class LongSortTests : IDisposable
         Assert.Equal([$"*1 {Elements - 1}", "0", "*1 10", $"{Elements}"], CommandClient.Results(_client.Wait(read)));
     }
 
+    [Fact]
+    public void A_short_log_of_long_sorts_is_replaced_by_a_snapshot()
+    {
+        using var cluster = TestCluster.Formed(nodes: 1, partitions: 1, static options => options with { SnapshotLogBytes = 1 << 20 });
+        var client = new CommandClient(cluster);
+        client.Run($"RPush {{a}}list {string.Join(' ', Enumerable.Range(0, Elements))}");
+        cluster.Steps(2_000);
+        Assert.Equal(default, cluster[0].Engine.Replicas.Single(static replica => !replica.Group.IsSystem).SnapshotIndex);
+
+        for (int i = 0; i < 10; i++)
+        {
+            client.Run("SortStore {a}list {a}sorted DESC");
+        }
+
+        cluster.Steps(2_000);
+        Assert.NotEqual(default, cluster[0].Engine.Replicas.Single(static replica => !replica.Group.IsSystem).SnapshotIndex);
+    }
+
     [Theory]
     [InlineData("RPush {a}list 99999", "{a}list", "99999")]
     [InlineData("Rename {a}list {a}new", "{a}new", "19999")]
