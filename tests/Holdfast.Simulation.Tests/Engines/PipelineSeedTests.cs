@@ -12,6 +12,17 @@ public class PipelineSeedTests(ITestOutputHelper output)
     private static readonly SimulationOptions Options = new SimulationOptions().Pipelining();
 
     [Fact]
+    public void A_native_pipeline_that_waits_while_its_node_joins_the_cluster_keeps_its_order()
+    {
+        using var report = new StringWriter();
+
+        int status = SimulationCommand.Run(
+            ["--seed", "1800205", "--limits", "small", "--pipelines", "yes", "--loading", "yes"], new EngineFactory(), report);
+
+        Assert.True(status == 0, report.ToString());
+    }
+
+    [Fact]
     public void Each_connection_keeps_its_order_at_nodes_with_several_engines_and_at_proxies()
     {
         SimulationOptions options = Options with { World = Options.World with { Proxies = 1, MostEngines = 3 } };

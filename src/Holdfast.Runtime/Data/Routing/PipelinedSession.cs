@@ -107,7 +107,7 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
             return new Footprint(0, null, Reach.Message);
         }
 
-        if (row.IsAdmin || row.IsOfChannels || !ClientKey.IsOrdered(request) || _table.Ranges is not { } ranges)
+        if (row.IsAdmin || row.IsOfChannels || !ClientKey.IsOrdered(request))
         {
             return null;
         }
@@ -115,6 +115,12 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
         if (row.HasKey && request.Operation is not (Operation.Batch or Operation.Call or Operation.Query))
         {
             return new Footprint(Crc32C.Compute(request.Key), null, Reach.Keys);
+        }
+
+        // The request may wait for room for its reply, and the node may have joined its cluster by then.
+        if (_table.Ranges is not { } ranges)
+        {
+            return new Footprint(0, null, Reach.AllKeys) { IsSpread = true };
         }
 
         if (RequestCheck.Refuse(request, ranges, _table.PartitionBy, _table.MaxValueBytes, out bool isSpread) is not null)
