@@ -150,10 +150,11 @@ internal static class HyperLogLogFunctions
     {
         value = call.Get(key, out bool found);
         call.CountWork(HyperLogLogFormat.Registers);
-        call.Meter.Add(value.Length / 4);
+        bool merges = HyperLogLogFormat.IsOne(value) && (!onlySparse || HyperLogLogFormat.IsSparse(value));
+        call.Meter.Add(merges ? value.Length / 4 : WorkMeter.KeySteps);
         status = !found ? ApplyStatus.Applied
             : !HyperLogLogFormat.IsOne(value) ? call.Refuse("WRONGTYPE Key is not a valid HyperLogLog string value."u8)
-            : !(onlySparse && !HyperLogLogFormat.IsSparse(value)) && !HyperLogLogFormat.TryMerge(value, registers) ? call.Refuse("INVALIDOBJ Corrupted HLL object detected"u8)
+            : merges && !HyperLogLogFormat.TryMerge(value, registers) ? call.Refuse("INVALIDOBJ Corrupted HLL object detected"u8)
             : ApplyStatus.Applied;
         return status == ApplyStatus.Applied;
     }

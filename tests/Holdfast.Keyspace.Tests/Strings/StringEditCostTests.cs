@@ -63,6 +63,16 @@ public sealed class StringEditCostTests : IDisposable
     }
 
     [Fact]
+    public void Adding_to_a_dense_HyperLogLog_counts_as_little_work_toward_the_next_snapshot()
+    {
+        _keyspace.Put(StringCalls.Slot, Key, [.. "HYLL"u8, .. new byte[12 + (12 << 10)]]);
+
+        Assert.Equal(ApplyStatus.Applied, _keyspace.Apply(Call(Function.PfAdd, Key, 1)));
+
+        Assert.InRange(_keyspace.Calls.AppliedSteps, 1, 200);
+    }
+
+    [Fact]
     public void A_string_that_grows_step_by_step_is_copied_a_few_times_in_all()
     {
         const int Step = 200;
