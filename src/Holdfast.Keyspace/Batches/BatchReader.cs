@@ -11,8 +11,13 @@ public static class BatchReader
     private const int MaxScannedBytes = 256 << 10;
 
     /// <summary>Runs a batch without writes on the current state. It gives what applying the batch would give.</summary>
-    public static ApplyResult Read(KeyspaceState keyspace, scoped Command batch, ulong nowMs, IBufferWriter<byte> output) =>
-        keyspace.Batches.Read(batch, nowMs, output);
+    /// <remarks>
+    /// If there is a list for <paramref name="longQueries"/>, queries that take long are aborted. The list gets their indexes, and their
+    /// items have no result.
+    /// </remarks>
+    public static ApplyResult Read(
+        KeyspaceState keyspace, scoped Command batch, ulong nowMs, IBufferWriter<byte> output, List<int>? longQueries = null) =>
+        keyspace.Batches.Read(batch, nowMs, output, longQueries);
 
     /// <summary>
     /// Whether a key of a batch may have changed after a revision. A key that was created and deleted again has changed, and so has one

@@ -14,6 +14,13 @@ internal sealed class BatchRunner(
     /// </summary>
     private const long MaxRoundBytes = 8 << 20;
 
+    // After its first two slices, a read-only batch aborts each query that takes more than this fraction of a slice. Running a query
+    // in slices costs about as much.
+    private const int ShortQueryFraction = 64;
+
+    private List<int>? _longQueries;
+    private long _lastReadStep;
+    private int _index;
     private long _budget;
     private long _replyRoom;
     private bool _abortsOnLimits;
@@ -82,10 +89,11 @@ internal sealed class BatchRunner(
     }
 
     /// <inheritdoc cref="BatchReader.Read"/>
-    public ApplyResult Read(scoped Command batch, ulong nowMs, IBufferWriter<byte> output)
+    public ApplyResult Read(scoped Command batch, ulong nowMs, IBufferWriter<byte> output, List<int>? longQueries)
     {
         scoped ApplyResult result = default;
         Revision before = store.Clock.Revision;
+        (_longQueries, _lastReadStep) = (longQueries, scope.Meter.Steps + (2L * store.Options.SliceSteps));
         scope.BeginQuery(nowMs);
         try
         {
@@ -97,6 +105,7 @@ internal sealed class BatchRunner(
         finally
         {
             // The node survives an exception in a read, so the next write must see nothing of it.
+            _longQueries = null;
             Results.Reset();
             scope.EndQuery();
         }
@@ -117,6 +126,7 @@ internal sealed class BatchRunner(
         listings.Begin(scope.MaxReplyBytes);
         for (int i = 0; i < batch.Limit; i++)
         {
+            _index = i;
             operations.Read(out Command operation);
             if (operation.Kind == CommandKind.Listing)
             {
@@ -338,6 +348,10 @@ internal sealed class BatchRunner(
         {
             item.Status = effects.Apply(operation.Value, _skipsChecks);
         }
+        else if (isCall && _longQueries is not null && !IsCheck(operation) && CallRunner.GainsFromSlices(operation.Value))
+        {
+            RunIfShort(operation, ref item, _longQueries);
+        }
         else
         {
             runner.Apply(operation, ref item);
@@ -346,5 +360,28 @@ internal sealed class BatchRunner(
         // Events without a change take a revision of the partition, but not of the key.
         item.Changed = (operation.Kind == CommandKind.Effects ? store.Clock.Revision : item.Revision) > before;
         _budget = Math.Max(0, _budget - (isCall ? scope.Frame.Work + item.Payload.Length : cost));
+    }
+
+    private void RunIfShort(in Command query, ref ApplyResult item, List<int> longQueries)
+    {
+        try
+        {
+            scope.Meter.Allow(Math.Max(_lastReadStep - scope.Meter.Steps, store.Options.SliceSteps / ShortQueryFraction));
+            runner.Apply(query, ref item);
+        }
+        catch (CallAbortedException)
+        {
+            scope.EndEdits(ApplyStatus.InvalidArgument);
+            longQueries.Add(_index);
+
+            // The query will need at least what it has used, and copies of its strings. Counting that bounds the aborted attempts.
+            _ = CallBody.TryRead(query.Value, out CallBody body);
+            scope.Frame.Work = Math.Max(scope.Frame.Work, store.ValueBytesOf(body, query.Slots));
+            _replyRoom -= scope.Frame.Result.WrittenCount;
+        }
+        finally
+        {
+            scope.Meter.RemoveLimit();
+        }
     }
 }

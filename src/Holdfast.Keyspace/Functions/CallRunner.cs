@@ -27,6 +27,9 @@ public sealed class CallRunner
     /// <summary>The work and result bytes after which a read-only batch refuses its remaining calls.</summary>
     public long ReadBudget => BatchRunner.BudgetAt(_store.MaxWorkBytes, _store.ReadResultLimit);
 
+    /// <summary>Whether a query can gain from slices. For MGET or EXISTS, copying the keys would cost more than the query.</summary>
+    public static bool GainsFromSlices(ReadOnlySpan<byte> body) => !BulkFunctions.Has(CallBody.FunctionOf(body));
+
     /// <summary>Runs a query. The result (<see cref="ResultReader"/>) or error text is valid until the next call or change.</summary>
     /// <param name="body">The call.</param>
     /// <param name="slots">The slots of its keys.</param>

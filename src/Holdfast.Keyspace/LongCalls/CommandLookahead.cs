@@ -96,6 +96,11 @@ public sealed class CommandLookahead
         _store.Table.LogicalBytes >= LargeKeyBytes && ShowsElements(body)
         && _store.TryGet(slot, key, out ValueView value) && value.Type != KeyType.String && value.Bytes >= LargeKeyBytes;
 
+    /// <summary>Whether a call is a query such as SUNION, which takes much longer for an element than one that only shows it.</summary>
+    public bool MayCombineCollections(ReadOnlySpan<byte> body) => CallBody.KeyCountOf(body) > 1 && _store.Table.Collections > 0
+        && CallBody.FunctionOf(body) is var function && FunctionBodies.Find(function) is { IsOfCollection: true }
+        && !function.Row().IsWrite;
+
     /// <summary>Whether a key holds a collection on which a call may take long.</summary>
     public bool IsLarge(Slot slot, ReadOnlySpan<byte> key) => _store.Table.Collections > 0 && _store.TryGet(slot, key, out ValueView value)
         && value.Type != KeyType.String && (value.Elements > ManyElements || value.Bytes >= LargeKeyBytes);
@@ -395,18 +400,25 @@ public sealed class CommandLookahead
     private WriteEffort.Estimate? EstimateOf(in Command call) =>
         WriteEffort.Of(CallBody.FunctionOf(call.Value), call.Value.Length, _store.Options.SliceSteps);
 
-    private bool MayTakeLong(in Command call) => EstimateOf(call) is { } estimate ? MayTakeLong(call, estimate) : MayShowMuch(call);
+    private bool MayTakeLong(in Command call) => EstimateOf(call) is { } estimate ? MayTakeLong(call, estimate) : MayReadMuch(call);
 
-    private bool MayShowMuch(in Command query)
+    private bool MayReadMuch(in Command query)
     {
-        if (_store.Table.LogicalBytes < LargeKeyBytes || !CallBody.TryRead(query.Value, out CallBody body)
+        bool combinesKeys = MayCombineCollections(query.Value);
+        if ((!combinesKeys && _store.Table.LogicalBytes < LargeKeyBytes) || !CallBody.TryRead(query.Value, out CallBody body)
             || body is not { HasRequiredArguments: true, KeyCount: > 0 })
         {
             return false;
         }
 
-        CallKey key = new CallContext(_scope, body, query.Slots, _scope.Frame.Result).NextKey();
-        return MayShowMuch(query.Value, key.Slot, key.Key);
+        var call = new CallContext(_scope, body, query.Slots, _scope.Frame.Result);
+        CallKey key = call.NextKey();
+        while (combinesKeys && call.KeysLeft > 0 && !IsLarge(key.Slot, key.Key))
+        {
+            key = call.NextKey();
+        }
+
+        return combinesKeys ? IsLarge(key.Slot, key.Key) : MayShowMuch(query.Value, key.Slot, key.Key);
     }
 
     // Whether a write is valid and, by its estimate, may take more than a slice.

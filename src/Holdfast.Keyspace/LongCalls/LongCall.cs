@@ -102,6 +102,9 @@ public sealed class LongCall : IDisposable
     /// <summary>Hands over the array that holds the result.</summary>
     public ArraySegment<byte> TakeResult() => Frame.Result.Take();
 
+    /// <summary>Appends the result to a buffer, which may take over its array.</summary>
+    public void MoveResultTo(ResultBuffer output) => Frame.Result.MoveTo(output);
+
     /// <summary>Aborts the call if it is not done, and frees what it holds.</summary>
     public void Dispose()
     {

@@ -75,7 +75,7 @@ internal static class MultiKeyCommands
         bool isBatch = batch.Count > 1 || session.HasKeysOverPartitions;
         if (!isBatch)
         {
-            // A call by itself is cheaper, and can run in slices.
+            // A call by itself is cheaper.
             _ = Request.TryRead(request.Value, out request, out _);
         }
 

@@ -197,7 +197,8 @@ internal sealed class EarlyRuns(PartitionReplica replica)
     // A later call may use the destination of a copy, which is not large yet.
     private static bool UsesLargeKey(in Request operation, PartitionReplica replica) => operation.Operation switch
     {
-        Operation.Query => replica.Machine.State.Lookahead.MayShowMuch(operation.Value, replica.SlotOf(operation), operation.Key),
+        Operation.Query => replica.Machine.State.Lookahead.MayCombineCollections(operation.Value)
+            || replica.Machine.State.Lookahead.MayShowMuch(operation.Value, replica.SlotOf(operation), operation.Key),
         Operation.Copy or Operation.Rename => replica.Machine.State.Lookahead.IsLarge(replica.SlotOf(operation), operation.Key),
         _ => false,
     };

@@ -1,6 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Buffers;
-using Holdfast.Keyspace;
 using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Groups;
@@ -11,13 +9,18 @@ namespace Holdfast.Runtime.Data.Groups;
 /// </summary>
 internal static class GuardedRead
 {
-    /// <summary>Answers a read. A long query continues as <paramref name="rest"/>, and its reply has no result yet.</summary>
-    public static Reply Run(PartitionMachine machine, in Request request, Slot slot, Incidents incidents, out LongCall? rest)
+    /// <summary>Answers a read. A long one continues as <paramref name="rest"/>, which completes the reply.</summary>
+    public static Reply Run(PartitionMachine machine, in Request request, Slot slot, Incidents incidents, out ISlicedRead? rest)
     {
         rest = null;
         try
         {
-            return request.Operation == Operation.Query ? machine.BeginQuery(request, slot, out rest) : machine.Read(request, slot);
+            return request.Operation switch
+            {
+                Operation.Query => machine.BeginQuery(request, slot, out rest),
+                Operation.ReadBatch => machine.BeginBatch(request, out rest),
+                _ => machine.Read(request, slot),
+            };
         }
         catch (Exception failure) when (CanContain(failure, incidents))
         {
@@ -27,33 +30,12 @@ internal static class GuardedRead
         }
     }
 
-    /// <summary>Runs a slice of a long query; true once <paramref name="reply"/> is complete.</summary>
-    public static bool Step(LongCall query, Incidents incidents, ref Reply reply)
+    /// <summary>Runs a slice of a long read; true once <paramref name="reply"/> is complete.</summary>
+    public static bool Step(ISlicedRead rest, Incidents incidents, ref Reply reply)
     {
         try
         {
-            if (!query.Step())
-            {
-                return false;
-            }
-
-            PartitionMachine.SetResult(query.Status, query.Result, ref reply);
-            SharedArrays.Add(query.TakeResult());
-        }
-        catch (Exception failure) when (CanContain(failure, incidents))
-        {
-            Fail(failure, incidents, ref reply);
-        }
-
-        return true;
-    }
-
-    /// <summary>The same for the long commands of a batch.</summary>
-    public static bool Step(LongSorts sorts, Incidents incidents, ref Reply reply)
-    {
-        try
-        {
-            return sorts.Step(ref reply);
+            return rest.Step(ref reply);
         }
         catch (Exception failure) when (CanContain(failure, incidents))
         {

@@ -1,6 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
-using Holdfast.Keyspace;
+using Holdfast.Buffers;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 
@@ -13,22 +13,17 @@ internal sealed class LongRead
     private const long WorkOfAttempt = 8L << 20;
 
     private readonly EngineSession _session;
-    private readonly LongCall? _query;
-    private readonly LongSorts? _sorts;
+    private readonly ISlicedRead _rest;
     private readonly byte[] _reply;
+    private readonly ArraySegment<byte> _payload;
 
-    public LongRead(EngineSession session, LongCall query, in Reply reply)
-        : this(session, reply) => _query = query;
-
-    public LongRead(EngineSession session, LongSorts sorts, in Reply reply)
-        : this(session, reply) => _sorts = sorts;
-
-    private LongRead(EngineSession session, in Reply reply)
+    public LongRead(EngineSession session, ISlicedRead rest, in Reply reply)
     {
-        _session = session;
+        (_session, _rest) = (session, rest);
         var encoded = new ArrayBufferWriter<byte>();
-        reply.Write(encoded);
+        (reply with { Payload = default }).Write(encoded);
         _reply = encoded.WrittenSpan.ToArray();
+        _payload = SharedArrays.TryFind(reply.Payload, out ArraySegment<byte> shared) ? shared : reply.Payload.ToArray();
         session.LongReads++;
         session.CountWork(WorkOfAttempt);
     }
@@ -38,9 +33,8 @@ internal sealed class LongRead
     public bool Step(MessageBarrier? messages)
     {
         _ = Reply.TryRead(_reply, out Reply reply, out _);
-        Incidents incidents = _session.Incidents;
-        if (!_session.IsClosed
-            && !(_sorts is null ? GuardedRead.Step(_query!, incidents, ref reply) : GuardedRead.Step(_sorts, incidents, ref reply)))
+        reply.Payload = _payload;
+        if (!_session.IsClosed && !GuardedRead.Step(_rest, _session.Incidents, ref reply))
         {
             return false;
         }
@@ -66,7 +60,6 @@ internal sealed class LongRead
     private void End()
     {
         _session.LongReads--;
-        _query?.Dispose();
-        _sorts?.Dispose();
+        _rest.Dispose();
     }
 }

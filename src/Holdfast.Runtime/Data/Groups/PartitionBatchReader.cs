@@ -9,13 +9,17 @@ namespace Holdfast.Runtime.Data.Groups;
 internal sealed class PartitionBatchReader(PartitionMachine machine)
 {
     private readonly CommandTranslator _translator = new(PlantedBugs.None);
+    private readonly List<int> _longQueries = [];
 
     /// <summary>The reply that the batch would get from the log. It is valid until the machine's next command or read.</summary>
-    public Reply Read(scoped in Request request, ulong nowMs, ResultBuffer results)
+    /// <remarks>If the batch has long queries, <paramref name="rest"/> adds their results.</remarks>
+    public Reply Read(scoped in Request request, ulong nowMs, ResultBuffer results, out ISlicedRead? rest)
     {
         Command batch = _translator.Gather(request, machine.PartitionBy);
         results.ResetWrittenCount();
-        Reply reply = machine.ReplyOfBatch(BatchReader.Read(machine.State, batch, nowMs, results));
+        _longQueries.Clear();
+        List<int>? longQueries = machine.State.FeatureLevel >= FeatureLevels.LargerCalls ? _longQueries : null;
+        Reply reply = machine.ReplyOfBatch(BatchReader.Read(machine.State, batch, nowMs, results, longQueries));
         reply.Id = request.Id;
         if (reply is { Fault: FaultCode.ValueTooLarge, Outcome: Outcome.Done })
         {
@@ -28,6 +32,7 @@ internal sealed class PartitionBatchReader(PartitionMachine machine)
             reply.Flags |= ReplyFlags.More;
         }
 
+        rest = reply.Fault == FaultCode.None && _longQueries.Count > 0 ? new SlicedBatch(machine, request, _longQueries) : null;
         return reply;
     }
 }

@@ -277,8 +277,6 @@ internal sealed partial class PartitionMachine(
             case Operation.Query:
                 Query(request, slot, ref reply);
                 break;
-            case Operation.ReadBatch:
-                return (_batchReader ??= new PartitionBatchReader(this)).Read(request, clock.UnixMs, _batchResults);
             case Operation.Count:
                 Count(request, ref reply);
                 break;
@@ -310,20 +308,28 @@ internal sealed partial class PartitionMachine(
     /// <summary>
     /// As <see cref="Read"/>, for a query. If it takes long it goes on as <paramref name="rest"/>, and the reply lacks its result.
     /// </summary>
-    public Reply BeginQuery(in Request request, Slot slot, out LongCall? rest)
+    public Reply BeginQuery(in Request request, Slot slot, out ISlicedRead? rest)
     {
         Reply reply;
+        rest = null;
         if (KeyContent.IsFetch(request)
             && State.TryGet(slot, request.Key, out ValueView value) && KeyContent.CopyCost(value) > request.Argument)
         {
             // A draft wants the content only up to that cost. It gets the type and size instead.
-            rest = null;
             reply = Read(new Request { Id = request.Id, Operation = Operation.Measure, Key = request.Key }, slot);
             reply.Flags |= ReplyFlags.More;
             return reply;
         }
 
-        rest = TryQuery(request, slot, out reply) ? null : BeginLongQuery(request);
+        if (!CallRunner.GainsFromSlices(request.Value))
+        {
+            reply = Read(request, slot);
+        }
+        else if (!TryQuery(request, slot, out reply))
+        {
+            rest = new SlicedQuery(BeginLongQuery(request));
+        }
+
         if (reply.Payload.Length > MaxReadBytes)
         {
             RefuseLength(ref reply);
@@ -331,6 +337,10 @@ internal sealed partial class PartitionMachine(
 
         return reply;
     }
+
+    /// <summary>As <see cref="BeginQuery"/>, for a <see cref="Operation.ReadBatch"/>.</summary>
+    public Reply BeginBatch(scoped in Request request, out ISlicedRead? rest) =>
+        (_batchReader ??= new PartitionBatchReader(this)).Read(request, clock.UnixMs, _batchResults, out rest);
 
     /// <summary>Starts a query in slices, on the state as it is now.</summary>
     public LongCall BeginLongQuery(scoped in Request query) =>
@@ -477,7 +487,7 @@ internal sealed partial class PartitionMachine(
         | (result.Created ? ReplyFlags.Created : ReplyFlags.None)
         | (result.More ? ReplyFlags.More : ReplyFlags.None);
 
-    private static FaultCode FaultOf(ApplyStatus status) => status switch
+    public static FaultCode FaultOf(ApplyStatus status) => status switch
     {
         ApplyStatus.Applied or ApplyStatus.NotFound => FaultCode.None,
         ApplyStatus.ConditionFailed => FaultCode.ConditionFailed,

@@ -375,15 +375,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>Answers a read from the state as it is now.</summary>
     public void Answer(EngineSession session, in Request request, Slot slot)
     {
-        if (request.Operation == Operation.ReadBatch && LongSorts.TryBegin(Machine, request, LongWork.Scheduler.SliceSteps) is { } sorts)
-        {
-            Reply rest = GuardedRead.Run(Machine, request with { Value = sorts.Operations }, slot, session.Incidents, out _);
-            session.ReplyWillBeLate(request);
-            LongWork.Add(new LongRead(session, sorts, rest));
-            return;
-        }
-
-        LongCall? query = null;
+        ISlicedRead? rest = null;
         Machine.NoteUsesOfQuery(request);
         Reply reply = request.Operation == Operation.ReadIndex
             ? new Reply
@@ -394,7 +386,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 Number = (long)StateIndex.Value,
                 Revision = new Revision(Raft.TermAt(StateIndex).Value),
             }
-            : GuardedRead.Run(Machine, request, slot, session.Incidents, out query);
+            : GuardedRead.Run(Machine, request, slot, session.Incidents, out rest);
         Machine.NoteUses(request, ref reply);
         if (request.Operation == Operation.EndCut)
         {
@@ -406,22 +398,23 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         }
 
         reply.StalenessMs = request.MaxStalenessMs is null ? null : ReplicaReads.StalenessOf(request);
-        if (query is not null)
-        {
-            session.ReplyWillBeLate(request);
-            LongWork.Add(new LongRead(session, query, reply));
-            return;
-        }
-
         if (reply.Payload.Length > LargeReplyBytes)
         {
             if (request.Cut.IsNone && session.IsSaturated)
             {
+                rest?.Dispose();
                 session.RefuseLargeRead(_self, request.Id);
                 return;
             }
 
             PostponedReads.NoteReply(session, request, reply.Payload.Length);
+        }
+
+        if (rest is not null)
+        {
+            session.ReplyWillBeLate(request);
+            LongWork.Add(new LongRead(session, rest, reply));
+            return;
         }
 
         if (Messages?.TryDelay(session, reply) != true)

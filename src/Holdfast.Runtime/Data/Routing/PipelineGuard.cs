@@ -261,19 +261,11 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
                 return;
             }
 
-            // A long query is left to the leader, which runs it in slices.
-            using LongSorts? sorts = request.Operation == Operation.ReadBatch
-                ? LongSorts.TryBegin(replica.Machine, request, replica.LongWork.Scheduler.SliceSteps)
-                : null;
-            if (sorts is not null)
-            {
-                return;
-            }
-
             Incidents incidents = _reads[i].Request.Session.Incidents;
-            Reply reply = GuardedRead.Run(replica.Machine, request, replica.SlotOf(request), incidents, out LongCall? rest);
+            Reply reply = GuardedRead.Run(replica.Machine, request, replica.SlotOf(request), incidents, out ISlicedRead? rest);
             if (rest is not null)
             {
+                // A long read is left to the leader, which runs it in slices.
                 rest.Dispose();
                 return;
             }

@@ -605,8 +605,8 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         }
 
         // Once a SORT has started without slices, it may be unable to stop.
-        if (Slices is null && MaxScriptCost < long.MaxValue && LongSorts.IsSort(operation) && _named.Count > 0
-            && LongSorts.IsLong(operation, ElementsOf(_named[0].Key), mayBeSet: true, _services.Options.SliceSteps))
+        if (Slices is null && MaxScriptCost < long.MaxValue && SortEffort.IsSort(operation) && _named.Count > 0
+            && SortEffort.IsLong(operation, ElementsOf(_named[0].Key), _services.Options.SliceSteps))
         {
             IsInterrupted = true;
             return false;

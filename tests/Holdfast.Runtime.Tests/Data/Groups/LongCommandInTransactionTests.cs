@@ -5,8 +5,8 @@ using static Holdfast.Runtime.Tests.Fakes.Requests;
 
 namespace Holdfast.Runtime.Tests.Data.Groups;
 
-/// <summary>A long SORT runs in slices in transactions and scripts too. Each step of the cluster is one turn here.</summary>
-public sealed class LongSortTests : IDisposable
+/// <summary>A long command runs in slices in transactions and scripts too. Each step of the cluster is one turn here.</summary>
+public sealed class LongCommandInTransactionTests : IDisposable
 {
     private const int Elements = 20_000;
 
@@ -16,7 +16,7 @@ public sealed class LongSortTests : IDisposable
 
     private readonly CommandClient _client;
 
-    public LongSortTests()
+    public LongCommandInTransactionTests()
     {
         _client = new CommandClient(_cluster);
         _client.Run($"RPush {{a}}list {string.Join(' ', Enumerable.Range(0, Elements))}");
@@ -37,6 +37,48 @@ public sealed class LongSortTests : IDisposable
         Assert.Equal([$"{Elements + 1}"], _client.Run("RPush {a}list 99999"));
         Assert.Null(read.Reply);
         Assert.Equal([$"*1 {Elements - 1}", "0", "*1 10", $"{Elements}"], CommandClient.Results(_client.Wait(read)));
+    }
+
+    [Theory]
+    [InlineData("LLen {a}absent")]
+    [InlineData("LLen {b}absent")]
+    [InlineData("LRem {a}absent 0 x")]
+    public void Other_keys_are_served_while_a_transaction_combines_a_small_set_with_large_ones(string other)
+    {
+        string members = string.Join(' ', Enumerable.Range(0, 2_000).Select(static i => $"m{i}"));
+        _client.Run("SAdd {a}small m1 extra", $"SAdd {{a}}one {members}", $"SAdd {{a}}two {members} last");
+        string[] commands = [.. Enumerable.Repeat("SUnion {a}small {a}one {a}two", 4), other, "SDiff {a}two {a}one", "SCard {a}two"];
+
+        BatchSink transaction = _client.Begin(node: 0, token: "", commands);
+        _cluster.Steps(3);
+
+        Assert.Equal(["1"], _client.Run("RPush {a}other 1"));
+        Assert.Null(transaction.Reply);
+        string[] results = CommandClient.Results(_client.Wait(transaction));
+        Assert.Equal(commands.Select(command => _client.Run(command)[0]), results);
+        Assert.Equal(["0", "*1 last", "2001"], results[4..]);
+    }
+
+    [Fact]
+    public void A_read_only_transaction_lists_the_key_as_it_was_while_others_change_it()
+    {
+        string[] expected = _client.Run("LRange {a}list 0 -1");
+        BatchSink read = _client.Begin(node: 0, token: "", "LLen {a}list", "LRange {a}list 0 -1", "LIndex {a}list -1");
+        _cluster.Steps(3);
+
+        Assert.Equal([$"{Elements + 1}"], _client.Run("RPush {a}list 99999"));
+        Assert.Null(read.Reply);
+        Assert.Equal([$"{Elements}", expected[0], $"{Elements - 1}"], CommandClient.Results(_client.Wait(read)));
+    }
+
+    [Fact]
+    public void Counting_many_long_strings_does_not_count_as_reading_them()
+    {
+        _client.Run($"Put {{a}}long {new string('x', 100_000)}");
+
+        string exists = $"Exists {string.Join(' ', Enumerable.Repeat("{a}long", 1_000))}";
+
+        Assert.Equal(["1000", $"{Elements}"], _client.Run(exists, "LLen {a}list"));
     }
 
     [Fact]

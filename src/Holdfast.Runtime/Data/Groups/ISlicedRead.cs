@@ -1,0 +1,10 @@
+using Holdfast.Api;
+
+namespace Holdfast.Runtime.Data.Groups;
+
+/// <summary>The part of a read that takes too long for one turn of the engine.</summary>
+internal interface ISlicedRead : IDisposable
+{
+    /// <summary>Runs a slice. Returns true once it has completed <paramref name="reply"/>, which holds what was read at once.</summary>
+    bool Step(ref Reply reply);
+}

@@ -1,0 +1,25 @@
+using Holdfast.Api;
+using Holdfast.Buffers;
+using Holdfast.Keyspace;
+
+namespace Holdfast.Runtime.Data.Groups;
+
+/// <summary>A single long query.</summary>
+internal sealed class SlicedQuery(LongCall call) : ISlicedRead
+{
+    /// <inheritdoc/>
+    public bool Step(ref Reply reply)
+    {
+        if (!call.Step())
+        {
+            return false;
+        }
+
+        PartitionMachine.SetResult(call.Status, call.Result, ref reply);
+        SharedArrays.Add(call.TakeResult());
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => call.Dispose();
+}
