@@ -85,9 +85,15 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// <summary>Drops what the attempt has fetched and reserved.</summary>
     public void EndAttempt()
     {
+        ReleaseFetched();
+        ReleaseReservations();
+    }
+
+    /// <summary>Drops what the attempt has fetched. No further run may use it.</summary>
+    public void ReleaseFetched()
+    {
         Dispose();
         memory.ReleaseFetched();
-        ReleaseReservations();
     }
 
     /// <summary>Lets the writes go ahead that wait for this attempt, here and at other leaders.</summary>

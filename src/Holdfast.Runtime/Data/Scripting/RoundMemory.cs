@@ -21,13 +21,16 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     /// <summary>Whether the next attempt waits for memory.</summary>
     public bool IsWaiting => _claim is { IsGranted: false } || (_claim is null && _largeClaim is not null);
 
+    /// <summary>Whether each attempt claims its memory first, because an earlier one found none.</summary>
+    public bool NeedsClaim => _claimBytes > 0;
+
     private BudgetShare Share => services.Options.Budget.Scripts;
 
     private Reservation Fetched => _fetched ??= new Reservation(Share);
 
     /// <summary>Whether scripts may run. They wait while the output of this engine's earlier rounds fills its part of the share.</summary>
-    public bool HasRoomForOutput(bool areForwarded) =>
-        services.OutputBytes - (areForwarded ? services.QueuedOutputBytes : 0) < Share.LimitBytes / services.Options.Engines;
+    public bool HasRoomForOutput(bool ignoresQueued) =>
+        services.OutputBytes - (ignoresQueued ? services.QueuedOutputBytes : 0) < Share.LimitBytes / services.Options.Engines;
 
     /// <summary>Whether the next attempt may start.</summary>
     public bool TryReserve()
@@ -38,7 +41,7 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
             return false;
         }
 
-        return _claimBytes == 0 || (_claim ??= Fetched.Claim(_claimBytes, onGranted: null)).IsGranted;
+        return !NeedsClaim || (_claim ??= Fetched.Claim(_claimBytes, onGranted: null)).IsGranted;
     }
 
     /// <summary>Reserves memory for this much fetched data in total. False if the attempt must end.</summary>

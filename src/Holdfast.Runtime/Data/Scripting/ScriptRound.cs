@@ -80,6 +80,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
     private bool HasForwardedCall => calls.Exists(static call => !call.Origin.IsNone);
 
+    /// <summary>Whether another node's queue may be stuck behind this round, which must then not wait for queued commits.</summary>
+    private bool MayBlockQueue => HasForwardedCall || _job is { TakeCommit: not null };
+
     private bool IsSlow => services.NowMicros >= _slowMicros;
 
     /// <summary>How long an attempt holds up writes. Repeated conflicts show that commits take longer here, so it grows.</summary>
@@ -133,7 +136,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         }
 
         // Memory comes before the lane, so that the lane's owner never waits for a round that waits for the lane.
-        if (_phase == Phase.Resting && services.NowMicros >= _attemptMicros && services.Clock.IsSettled && _memory.TryReserve()
+        if (_phase == Phase.Resting && services.NowMicros >= _attemptMicros && services.Clock.IsSettled && TryReserve()
             && _long?.TryClaim() != false)
         {
             (_phase, _attemptMicros) = (Phase.Waiting, services.NowMicros);
@@ -191,6 +194,21 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         _ => false,
     };
 
+    // The output may be that of rounds which wait for the reservations of a job's owner.
+    private bool HasRoomForOutput(bool ignoresQueued) => _job is { IgnoresReservations: true } || _memory.HasRoomForOutput(ignoresQueued);
+
+    // Forwarded scripts may wait for a claim. So a round waits for queued commits before it claims memory, and not afterwards.
+    private bool TryReserve()
+    {
+        if (_memory.NeedsClaim && !HasRoomForOutput(ignoresQueued: MayBlockQueue))
+        {
+            _memory.ReleaseFetched();
+            return false;
+        }
+
+        return _memory.TryReserve();
+    }
+
     private bool TryRun()
     {
         if (!Keys.IsReady())
@@ -206,8 +224,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             return true;
         }
 
-        // The output may be that of rounds which wait for the reservations of a job's owner.
-        bool lacksRoom = !_memory.HasRoomForOutput(HasForwardedCall) && _job is not { IgnoresReservations: true };
+        bool lacksRoom = !HasRoomForOutput(ignoresQueued: MayBlockQueue || _memory.NeedsClaim);
         if (!services.Pace.HasRoom || lacksRoom || _job is { HasRoomForResult: false })
         {
             return false;
@@ -466,6 +483,12 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         services.Send(
             commit.ToRequest(), _deadlineMicros, (in Reply reply) => OnCommitReply(attempt, sent, reply), isQueued,
             value => commit.WriteOperations(_age, value));
+        if (isQueued)
+        {
+            // The commit is encoded now, and may end up behind a forwarded script that waits for this memory.
+            Keys.ReleaseFetched();
+        }
+
         if (!commit.IsSpread && _conflicts < PromptAttempts)
         {
             // One entry normally takes its place in the log immediately, so the writes that wait can follow it.

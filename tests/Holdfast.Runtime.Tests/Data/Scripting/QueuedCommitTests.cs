@@ -19,15 +19,23 @@ public sealed class QueuedCommitTests : IDisposable
 
     // Partition i of four begins with partition 4i of sixteen.
     private static readonly string[] Keys = [.. Enumerable.Range(0, Partitions).Select(i => $"{{{SpreadScene.KeyIn(4 * i)}}}")];
+    private static readonly string LargeKey = $"{Keys[0]}large";
 
+    private readonly Dictionary<uint, BufferBudget> _budgets = [];
     private readonly RecordingSink _sink = new();
     private readonly CountingLoader _loader = new();
     private TestCluster _cluster = null!;
     private ulong _lastId;
+    private ulong _stuck;
 
     private TestNode Leader => _cluster[_cluster.LeaderOf(0)!.Value];
 
     private TestNode Follower => _cluster[(_cluster.LeaderOf(0)!.Value + 1) % 3];
+
+    // A partition whose leader has to forward its requests for partition 0.
+    private int Own => Enumerable.Range(0, Partitions).First(partition => _cluster.LeaderOf(partition) != _cluster.LeaderOf(0));
+
+    private TestNode Runner => _cluster[_cluster.LeaderOf(Own)!.Value];
 
     public void Dispose() => _cluster.Dispose();
 
@@ -40,11 +48,7 @@ public sealed class QueuedCommitTests : IDisposable
         ulong forwarded = Run(next, $"!{Keys[0]} +{Keys[0]}");
         _cluster.Step();
         FillWindow(next.Engine.Open(_sink));
-        for (int i = 0; i < 3; i++)
-        {
-            Assert.True(next.Engine.Open(_sink).TryRun(++_lastId, new Script(Fakes.Requests.Put(1, $"{Keys[0]}out{i}", Large)), [], 0));
-            _cluster.Steps(300);
-        }
+        QueueLargeCommits(next, count: 3);
 
         Assert.Null(_sink.Find(forwarded));
         Assert.True(former.Engine.TryTransfer(ReplicaOf(former), ReplicaOf(next).Raft.Id));
@@ -56,24 +60,81 @@ public sealed class QueuedCommitTests : IDisposable
     public void A_queued_commit_does_not_keep_its_memory_from_the_scripts_of_other_nodes()
     {
         Form(options => options with { Budget = new BufferBudget(4 << 20) });
-        int own = Enumerable.Range(0, Partitions).First(partition => _cluster.LeaderOf(partition) != _cluster.LeaderOf(0));
-        TestNode runner = _cluster[_cluster.LeaderOf(own)!.Value];
+        TestNode runner = Runner;
         LoseRequestsOf(runner);
         _cluster.Network.Loses = (from, _, frame) =>
             from == runner && PeerFrame.TryRead(frame, out PeerFrame header, out ReadOnlySpan<byte> _) && header.Kind == FrameKind.Requests;
         FillWindow(runner.Engine.Open(_sink));
-        for (int i = 0; i < 3; i++)
-        {
-            Assert.True(runner.Engine.Open(_sink).TryRun(++_lastId, new Script(Fakes.Requests.Put(1, $"{Keys[0]}out{i}", Large)), [], 0));
-            _cluster.Steps(300);
-        }
+        QueueLargeCommits(runner, count: 3);
 
         ulong queued = _lastId;
-        ulong forwarded = Run(Leader, $"!{Keys[own]} +{Keys[own]}");
+        ulong forwarded = Run(Leader, $"!{Keys[Own]} +{Keys[Own]}");
         _cluster.Until(() => _sink.Find(forwarded) is not null);
 
         Assert.True(_sink.Find(forwarded)!.IsDone);
         Assert.Null(_sink.Find(queued - 2));
+    }
+
+    [Fact]
+    public void A_queued_commit_does_not_keep_the_memory_of_its_fetched_keys()
+    {
+        FormWithStuckQueue();
+
+        // The third has to overdraw the share, if the others still hold what they fetched.
+        for (int i = 0; i < 3; i++)
+        {
+            RunAt(Runner, Fakes.Requests.Get(1, LargeKey), Fakes.Requests.Put(1, $"{Keys[0]}out{i}", "1"));
+            _cluster.Steps(300);
+        }
+
+        AssertForwardedScriptCanFetch();
+    }
+
+    [Fact]
+    public void A_script_that_waits_for_queued_commits_holds_no_memory()
+    {
+        FormWithStuckQueue(maxFetchCost: 1 << 20);
+        QueueLargeCommits(Runner, count: 3);
+
+        // A declared key is fetched before the first run.
+        var reader = new Script(Fakes.Requests.Get(1, LargeKey));
+        Assert.True(Runner.Engine.Open(_sink).TryRun(++_lastId, reader, [Encoding.UTF8.GetBytes(LargeKey)], 0));
+        _cluster.Steps(300);
+
+        Assert.Null(_sink.Find(_lastId));
+        AssertForwardedScriptCanFetch();
+    }
+
+    [Fact]
+    public void A_script_that_has_claimed_memory_does_not_wait_for_commits_that_are_queued_later()
+    {
+        FormWithStuckQueue();
+        QueueLargeCommits(Runner, count: 2);
+        BudgetShare share = _budgets[_cluster.LeaderOf(Own)!.Value].Scripts;
+        RunAt(Runner, Fakes.Requests.Get(1, LargeKey), Fakes.Requests.Put(1, $"{Keys[Own]}out", "1"));
+        _cluster.Until(() => share.UsedBytes > share.LimitBytes);
+
+        // The declared key puts this script in another line.
+        var writer = new Script(Fakes.Requests.Put(1, $"{Keys[0]}out", Large));
+        Assert.True(Runner.Engine.Open(_sink).TryRun(++_lastId, writer, [Encoding.UTF8.GetBytes($"{Keys[0]}out")], 0));
+        _cluster.Steps(300);
+
+        AssertForwardedScriptCanFetch();
+    }
+
+    [Fact]
+    public void A_forwarded_rename_across_partitions_does_not_wait_for_queued_commits()
+    {
+        FormWithStuckQueue();
+        QueueLargeCommits(Runner, count: 3);
+        var commands = new CommandClient(_cluster);
+        uint sender = _cluster.LeaderOf(0)!.Value;
+        commands.Wait(commands.Begin(sender, token: "", $"RPush {Keys[Own]}list first"));
+
+        BatchSink rename = commands.Wait(commands.Begin(sender, token: "", $"Rename {Keys[Own]}list {Keys[0]}new"));
+
+        Assert.Equal(FaultCode.None, rename.Reply!.Fault);
+        AssertQueueWasStuck();
     }
 
     [Fact]
@@ -155,6 +216,54 @@ public sealed class QueuedCommitTests : IDisposable
             node.Engine.ScriptLoader = _loader;
         }
     }
+
+    /// <summary>The runner can read from partition 0, but its writes to that partition wait behind one that is always lost.</summary>
+    private void FormWithStuckQueue(int? maxFetchCost = null)
+    {
+        Form(options => options with
+        {
+            Replicas = 1,
+            MaxFetchCost = maxFetchCost ?? options.MaxFetchCost,
+            Budget = _budgets[options.Self.Value] = new BufferBudget(4 << 20),
+        });
+        Put(Leader, LargeKey, Large);
+        Put(Leader, Keys[Own], "0");
+        AssertAllSucceed();
+        _cluster.Network.Loses = (_, _, frame) => frame.AsSpan().IndexOf("stuck"u8) >= 0;
+        _stuck = Put(Runner, $"{Keys[0]}stuck", "0");
+        _cluster.Step();
+    }
+
+    private void AssertForwardedScriptCanFetch()
+    {
+        ulong forwarded = Run(Leader, $"!{Keys[Own]} ?{LargeKey} +{Keys[Own]}");
+        _cluster.Until(() => _sink.Find(forwarded) is not null);
+
+        Assert.True(_sink.Find(forwarded)!.IsDone);
+        AssertQueueWasStuck();
+    }
+
+    private void AssertQueueWasStuck()
+    {
+        Assert.Null(_sink.Find(_stuck));
+        _cluster.Network.Loses = (_, _, _) => false;
+
+        // The runner then sends the lost write again.
+        _cluster.Network.Break(Runner.Address);
+        AssertAllSucceed();
+    }
+
+    private void QueueLargeCommits(TestNode node, int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            RunAt(node, Fakes.Requests.Put(1, $"{Keys[0]}out{i}", Large));
+            _cluster.Steps(300);
+        }
+    }
+
+    private void RunAt(TestNode node, params byte[][] requests) =>
+        Assert.True(node.Engine.Open(_sink).TryRun(++_lastId, new Script(requests), [], 0));
 
     private void LoseRequestsOf(TestNode node, bool opensSession = true)
     {

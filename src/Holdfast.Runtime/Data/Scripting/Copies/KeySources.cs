@@ -246,6 +246,14 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         _isDisposed = true;
         _contents?.Dispose();
         _contents = null;
+        if (_hasSentDraft)
+        {
+            // A round that waits for its commit still refers to the keys.
+            foreach (FetchedKey key in _keys.Values)
+            {
+                key.Remote?.DropReplies();
+            }
+        }
     }
 
     private static byte[] Encode(in Request request)

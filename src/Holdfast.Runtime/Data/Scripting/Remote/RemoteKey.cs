@@ -104,8 +104,7 @@ internal sealed class RemoteKey(long copyCost)
     public void TakeReplies(ReadOnlyMemory<byte> replies)
     {
         Bytes = replies.Length;
-        _answered.Clear();
-        _effects.Clear();
+        DropReplies();
         for (int i = 0; i < _requests.Count; i++)
         {
             (ulong script, byte[] request) = _requests[i];
@@ -115,6 +114,14 @@ internal sealed class RemoteKey(long copyCost)
                 _effects[script] = Take(ref replies);
             }
         }
+    }
+
+    /// <summary>Frees the leader's last reply.</summary>
+    public void DropReplies()
+    {
+        _answered.Clear();
+        _effects.Clear();
+        _guesses = null;
     }
 
     private static ReadOnlyMemory<byte> Take(ref ReadOnlyMemory<byte> replies)
