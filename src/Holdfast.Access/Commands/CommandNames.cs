@@ -33,6 +33,7 @@ public static class CommandNames
         rpush rpushx sadd save scan scard script|debug script|exists script|flush script|help script|kill script|load sdiff sdiffstore
         select sentinel|ckquorum sentinel|config sentinel|debug sentinel|failover sentinel|flushconfig sentinel|get-master-addr-by-name
         sentinel|help sentinel|info-cache sentinel|is-master-down-by-addr sentinel|master sentinel|masters sentinel|monitor sentinel|myid
+        sentinel|get-primary-addr-by-name sentinel|is-primary-down-by-addr sentinel|primaries sentinel|primary
         sentinel|pending-scripts sentinel|remove sentinel|replicas sentinel|reset sentinel|sentinels sentinel|set
         sentinel|simulate-failure sentinel|slaves set setbit setex setnx setrange shutdown sinter sintercard sinterstore sismember slaveof
         slowlog|get slowlog|help slowlog|len slowlog|reset smembers smismember smove sort sort_ro spop spublish srandmember srem sscan

@@ -304,6 +304,10 @@ public sealed record NodeView
     [JsonIgnore]
     public int SentinelPort { get; init; }
 
+    /// <summary>The port at which Sentinel clients find it as a replica; zero if they use its main port.</summary>
+    [JsonIgnore]
+    public int ReplicaPort { get; init; }
+
     /// <summary>The ports that it has opened for etcd keyspaces.</summary>
     [JsonIgnore]
     public IReadOnlyList<(string Space, int Port)> EtcdPorts { get; init; } = [];

@@ -29,7 +29,7 @@ internal sealed partial record BundlePart(string File, string Path, Func<string,
     public static BundlePart Settings { get; } = Json("settings.json", "/v1/settings", """
         node startup runtime port http-port resp-port peer-port sentinel-port tls-port resp-cluster-port bind advertise peers join insecure
         tls tls-ca tls-auth-clients peer-certificate cluster-secret-file cluster-secret-optional unixsocket audit-log otlp-endpoint backups
-        script-cpu-time script-memory
+        sentinel-replica-port script-cpu-time script-memory
         log-level log-format idle-poll maxclients max-buffer-memory max-keys-reply zone weight dead-after partitions replicas engines
         read-mode max-clock-drift fsync disk-faults max-memory max-value-bytes watch-history max-feature-level maxmemory maxmemory-policy
         maxmemory-samples notify-keyspace-events keyspace-event-names latency-monitor-threshold slowlog-log-slower-than slowlog-max-len

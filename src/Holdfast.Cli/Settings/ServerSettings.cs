@@ -217,6 +217,11 @@ internal static class ServerSettings
         "resp-cluster-port", new(Subject.Network, "port", "Port for cluster-aware Redis clients, or off", "--port + 10000"),
         null, Parsers.Optional<int>(Parsers.PortOrOff), PortText + ", or off");
 
+    private static readonly Setting<int?> SentinelReplicaPort = new(
+        "sentinel-replica-port",
+        new(Subject.Network, "port", "Port for Sentinel clients that read from replicas, or off", "--sentinel-port + 10000"),
+        null, Parsers.Optional<int>(Parsers.PortOrOff), PortText + ", or off");
+
     private static readonly Setting<int?> PeerPort = PortFor("peer-port", "Additional port for traffic between nodes only");
 
     private static readonly Setting<IReadOnlyList<string>> AllowedHosts = new(
@@ -251,7 +256,8 @@ internal static class ServerSettings
         Id, Port, Peers, Join, Zone, Weight, DeadAfter, Data, Partitions, Replicas, PartitionKey, Bind, Advertise, Insecure,
         SecretFile, SecretOptional, Backups, Engines, Reads, MaxClockDrift, Fsync,
         DiskFaults, IdlePoll, MaxMemory, Eviction, EvictionSamples, MaxValueBytes, History, MaxFeatureLevel, HttpPort, RespPort, RespClusterPort, PeerPort, AllowedHosts, MaxBufferMemory, MaxKeysReply,
-        .. TimingSettings.All, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All, .. EtcdSettings.OfServer,
+        .. TimingSettings.All, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All, SentinelReplicaPort,
+        .. EtcdSettings.OfServer,
     ];
 
     /// <summary>What <c>proxy</c> takes.</summary>
@@ -329,6 +335,7 @@ internal static class ServerSettings
             HttpPort = HttpPort.In(sources),
             RespPort = RespPort.In(sources),
             RespClusterPort = RespClusterPort.In(sources),
+            SentinelReplicaPort = SentinelReplicaPort.In(sources),
             PeerPort = PeerPort.In(sources),
             AllowedHosts = AllowedHosts.In(sources),
             MaxBufferBytes = MaxBufferMemory.In(sources),

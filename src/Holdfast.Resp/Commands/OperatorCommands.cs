@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Sentinel;
 using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Commands;
@@ -32,7 +33,7 @@ internal static class OperatorCommands
     /// <summary>LASTSAVE.</summary>
     public static void LastSave(RespSession session, in RespCommand command) => session.Writer.Integer(ServerInfo.LastSave(session.Server));
 
-    /// <summary>ROLE: every node accepts writes, and none has replicas in Redis's sense.</summary>
+    /// <summary>ROLE: every node accepts writes, so it is a master, except on the ports for Sentinel clients.</summary>
     public static void Role(RespSession session, in RespCommand command)
     {
         RespWriter writer = session.Writer;
@@ -46,6 +47,18 @@ internal static class OperatorCommands
                 writer.Bulk(name);
             }
 
+            return;
+        }
+
+        if (session.Options.Replica)
+        {
+            SentinelInstance master = session.Server.Sentinel.Describe().Master;
+            writer.Array(5);
+            writer.Bulk("slave"u8);
+            writer.Bulk(master.Node.Host);
+            writer.Integer(master.Port);
+            writer.Bulk(master.IsDown ? "connect"u8 : "connected"u8);
+            writer.Integer(0);
             return;
         }
 

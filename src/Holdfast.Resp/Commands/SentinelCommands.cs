@@ -1,9 +1,7 @@
 using System.Globalization;
 using System.Text;
-using Holdfast.Api;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Sentinel;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Commands;
 
@@ -13,58 +11,47 @@ internal static class SentinelCommands
     private const string NoLeader =
         "NOQUORUM The cluster has no leader: either a majority of the nodes is unreachable, or an election is in progress";
 
-    /// <summary>SENTINEL GET-MASTER-ADDR-BY-NAME name. Null makes a client try another sentinel, which may reach a majority.</summary>
+    /// <summary>SENTINEL GET-MASTER-ADDR-BY-NAME name. Never null: clients take that for an unknown name, and some give up.</summary>
     public static void MasterAddress(RespSession session, in RespCommand command)
     {
         ReadName(session, command);
-        if (session.Server.Sentinel.Describe() is not { HasQuorum: true, Master: var master })
-        {
-            session.Writer.NullArray();
-            return;
-        }
-
+        SentinelInstance master = session.Server.Sentinel.Describe().Master;
         session.Writer.Array(2);
-        session.Writer.Bulk(master.Host);
-        session.Writer.Bulk(Text(master.ClientPort));
+        session.Writer.Bulk(master.Node.Host);
+        session.Writer.Bulk(Text(master.Port));
     }
 
     /// <summary>SENTINEL MASTERS.</summary>
     public static void Masters(RespSession session, in RespCommand command)
     {
         SentinelService sentinel = session.Server.Sentinel;
-        SentinelView? view = sentinel.Describe();
-        WriteAll(session.Writer, view is null ? [] : [.. sentinel.Names.Select(name => MasterFields(session, view, name))]);
+        SentinelView view = sentinel.Describe();
+        session.Writer.Array(sentinel.Names.Count);
+        foreach (string name in sentinel.Names)
+        {
+            Write(session, view, name, view.Master);
+        }
     }
 
     /// <summary>SENTINEL MASTER name.</summary>
     public static void Master(RespSession session, in RespCommand command)
     {
-        string name = ReadName(session, command);
-        if (session.Server.Sentinel.Describe() is { } view)
-        {
-            Write(session.Writer, MasterFields(session, view, name));
-        }
-        else
-        {
-            session.Writer.Error(NoLeader);
-        }
+        SentinelView view = session.Server.Sentinel.Describe();
+        Write(session, view, ReadName(session, command), view.Master);
     }
 
-    /// <summary>SENTINEL REPLICAS name, and SENTINEL SLAVES name.</summary>
-    public static void Replicas(RespSession session, in RespCommand command) => WriteAll(
-        session.Writer, session.Server.Sentinel.Describe() is { } view ? [.. view.Replicas.Select(node => ReplicaFields(view, node))] : []);
+    /// <summary>SENTINEL REPLICAS name.</summary>
+    public static void Replicas(RespSession session, in RespCommand command)
+    {
+        SentinelView view = session.Server.Sentinel.Describe();
+        WriteAll(session, view, ReadName(session, command), view.Replicas);
+    }
 
     /// <summary>SENTINEL SENTINELS name.</summary>
     public static void Sentinels(RespSession session, in RespCommand command)
     {
-        bool onSentinelPort = session.Options.Sentinel;
-        IReadOnlyList<RedisNode> others = session.Server.Sentinel.Describe()?.OtherSentinels(onSentinelPort) ?? [];
-        WriteAll(session.Writer,
-        [
-            .. from node in others
-               let port = onSentinelPort ? node.View.SentinelPort : node.ClientPort
-               select CommonFields(node.Name, node, port, "sentinel", IsDown(node)),
-        ]);
+        SentinelView view = session.Server.Sentinel.Describe();
+        WriteAll(session, view, ReadName(session, command), view.OtherSentinels(session.Options.Sentinel));
     }
 
     /// <summary>SENTINEL MYID.</summary>
@@ -76,8 +63,7 @@ internal static class SentinelCommands
     {
         if (session.Server.Sentinel.Describe() is { HasQuorum: true } view)
         {
-            int usable = view.Nodes.All.Count(node => !IsDown(node));
-            session.Writer.Simple($"OK {Text(usable)} usable Sentinels. Quorum and failover authorization can be reached");
+            session.Writer.Simple($"OK {Text(view.Reachable)} usable Sentinels. Quorum and failover authorization can be reached");
         }
         else
         {
@@ -97,58 +83,65 @@ internal static class SentinelCommands
         return name;
     }
 
-    private static bool IsDown(RedisNode node) => node.View.State is NodeState.Down or NodeState.Joining;
-
-    private static (string, string)[] MasterFields(RespSession session, SentinelView view, string name) =>
-    [
-        .. CommonFields(name, view.Master, view.Master.ClientPort, "master", !view.HasQuorum),
-        ("role-reported", "master"),
-        ("config-epoch", Text((long)view.Nodes.View.System.Term)),
-        ("num-slaves", Text(view.Replicas.Count)),
-        ("num-other-sentinels", Text(view.OtherSentinels(session.Options.Sentinel).Count)),
-        ("quorum", Text(view.Quorum)),
-    ];
-
-    private static (string, string)[] ReplicaFields(SentinelView view, RedisNode node) =>
-    [
-        .. CommonFields($"{node.Host}:{Text(node.ClientPort)}", node, node.ClientPort, "slave", IsDown(node)),
-        ("role-reported", "slave"),
-        ("master-link-down-time", "0"),
-        ("master-link-status", IsDown(node) ? "err" : "ok"),
-        ("master-host", view.Master.Host),
-        ("master-port", Text(view.Master.ClientPort)),
-        ("slave-priority", "100"),
-        ("slave-repl-offset", "0"),
-    ];
-
-    private static (string, string)[] CommonFields(string name, RedisNode node, int port, string role, bool isDown) =>
-    [
-        ("name", name),
-        ("ip", node.Host),
-        ("port", Text(port)),
-        ("runid", node.Name),
-        ("flags", isDown ? $"s_down,{role},disconnected" : role),
-        ("last-ok-ping-reply", Text(node.View.LastSeenMs ?? 0)),
-    ];
-
-    private static void WriteAll(RespWriter writer, (string, string)[][] instances)
+    private static void WriteAll(RespSession session, SentinelView view, string name, IReadOnlyList<SentinelInstance> instances)
     {
-        writer.Array(instances.Length);
-        foreach ((string, string)[] fields in instances)
+        session.Writer.Array(instances.Count);
+        foreach (SentinelInstance instance in instances)
         {
-            Write(writer, fields);
+            Write(session, view, name, instance);
         }
     }
 
-    private static void Write(RespWriter writer, (string, string)[] fields)
+    private static void Write(RespSession session, SentinelView view, string name, SentinelInstance instance)
     {
-        writer.Map(fields.Length);
-        foreach ((string name, string value) in fields)
+        string silentMs = Text(instance.Node.View.LastSeenMs ?? session.Server.UptimeMs);
+
+        // rueidis recognizes a dead replica only by this field.
+        (string, string)[] downTime = instance.IsDown ? [("s-down-time", silentMs)] : [];
+        (string, string)[] fields =
+        [
+            ("name", instance.NameUnder(name)),
+            ("ip", instance.Node.Host),
+            ("port", Text(instance.Port)),
+            ("runid", instance.Node.Name),
+            ("flags", instance.IsDown ? $"s_down,{instance.Role},disconnected" : instance.Role),
+            ("last-ok-ping-reply", silentMs),
+            ("last-ping-reply", silentMs),
+            .. downTime,
+            ("down-after-milliseconds", Text(view.DownAfterMs)),
+            .. RoleFields(view, instance, session.Options.Sentinel),
+        ];
+        session.Writer.Map(fields.Length);
+        foreach ((string field, string value) in fields)
         {
-            writer.Bulk(name);
-            writer.Bulk(value);
+            session.Writer.Bulk(field);
+            session.Writer.Bulk(value);
         }
     }
+
+    private static (string, string)[] RoleFields(SentinelView view, SentinelInstance instance, bool onSentinelPort) => instance.Role switch
+    {
+        SentinelInstance.Master =>
+        [
+            ("role-reported", instance.Role),
+            ("config-epoch", Text((long)view.Nodes.View.System.Term)),
+            ("num-slaves", Text(view.Replicas.Count)),
+            ("num-other-sentinels", Text(view.OtherSentinels(onSentinelPort).Count)),
+            ("quorum", Text(view.Quorum)),
+        ],
+        SentinelInstance.Replica =>
+        [
+            ("role-reported", instance.Role),
+            ("master-link-down-time", "0"),
+            ("master-link-status", instance.IsDown ? "err" : "ok"),
+            ("master-host", view.MasterNode.Host),
+            ("master-port", Text(view.Master.Port)),
+            ("slave-priority", "100"),
+            ("slave-repl-offset", "0"),
+            ("replica-announced", "1"),
+        ],
+        _ => [],
+    };
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

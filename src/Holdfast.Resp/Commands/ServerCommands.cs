@@ -21,7 +21,9 @@ internal static class ServerCommands
         }
 
         RespServer server = session.Server;
-        session.Writer.Text(session.Options.Sentinel ? server.Sentinel.Info() : ServerInfo.Of(server, session.IsCluster, sections));
+        session.Writer.Text(session.Options.Sentinel
+            ? server.Sentinel.Info()
+            : ServerInfo.Of(server, session.IsCluster, session.Options.Replica, sections));
     }
 
     /// <summary>CONFIG GET pattern [pattern ...].</summary>

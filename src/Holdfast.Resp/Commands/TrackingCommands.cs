@@ -22,8 +22,9 @@ internal static class TrackingCommands
         {
             session.Writer.Error($"ERR {error}");
         }
-        else if (!isOn)
+        else if (!isOn || session.Options.Sentinel)
         {
+            // rueidis enables tracking at sentinels too. Their port needs no login, so it must not report any key.
             session.StopTracking();
             session.Writer.Ok();
         }

@@ -31,8 +31,8 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
     /// <summary>How many subscriptions may match subkey events.</summary>
     public int FieldEventNames { get; private set; }
 
-    /// <summary>How many subscriptions receive Sentinel's <c>+switch-master</c>.</summary>
-    public int SwitchNames { get; private set; }
+    /// <summary>How many subscriptions receive Sentinel events.</summary>
+    public int SentinelNames { get; private set; }
 
     /// <summary>Whether further subscriptions of this size fit within the memory limit.</summary>
     public bool HasRoom(long bytes) =>
@@ -73,7 +73,7 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
         }
 
         Channels = new ClientChannels();
-        KeyEventNames = FieldEventNames = SwitchNames = 0;
+        KeyEventNames = FieldEventNames = SentinelNames = 0;
         OnChannelsChanged();
     }
 
@@ -153,7 +153,7 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
         _memory.Add(change * SubscriptionMemory.BytesOf(name));
         KeyEventNames += KeyEvents.MayMatchKeys(kind, name) ? change : 0;
         FieldEventNames += KeyEvents.MayMatchFields(kind, name) ? change : 0;
-        SwitchNames += SentinelService.MatchesSwitch(kind, name, IsOnSentinelPort) ? change : 0;
+        SentinelNames += SentinelEvents.Matches(kind, name, IsOnSentinelPort) ? change : 0;
         OnChannelsChanged();
         requests.FlushIfFull();
     }

@@ -8,7 +8,7 @@ internal static class SentinelPort
     private static readonly FrozenSet<string> Commands = new[]
     {
         "auth", "hello", "ping", "echo", "quit", "reset", "info", "role", "subscribe", "psubscribe", "unsubscribe", "punsubscribe",
-        "client|id", "client|getname", "client|setname", "client|setinfo",
+        "client|id", "client|getname", "client|setname", "client|setinfo", "client|tracking", "client|no-evict", "client|no-touch",
     }.ToFrozenSet();
 
     /// <summary>Whether the port serves a command, given by its full name.</summary>

@@ -1,14 +1,13 @@
 using System.Collections.Immutable;
 using System.Text;
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Sentinel;
 
 /// <summary>
-/// Decides which node Sentinel clients get as their master, and notifies them when it changes. Every node serves every command, so any
+/// Decides which node Sentinel clients get as their master, and notifies them of changes. Every node serves every command, so any
 /// healthy node would do. The leader of group 0 is chosen because all nodes agree on it, it reaches a majority, and it rarely changes.
 /// </summary>
 public sealed class SentinelService
@@ -19,49 +18,79 @@ public sealed class SentinelService
     private readonly RespServer _server;
     private readonly HashSet<Subscriptions> _subscribers = [];
     private ImmutableHashSet<string> _requestedNames = [];
-    private volatile RedisNode? _lastMaster;
-    private RedisNode? _announced;
+    private volatile RedisNode _lastMaster;
+    private SentinelInstance? _guess;
+    private SentinelView? _announced;
 
-    internal SentinelService(RespServer server) => _server = server;
+    internal SentinelService(RespServer server)
+    {
+        _server = server;
+
+        // Until the cluster is formed, this process knows no address but its own.
+        _lastMaster = new RedisNode(server.Identity.RunId, new NodeView
+        {
+            Id = uint.MaxValue,
+            Address = server.Identity.Address,
+            State = NodeState.Joining,
+            Weight = 1,
+            Leaders = 0,
+            Replicas = 0,
+            MemoryBytes = 0,
+            Disk = new DiskView(DiskState.Ok, 0, 0),
+        });
+    }
 
     /// <summary>The master names that SENTINEL MASTERS lists.</summary>
     internal IReadOnlyList<string> Names => _server.Identity.MasterNames;
 
-    private static ReadOnlySpan<byte> SwitchChannel => "+switch-master"u8;
-
-    /// <summary>Publishes <c>+switch-master</c> to this node's subscribers if the master has changed. For the first engine.</summary>
+    /// <summary>Publishes the changes since the last call to this node's subscribers. For the first engine.</summary>
     public void Poll()
     {
-        if (_subscribers.Count == 0 || Describe() is not { HasQuorum: true, Master: var master })
+        if (_announced is null && Volatile.Read(ref _guess) is null)
         {
             return;
         }
 
-        RedisNode? previous = _announced;
-        _announced = master;
-        if (previous is null || (previous.Host, previous.ClientPort) == (master.Host, master.ClientPort))
+        var after = SentinelView.Of(_server.Nodes, _lastMaster);
+        SentinelInstance? guess = null;
+        if (after.HasQuorum)
+        {
+            _lastMaster = after.MasterNode;
+            guess = Interlocked.Exchange(ref _guess, null);
+        }
+
+        if (_announced is not { } before || (before.Nodes == after.Nodes && guess is null))
         {
             return;
         }
 
-        foreach (string name in Names.Union(_requestedNames))
+        // Some clients subscribe at all sentinels, so a node without a majority must not announce a master.
+        _announced = after = after.HasQuorum ? after : after with { MasterNode = before.MasterNode };
+
+        // A delivery can run the client's next commands, which may change the set of subscribers.
+        foreach (IGrouping<bool, Subscriptions> group in _subscribers.ToLookup(static subscriber => subscriber.IsOnSentinelPort))
         {
-            byte[] text = Encoding.UTF8.GetBytes($"{name} {previous.Host} {previous.ClientPort} {master.Host} {master.ClientPort}");
-            foreach (Subscriptions subscriber in _subscribers.ToArray())
+            foreach (string name in Names.Union(_requestedNames))
             {
-                subscriber.OnSentinelEvent(SwitchChannel, text);
+                foreach ((string channel, string text) in SentinelEvents.Between(before, after, guess, name, group.Key))
+                {
+                    Publish(group, Encoding.ASCII.GetBytes(channel), Encoding.UTF8.GetBytes(text));
+                }
             }
         }
     }
 
-    /// <summary>The cluster as Sentinel describes it; null until a leader was seen. Thread-safe.</summary>
-    internal SentinelView? Describe()
+    /// <summary>The cluster as a client is to see it. Thread-safe.</summary>
+    internal SentinelView Describe()
     {
-        RedisNodes nodes = _server.Nodes;
-        RedisNode? leader = nodes.View.System.Leader is { } id && nodes.Find(id) is { View.State: not NodeState.Down } up ? up : null;
-        RedisNode? master = leader ?? _lastMaster;
-        _lastMaster = master;
-        return master is null ? null : new SentinelView(nodes, master, HasQuorum: leader is not null);
+        var view = SentinelView.Of(_server.Nodes, _lastMaster);
+        _lastMaster = view.MasterNode;
+        if (!view.HasQuorum)
+        {
+            Volatile.Write(ref _guess, view.Master);
+        }
+
+        return view;
     }
 
     /// <summary>Includes a name that a client has used in later announcements. Thread-safe.</summary>
@@ -77,33 +106,37 @@ public sealed class SentinelService
     /// <summary>Adds or removes a subscriber after its channels have changed.</summary>
     internal void Update(Subscriptions subscriber)
     {
-        if (subscriber.SwitchNames == 0)
+        if (subscriber.SentinelNames > 0)
         {
-            _subscribers.Remove(subscriber);
+            _subscribers.Add(subscriber);
+            _announced ??= SentinelView.Of(_server.Nodes, _lastMaster);
         }
-        else if (_subscribers.Add(subscriber) && _subscribers.Count == 1)
+        else if (_subscribers.Remove(subscriber) && _subscribers.Count == 0)
         {
-            _announced = Describe()?.Master;
+            _announced = null;
         }
     }
 
     /// <summary>INFO on the Sentinel port. It needs no login, so it shows nothing about the data.</summary>
     internal string Info()
     {
-        SentinelView? view = Describe();
-        IEnumerable<string> masters = view is null ? [] : Names.Select((name, i) =>
-            $"master{i}:name={name},status={(view.HasQuorum ? "ok" : "sdown")},address={view.Master.Host}:{view.Master.ClientPort},"
+        SentinelView view = Describe();
+        IEnumerable<string> masters = Names.Select((name, i) =>
+            $"master{i}:name={name},status={(view.HasQuorum ? "ok" : "sdown")},address={view.MasterNode.Host}:{view.Master.Port},"
             + $"slaves={view.Replicas.Count},sentinels={view.OtherSentinels(onSentinelPort: true).Count + 1}");
         string[] lines =
         [
             "# Server", $"redis_version:{ServerInfo.RedisVersion}", "redis_mode:sentinel", $"run_id:{_server.Identity.RunId}", "",
-            "# Sentinel", $"sentinel_masters:{(view is null ? 0 : Names.Count)}", "sentinel_tilt:0", .. masters, "",
+            "# Sentinel", $"sentinel_masters:{Names.Count}", "sentinel_tilt:0", .. masters, "",
         ];
         return string.Join("\r\n", lines);
     }
 
-    /// <summary>Whether a subscription receives <c>+switch-master</c>. Patterns do so only on the Sentinel port.</summary>
-    internal static bool MatchesSwitch(ChannelKind kind, ReadOnlySpan<byte> name, bool isOnSentinelPort) => kind == ChannelKind.Pattern
-        ? isOnSentinelPort && GlobPattern.Matches(name, SwitchChannel)
-        : kind == ChannelKind.Channel && name.SequenceEqual(SwitchChannel);
+    private static void Publish(IEnumerable<Subscriptions> subscribers, byte[] channel, byte[] text)
+    {
+        foreach (Subscriptions subscriber in subscribers)
+        {
+            subscriber.OnSentinelEvent(channel, text);
+        }
+    }
 }

@@ -17,6 +17,9 @@ public sealed record RespIdentity
     /// <summary>The port that clients connect to.</summary>
     public required int Port { get; init; }
 
+    /// <summary>The announced host and port for ordinary clients.</summary>
+    public string Address { get => field ?? $"localhost:{Port}"; init; }
+
     /// <summary>The memory of its keys; null for a proxy, which has none.</summary>
     public IMemoryControl? Memory { get; init; }
 

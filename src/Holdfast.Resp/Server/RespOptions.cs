@@ -61,6 +61,9 @@ public sealed record RespOptions
     /// <summary>Whether this is the Sentinel port, which serves only discovery and needs no login.</summary>
     public bool Sentinel { get; init; }
 
+    /// <summary>Whether this is the port that SENTINEL REPLICAS lists. It differs from the main port only in its reported role.</summary>
+    public bool Replica { get; init; }
+
     /// <summary>The deadline of each request in ms; zero is the gate's own.</summary>
     public uint RequestTimeoutMs { get; init; }
 

@@ -5,6 +5,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
+using Holdfast.Resp.Sentinel;
 
 namespace Holdfast.Resp.Server;
 
@@ -44,7 +45,7 @@ internal static class ServerInfo
     /// The sections that <paramref name="chosen"/> names; all of them for <c>all</c> and <c>everything</c>, and all but those of single
     /// commands for <c>default</c> and an empty choice.
     /// </summary>
-    public static string Of(RespServer server, bool cluster, IReadOnlyCollection<string> chosen)
+    public static string Of(RespServer server, bool cluster, bool replica, IReadOnlyCollection<string> chosen)
     {
         bool all = chosen.Any(name => name.ToLowerInvariant() is "all" or "everything");
         bool common = chosen.Count == 0 || chosen.Contains("default", StringComparer.OrdinalIgnoreCase);
@@ -54,6 +55,11 @@ internal static class ServerInfo
             if (all || (common && !OnRequest.Contains(name)) || chosen.Contains(name, StringComparer.OrdinalIgnoreCase))
             {
                 text.Append(text.Length > 0 ? "\r\n" : "").Append("# ").Append(name).Append("\r\n");
+                if (name == "Replication")
+                {
+                    AppendRole(text, server, replica);
+                }
+
                 append(text, server, cluster);
             }
         }
@@ -217,10 +223,24 @@ internal static class ServerInfo
         return own - ownBefore + (cluster ? 0 : Math.Max(0, others - othersBefore));
     }
 
-    private static void AppendReplication(StringBuilder text, RespServer server, bool cluster)
+    private static void AppendRole(StringBuilder text, RespServer server, bool replica)
     {
         // A plain Redis client looks for the node that takes writes: every node does.
-        Line(text, "role", "master");
+        Line(text, "role", replica ? "slave" : "master");
+        if (replica)
+        {
+            SentinelInstance master = server.Sentinel.Describe().Master;
+            Line(text, "master_host", master.Node.Host);
+            Line(text, "master_port", master.Port);
+            Line(text, "master_link_status", master.IsDown ? "down" : "up");
+            Line(text, "master_sync_in_progress", 0);
+            Line(text, "slave_repl_offset", 0);
+            Line(text, "slave_read_only", 0);
+        }
+    }
+
+    private static void AppendReplication(StringBuilder text, RespServer server, bool cluster)
+    {
         Line(text, "connected_slaves", 0);
         Line(text, "master_failover_state", "no-failover");
         Line(text, "master_replid", server.Identity.RunId);

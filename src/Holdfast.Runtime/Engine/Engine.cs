@@ -158,6 +158,13 @@ public sealed partial class Engine : IEngine, IMemoryControl
         set => _parts.Host.RespClusterPort = value;
     }
 
+    /// <inheritdoc cref="NodeView.ReplicaPort"/>
+    public int ReplicaPort
+    {
+        get => _parts.Host.ReplicaPort;
+        set => _parts.Host.ReplicaPort = value;
+    }
+
     /// <summary>Whether cluster-aware Redis clients can be served. They compute slots themselves, and only the way Redis does.</summary>
     public bool OffersClusterPort => _requests.HasRedisSlots;
 

@@ -195,6 +195,9 @@ public sealed record EngineOptions
     /// <inheritdoc cref="Api.NodeView.SentinelPort"/>
     public int SentinelPort { get; init; }
 
+    /// <summary>Whether the operator has set <see cref="Engine.ReplicaPort"/>.</summary>
+    public bool IsReplicaPortChosen { get; init; }
+
     /// <inheritdoc cref="Api.NodeView.EtcdPorts"/>
     public IReadOnlyList<(string Space, int Port)> EtcdPorts { get; init; } = [];
 

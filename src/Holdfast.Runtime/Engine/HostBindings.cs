@@ -25,4 +25,7 @@ internal sealed class HostBindings
 
     /// <inheritdoc cref="Engine.RespClusterPort"/>
     public int RespClusterPort { get; set; }
+
+    /// <inheritdoc cref="Engine.ReplicaPort"/>
+    public int ReplicaPort { get; set; }
 }

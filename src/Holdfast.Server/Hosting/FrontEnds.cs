@@ -101,6 +101,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         {
             RunId = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20)),
             Port = options.Port,
+            Address = (options.PeerPort is null ? address : address with { Port = options.Port }).ToString(),
             Memory = memory,
             MemoryParts = resident.Measure,
             MaxClients = clients.Most,
@@ -218,6 +219,15 @@ internal sealed class FrontEnds : IAsyncDisposable
         RespOptions options = _respOptions with { Cluster = true };
         IConnectionHandler? Handle(Protocol protocol) =>
             protocol == Protocol.Resp && isOffered() ? new RespConnection(options, _loops, NextEngine(), address) : null;
+        Listen(port, Handle, new HashSet<Protocol> { Protocol.Resp });
+    }
+
+    /// <summary>Serves Sentinel clients that expect a replica on a port of their own.</summary>
+    /// <exception cref="System.Net.Sockets.SocketException">The port can't be bound.</exception>
+    public void ListenToReplicaClients(int port)
+    {
+        RespOptions options = _respOptions with { Replica = true };
+        IConnectionHandler Handle(Protocol protocol) => new RespConnection(options, _loops, NextEngine(), _address.ToString());
         Listen(port, Handle, new HashSet<Protocol> { Protocol.Resp });
     }
 

@@ -71,6 +71,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
         var files = new DataFiles(options.Data, _disk);
         _front = new FrontEnds(options, address, running, secret, tls?.Settings, clients, budget, _audit, files, log);
         ListenToClusterClients();
+        ListenToReplicaClients();
     }
 
     /// <inheritdoc/>
@@ -147,6 +148,24 @@ internal sealed class NodeHost : IHost, IEngineChannel
 
     private void Fail(Exception failure) =>
         _failed.TrySetResult(failure is OutOfMemoryException ? OutOfMemory(_options, failure) : failure);
+
+    private void ListenToReplicaClients()
+    {
+        if (NodeSettings.ReplicaPortOf(_options) is not { } port)
+        {
+            return;
+        }
+
+        try
+        {
+            _front.ListenToReplicaClients(port);
+            First.ReplicaPort = port;
+        }
+        catch (SocketException failure) when (_options.SentinelReplicaPort is null)
+        {
+            _log.ReplicaPortUnavailable(failure.Message);
+        }
+    }
 
     private void ListenToClusterClients()
     {

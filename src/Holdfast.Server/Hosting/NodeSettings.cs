@@ -88,6 +88,7 @@ internal static class NodeSettings
             },
             MaxFeatureLevel = Math.Min((uint?)options.MaxFeatureLevel ?? uint.MaxValue, FeatureLevels.Newest),
             SentinelPort = options.SentinelPort ?? 0,
+            IsReplicaPortChosen = options.SentinelReplicaPort is not null,
             EtcdPorts = [.. options.EtcdPorts.Select(static port => (port.Value.ToString(), port.Key))],
             SpaceHistoryMs = (long)(options.EtcdHistory?.TotalMilliseconds ?? 0),
             SpaceQuotas = options.EtcdQuotas,
@@ -160,6 +161,12 @@ internal static class NodeSettings
         int port = options.RespClusterPort ?? (options.Port + ClusterPortOffset);
         return options.PartitionBy == PartitionBy.Key && port is > 0 and <= ushort.MaxValue ? port : null;
     }
+
+    /// <summary>The port at which the node reports the role of a replica; null is none.</summary>
+    public static int? ReplicaPortOf(ServerOptions options) =>
+        (options.SentinelReplicaPort ?? (options.SentinelPort + ClusterPortOffset)) is > 0 and <= ushort.MaxValue and int port
+            ? port
+            : null;
 
     /// <summary>The size of new log segments on a disk with so much space, in whole MiB.</summary>
     public static long SegmentBytesFor(long freeBytes) =>

@@ -72,6 +72,7 @@ internal static class SettingsReport
             : string.Join(',', options.EtcdQuotas.Select(static quota => $"{quota.Key}={Format(quota.Value)}".TrimStart('=')))),
         ("max-feature-level", options.MaxFeatureLevel),
         ("resp-cluster-port", NodeSettings.ClusterPortOf(options) ?? (object)"off"),
+        ("sentinel-replica-port", NodeSettings.ReplicaPortOf(options) ?? (object)"off"),
     ];
 
     private static string Presence(object? value) => value is null ? Unset : "set";

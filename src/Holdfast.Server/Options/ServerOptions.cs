@@ -88,6 +88,9 @@ public sealed record ServerOptions : FrontOptions
     /// </summary>
     public int? RespClusterPort { get; init; }
 
+    /// <summary>The port that SENTINEL REPLICAS lists; 0 is none; null is the Sentinel port + 10000, if that is available.</summary>
+    public int? SentinelReplicaPort { get; init; }
+
     /// <summary>How long etcd keyspaces keep old revisions; null until a client compacts them.</summary>
     public TimeSpan? EtcdHistory { get; init; } = DefaultEtcdHistory;
 

@@ -49,20 +49,146 @@ public sealed class SentinelTests
         Elect(leader: 1, down: 2);
         using FakeConnection main = _node.Connect();
         using FakeConnection sentinel = _node.Connect(SentinelPort);
-        Assert.Matches("^name db0:8000 .* flags slave .* name db2:8002 .* flags s_down,", Words(main.Call("SENTINEL", "SLAVES", "m")));
+        Assert.Matches(
+            "^name db0:36000 .* flags slave (?!.*s-down-time.* name db2).* name db2:36002 .* flags s_down,.* s-down-time 5000 ",
+            Words(main.Call("SENTINEL", "SLAVES", "m")));
         Assert.Matches("ip db1 port 8001 .* ip db2 port 8002 ", Words(main.Call("SENTINEL", "SENTINELS", "m")));
         Assert.Matches("ip db1 port 26001 .* ip db2 port 26002 ", Words(sentinel.Call("SENTINEL", "SENTINELS", "m")));
     }
 
     [Fact]
-    public void A_node_that_knows_no_leader_sends_no_client_to_a_master()
+    public void A_node_without_a_replica_port_is_listed_at_its_main_port()
+    {
+        _cluster.Current = _cluster.Current with { Nodes = [.. _cluster.Current.Nodes.Select(node => node with { ReplicaPort = 0 })] };
+        using FakeConnection client = _node.Connect();
+        Assert.Matches("^name db0:8000 .* name db2:8002 ", Words(client.Call("SENTINEL", "REPLICAS", "m")));
+    }
+
+    [Fact]
+    public void Only_the_replica_port_reports_the_role_of_a_replica()
+    {
+        using FakeConnection replica = _node.Connect(new RespOptions { Replica = true });
+        Assert.Equal("slave db1 :8001 connected :0", Words(replica.Call("ROLE")));
+        Assert.Contains(
+            "role:slave master_host:db1 master_port:8001 master_link_status:up", Words(replica.Call("INFO")), StringComparison.Ordinal);
+        Assert.Contains("role replica", Words(replica.Call("HELLO")), StringComparison.Ordinal);
+        Assert.Equal("+OK\r\n", replica.Call("SET", "a", "1"));
+
+        using FakeConnection main = _node.Connect();
+        Assert.Equal("master :0", Words(main.Call("ROLE")));
+        Assert.Contains("role:master connected_slaves:0", Words(main.Call("INFO")), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("get-primary-addr-by-name m", "get-master-addr-by-name m")]
+    [InlineData("primary m", "master m")]
+    [InlineData("primaries", "masters")]
+    public void The_names_of_Valkey_give_the_same_replies(string valkey, string redis)
+    {
+        using FakeConnection client = _node.Connect(SentinelPort);
+        Assert.Equal(client.Call(["SENTINEL", .. redis.Split(' ')]), client.Call(["SENTINEL", .. valkey.Split(' ')]));
+    }
+
+    [Fact]
+    public void During_an_election_the_last_master_is_named_and_marked_as_down()
     {
         using FakeConnection client = _node.Connect();
         client.Call("SENTINEL", "MASTERS");
         Elect(leader: null);
-        Assert.Equal("*-1\r\n", client.Call("SENTINEL", "get-master-addr-by-name", "mymaster"));
-        Assert.Contains("flags s_down,master", Words(client.Call("SENTINEL", "MASTERS")), StringComparison.Ordinal);
+        Assert.Equal("db1 8001", Words(client.Call("SENTINEL", "get-master-addr-by-name", "mymaster")));
+        Assert.Matches("flags s_down,master.* s-down-time ", Words(client.Call("SENTINEL", "MASTERS")));
         Assert.StartsWith("-NOQUORUM", client.Call("SENTINEL", "CKQUORUM", "mymaster"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_master_that_is_cut_off_sends_clients_to_another_node_and_calls_them_back_later()
+    {
+        Elect(leader: 0);
+        using FakeConnection client = _node.Connect(SentinelPort);
+        using FakeConnection subscriber = _node.Connect(SentinelPort);
+        subscriber.Call("SUBSCRIBE", "+switch-master");
+
+        Assert.Empty(EventsAfter(subscriber, leader: null, 1, 2));
+        Assert.Equal("db1 8001", Words(client.Call("SENTINEL", "get-master-addr-by-name", "mymaster")));
+        Assert.DoesNotContain("flags slave", Words(client.Call("SENTINEL", "REPLICAS", "mymaster")), StringComparison.Ordinal);
+        Assert.Equal(["+switch-master mymaster db1 8001 db0 8000"], EventsAfter(subscriber, leader: 0));
+    }
+
+    [Fact]
+    public void Before_the_cluster_is_formed_a_node_names_itself()
+    {
+        _cluster.Current = _cluster.Current with { Id = null, Nodes = [], System = new SystemView(null, 0, []) };
+        using FakeConnection client = _node.Connect(SentinelPort);
+        Assert.Equal("localhost 8000", Words(client.Call("SENTINEL", "get-master-addr-by-name", "mymaster")));
+        client.Call("SUBSCRIBE", "+switch-master");
+        Assert.Equal(["+switch-master mymaster localhost 8000 db1 8001"], EventsAfter(client, leader: 1));
+    }
+
+    [Fact]
+    public void A_replica_that_fails_and_returns_is_announced_at_all_its_ports()
+    {
+        using FakeConnection subscriber = _node.Connect(SentinelPort);
+        subscriber.Call("PSUBSCRIBE", "[-+]sdown");
+        string[] instances = ["slave db2:36002 db2 36002", "slave db2:8002 db2 8002", "sentinel ID db2 26002"];
+
+        Assert.Equal(instances.Select(text => $"+sdown {text} @ mymaster db1 8001"), EventsAfter(subscriber, leader: 1, down: 2));
+        Assert.Empty(EventsAfter(subscriber, leader: 1, down: 2));
+        Assert.Equal(instances.Select(text => $"-sdown {text} @ mymaster db1 8001"), EventsAfter(subscriber, leader: 1));
+    }
+
+    [Fact]
+    public void A_failover_is_announced_in_the_order_of_Redis_Sentinel()
+    {
+        using FakeConnection subscriber = _node.Connect(SentinelPort);
+        subscriber.Call("PSUBSCRIBE", "*");
+        string[] expected =
+        [
+            "+sdown master mymaster db1 8001",
+            "+odown master mymaster db1 8001 #quorum 2/2",
+            "+switch-master mymaster db1 8001 db2 8002",
+            "+slave slave db1:36001 db1 36001 @ mymaster db2 8002",
+            "+sdown slave db1:36001 db1 36001 @ mymaster db2 8002",
+            "+sdown slave db1:8001 db1 8001 @ mymaster db2 8002",
+            "+sdown sentinel ID db1 26001 @ mymaster db2 8002",
+        ];
+        Assert.Equal(expected, EventsAfter(subscriber, leader: 2, down: 1));
+    }
+
+    [Fact]
+    public void A_master_is_down_only_while_there_is_no_leader_and_not_when_it_hands_over()
+    {
+        using FakeConnection subscriber = _node.Connect(SentinelPort);
+        subscriber.Call("PSUBSCRIBE", "*down");
+        Assert.Equal(["+sdown master mymaster db1 8001"], EventsAfter(subscriber, leader: null));
+        Assert.Equal(["-sdown master mymaster db1 8001"], EventsAfter(subscriber, leader: 1));
+        Assert.Empty(EventsAfter(subscriber, leader: 2));
+    }
+
+    [Fact]
+    public void Nodes_that_leave_or_join_are_announced_under_a_name_that_was_used_only_for_replicas()
+    {
+        using FakeConnection subscriber = _node.Connect();
+        subscriber.Call("SENTINEL", "REPLICAS", "shop");
+        subscriber.Call("SUBSCRIBE", "+sdown", "+slave", "+sentinel");
+        _cluster.Current = _cluster.Current with { Nodes = [.. _cluster.Current.Nodes.Take(2)] };
+        _node.Server.Sentinel.Poll();
+        Assert.Contains("+sdown slave db2:36002 db2 36002 @ shop db1 8001", Words(subscriber.Take()), StringComparison.Ordinal);
+
+        string[] events = EventsAfter(subscriber, leader: 1);
+        Assert.Contains("+slave slave db2:36002 db2 36002 @ shop db1 8001", events);
+        Assert.Contains("+sentinel sentinel ID db2 8002 @ shop db1 8001", events);
+    }
+
+    [Fact]
+    public void The_sentinel_port_accepts_the_handshake_of_rueidis_but_tracks_no_keys()
+    {
+        using FakeConnection client = _node.Connect(SentinelPort);
+        client.Call("HELLO", "3");
+        string[] handshake = ["CLIENT TRACKING ON BCAST", "CLIENT NO-TOUCH ON", "CLIENT NO-EVICT ON"];
+        Assert.All(handshake, command => Assert.Equal("+OK\r\n", client.Call(command.Split(' '))));
+
+        using FakeConnection other = _node.Connect();
+        Assert.Contains("tracking_clients:0", other.Call("INFO", "clients"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -85,7 +211,7 @@ public sealed class SentinelTests
 
         Assert.Equal(
             "message +switch-master mymaster db1 8001 db2 8002 message +switch-master shop db1 8001 db2 8002", Words(subscriber.Take()));
-        Assert.StartsWith("pmessage * +switch-master mymaster db1 8001 db2 8002", Words(byPattern.Take()), StringComparison.Ordinal);
+        Assert.Contains("pmessage * +switch-master mymaster db1 8001 db2 8002", Words(byPattern.Take()), StringComparison.Ordinal);
         Assert.Equal("", application.Take());
     }
 
@@ -118,18 +244,34 @@ public sealed class SentinelTests
     private static string Words(string reply) =>
         string.Join(' ', reply.Split("\r\n").Where(line => line is not ("" or ['*' or '$', _, ..])));
 
-    private void Elect(uint? leader, uint? down = null) => _cluster.Current = _cluster.Current with
+    /// <summary>The channel and text of each event that a change causes, with <c>ID</c> in place of node IDs.</summary>
+    private string[] EventsAfter(FakeConnection subscriber, uint? leader, params int[] down)
+    {
+        Elect(leader, down);
+        _node.Server.Sentinel.Poll();
+        return
+        [
+            .. Words(subscriber.Take()).Replace("pmessage", "message", StringComparison.Ordinal).Split("message ").Skip(1)
+                .Select(message => message.TrimEnd().Split(' ').SkipWhile(word => word is not ['+' or '-', ..]))
+                .Select(words => string.Join(' ', words.Select(word => word.Length == 40 ? "ID" : word))),
+        ];
+    }
+
+    private void Elect(uint? leader, params int[] down) => _cluster.Current = _cluster.Current with
     {
         Id = "c1",
         System = new SystemView(leader, 1, [0, 1, 2]),
         Nodes =
         [
-            .. Enumerable.Range(0, 3).Select(id => _cluster.Current.Nodes[0] with
+            .. Enumerable.Range(0, 3).Select(id => new FakeCluster().Current.Nodes[0] with
             {
                 Id = (uint)id,
                 Address = $"db{id}:{8000 + id}",
                 SentinelPort = 26000 + id,
-                State = id == down ? NodeState.Down : NodeState.Up,
+                ReplicaPort = 36000 + id,
+                Version = "0.4.0",
+                State = down.Contains(id) ? NodeState.Down : NodeState.Up,
+                LastSeenMs = down.Contains(id) ? 5_000 : 0,
             }),
         ],
     };

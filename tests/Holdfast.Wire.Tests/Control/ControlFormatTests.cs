@@ -205,6 +205,7 @@ public class ControlFormatTests
         NodeReport.memory_bytes=2 Int64
         NodeReport.other_levels=18 Message NodeLevel repeated
         NodeReport.problems=16 Message NodeProblem repeated
+        NodeReport.replica_port=43 UInt32
         NodeReport.replicas=6 UInt32
         NodeReport.resp_cluster_port=8 UInt32
         NodeReport.sentinel_port=41 UInt32

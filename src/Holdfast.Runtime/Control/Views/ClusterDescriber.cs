@@ -169,6 +169,7 @@ internal sealed class ClusterDescriber(
             LastSeenMs = peer is { LastHeardMicros: >= 0 } ? (clock.Micros - peer.LastHeardMicros) / 1000 : null,
             RespClusterPort = report is { HasRespClusterPort: true, RespClusterPort: <= ushort.MaxValue } ? (int)report.RespClusterPort : null,
             SentinelPort = (ushort)(report?.SentinelPort ?? 0),
+            ReplicaPort = (ushort)(report?.ReplicaPort ?? 0),
             EtcdPorts = [.. report?.EtcdPorts.Select(static own => (own.Space, (int)(ushort)own.Port)) ?? []],
             ClientPort = (ushort)(report?.ClientPort ?? 0),
         };

@@ -24,6 +24,10 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
 
     private uint ClusterPort => parts.Requests.HasRedisSlots ? (uint)parts.Host.RespClusterPort : 0;
 
+    // The firewall of a cluster from before 0.4.0 may not let clients reach a port that its operator hasn't chosen.
+    private int ReplicaPort =>
+        parts.Options.IsReplicaPortChosen || _node.Manifest.Map is not { FoundingLevel: 0 } ? parts.Host.ReplicaPort : 0;
+
     /// <summary>Sends a report to all peers.</summary>
     public void Broadcast() => Send(parts.Peers.All);
 
@@ -83,6 +87,7 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             LastSeenMs = 0,
             RespClusterPort = (int)ClusterPort,
             SentinelPort = parts.Options.SentinelPort,
+            ReplicaPort = ReplicaPort,
             EtcdPorts = parts.Options.EtcdPorts,
             ClientPort = parts.Options.ClientPort,
         };
@@ -134,6 +139,7 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             LibraryVersion = parts.Requests.Records.Libraries.Version,
             SettingVersion = parts.Requests.Records.Settings.Version,
             SentinelPort = (uint)parts.Options.SentinelPort,
+            ReplicaPort = (uint)ReplicaPort,
             EtcdPorts = { options.EtcdPorts.Select(static own => new EtcdPort { Space = own.Space, Port = (uint)own.Port }) },
             ClientPort = (uint)parts.Options.ClientPort,
             Engines = (uint)_node.EngineIndex.Count,

@@ -44,4 +44,8 @@ internal static partial class SettingsEvents
 
     [LoggerMessage(2010, LogLevel.Warning, "{Detail}")]
     public static partial void DiskFaultsInjected(this ILogger log, string detail);
+
+    [LoggerMessage(2020, LogLevel.Warning,
+        "can't open the replica port for Sentinel clients: {Reason}; set --sentinel-replica-port to another port, or to off")]
+    public static partial void ReplicaPortUnavailable(this ILogger log, string reason);
 }
