@@ -11,6 +11,7 @@ from harness.machine import hardware
 from harness.meters import Meter
 from harness.servers import Holdfast, Server
 
+OPERATIONS = "Operations"
 RATE = "Operations/s"
 CPU = "CPU µs"
 SWITCHES = "Context switches"
@@ -34,11 +35,40 @@ class Result:
 
 # Sends a load to a server for about this many seconds.
 Sender = Callable[[Server, float], Result]
+Preparer = Callable[[Server], None]
 
 
 def take_turns(systems: Sequence[T], rounds: int) -> Iterator[T]:
     for turn in range(rounds):
         yield from reversed(systems) if turn % 2 else systems
+
+
+def describe(servers: Sequence[Server], options: argparse.Namespace) -> str:
+    return (
+        f"{' / '.join(server.name for server in servers)}, on {hardware(options.directory)}. "
+        f"Holdfast has {options.nodes} {'node' if options.nodes == 1 else 'nodes'}. "
+        f"Figures are medians of {options.rounds} runs of {options.seconds:g} s, after a warm-up of {options.warm:g} s.")
+
+
+def warm_up(servers: Sequence[Server], send: Sender, seconds: float, prepare: Preparer = lambda _: None) -> None:
+    for server in servers:
+        prepare(server)
+        send(server, seconds)
+        server.wait_until_replicated()
+
+
+def measure_rounds(
+    servers: Sequence[Server], send: Sender, options: argparse.Namespace, prepare: Preparer = lambda _: None
+) -> dict[Server, list[dict[str, float]]]:
+    """The figures of each server's runs."""
+    runs: dict[Server, list[dict[str, float]]] = {server: [] for server in servers}
+    for server in take_turns(servers, options.rounds):
+        prepare(server)
+        meter = Meter(server)
+        result = send(server, options.seconds)
+        server.wait_until_replicated()  # Replicas that are behind would otherwise work during the next system's run.
+        runs[server].append(figures_of(result, meter))
+    return runs
 
 
 class Comparison:
@@ -50,36 +80,22 @@ class Comparison:
         self._columns = columns
 
     def print_header(self, *more_columns: str) -> None:
-        options = self._options
-        bounds = "quartiles" if options.rounds >= tables.MIN_VALUES_FOR_QUARTILES else "range"
-        tables.paragraph(
-            f"{' / '.join(server.name for server in self._servers)}, on {hardware(options.directory)}. "
-            f"Holdfast has {options.nodes} {'node' if options.nodes == 1 else 'nodes'}. "
-            f"Figures are medians of {options.rounds} runs of {options.seconds:g} s, after a warm-up of {options.warm:g} s. "
-            f"Ratios are followed by their {bounds}.")
+        bounds = "quartiles" if self._options.rounds >= tables.MIN_VALUES_FOR_QUARTILES else "range"
+        tables.paragraph(f"{describe(self._servers, self._options)} Ratios are followed by their {bounds}.")
         print()
         tables.header("Load", "Throughput ratio", "CPU ratio", *self._columns, *more_columns)
 
-    def print_row(self, title: str, send: Sender, *more_cells: str, prepare: Callable[[Server], None] = lambda _: None) -> list[float]:
+    def print_row(self, title: str, send: Sender, *more_cells: str, prepare: Preparer = lambda _: None) -> list[float]:
         """Measures a load, and returns the median throughput ratios. `prepare` runs before each run, and is not measured."""
-        for server in self._servers:
-            prepare(server)
-            send(server, self._options.warm)
+        warm_up(self._servers, send, self._options.warm, prepare)
         logged = [server for server in self._servers if isinstance(server, Holdfast) and SYNCS in self._columns]
         logs_before = [server.entries_and_syncs() for server in logged]
-        runs: dict[Server, list[dict[str, float]]] = {server: [] for server in self._servers}
-        operations = dict.fromkeys(self._servers, 0.0)
-        for server in take_turns(self._servers, self._options.rounds):
-            prepare(server)
-            meter = Meter(server)
-            result = send(server, self._options.seconds)
-            runs[server].append(figures_of(result, meter))
-            operations[server] += result.operations
+        runs = measure_rounds(self._servers, send, self._options, prepare)
 
         medians = {server: {name: statistics.median(run[name] for run in own) for name in own[0]} for server, own in runs.items()}
         for cluster, before in zip(logged, logs_before, strict=True):
             for name, then, now in zip((ENTRIES, SYNCS), before, cluster.entries_and_syncs(), strict=True):
-                medians[cluster][name] = (now - then) / operations[cluster]
+                medians[cluster][name] = (now - then) / sum(run[OPERATIONS] for run in runs[cluster])
 
         first, *others = runs.values()
         speed, cost = ([[a[name] / b[name] for a, b in zip(first, other, strict=True)] for other in others] for name in (RATE, CPU))
@@ -91,6 +107,7 @@ class Comparison:
 def figures_of(result: Result, meter: Meter) -> dict[str, float]:
     threads = meter.threads()
     return {
+        OPERATIONS: result.operations,
         RATE: result.operations / result.seconds,
         CPU: max(1, sum(thread.nanos for thread in threads)) / 1000 / result.operations,
         SWITCHES: sum(thread.switches for thread in threads) / result.operations,

@@ -4,6 +4,7 @@ A client is a generator that yields a request with the number of lines in its re
 instead of parsing them leaves most of the CPU time to the servers, which run on the same cores.
 """
 
+import contextlib
 import re
 import select
 import socket
@@ -11,7 +12,7 @@ import time
 from collections.abc import Generator, Iterator, Sequence
 from dataclasses import dataclass
 
-from harness.protocol import Argument, BenchmarkError, Connection, is_complete
+from harness.protocol import Argument, BenchmarkError, Connection, encode, is_complete
 
 Request = tuple[bytes, int]
 
@@ -25,6 +26,13 @@ ANY_DATA = -1
 # How long a run may take to finish its work after its time is up.
 DRAIN_SECONDS = 30
 
+WAITAOF = encode("WAITAOF", 1, 1, 0)
+SYNCED = b"*2\r\n:1\r\n:1\r\n", b"*2\r\n:1\r\n:2\r\n"
+
+# A Redis replica reports a sync only once a second, or when the next client starts to wait. So if all clients wait, they stall for up
+# to a second. This request waits for more replicas than there are, which makes the primary ask them again.
+ASK_REPLICAS = encode("WAIT", 3, 1)
+
 
 @dataclass(slots=True)
 class _Session:
@@ -34,11 +42,30 @@ class _Session:
     received: bytes = b""
 
 
+def with_waitaof(client: Client) -> Client:
+    """Follows each request with WAITAOF: in the same pipeline, if the number of lines in the replies is known."""
+    with contextlib.suppress(StopIteration):
+        request = next(client)
+        while True:
+            if request is None:
+                replies = yield None
+            else:
+                if request[1] == ONE_REPLY:
+                    replies = (yield request) + (yield WAITAOF, 3)
+                else:
+                    replies = yield request[0] + WAITAOF, request[1] + 3
+                if not replies.endswith(SYNCED):
+                    raise BenchmarkError(f"WAITAOF did not confirm a write: {replies[-100:]!r}")
+                replies = replies[: -len(SYNCED[0])]
+            request = client.send(replies)
+
+
 class Run:
     """One measurement. No work starts once its time is up, but all work that has started is finished and counted."""
 
-    def __init__(self, seconds: float) -> None:
+    def __init__(self, seconds: float, waits_for_replica: bool = False) -> None:
         self.seconds = seconds
+        self._waits_for_replica = waits_for_replica
         self.is_open = True
         self.started = 0
         self.done = 0
@@ -63,6 +90,7 @@ class Run:
     def drive(self, ports: Sequence[int], clients: Sequence[Client], setup: Sequence[Sequence[Argument]] = ()) -> float:
         """Returns the seconds from the first request to the last reply. The first clients each send a setup command beforehand."""
         connections = [Connection(ports[i % len(ports)]) for i in range(len(clients))]
+        prompter = Connection(ports[0]) if self._waits_for_replica else None
         try:
             for connection, command in zip(connections, setup, strict=False):
                 connection.call(*command)
@@ -70,19 +98,22 @@ class Run:
                 sessions = {}
                 for connection, client in zip(connections, clients, strict=True):
                     connection.socket.settimeout(None)
-                    sessions[connection.socket.fileno()] = _Session(connection.socket, client)
+                    sessions[connection.socket.fileno()] = _Session(connection.socket, with_waitaof(client) if prompter else client)
                     poll.register(connection.socket, select.EPOLLIN)
-                return self._loop(poll, sessions)
+                return self._loop(poll, sessions, prompter)
         finally:
-            for connection in connections:
+            for connection in filter(None, [*connections, prompter]):
                 connection.close()
 
-    def _loop(self, poll: select.epoll, sessions: dict[int, _Session]) -> float:
+    def _loop(self, poll: select.epoll, sessions: dict[int, _Session], prompter: Connection | None) -> float:
         start = now = time.perf_counter()
         for session in sessions.values():
             self._resume(session, None)
         while self.is_open or self.done < self.started:
-            for descriptor, _ in poll.poll(0.05):
+            events = poll.poll(0.001 if prompter else 0.05)
+            if prompter and not events:
+                prompter.socket.sendall(ASK_REPLICAS)
+            for descriptor, _ in events:
                 session = sessions[descriptor]
                 data = session.socket.recv(65536)
                 if not data:

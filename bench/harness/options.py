@@ -62,11 +62,15 @@ def add_peers(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--peer", action="append", metavar="PATH", help="Redis or Valkey (default: redis-server, if there is one build)")
 
 
-def add_rounds(parser: argparse.ArgumentParser, rounds: int, run_seconds: float) -> None:
+def add_peer(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--peer", default="redis-server", metavar="PATH", help="Redis or Valkey (default: %(default)s)")
+
+
+def add_rounds(parser: argparse.ArgumentParser, rounds: int, run_seconds: float, warm: float = 1.5) -> None:
     add = parser.add_argument
     add("--rounds", type=even, default=rounds, help="runs of each load on each system (default: %(default)s)")
     add("--seconds", type=seconds, default=run_seconds, help="the length of a run (default: %(default)s)")
-    add("--warm", type=seconds, default=1.5, help="seconds of each load before it is measured (default: %(default)s)")
+    add("--warm", type=seconds, default=warm, help="seconds of each load before it is measured (default: %(default)s)")
 
 
 def require(*programs: str) -> None:

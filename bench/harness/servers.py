@@ -21,14 +21,18 @@ from typing import Any, TypeVar
 
 from harness.machine import file_system
 from harness.options import Build, builds, peers
-from harness.protocol import BenchmarkError, Connection
+from harness.protocol import BenchmarkError, Connection, expect
 
 START_SECONDS = 180
 SLOTS = 16384
 PR_SET_PDEATHSIG = 1
+SYNC_ALWAYS = ("--appendonly", "yes", "--appendfsync", "always")
 
 # A node updates its count of syncs once a second.
 METRICS_AGE_SECONDS = 1.2
+
+# A node decides once a second whether to write snapshots.
+SNAPSHOT_GAP_SECONDS = 1.5
 
 S = TypeVar("S", bound="Server")
 
@@ -119,6 +123,9 @@ class Server:
     name: str
     connection: Connection
 
+    # Whether clients follow each write with WAITAOF.
+    waits_for_replica = False
+
     def __init__(self, bed: Testbed, processes: int) -> None:
         self.bed = bed
         self.ports = bed.take_ports(processes)
@@ -138,9 +145,31 @@ class Server:
         raise NotImplementedError
 
     def start(self) -> None:
-        with (self.folder / "output").open("ab") as output:
-            self.processes = [self.bed.spawn(self.command(node), output) for node in range(len(self.ports))]
+        self.processes = []
+        for node in range(len(self.ports)):
+            self.spawn(self.command(node))
         self.retry(self.connect)
+
+    def spawn(self, command: Sequence[object]) -> None:
+        with (self.folder / "output").open("ab") as output:
+            self.processes.append(self.bed.spawn(command, output))
+
+    def wait_until_replicated(self) -> None:
+        """Waits until asynchronous replicas have all writes."""
+
+    def is_writing_snapshot(self) -> bool:
+        raise NotImplementedError
+
+    def wait_for_snapshots(self) -> float:
+        """Waits until no node has written a snapshot for a while, and returns the time at which the last one ended."""
+        began = ended = time.monotonic()
+        while time.monotonic() < ended + SNAPSHOT_GAP_SECONDS:
+            if self.is_writing_snapshot():
+                ended = time.monotonic()
+            if ended > began + START_SECONDS:
+                raise BenchmarkError(f"{self.name} is still writing snapshots after {START_SECONDS} s")
+            time.sleep(0.02)
+        return ended
 
     def retry(self, action: Callable[[], object]) -> None:
         """Repeats an action until it succeeds, a process exits or the time is up."""
@@ -170,13 +199,27 @@ class Server:
         return self.ports
 
 
+def redis_command(program: str, port: int, folder: Path) -> list[object]:
+    return [program, "--port", port, "--bind", "127.0.0.1", "--dir", folder, "--save", ""]
+
+
+def redis_info(port: int) -> dict[str, str]:
+    with contextlib.closing(Connection(port)) as connection:
+        return connection.info()
+
+
+def redis_name(connection: Connection) -> str:
+    info = connection.info("server")
+    return f"Valkey {info['valkey_version']}" if "valkey_version" in info else f"Redis {info['redis_version']}"
+
+
 class Redis(Server):
     """One Redis or Valkey. By default, it syncs every write."""
 
-    def __init__(self, bed: Testbed, program: str, flags: Sequence[str] = ("--appendonly", "yes", "--appendfsync", "always")) -> None:
+    def __init__(self, bed: Testbed, program: str, flags: Sequence[str] = SYNC_ALWAYS) -> None:
         super().__init__(bed, 1)
         self.name = program
-        self._command = [program, "--port", self.ports[0], "--bind", "127.0.0.1", "--dir", self.folder, "--save", "", *flags]
+        self._command = [*redis_command(program, self.ports[0], self.folder), *flags]
 
     def command(self, node: int) -> Sequence[object]:
         return self._command
@@ -184,8 +227,50 @@ class Redis(Server):
     def connect(self) -> None:
         self.connection = Connection(self.ports[0])
         self.connection.call("DBSIZE")  # Fails while the server loads its data.
-        info = self.connection.info("server")
-        self.name = f"Valkey {info['valkey_version']}" if "valkey_version" in info else f"Redis {info['redis_version']}"
+        self.name = redis_name(self.connection)
+
+
+class ReplicatedRedis(Server):
+    """A primary and two asynchronous replicas, all of which sync every write. Only the primary has a port for clients."""
+
+    def __init__(self, bed: Testbed, program: str, waits_for_replica: bool = False) -> None:
+        super().__init__(bed, 1)
+        self.name = self.program = program
+        self.waits_for_replica = waits_for_replica
+        self.replica_ports = bed.take_ports(2)
+
+    def start(self) -> None:
+        for port in self.ports + self.replica_ports:
+            folder = self.folder / str(port)
+            folder.mkdir()
+            role = ["--replicaof", "127.0.0.1", self.ports[0]] if port in self.replica_ports else []
+            self.spawn([*redis_command(self.program, port, folder), *SYNC_ALWAYS, "--repl-diskless-sync-delay", 0, *role])
+        self.retry(self.connect)
+
+    def connect(self) -> None:
+        self.connection = Connection(self.ports[0])
+        self.name = f"{redis_name(self.connection)} with two replicas" + (" and `WAITAOF`" if self.waits_for_replica else "")
+        self._check_replicas()
+
+    def _check_replicas(self) -> None:
+        written = int(self.connection.info("replication")["master_repl_offset"])
+        for port in self.replica_ports:
+            info = redis_info(port)
+            state = info.get("master_link_status"), int(info["master_repl_offset"]) >= written, info["aof_enabled"]
+            expect("a replica's link, whether it has caught up, and its aof_enabled", state, ("up", True, "1"))
+
+    def wait_until_replicated(self) -> None:
+        self.retry(self._check_replicas)
+
+        # A replica that fell behind and was copied again has skipped a part of the load.
+        expect("the number of full copies to replicas", int(self.connection.info("stats")["sync_full"]), len(self.replica_ports))
+
+    def snapshots(self) -> list[set[Path]]:
+        """The base file of each process's append-only file. A rewrite gives it a new name."""
+        return [set(self.folder.glob(f"{port}/appendonlydir/*.base.*")) for port in self.ports + self.replica_ports]
+
+    def is_writing_snapshot(self) -> bool:
+        return any(redis_info(port)["aof_rewrite_in_progress"] == "1" for port in self.ports + self.replica_ports)
 
 
 class Etcd(Server):
@@ -250,8 +335,8 @@ class Holdfast(Server):
         rows = re.findall(r'^holdfast_partition_entries_total\{partition="(\d+)"\} (\S+)', metrics, re.M)
         return {int(partition): float(entries) for partition, entries in rows}
 
-    def partitions(self) -> int:
-        return int(json.loads(http_get(self.ports[0], "/v1/cluster"))["partitions"])
+    def partitions(self, node: int = 0) -> int:
+        return int(json.loads(http_get(self.ports[node], "/v1/cluster"))["partitions"])
 
     def wait_until_balanced(self) -> None:
         def check() -> None:
@@ -260,6 +345,17 @@ class Holdfast(Server):
                 raise BenchmarkError(f"the leaders are not spread evenly: {counts}")
 
         self.retry(check)
+
+    def check_replicas(self) -> None:
+        """Raises an error if a replica is behind, which makes a write cheaper than it should be."""
+        expect("the largest replication lag", max(self.metric("holdfast_replication_lag_entries")), 0)
+
+    def snapshots(self) -> list[set[Path]]:
+        """The snapshot files of each node, including unfinished ones."""
+        return [set(self.folder.glob(f"{node}/snapshots/*")) for node in range(len(self.ports))]
+
+    def is_writing_snapshot(self) -> bool:
+        return any(self.folder.glob("*/snapshots/*.tmp"))
 
     def entries_and_syncs(self) -> tuple[float, float]:
         """The log entries committed in all partitions so far, and the syncs of all logs."""

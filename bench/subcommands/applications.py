@@ -8,13 +8,12 @@ from harness.compare import CPU, ENTRIES, RATE, SYNCS, Comparison, Result
 from harness.options import add_cluster, add_peers, add_rounds, require
 from harness.protocol import BenchmarkError
 from harness.servers import Server, Testbed
-from workloads import WORKLOADS, bullmq, commands, select_workloads
+from workloads import add_workloads, bullmq, commands
 from workloads.workload import Workload
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
-    names = ", ".join(kind.name for kind in WORKLOADS)
-    parser.add_argument("--only", type=select_workloads, default=WORKLOADS, metavar="NAME,...", help=f"the starts of some of: {names}")
+    add_workloads(parser)
     add_rounds(parser, rounds=2, run_seconds=1.25)
     add_peers(parser)
     add_cluster(parser)

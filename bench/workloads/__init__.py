@@ -36,3 +36,8 @@ def select_workloads(text: str) -> list[type[Workload]]:
         if not any(kind.name.startswith(prefix) for kind in WORKLOADS):
             raise argparse.ArgumentTypeError(f"no workload is named {prefix}; there are {', '.join(kind.name for kind in WORKLOADS)}")
     return [kind for kind in WORKLOADS if kind.name.startswith(prefixes)]
+
+
+def add_workloads(parser: argparse.ArgumentParser) -> None:
+    names = ", ".join(kind.name for kind in WORKLOADS)
+    parser.add_argument("--only", type=select_workloads, default=WORKLOADS, metavar="NAME,...", help=f"the starts of some of: {names}")

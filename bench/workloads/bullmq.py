@@ -67,6 +67,7 @@ class Tagged(Workload):
     name = "bullmq-tag"
     queue = "{mails}"
     workers = 1
+    takes_waitaof = False
 
     def prepare(self) -> Iterator[Request]:
         ports = self.server.ports_with_leader_last(b"mails")

@@ -109,6 +109,7 @@ class Mget(Workload):
     name = "mget-100"
     clients = 16
     needs_keys = True
+    takes_waitaof = False
 
     def prepare(self) -> Iterator[Request]:
         return pool(500, lambda: (encode("MGET", *[random_key() for _ in range(100)]), 201))
@@ -133,6 +134,7 @@ class MultiRead(Workload):
 
     name = "multi-read"
     needs_keys = True
+    takes_waitaof = False
 
     def prepare(self) -> Iterator[Request]:
         return pool(4000, lambda: (multi(*[encode("GET", random_key()) for _ in range(5)]), 17))
@@ -193,6 +195,7 @@ class Append(Workload):
 
     def run(self, seconds: float) -> tuple[int, float]:
         self.call("SET", "journal", b"a" * 5_000_000)
+        self.server.wait_until_replicated()
         done, elapsed = super().run(min(seconds, 5))  # A value has at most 16 MiB.
         expect("the length", self.call("STRLEN", "journal"), 5_000_000 + 20 * done)
         return done, elapsed

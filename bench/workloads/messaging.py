@@ -84,6 +84,7 @@ class PubSub(Workload):
 
     name = "pubsub"
     subscribers = 30
+    takes_waitaof = False
 
     def prepare(self) -> Iterator[Request]:
         return itertools.repeat((encode("PUBLISH", "news", VALUE), 1))

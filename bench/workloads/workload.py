@@ -31,6 +31,9 @@ class Workload:
     clients = 50
     needs_keys = False
 
+    # Whether each request writes, and can be followed by WAITAOF.
+    takes_waitaof = True
+
     def __init__(self, server: Server) -> None:
         self.server = server
         self.call = server.connection.call
@@ -49,7 +52,7 @@ class Workload:
 
     def run(self, seconds: float) -> tuple[int, float]:
         """Returns the units of work done and the seconds that they took."""
-        run = Run(seconds)
+        run = Run(seconds, self.server.waits_for_replica)
         elapsed = self.drive(run)
         self.total += run.done
         return run.done, elapsed

@@ -16,6 +16,10 @@ public sealed partial class BenchCommandTests : IDisposable
     // An election can fail a benchmark of several nodes, so a busy machine must not cause one.
     private const string NoElections = "--flags=--election-timeout=3s";
     private const string Idle = $"idle --seconds 0.1 --warm 0.1 {NoElections}";
+    private const string OtherSection = "between\n<!-- FIGURES: commands -->\nold\n<!-- END -->\n";
+
+    // Debian's Redis may be too old for WAITAOF.
+    private static readonly string NewerPeer = $"--peer {RedisServer.Redis8Program ?? "redis-server"}";
 
     private static readonly string Bench = Path.Combine(Repository.Root, "bench", "run");
 
@@ -38,7 +42,7 @@ public sealed partial class BenchCommandTests : IDisposable
     public async Task Every_subcommand_prints_its_figures_and_removes_its_data()
     {
         await WriteStandInsAsync();
-        await File.WriteAllTextAsync(PathOf("page.md"), $"before\n<!-- FIGURES: {Idle} -->\nold\n<!-- END -->\n");
+        await File.WriteAllTextAsync(PathOf("page.md"), $"before\n<!-- FIGURES: {Idle} -->\n{OtherSection}");
         Case[] cases = Cases();
         Ended help = (await Tool.RunAsync(Bench, ["--help"])).Succeeded();
         Assert.Equal(
@@ -48,7 +52,8 @@ public sealed partial class BenchCommandTests : IDisposable
         await RunAsync(cases);
 
         string page = await ReadAsync("page.md");
-        Assert.Matches(@"(?s)^before\n[^\n]+\n\n    bench/run idle [^\n]+\n\n\| Threads .*\| All .*\n<!-- END -->\n$", page);
+        Assert.Matches(
+            @"(?s)^before\n[^\n]+\n\n    bench/run idle [^\n]+\n\n\| Threads .*\| All .*\n<!-- END -->\n" + OtherSection + "$", page);
         Assert.Equal(4, XDocument.Parse(await ReadAsync("steady.svg")).Descendants().Count(part => part.Name.LocalName == "polyline"));
         Assert.NotEqual(0, new FileInfo(PathOf("profile.mibc")).Length);
         Assert.Empty(Directory.GetFileSystemEntries(Data));
@@ -109,6 +114,11 @@ public sealed partial class BenchCommandTests : IDisposable
                 "--converter", Repository.BenchProgram("Holdfast.Bench.Profile"),
             ],
             @"profile\.mibc has \d+ methods"),
+        new(OnCluster($"latency --keys 1000 --rate 200 --seconds 0.1 {NoElections}"), Row("Snapshots") + Row("Backup") + Row("Failover")),
+        new(
+            OnCluster($"replicated --only limiter-hot,streams,multi-read {ShortRounds} {NewerPeer}"),
+            Row("limiter-hot") + Row("streams") + Row("multi-read") + "†.*Geometric mean"),
+        new(OnCluster($"scale --keys 50 --clients 2 {ShortRounds}"), Row("50") + Row("500")),
         new(
             OnCluster($"applications --only limiter-hot,streams,pubsub,bullmq-tag-3 {ShortRounds}"),
             Row("limiter-hot") + Row("streams") + Row("pubsub") + Row("bullmq-tag-3") + "geometric mean"),
@@ -116,7 +126,7 @@ public sealed partial class BenchCommandTests : IDisposable
             OnCluster($"network --round-trips 2 --seconds 0.05 --warm 0.05 {NoElections}"),
             Row("`SET` at another node, p50 in ms") + Row("Failover after this load, until the next write, in s")),
         new(OnCluster(Idle), @"\| All \|"),
-        new(OnCluster("page --page page.md"), "^$"),
+        new(OnCluster("page --page page.md --only idle"), "^$"),
         new(OnCluster("start --rounds 1 --seconds 2 --keys 1000 --nodes 1"), Row("Steady `SET`/s") + Row("`holdfast get`, s")),
 
         // A stall can leave either second without a reply.
@@ -135,7 +145,7 @@ public sealed partial class BenchCommandTests : IDisposable
     private string[] OnCluster(string arguments, string? program = null) =>
     [
         .. arguments.Split(' '), "--program", program ?? Repository.Program, "--directory", Data,
-        "--port", FreePorts.Take(6).ToString(CultureInfo.InvariantCulture),
+        "--port", FreePorts.Take(8).ToString(CultureInfo.InvariantCulture),
     ];
 
     /// <summary>
