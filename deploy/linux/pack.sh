@@ -59,7 +59,7 @@ install -D "$archive/holdfast" "$root/usr/bin/holdfast"
 install -D -m 0644 deploy/linux/holdfast.service "$root/lib/systemd/system/holdfast.service"
 install -D -m 0644 deploy/linux/holdfast.json "$root/etc/holdfast/holdfast.json"
 install -D -m 0644 -t "$root/usr/share/doc/holdfast" README.md deploy/debian/copyright "$archive/THIRD-PARTY-NOTICES"
-install -D -t "$root/DEBIAN" deploy/debian/{postinst,prerm,postrm}
+install -D -t "$root/DEBIAN" deploy/debian/{preinst,postinst,prerm,postrm}
 echo /etc/holdfast/holdfast.json >"$root/DEBIAN/conffiles"
 sed -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@GLIBC@/$glibc/" \
   -e "s/@KIB@/$(du -sk "$root" | cut -f1)/" deploy/debian/control >"$root/DEBIAN/control"
