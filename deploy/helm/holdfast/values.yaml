@@ -1,6 +1,9 @@
-# Number of nodes. To add nodes, raise this or use 'kubectl scale'. Before you lower it, remove the highest-numbered nodes:
-# see docs/start/install.md.
+# Number of nodes. Raise it to add nodes. An upgrade that lowers it is refused until you have removed the nodes of the highest-numbered
+# pods: see docs/start/install.md.
 replicas: 3
+# Also refuses to scale down with 'kubectl scale', 'helm rollback' and other tools. Takes effect on Kubernetes 1.30 and later.
+# Turn it off if you may not create a ValidatingAdmissionPolicy, which is not namespaced.
+scaleGuard: true
 # Number of nodes that form the initial cluster. The others join it. Never change this after the first install.
 founders: 3
 
@@ -33,6 +36,11 @@ args: []
 # Host names that HTTP clients use to reach the nodes, in addition to the service names.
 allowedHosts: []
 
+# Port 26379, for clients that find their server through Redis Sentinel. It shows the nodes' addresses without a login.
+sentinel:
+  enabled: false
+  masterName: mymaster
+
 storage:
   size: 10Gi
   className: ""           # defaults to the cluster's default storage class
@@ -46,6 +54,11 @@ maxmemoryPolicy: ""
 
 clusterDomain: cluster.local
 terminationGracePeriodSeconds: 300
+# How long a pod keeps serving after its deletion, so that the Service stops sending it new connections first.
+preStopSeconds: 5
+# Since Kubernetes 1.35, each node learns its zone from its pod. On older versions, turn this on to read the zone from the API server.
+# That needs a ClusterRole to get Kubernetes nodes, and a service account, which the chart creates unless you set serviceAccountName.
+zoneLookup: false
 topologySpread:
   zones: ScheduleAnyway   # DoNotSchedule makes spreading mandatory
   hosts: ScheduleAnyway

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Holdfast.EndToEnd.Harness;
-using Holdfast.EndToEnd.Tls;
 using Xunit.Abstractions;
 
 namespace Holdfast.EndToEnd.Etcd;
@@ -15,18 +14,10 @@ public sealed class KubernetesTests(ITestOutputHelper output)
     [FactNeeding("kube-apiserver")]
     public async Task The_api_server_keeps_its_objects_pages_and_watches_when_the_leader_is_killed()
     {
-        using var certificates = new Certificates();
-        using var folder = new TemporaryFolder();
         await using Cluster cluster = await EtcdClusters.StartAsync(output);
-        int port = FreePorts.Take(1);
-        string token = Guid.NewGuid().ToString("N");
-        await File.WriteAllTextAsync(folder["tokens"], $"{token},admin,1,system:masters\n");
-        await using NodeProcess server = StartApiServer(cluster, certificates, folder, port);
-        using HttpClient api = certificates.CreateClient();
-        api.BaseAddress = new Uri($"https://127.0.0.1:{port}");
-        api.DefaultRequestHeaders.Authorization = new("Bearer", token);
-        await Patience.UntilAsync(
-            "the API server is ready", async () => await api.GetStringAsync(Url("/readyz")) == "ok", () => server.Log);
+        await using var server = new ApiServer(cluster);
+        await server.ReadyAsync();
+        HttpClient api = server.Client;
 
         await CreateAsync("/api/v1/namespaces", "shop");
         foreach (string name in (string[])["a", "b", "c"])
@@ -67,18 +58,6 @@ public sealed class KubernetesTests(ITestOutputHelper output)
             },
             () => server.Log);
     }
-
-    private static NodeProcess StartApiServer(Cluster cluster, Certificates certificates, TemporaryFolder folder, int port) =>
-        NodeProcess.Run(
-        [
-            "kube-apiserver", $"--etcd-servers={cluster.EtcdEndpoints()}", $"--secure-port={port}", $"--cert-dir={folder.Path}",
-            "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--external-hostname=127.0.0.1",
-            "--endpoint-reconciler-type=none", "--service-cluster-ip-range=127.77.0.0/24",
-            $"--tls-cert-file={certificates.NodeFile}", $"--tls-private-key-file={certificates.NodeKeyFile}",
-            $"--service-account-issuer=https://127.0.0.1:{port}", $"--service-account-key-file={certificates.NodeFile}",
-            $"--service-account-signing-key-file={certificates.NodeKeyFile}",
-            $"--token-auth-file={folder["tokens"]}", "--anonymous-auth=false", "--authorization-mode=RBAC",
-        ]);
 
     private static Uri Url(string path) => new(path, UriKind.Relative);
 

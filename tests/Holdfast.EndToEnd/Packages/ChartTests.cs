@@ -98,6 +98,19 @@ public sealed partial class ChartTests : IAsyncLifetime, IDisposable
         (await RenderAsync("admin.secretName=a,clusterSecret.secretName=c")).Succeeded();
     }
 
+    [FactNeeding("helm")]
+    public async Task The_Sentinel_port_is_in_both_services_and_in_the_network_policy()
+    {
+        string manifests = (await RenderAsync("sentinel.enabled=true,networkPolicy.enabled=true")).Succeeded().Out;
+        Assert.Equal(2, manifests.AsSpan().Count("{ name: sentinel, port: 26379, targetPort: sentinel }"));
+        Assert.Contains("- { port: sentinel }", manifests, StringComparison.Ordinal);
+        Assert.Contains("- { port: redis-replica }", manifests, StringComparison.Ordinal);
+    }
+
+    [FactNeeding("helm")]
+    public async Task A_deleted_pod_keeps_serving_for_a_while() =>
+        Assert.Matches(@"preStop:\n +exec: \{ command: \[sleep, ""5""\] \}", (await RenderAsync("replicas=3")).Succeeded().Out);
+
     private static Task<Ended> RenderAsync(string values) =>
         Tool.RunAsync("helm", ["template", "kv", Chart, "--set", $"insecure=true,{values}"]);
 

@@ -33,6 +33,31 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- concat (list $name $namespace (printf "%s.svc" $namespace) (printf "%s.svc.%s" $namespace .Values.clusterDomain)) .Values.allowedHosts | join "," }}
 {{- end }}
 
+{{/* The name of objects that have no namespace. */}}
+{{- define "holdfast.globalName" -}}
+{{ include "holdfast.name" . }}.{{ .Release.Namespace }}
+{{- end }}
+
+{{- define "holdfast.serviceAccount" -}}
+{{ .Values.serviceAccountName | default (ternary (include "holdfast.name" .) "" (not (empty .Values.zoneLookup))) }}
+{{- end }}
+
+{{/* After 'helm upgrade --reuse-values' from an older chart, the whole section is missing. */}}
+{{- define "holdfast.hasSentinel" -}}
+{{ if (.Values.sentinel).enabled }}true{{ end }}
+{{- end }}
+
+{{/* The settings that all containers share. */}}
+{{- define "holdfast.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+resources: {{- toYaml .Values.resources | nindent 2 }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: { drop: [ALL] }
+{{- end }}
+
 {{- define "holdfast.check" -}}
 {{- if lt (int .Values.replicas) (int .Values.founders) }}
 {{- fail "replicas must be at least founders, the number of nodes that form the cluster" }}

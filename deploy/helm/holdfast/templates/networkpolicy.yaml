@@ -16,4 +16,8 @@ spec:
       ports:
         - { port: holdfast }
         - { port: redis-cluster }
+        {{- if include "holdfast.hasSentinel" . }}
+        - { port: sentinel }
+        - { port: redis-replica }
+        {{- end }}
 {{- end }}

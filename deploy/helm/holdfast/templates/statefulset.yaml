@@ -1,12 +1,14 @@
 {{- include "holdfast.check" . }}
+{{- $scale := include "holdfast.scale" . | fromJson }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ include "holdfast.name" . }}
   labels: {{- include "holdfast.labels" . | nindent 4 }}
+  annotations: {{- toYaml $scale.annotations | nindent 4 }}
 spec:
   serviceName: {{ include "holdfast.name" . }}-nodes
-  replicas: {{ .Values.replicas }}
+  replicas: {{ $scale.replicas }}
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- include "holdfast.selector" . | nindent 6 }}
@@ -21,7 +23,7 @@ spec:
     spec:
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       automountServiceAccountToken: false
-      {{- with .Values.serviceAccountName }}
+      {{- with include "holdfast.serviceAccount" . }}
       serviceAccountName: {{ . }}
       {{- end }}
       enableServiceLinks: false
@@ -58,10 +60,24 @@ spec:
           whenUnsatisfiable: {{ .Values.topologySpread.hosts }}
           labelSelector:
             matchLabels: {{- include "holdfast.selector" . | nindent 14 }}
+      {{- if .Values.zoneLookup }}
+      initContainers:
+        - name: zone
+          {{- include "holdfast.container" . | nindent 10 }}
+          command: [sh, -c, {{ .Files.Get "zone.sh" | quote }}]
+          env:
+            - name: NODE_NAME
+              valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+          volumeMounts:
+            - { name: tmp, mountPath: /tmp }
+            - { name: api-access, mountPath: /etc/holdfast/api, readOnly: true }
+      {{- end }}
       containers:
         - name: holdfast
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "holdfast.container" . | nindent 10 }}
+          {{- if .Values.zoneLookup }}
+          command: [sh, -c, 'HOLDFAST_ZONE=`cat /tmp/zone` exec holdfast "$@"', sh]
+          {{- end }}
           args:
             - server
             - --data=/data
@@ -86,6 +102,10 @@ spec:
             {{- with .Values.maxmemoryPolicy }}
             - --maxmemory-policy={{ . }}
             {{- end }}
+            {{- if include "holdfast.hasSentinel" . }}
+            - --sentinel-port=26379
+            - {{ printf "--sentinel-master-name=%s" (.Values.sentinel.masterName | default "mymaster") | quote }}
+            {{- end }}
             {{- range .Values.args }}
             - {{ . | quote }}
             {{- end }}
@@ -96,6 +116,9 @@ spec:
             # The pod's name ends in its number. Pods numbered "founders" or higher join the existing cluster.
             - name: HOLDFAST_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            # Kubernetes 1.35 copies this label from the machine to the pod. Without the label, the variable is empty.
+            - name: HOLDFAST_ZONE
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
             {{- with .Values.admin.secretName }}
             - name: HOLDFAST_ADMIN_SECRET
               valueFrom: { secretKeyRef: { name: {{ . }}, key: secret } }
@@ -104,6 +127,15 @@ spec:
           ports:
             - { name: holdfast, containerPort: 8000 }
             - { name: redis-cluster, containerPort: 18000 }
+            {{- if include "holdfast.hasSentinel" . }}
+            - { name: sentinel, containerPort: 26379 }
+            - { name: redis-replica, containerPort: 36379 }
+            {{- end }}
+          {{- with .Values.preStopSeconds }}
+          lifecycle:
+            preStop:
+              exec: { command: [sleep, {{ quote . }}] }
+          {{- end }}
           # A node verifies its data before it responds.
           startupProbe:
             httpGet: { path: /health/live, port: holdfast, scheme: {{ include "holdfast.scheme" . }} }
@@ -120,11 +152,6 @@ spec:
             httpGet: { path: "/health/ready?writes=false", port: holdfast, scheme: {{ include "holdfast.scheme" . }} }
             periodSeconds: 5
             timeoutSeconds: 5
-          resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
@@ -140,6 +167,14 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {}
+        {{- if .Values.zoneLookup }}
+        # Only the init container gets the token.
+        - name: api-access
+          projected:
+            sources:
+              - serviceAccountToken: { path: token }
+              - configMap: { name: kube-root-ca.crt }
+        {{- end }}
         {{- with .Values.backupVolume }}
         - name: backups
           {{- toYaml . | nindent 10 }}

@@ -1,0 +1,73 @@
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json;
+using Holdfast.EndToEnd.Harness;
+using Xunit.Abstractions;
+
+namespace Holdfast.EndToEnd.Packages;
+
+/// <summary>Installs the chart on a real API server. No kubelet runs, so the test reports the pods' states itself.</summary>
+[Trait("Tier", "Extended")]
+public sealed class ChartScaleTests(ITestOutputHelper output)
+{
+    private const string Scale = "/apis/apps/v1/namespaces/default/statefulsets/kv-holdfast/scale";
+    private const string Pods = "/api/v1/namespaces/default/pods";
+    private const string Values = "insecure=true,sentinel.enabled=true,networkPolicy.enabled=true,zoneLookup=true";
+
+    [FactNeeding("kube-apiserver", "helm")]
+    public async Task An_upgrade_keeps_the_scale_and_only_the_pods_of_removed_nodes_can_be_scaled_away()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);
+        await using var server = new ApiServer(cluster);
+        await server.ReadyAsync();
+        (await UpgradeAsync(3)).Succeeded();
+
+        Assert.True(await PatchAsync(Scale, """{"spec":{"replicas":5}}"""));
+        (await UpgradeAsync(3)).Succeeded();
+        Assert.Equal(5, await ReplicasAsync());
+
+        await Patience.UntilAsync(
+            "the policy refuses to scale down", async () => !await PatchAsync($"{Scale}?dryRun=All", """{"spec":{"replicas":4}}"""));
+
+        var pod = new
+        {
+            metadata = new { name = "kv-holdfast-4" },
+            spec = new { serviceAccountName = "kv-holdfast", containers = new[] { new { name = "holdfast", image = "holdfast" } } },
+        };
+        using HttpResponseMessage created = await server.Client.PostAsJsonAsync(Url(Pods), pod);
+        created.EnsureSuccessStatusCode();
+        await ReportCrashLoopAsync(exitCode: 1);
+        Assert.Contains("would delete the pod kv-holdfast-4", (await UpgradeAsync(4)).Error, StringComparison.Ordinal);
+
+        await ReportCrashLoopAsync(exitCode: 0);
+        (await UpgradeAsync(4)).Succeeded();
+        Assert.Equal(4, await ReplicasAsync());
+        Assert.Contains("would delete the pod kv-holdfast-3", (await UpgradeAsync(3)).Error, StringComparison.Ordinal);
+
+        Task<Ended> UpgradeAsync(int replicas) => server.HelmAsync(
+            "upgrade", "--install", "--force-conflicts", "kv", Path.Combine(Repository.Root, "deploy", "helm", "holdfast"),
+            "--set", $"{Values},replicas={replicas}");
+
+        async Task<int> ReplicasAsync() =>
+            JsonElement.Parse(await server.Client.GetStringAsync(Url(Scale))).GetProperty("spec").GetProperty("replicas").GetInt32();
+
+        async Task ReportCrashLoopAsync(int exitCode) => Assert.True(await PatchAsync(
+            $"{Pods}/kv-holdfast-4/status",
+            $$"""
+            { "status": { "containerStatuses": [{
+                "name": "holdfast",
+                "state": { "waiting": { "reason": "CrashLoopBackOff" } },
+                "lastState": { "terminated": { "exitCode": {{exitCode}} } }
+            }] } }
+            """));
+
+        async Task<bool> PatchAsync(string path, string patch)
+        {
+            using var content = new StringContent(patch, Encoding.UTF8, "application/merge-patch+json");
+            using HttpResponseMessage response = await server.Client.PatchAsync(Url(path), content);
+            return response.IsSuccessStatusCode;
+        }
+    }
+
+    private static Uri Url(string path) => new(path, UriKind.Relative);
+}
