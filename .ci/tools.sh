@@ -125,11 +125,17 @@ install_extended_tools() {
   # Links the native executable.
   command -v gcc >/dev/null || missing+=(gcc libc6-dev)
   command -v ip >/dev/null || missing+=(iproute2)
+  command -v mmdebstrap >/dev/null || missing+=(mmdebstrap)
+  command -v pgrep >/dev/null || missing+=(procps)
   /usr/bin/python3 -c 'import redis' 2>/dev/null || missing+=(python3-redis)
   /usr/bin/python3 -c 'import rq' 2>/dev/null || missing+=(python3-rq)
   debian_install "${missing[@]}"
 
   conda_program helm kubernetes-helm
+  # Debian 12's docker-compose is too old, so this one goes first.
+  if folder=$(conda_install docker-compose); then
+    PATH=$folder:$PATH
+  fi
   conda_program npm nodejs=20
   command -v promtool >/dev/null || install_promtool
   install_etcd_tools

@@ -30,6 +30,11 @@ public sealed class ReleaseTests
     }
 
     [Fact]
+    public void The_Compose_files_have_the_current_version() => Assert.All(
+        Directory.GetFiles(Repository.Path("deploy/compose"), "*.yaml"),
+        file => Assert.Contains($"holdfast:{Current}}}", File.ReadAllText(file), StringComparison.Ordinal));
+
+    [Fact]
     public void The_changelog_has_the_current_version_and_each_release_with_its_commit()
     {
         string changelog = File.ReadAllText(Repository.Path("CHANGELOG.md"));

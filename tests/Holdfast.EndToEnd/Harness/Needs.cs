@@ -23,7 +23,7 @@ internal sealed class FactNeedingAttribute : FactAttribute
         Needs.Tracing => "strace",
         Needs.Mounting => "mount",
         Needs.Network => "unshare",
-        Needs.OtherUsers => "setpriv",
+        Needs.Containers => "ip",
         Needs.Disk => null,
         _ => need,
     };
@@ -33,7 +33,7 @@ internal sealed class FactNeedingAttribute : FactAttribute
         Needs.Tracing => Needs.CanTrace.Value,
         Needs.Mounting => Needs.CanMount.Value,
         Needs.Network => Needs.CanOwnNetwork.Value,
-        Needs.OtherUsers => Needs.CanBeOthers.Value,
+        Needs.Containers => Needs.CanRunContainers.Value,
         Needs.Disk => new DriveInfo(AppContext.BaseDirectory).DriveFormat is not ("tmpfs" or "ramfs"),
         _ => true,
     };
@@ -47,7 +47,7 @@ internal static class Needs
     public const string Mounting = "mounting a small disk";
 
     public const string Network = "a network of one's own";
-    public const string OtherUsers = "running as another user";
+    public const string Containers = "namespaces, overlay mounts and network bridges";
 
     /// <summary>A command that runs another one where nobody else's network is.</summary>
     public static readonly string[] OwnNetwork = ["unshare", "--user", "--map-root-user", "--net"];
@@ -55,7 +55,12 @@ internal static class Needs
     public static readonly Lazy<bool> CanOwnNetwork = new(() =>
         Tool.Has("unshare") && Works(OwnNetwork[0], [.. OwnNetwork[1..], "test", "-w", "/proc/sys/net/ipv6/conf/all/disable_ipv6"]));
 
-    public static readonly Lazy<bool> CanBeOthers = new(() => Tool.Has("setpriv") && Works("setpriv", ["--reuid=1654", "--clear-groups", "true"]));
+    public static readonly Lazy<bool> CanRunContainers = new(() => Tool.Has("unshare") && Works(
+        "unshare",
+        [
+            "--net", "--pid", "--fork", "--mount-proc", "sh", "-ec",
+            "ip link add type bridge; ip link add type veth; mount -t overlay -o lowerdir=/etc:/usr overlay /mnt",
+        ]));
 
     public static readonly Lazy<bool> CanTrace = new(() => Tool.Has("strace") && Works("strace", ["-o", "/dev/null", "true"]));
 

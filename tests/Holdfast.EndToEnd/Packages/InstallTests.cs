@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Holdfast.EndToEnd.Harness;
 
 namespace Holdfast.EndToEnd.Packages;
@@ -6,7 +5,7 @@ namespace Holdfast.EndToEnd.Packages;
 /// <summary>Each way to install the program, on a machine that has nothing else of it: no sources, no settings, and no .NET unless it is said to need that.</summary>
 [Collection(nameof(PackageFolder))]
 [Trait("Tier", "Extended")]
-public sealed partial class InstallTests(PackageFolder packages)
+public sealed class InstallTests(PackageFolder packages)
 {
     [Fact]
     public async Task The_archive_starts_a_cluster()
@@ -47,27 +46,6 @@ public sealed partial class InstallTests(PackageFolder packages)
         Assert.Equal(withoutPrefix, await MemoryWithAsync("COMPlus_GCHeapHardLimitPercent=28"));
     }
 
-    /// <summary>No engine for containers is needed: what the file says is done here, with the same variables and as the same user.</summary>
-    [FactNeeding(Needs.OtherUsers)]
-    public async Task What_the_container_image_runs_is_healthy_and_stops_when_it_is_told_to()
-    {
-        string program = Path.Combine(await UnpackAsync("image"), "holdfast");
-        string data = packages.Make("image-data");
-        string file = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "deploy", "docker", "Dockerfile"));
-        string[] variables = [.. Variables().Matches(file).Select(match => match.Value.Replace("=/data", $"={data}", StringComparison.Ordinal))];
-        Assert.Contains("DOTNET_GCHeapHardLimitPercent=28", variables);
-        Assert.Contains("/image/THIRD-PARTY-NOTICES /licenses/", file, StringComparison.Ordinal);
-        string user = User().Match(file).Groups["id"].Value;
-        (await Tool.RunAsync("chmod", ["o+x", packages["."]])).Succeeded();
-        (await Tool.RunAsync("chown", [$"{user}:{user}", data])).Succeeded();
-        string[] command = ["setpriv", $"--reuid={user}", $"--regid={user}", "--clear-groups", "env", "-i", $"HOLDFAST_PORT={FreePorts.Take(1)}", "HOLDFAST_RESP_CLUSTER_PORT=off", .. variables, program];
-
-        await using var node = NodeProcess.Run([.. command, "server"], data);
-        await Patience.UntilAsync("the node is ready", async () => (await Tool.RunAsync(command[0], [.. command[1..], "health", "--ready"])).Status == 0, () => node.Log);
-        await node.SignalAsync("TERM");
-        Assert.Equal(0, await node.ExitAsync());
-    }
-
     [FactNeeding("dpkg-deb")]
     public async Task The_Debian_package_starts_a_cluster_with_the_settings_that_it_brings()
     {
@@ -86,12 +64,6 @@ public sealed partial class InstallTests(PackageFolder packages)
         string runtime = Path.GetDirectoryName(Environment.ProcessPath)!;
         await StartsAClusterAsync("tools", [$"DOTNET_ROOT={runtime}", packages["tools/holdfast"]]);
     }
-
-    [GeneratedRegex(@"(?<=^ENV |^ {4})(DOTNET|HOLDFAST)_\w+=\S+", RegexOptions.Multiline | RegexOptions.ExplicitCapture, 1000)]
-    private static partial Regex Variables();
-
-    [GeneratedRegex("^USER (?<id>[0-9]+)$", RegexOptions.Multiline | RegexOptions.ExplicitCapture, 1000)]
-    private static partial Regex User();
 
     private static async Task AssertNoticesAsync(string file)
     {

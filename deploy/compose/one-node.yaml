@@ -1,0 +1,40 @@
+# One Holdfast node. Other services reach it at holdfast:6379, and this machine at localhost:6379.
+#   echo "HOLDFAST_PASSWORD=$(openssl rand -hex 32)" >.env
+#   docker compose -f one-node.yaml up --wait
+# To require TLS, also set HOLDFAST_TLS_DIR to the path of a directory with tls.crt and tls.key, which user 1654 can read.
+name: holdfast
+
+services:
+  holdfast:
+    image: ${HOLDFAST_IMAGE:-holdfast:0.4.0}
+    command: [server, --requirepass, "${HOLDFAST_PASSWORD:?choose a password}"]
+    environment:
+      HOLDFAST_BIND: "::"
+      HOLDFAST_PORT: 6379
+      HOLDFAST_ADVERTISE: holdfast:6379
+      HOLDFAST_TLS: ${HOLDFAST_TLS_DIR:+require}
+      HOLDFAST_TLS_CERT: ${HOLDFAST_TLS_DIR:+/tls/tls.crt}
+      HOLDFAST_TLS_KEY: ${HOLDFAST_TLS_DIR:+/tls/tls.key}
+      # For holdfast and redis-cli in 'docker compose exec'.
+      HOLDFAST_ENDPOINT: localhost:6379
+      HOLDFAST_SECRET: ${HOLDFAST_PASSWORD}
+      REDISCLI_AUTH: ${HOLDFAST_PASSWORD}
+    ports: ["127.0.0.1:6379:6379"]
+    volumes:
+      - data:/data
+      - ${HOLDFAST_TLS_DIR:-no-tls}:/tls:ro
+    healthcheck:
+      test: [CMD, holdfast, health, --ready]
+      interval: 5s
+      timeout: 6s
+      start_period: 5m
+    mem_limit: 2g # Keys and values get up to half.
+    restart: unless-stopped
+    read_only: true
+    tmpfs: [/tmp]
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+
+volumes:
+  data:
+  no-tls:
