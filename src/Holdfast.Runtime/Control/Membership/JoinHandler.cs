@@ -96,6 +96,13 @@ internal sealed class JoinHandler(
 
     private void Decide(Hello hello, SystemReplica system)
     {
+        if (ClusterNodes.Find(node.Manifest, node.Id)?.Member.Address != node.Manifest.Self.Address)
+        {
+            // The sender would look for this node at its old address.
+            Defer(hello, $"the new address of node {node.Id} is not in the cluster's metadata yet");
+            return;
+        }
+
         // Silence counts only from when this node became leader.
         long lastHeardMicros = peers.Find(new NodeId(hello.Sender.Id))?.LastHeardMicros ?? 0;
         long silentMicros = clock.Micros - Math.Max(system.LeaderSinceMicros, lastHeardMicros);

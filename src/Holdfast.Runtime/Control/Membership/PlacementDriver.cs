@@ -154,7 +154,8 @@ internal sealed class PlacementDriver(
     /// <summary>The settings that a node was started with, as far as they are known.</summary>
     private ReportedSettings SettingsOf(NodeId member)
     {
-        ReportedSettings settings = member == node.Id ? new(node.Options.Zone, (uint?)node.Options.Weight, node.Options.ReportedBudgetBytes)
+        ReportedSettings settings = member == node.Id
+            ? new(node.Options.Zone, (uint?)node.Options.Weight, node.Options.ReportedBudgetBytes, node.Manifest.Self.Address)
             : peers.Find(member)?.Report is { } report
                 ? new(report.HasZone ? report.Zone : null, report.HasWeight ? report.Weight : null, report.BufferBudgetBytes)
             : default;

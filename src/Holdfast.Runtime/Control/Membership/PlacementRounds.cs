@@ -79,6 +79,12 @@ internal sealed class PlacementRounds(EngineOptions options, ClusterObserver obs
     private static void Hear(NodeRecord node, ReportedSettings told)
     {
         node.BufferBudgetBytes = told.BudgetBytes ?? node.BufferBudgetBytes;
+        if (told.Address is { } address && address != node.Member.Address)
+        {
+            // The formation may share the member, so it is copied.
+            node.Member = new Member(node.Member) { Address = address };
+        }
+
         if (told.Zone is { } zone && zone != node.ToldZone)
         {
             node.Zone = node.ToldZone = zone;
@@ -103,4 +109,4 @@ internal sealed class PlacementRounds(EngineOptions options, ClusterObserver obs
 }
 
 /// <summary>The settings of a node that the map records. Each is null if it is unknown.</summary>
-internal readonly record struct ReportedSettings(string? Zone, uint? Weight, long? BudgetBytes);
+internal readonly record struct ReportedSettings(string? Zone, uint? Weight, long? BudgetBytes, string? Address = null);

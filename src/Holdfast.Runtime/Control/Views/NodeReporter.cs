@@ -65,7 +65,7 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
         return new NodeView
         {
             Id = member.Id,
-            Address = member.Address,
+            Address = _node.Manifest.Self.Address,
             State = NodeState.Up,
             Weight = 1,
             Version = _node.Options.Version,

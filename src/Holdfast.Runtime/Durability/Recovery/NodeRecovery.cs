@@ -56,6 +56,12 @@ public static class NodeRecovery
     {
         Manifest manifest = OpenManifest(disk, options, random);
         DamagedDirectory.EndReplacing(disk, manifest);
+        if (manifest.Formation is not null && ClusterNodes.MembersOf(manifest) is [var only] && only.Id == manifest.Self.Id)
+        {
+            // No other node has to find this one, so its address may change. The next placement round records it in the map.
+            manifest.Self = new Member(manifest.Self) { Address = options.Address };
+        }
+
         var first = new LogOptions { Incarnation = new Incarnation(manifest.Self.Incarnation), SegmentBytes = segmentBytes, Synced = synced };
         string? hindrance = EngineLogs.Deal(disk, manifest, options, first);
         LogOptions[] logs = EngineLogs.Of(manifest, first);

@@ -148,6 +148,22 @@ public sealed class FormationTests : IDisposable
         _cluster.Until(() => _cluster.Nodes.All(node => node.Engine.View.Current.Problems.Count == 0) && _cluster.HasLeaders(4));
     }
 
+    [Fact]
+    public void A_single_node_takes_the_address_that_it_restarts_at_and_a_new_node_finds_it_there()
+    {
+        _cluster.Start(0, _cluster.Options(0, 1, 4));
+        _cluster.Until(() => _cluster.HasLeaders(4));
+        _cluster.Crash(0);
+
+        TestNode moved = _cluster.Start(0, _cluster.Options(0, 1, 4) with { Address = "elsewhere:1" });
+        Assert.Equal("elsewhere:1", Assert.Single(moved.Engine.BuildView().Nodes).Address);
+
+        TestNode added = _cluster.Start(1, _cluster.Options(1, 0, 4) with { Peers = ["elsewhere:1"], Joins = true });
+        _cluster.Until(() => added.Engine.BuildView() is { WaitingFor: null, Nodes: [{ Address: "elsewhere:1", State: NodeState.Up }, _] });
+        _cluster.Steps(2000);
+        Assert.DoesNotContain(moved.Engine.BuildView().Problems, problem => problem.Code == "address-changed");
+    }
+
     private void StartWith(string list, params uint[] nodes)
     {
         foreach (uint id in nodes)
