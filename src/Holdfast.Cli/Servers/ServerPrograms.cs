@@ -21,7 +21,10 @@ internal sealed class ServerPrograms : IServerPrograms
 
     public int RunResetUser(string directory, string user, TextWriter output, TextWriter error) => ResetUserProgram.Run(directory, user, output, error);
 
-    /// <summary>Nodes also stop cleanly when their terminal is closed; other commands have nothing to hand over, and just end.</summary>
+    /// <summary>
+    /// A node that writes to a terminal stops cleanly when that is closed. Any other ignores SIGHUP as Redis does, since log rotation and
+    /// certificate hooks send it.
+    /// </summary>
     private static async Task<int> UntilClosedAsync(Func<CancellationToken, Task<int>> run, CancellationToken cancellationToken)
     {
         HeapLimit.Apply();
@@ -29,11 +32,15 @@ internal sealed class ServerPrograms : IServerPrograms
         // Nodes print their addresses and paths, and libraries may write to the console.
         Console.SetOut(SafeWriter.Wrap(Console.Out));
         Console.SetError(SafeWriter.Wrap(Console.Error));
+        bool hasTerminal = !Console.IsOutputRedirected || !Console.IsErrorRedirected;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using PosixSignalRegistration closed = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context =>
         {
             context.Cancel = true;
-            stop.Cancel();
+            if (hasTerminal)
+            {
+                stop.Cancel();
+            }
         });
         return await run(stop.Token);
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using Holdfast.EndToEnd.Harness;
 using Xunit.Abstractions;
 
@@ -31,13 +32,30 @@ public sealed class StopTests(ITestOutputHelper output)
         Assert.NotEqual(0, await writing);
     }
 
-    [Fact]
+    [FactNeeding("script")]
     public async Task A_node_whose_terminal_is_closed_stops_as_if_it_was_told_to()
+    {
+        await using var cluster = new Cluster(output, nodes: 1);
+        string command = string.Join(' ', Repository.Command.Concat(cluster.ArgumentsOf(0)).Select(word => $"'{word}'"));
+        await using var terminal = NodeProcess.Run(["script", "-qefc", $"echo $$; exec {command}", "/dev/null"]);
+        await Patience.UntilAsync("the node is ready", cluster.Clients[0].IsReadyAsync, () => terminal.Log);
+
+        await Tool.SignalAsync("HUP", int.Parse(terminal.Log.Split('\n')[0], CultureInfo.InvariantCulture));
+
+        Assert.Equal(0, await terminal.ExitAsync());
+        Assert.Contains(": stopped", terminal.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_without_a_terminal_ignores_SIGHUP()
     {
         await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);
         await cluster[0].SignalAsync("HUP");
-        Assert.Equal(0, await cluster[0].ExitAsync());
-        Assert.Contains(": stopped", cluster[0].Log, StringComparison.Ordinal);
+
+        // Starting another program takes far longer than a stopping node needs to close its port.
+        string[] health = [.. Repository.Command, "health", "--endpoint", cluster.AddressOf(0)];
+        (await Tool.RunAsync(health[0], health[1..])).Succeeded();
+        Assert.DoesNotContain("stopping", cluster[0].Log, StringComparison.Ordinal);
     }
 
     [Fact]
