@@ -5,6 +5,7 @@ using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Settings;
 using Holdfast.Client;
 using Holdfast.Client.Cluster;
+using Holdfast.Server;
 
 namespace Holdfast.Cli.Commands;
 
@@ -31,13 +32,27 @@ internal sealed class HealthCommand : Command
         SetAction(InvokeAsync);
     }
 
+    private static HoldfastClientOptions ForOwnServer(HoldfastClientOptions options, SettingSources sources) =>
+        ServerSettings.EndpointDirectory(sources) is { } directory && LocalEndpoint.Read(directory) is { } own
+            ? options with
+            {
+                Endpoints = [own.Address],
+                UseTls = own.RequiresTls,
+                AuthorityFile = null,
+                ClientCertificates = own.CertificateFile is { } file
+                    ? options.ClientCertificates ?? ClientTls.Read(file, own.KeyFile)
+                    : null,
+            }
+            : options with { Endpoints = [ServerSettings.OwnEndpoint(sources)] };
+
     private async Task<int> InvokeAsync(ParseResult flags, CancellationToken cancellationToken)
     {
         SettingSources sources = await SettingSources.OfAsync(flags, _host.Variable, cancellationToken);
 
         // A probe logs in nowhere and believes no more than a status, so a certificate for another name will do.
         HoldfastClientOptions options = ClientSettings.Options(sources, patient: false) with { User = null, Secret = null, CertificateValidation = static (_, certificate, _, _) => certificate is not null };
-        Endpoint node = sources.Find(ClientSettings.Endpoint) is null ? ServerSettings.OwnEndpoint(sources) : options.Endpoints[0];
+        options = sources.Find(ClientSettings.Endpoint) is null ? ForOwnServer(options, sources) : options;
+        Endpoint node = options.Endpoints[0];
         using HttpClient http = NodeHttp.Open(options);
         using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         late.CancelAfter(options.Timeout);

@@ -18,19 +18,22 @@ internal sealed class ServerCommand : Command
         }
 
         Option<string[]> redisFlags = RedisFlags.CreateOption();
+        Option<bool> asRedis = RedisFlags.CreateSwitch();
         var redisFile = new Argument<string?>("redis.conf")
         {
             Description = "A Redis configuration file. You can also pass redis-server flags, such as --requirepass and --dir.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         Options.Add(redisFlags);
+        Options.Add(asRedis);
         Arguments.Add(redisFile);
         SetAction(async (flags, cancellationToken) =>
         {
             host.RequireLinux("server");
             SettingSources sources = await SettingSources.OfAsync(flags, host.Variable, cancellationToken);
+            string[] packed = flags.GetValue(redisFlags) ?? [];
             ServerOptions options = await RedisConfiguration.ReadAsync(
-                flags.GetValue(redisFile), (flags.GetValue(redisFlags) ?? []).Select(RedisFlags.Unpack), sources, cancellationToken);
+                flags.GetValue(redisFile), packed.Select(RedisFlags.Unpack), flags.GetValue(asRedis), sources, cancellationToken);
             return await host.Servers.RunServerAsync(options, cancellationToken);
         });
     }

@@ -74,10 +74,9 @@ internal static class ClientTls
             : options;
     }
 
-    private static bool ParseSwitch(string text, out bool value) =>
-        Parsers.Word(text, out value, ("true", true), ("false", false), ("off", false), ("allow", true), ("require", true));
-
-    private static X509Certificate2Collection Read(string certificateFile, string? keyFile)
+    /// <summary>A client certificate with its key and its chain.</summary>
+    /// <exception cref="UsageException">A file can't be read.</exception>
+    public static X509Certificate2Collection Read(string certificateFile, string? keyFile)
     {
         try
         {
@@ -92,4 +91,7 @@ internal static class ClientTls
             throw new UsageException($"can't use the certificate in {certificateFile}{(keyFile is null ? string.Empty : $" with the key in {keyFile}")}: {failure.Message}");
         }
     }
+
+    private static bool ParseSwitch(string text, out bool value) =>
+        Parsers.Word(text, out value, ("true", true), ("false", false), ("off", false), ("allow", true), ("require", true));
 }

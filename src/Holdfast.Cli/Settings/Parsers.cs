@@ -30,6 +30,15 @@ internal static partial class Parsers
     public static bool PortOrOff(string text, out int value) =>
         Word(text, out value, ("off", 0)) || Between(0, ushort.MaxValue)(text, out value);
 
+    /// <summary>A list of <c>PORT=PORT</c> in which no first port repeats.</summary>
+    public static bool PortPairs(string text, out IReadOnlyDictionary<int, int> value)
+    {
+        Dictionary<int, int> pairs = [];
+        value = pairs;
+        return List(text).TrueForAll(pair =>
+            pair.Split('=') is [var left, var right] && Port(left, out int from) && Port(right, out int to) && pairs.TryAdd(from, to));
+    }
+
     public static bool Odd(string text, out int value) => Between(1, 99)(text, out value) && int.IsOddInteger(value);
 
     public static bool Id(string text, out uint value) =>

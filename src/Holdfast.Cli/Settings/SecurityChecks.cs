@@ -6,6 +6,10 @@ namespace Holdfast.Cli.Settings;
 /// <summary>Rejects combinations of settings that would leave a node or a proxy unprotected by accident.</summary>
 internal static class SecurityChecks
 {
+    /// <summary>How a node that is configured like Redis gets to serve the network.</summary>
+    public const string RedisRemedy = "set requirepass, or let anyone connect without a password: "
+        + "add the line 'protected-mode no' to redis.conf, or '--protected-mode no' to the command";
+
     /// <summary>Only the secret's hash is stored, and a shorter secret could be guessed from it.</summary>
     private const int MinSecretLength = 32;
 
@@ -23,8 +27,10 @@ internal static class SecurityChecks
         }
     }
 
+    /// <param name="options">The options.</param>
+    /// <param name="isRedis">Whether they come from a configuration for Redis, so that advice should use its terms.</param>
     /// <exception cref="UsageException">The options are unsafe.</exception>
-    public static void RefuseUnsafe(FrontOptions options)
+    public static void RefuseUnsafe(FrontOptions options, bool isRedis = false)
     {
         RefuseShortSecret(options.AdminSecret);
         if (options is { AdminSecret: not null, ClusterSecretFile: null, Tls.PeerCertificate: null })
@@ -54,8 +60,8 @@ internal static class SecurityChecks
         if (options is { OpenAddress: { } address, Insecure: false, IsGuarded: false })
         {
             throw new UsageException(
-                $"--bind {address} would expose the data to the network without encryption or authentication; add --tls-cert, --tls-key "
-                + $"and --cluster-secret-file, or add --insecure to accept the risk");
+                $"--bind {address} would expose the data to the network without encryption or authentication; "
+                + (isRedis ? RedisRemedy : "add --tls-cert, --tls-key and --cluster-secret-file, or add --insecure to accept the risk"));
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Net;
 using Holdfast.Api;
 using Holdfast.Cli.Hosting;
@@ -100,6 +101,14 @@ internal static class ServerSettings
         "advertise",
         new(Subject.Network, "address", "Address that other nodes and clients use to reach this process: HOST:PORT", "detected"),
         null, Parsers.EndpointOf, "an address in the form HOST:PORT");
+
+    private static readonly Setting<IReadOnlyDictionary<int, int>> AdvertisePorts = new(
+        "advertise-ports",
+        new(
+            Subject.Network, "ports",
+            "Ports at which clients reach the Sentinel, replica, cluster and etcd ports: LOCAL=PUBLIC[,...], such as 26379=30001",
+            "each is shifted as --advertise shifts --port"),
+        ReadOnlyDictionary<int, int>.Empty, Parsers.PortPairs, "a list of LOCAL=PUBLIC ports, such as 26379=30001");
 
     private static readonly Setting<bool> Insecure = new(
         "insecure", new(Subject.Security, null, "Allow --bind to a non-loopback address without TLS or authentication"),
@@ -253,7 +262,7 @@ internal static class ServerSettings
     /// <summary>What <c>server</c> takes.</summary>
     public static IReadOnlyList<Setting> OfServer { get; } =
     [
-        Id, Port, Peers, Join, Zone, Weight, DeadAfter, Data, Partitions, Replicas, PartitionKey, Bind, Advertise, Insecure,
+        Id, Port, Peers, Join, Zone, Weight, DeadAfter, Data, Partitions, Replicas, PartitionKey, Bind, Advertise, AdvertisePorts, Insecure,
         SecretFile, SecretOptional, Backups, Engines, Reads, MaxClockDrift, Fsync,
         DiskFaults, IdlePoll, MaxMemory, Eviction, EvictionSamples, MaxValueBytes, History, MaxFeatureLevel, HttpPort, RespPort, RespClusterPort, PeerPort, AllowedHosts, MaxBufferMemory, MaxKeysReply,
         .. TimingSettings.All, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All, SentinelReplicaPort,
@@ -277,6 +286,12 @@ internal static class ServerSettings
     /// <summary>Where a node with these settings is reached on its own machine.</summary>
     /// <exception cref="UsageException">A setting can't be read.</exception>
     public static Endpoint OwnEndpoint(SettingSources sources) => Endpoint.Default with { Port = Port.In(sources) };
+
+    /// <summary>The directory of the <see cref="LocalEndpoint"/>. A health check shares only the environment with its server.</summary>
+    public static string? EndpointDirectory(SettingSources sources) => sources.FindVariable(Data)?.Text;
+
+    /// <summary>Whether the addresses to listen on are given.</summary>
+    public static bool HasBind(SettingSources sources) => sources.Find(Bind) is not null;
 
     /// <exception cref="UsageException">A setting can't be read, or contradicts another.</exception>
     public static ServerOptions Server(SettingSources sources)
@@ -310,6 +325,8 @@ internal static class ServerSettings
             Given = [.. OfNewCluster.Where(setting => sources.Find(setting) is not null).Select(setting => setting.Name)],
             Bind = Bind.In(sources),
             Advertise = Advertise.In(sources),
+            AdvertisedPorts = AdvertisePorts.In(sources),
+            EndpointDirectory = EndpointDirectory(sources),
             Insecure = Insecure.In(sources),
             ClusterSecretFile = SecretFile.In(sources),
             ClusterSecretOptional = SecretOptional.In(sources),
@@ -359,6 +376,7 @@ internal static class ServerSettings
         {
             Port = Port.In(sources),
             Peers = Cluster.In(sources),
+            EndpointDirectory = EndpointDirectory(sources),
             Bind = Bind.In(sources),
             Advertise = Advertise.In(sources),
             Insecure = Insecure.In(sources),

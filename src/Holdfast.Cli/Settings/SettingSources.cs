@@ -34,6 +34,9 @@ internal sealed class SettingSources
         Recursive = true,
     };
 
+    /// <summary>Whether the program runs in the container image, whose base image sets this variable.</summary>
+    public bool IsInContainer => _variable("DOTNET_RUNNING_IN_CONTAINER") == "true";
+
     /// <summary>The sources, with the configuration file read, if <c>--config</c> or <c>HOLDFAST_CONFIG</c> names one.</summary>
     /// <exception cref="UsageException">It can't be read, or holds what is no setting.</exception>
     public static async Task<SettingSources> OfAsync(ParseResult flags, Func<string, string?> variable, CancellationToken cancellationToken)
@@ -51,8 +54,13 @@ internal sealed class SettingSources
 
     /// <summary>A setting's text and who set it; null when nobody did.</summary>
     public (string Text, string From)? Find(Setting setting) =>
-        FindFlag(setting) ?? FindInRedis(setting, isFlag: true) ?? FindVariable(setting) ?? FindInFile(setting)
-        ?? FindInRedis(setting, isFlag: false);
+        FindFlag(setting) ?? FindInRedis(setting, isFlag: true)
+        ?? (HasImageDefault(setting) ? FindInRedis(setting, isFlag: false) : null)
+        ?? FindVariable(setting) ?? FindInFile(setting) ?? FindInRedis(setting, isFlag: false);
+
+    /// <summary>The text of a setting's environment variable, and its name; null if it isn't set.</summary>
+    public (string Text, string From)? FindVariable(Setting setting) =>
+        _variable(setting.VariableName) is { Length: > 0 } text && !IsServiceLink(setting, text) ? (text, setting.VariableName) : null;
 
     /// <summary>Adds a value from a Redis flag, which ranks after our own flags, or from a redis.conf, which ranks last.</summary>
     public void AddFromRedis(string setting, string text, string from, bool isFlag) => _redis[setting] = (text, from, isFlag);
@@ -63,14 +71,23 @@ internal sealed class SettingSources
         ?? settings.FirstOrDefault(setting => FindVariable(setting) is not null)
         ?? settings.FirstOrDefault(setting => FindInFile(setting) is not null);
 
+    // Kubernetes and Docker links set NAME_PORT=tcp://ADDRESS for each service, which may be named holdfast or holdfast-sentinel.
+    private static bool IsServiceLink(Setting setting, string text) =>
+        setting.Name.EndsWith("port", StringComparison.Ordinal) && text.Split("://") is ["tcp" or "udp" or "sctp", _];
+
     private (string Text, string From)? FindFlag(Setting setting) =>
         _flags.CommandResult.Command.Options.FirstOrDefault(option => option.Name == setting.FlagName) is { } known
         && _flags.GetResult(known) is { Implicit: false } flag
             ? (flag.Tokens.Count == 0 ? "true" : string.Join(',', flag.Tokens.Select(token => token.Value)), setting.FlagName)
             : null;
 
-    private (string Text, string From)? FindVariable(Setting setting) =>
-        _variable(setting.VariableName) is { Length: > 0 } text ? (text, setting.VariableName) : null;
+    // The container image sets these values, so they must not override a redis.conf. But a node that has data in /data stays there.
+    private bool HasImageDefault(Setting setting) => (setting.Name, FindVariable(setting)?.Text) switch
+    {
+        ("max-memory", "auto") => true,
+        ("data", "/data") => !File.Exists("/data/manifest"),
+        _ => false,
+    };
 
     private (string Text, string From)? FindInFile(Setting setting) =>
         _file.TryGetValue(setting.Name, out string? value) ? (value, $"{_path}: \"{setting.Name}\"") : null;

@@ -159,7 +159,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
         try
         {
             _front.ListenToReplicaClients(port);
-            First.ReplicaPort = port;
+            First.ReplicaPort = OwnAddress.AdvertisedPortOf(_options, port);
         }
         catch (SocketException failure) when (_options.SentinelReplicaPort is null)
         {
@@ -174,7 +174,8 @@ internal sealed class NodeHost : IHost, IEngineChannel
             return;
         }
 
-        string address = (_address with { Port = port }).ToString();
+        int advertised = OwnAddress.AdvertisedPortOf(_options, port);
+        string address = (_address with { Port = advertised }).ToString();
         try
         {
             _front.ListenToClusterClients(port, address, () => First.OffersClusterPort);
@@ -186,7 +187,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
             return;
         }
 
-        First.RespClusterPort = port;
+        First.RespClusterPort = advertised;
         ClusterAddress = address;
     }
 }

@@ -42,6 +42,16 @@ internal static class OwnAddress
         return await OfAsync(options);
     }
 
+    /// <summary>
+    /// The port to tell clients for an additional port. Unless it is given, it is shifted like the main port. With a port for peers, the
+    /// advertised address says nothing about the ports of clients.
+    /// </summary>
+    public static int AdvertisedPortOf(ServerOptions options, int port)
+    {
+        int shifted = options is { Advertise: { } advertised, PeerPort: null } ? port + advertised.Port - options.Port : port;
+        return options.AdvertisedPorts.GetValueOrDefault(port, shifted is > 0 and <= ushort.MaxValue ? shifted : port);
+    }
+
     private static bool IsAny(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
     private static bool IsLoopback(string host) => host == ThisMachine || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));

@@ -13,6 +13,12 @@ public sealed record ConfiguredUser(string Name, IReadOnlyList<string> Rules)
     /// <summary>Whether one of its passwords is short enough to be guessed.</summary>
     public bool HasShortPassword => Rules.Any(PasswordRules.IsShort);
 
+    /// <summary>Whether the rules leave it enabled and without a password.</summary>
+    public bool IsOpen =>
+        Rules.Select(rule => rule.ToLowerInvariant()).ToArray() is var rules
+        && Array.FindLast(rules, static rule => rule is "on" or "off" or "reset") is null or "on"
+        && Array.FindLast(rules, static rule => rule is "nopass" or "resetpass" or "reset" or ['>' or '#', ..]) is null or "nopass";
+
     /// <summary>Why the rules are not valid; null if they are. Passwords are left out of the check, and so of the message.</summary>
     /// <param name="keepsUnknownCommands">Whether to accept rules for commands that don't exist.</param>
     public string? FindProblem(bool keepsUnknownCommands)

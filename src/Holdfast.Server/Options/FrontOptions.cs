@@ -25,6 +25,9 @@ public record FrontOptions
     /// <summary>The address that the node tells others; null lets it find out.</summary>
     public Endpoint? Advertise { get; init; }
 
+    /// <summary>The directory that the <see cref="LocalEndpoint"/> is written to; null is none.</summary>
+    public string? EndpointDirectory { get; init; }
+
     /// <summary>Whether to listen beyond loopback without encryption and users.</summary>
     public bool Insecure { get; init; }
 

@@ -91,6 +91,9 @@ public sealed record ServerOptions : FrontOptions
     /// <summary>The port that SENTINEL REPLICAS lists; 0 is none; null is the Sentinel port + 10000, if that is available.</summary>
     public int? SentinelReplicaPort { get; init; }
 
+    /// <summary>The ports at which clients reach additional ports of the node, by the ports that it listens on.</summary>
+    public IReadOnlyDictionary<int, int> AdvertisedPorts { get; init; } = ReadOnlyDictionary<int, int>.Empty;
+
     /// <summary>How long etcd keyspaces keep old revisions; null until a client compacts them.</summary>
     public TimeSpan? EtcdHistory { get; init; } = DefaultEtcdHistory;
 

@@ -24,6 +24,7 @@ public static class ProxyProgram
             return 1;
         }
 
+        LocalEndpoint.Write(options, log);
         await ServerProgram.PrintAsync(
             $"holdfast proxy listens on {host.Address} and forwards to the cluster at {string.Join(", ", options.Peers)}");
         return await ServerProgram.RunMonitoredAsync(host, output, log, onStop: null, cancellationToken);

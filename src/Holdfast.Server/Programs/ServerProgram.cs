@@ -79,6 +79,7 @@ public static class ServerProgram
             return Fail(output, self.Value, failure.Message);
         }
 
+        LocalEndpoint.Write(options, log);
         string cluster = host.ClusterAddress is { } address ? $", for cluster-aware Redis clients on {address}" : "";
         string directory = Path.GetFullPath(options.Data);
         await PrintAsync($"holdfast node {self} listens on {host.Address}{cluster}; data in {directory}");

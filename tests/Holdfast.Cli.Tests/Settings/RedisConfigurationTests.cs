@@ -49,6 +49,92 @@ public sealed class RedisConfigurationTests : IDisposable
     public async Task A_flag_and_its_value_may_be_one_argument() =>
         Assert.Equal(["resetpass", ">my.secret"], Assert.Single((await StartAsync("", "--requirepass my.secret")).Users).Rules);
 
+    [Theory]
+    [InlineData("--maxmemory-policy", "allkeys-lru")]
+    [InlineData("--save", "--maxmemory-policy=allkeys-lru")]
+    [InlineData("--save", "60", "1", "--loglevel warning", "--maxmemory-policy", "allkeys-lru")]
+    [InlineData("FILE")]
+    [InlineData("redis-server", "--port", "6379", "--requirepass", "secret", "--masterauth", "secret", "--include", "FILE")]
+    [InlineData("/usr/local/bin/redis-server", "FILE", "--unixsocket", "")]
+    [InlineData("valkey-server", "--MAXMEMORY-POLICY", "ALLKEYS-LRU")]
+    [InlineData("redis-server", "--save \"\"", "--maxmemory-policy 'allkeys-lru'\n")]
+    [InlineData("redis-server", "--requirepass secret", "--maxmemory-policy", "allkeys-lru")]
+    [InlineData("--maxmemory-policy", "noeviction", "--port", "0", "--port 6379", "--maxmemory-policy", "allkeys-lru")]
+    public async Task The_command_lines_of_the_Redis_image_start_a_node_on_port_6379(params string[] arguments)
+    {
+        string file = _directory.Write("redis.conf", "maxmemory-policy allkeys-lru");
+
+        Assert.True(await _cli.RunAsync([.. arguments.Select(word => word == "FILE" ? file : word)]) == 0, _cli.Error);
+
+        Assert.Equal((6379, EvictionPolicy.AllKeysLru), (_cli.Server!.Port, _cli.Server.EvictionPolicy));
+    }
+
+    [Theory]
+    [InlineData("redis-server", "127.0.0.3")]
+    [InlineData("server", "127.0.0.2,127.0.0.3")]
+    public async Task A_repeated_bind_flag_replaces_the_addresses_only_in_a_command_of_Redis(string command, string addresses)
+    {
+        Assert.Equal(0, await _cli.RunAsync(command, "--bind", "127.0.0.2", "--bind", "127.0.0.3"));
+        Assert.Equal(addresses, string.Join(',', _cli.Server!.Bind));
+    }
+
+    [Theory]
+    [InlineData("requirepass secret", "::")]
+    [InlineData("user default on >secret ~* +@all", "::")]
+    [InlineData("user default on nopass ~* +@all\nrequirepass secret", "::")]
+    [InlineData("user default off\nuser ada on >secret", "::")]
+    [InlineData("protected-mode no", "::")]
+    [InlineData("requirepass secret\nbind 127.0.0.1", "127.0.0.1")]
+    [InlineData("", "")]
+    [InlineData("requirepass \"\"", "")]
+    [InlineData("user ada on >secret", "")]
+    [InlineData("user default on >secret NOPASS ~* +get", "")]
+    public async Task Without_bind_a_node_listens_on_the_network_where_Redis_serves_it(string text, string addresses)
+    {
+        ServerOptions server = await StartAsync(text);
+
+        Assert.Equal((addresses, 0), (string.Join(',', server.Bind), server.RespClusterPort));
+        Assert.Equal(addresses.Length == 0, server.Warnings.Any(line => line.Contains("'protected-mode no'", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task The_server_command_keeps_its_own_defaults_and_tells_a_container_what_to_change()
+    {
+        _cli.Variables["DOTNET_RUNNING_IN_CONTAINER"] = "true";
+
+        Assert.Equal(0, await _cli.RunAsync("server", "--requirepass", "secret"));
+
+        Assert.Equal((8000, 0), (_cli.Server!.Port, _cli.Server.Bind.Count));
+        Assert.Contains("'redis-server --protected-mode no'", string.Concat(_cli.Server.Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("auto", "/data", 64L << 20, "/srv/a")]
+    [InlineData("2MiB", "/srv/b", 2L << 20, "/srv/b")]
+    public async Task Variables_override_the_file_unless_they_have_the_values_of_the_image(
+        string memory, string data, long expectedBytes, string expectedData)
+    {
+        (_cli.Variables["HOLDFAST_MAX_MEMORY"], _cli.Variables["HOLDFAST_DATA"]) = (memory, data);
+
+        ServerOptions server = await StartAsync("maxmemory 64mb\ndir /srv/a");
+
+        Assert.Equal((expectedBytes, expectedData), (server.MaxMemoryBytes, server.Data));
+    }
+
+    [Fact]
+    public async Task The_variables_that_Kubernetes_sets_for_services_are_not_settings()
+    {
+        _cli.Variables["HOLDFAST_SERVICE_HOST"] = "10.0.0.7";
+        foreach (string name in new[] { "HOLDFAST_PORT", "HOLDFAST_PORT_6379_TCP", "HOLDFAST_SENTINEL_PORT", "HOLDFAST_ETCD_PORT" })
+        {
+            _cli.Variables[name] = "tcp://10.0.0.7:6379";
+        }
+
+        ServerOptions server = await StartAsync("port 7");
+
+        Assert.Equal((7, null, 0), (server.Port, server.SentinelPort, server.EtcdPorts.Count));
+    }
+
     [Fact]
     public async Task The_password_of_a_user_line_wins_over_requirepass()
     {
@@ -105,6 +191,8 @@ public sealed class RedisConfigurationTests : IDisposable
     [InlineData("maxmemory 2tb", "is not a size")]
     [InlineData("include /nowhere/more.conf", "can't read the Redis configuration")]
     [InlineData("bind 0.0.0.0", "would expose the data")]
+    [InlineData("bind * -::*", "add the line 'protected-mode no'")]
+    [InlineData("", "another flag follows in the same argument", "--save 60 1 --requirepass hunter2")]
     [InlineData("requirepass hunter2", "need a cluster secret", "--peers", "a:1,b:1")]
     [InlineData("appendfsync always", "contradicts --fsync off", "--fsync", "off")]
     public async Task What_must_not_be_ignored_stops_the_start(string text, string error, params string[] flags)

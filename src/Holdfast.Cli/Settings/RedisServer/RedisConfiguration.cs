@@ -1,3 +1,4 @@
+using System.Net;
 using Holdfast.Cli.Hosting;
 using Holdfast.Primitives;
 using Holdfast.Server;
@@ -26,11 +27,12 @@ internal sealed class RedisConfiguration
     /// <summary>The options of a node, including the warnings for its operator.</summary>
     /// <param name="file">The redis.conf; null if there is none.</param>
     /// <param name="flags">The flags of redis-server.</param>
+    /// <param name="asRedis">Whether the command line was written for Redis. Then, as with a file, Redis's defaults apply.</param>
     /// <param name="sources">Holdfast's own settings.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
     /// <exception cref="UsageException">The configuration is malformed, or asks for something that Holdfast must not ignore.</exception>
     public static async Task<ServerOptions> ReadAsync(
-        string? file, IEnumerable<Directive> flags, SettingSources sources, CancellationToken cancellationToken)
+        string? file, IEnumerable<Directive> flags, bool asRedis, SettingSources sources, CancellationToken cancellationToken)
     {
         List<Directive> directives = [];
         if (file is not null)
@@ -43,22 +45,22 @@ internal sealed class RedisConfiguration
             await ConfFile.AddAsync(flag, directives, depth: 0, cancellationToken);
         }
 
-        return new RedisConfiguration(directives, sources).Translate(file);
+        return new RedisConfiguration(directives, sources).Translate(file is not null, asRedis || file is not null);
     }
 
-    private ServerOptions Translate(string? file)
+    private ServerOptions Translate(bool hasFile, bool hasRedisDefaults)
     {
         RefuseUnsupported();
         TranslateSettings();
-        Directive? tlsPort = TranslateNetwork(file);
-        ServerOptions options = AddUsers(ServerSettings.Server(_sources));
+        Directive? tlsPort = TranslateNetwork(hasFile, hasRedisDefaults);
+        ServerOptions options = AddUsers(ServerSettings.Server(_sources), hasRedisDefaults);
         options = options with
         {
             Tls = AddTls(options.Tls, tlsPort, options.Port),
             RedisSettings = [.. options.RedisSettings, .. RuntimeSettings.Select(Use).OfType<Directive>().Select(d => (d.Name, d.Value()))],
         };
         CheckDurability(options);
-        SecurityChecks.RefuseUnsafe(options);
+        SecurityChecks.RefuseUnsafe(options, hasRedisDefaults);
         WarnOfIgnored(options.Fsync);
         return _warnings.Count == 0 ? options : options with { Warnings = _warnings };
     }
@@ -114,7 +116,7 @@ internal sealed class RedisConfiguration
     }
 
     /// <summary>Returns the directive of the TLS port; null if there is none.</summary>
-    private Directive? TranslateNetwork(string? file)
+    private Directive? TranslateNetwork(bool hasFile, bool hasRedisDefaults)
     {
         Directive? port = Use("port");
         Directive? tlsPort = Use("tls-port") is { } given && given.Value() != "0" ? given : null;
@@ -129,16 +131,16 @@ internal sealed class RedisConfiguration
             Set("port", port);
         }
 
-        if (port is null && file is not null)
+        if (port is null && hasRedisDefaults)
         {
-            _sources.AddFromRedis("port", "6379", file, isFlag: false);
+            _sources.AddFromRedis("port", "6379", "the Redis configuration", isFlag: false);
         }
 
         Directive? unprotected = Use("protected-mode") is { } mode && !mode.IsYes() ? mode : null;
         Set("insecure", unprotected, static _ => "true");
 
         // A firewall that was set up for Redis doesn't cover a second port.
-        if (file is not null || unprotected is not null || tlsPort is not null)
+        if (hasFile || unprotected is not null || tlsPort is not null || (hasRedisDefaults && !ServerSettings.HasBind(_sources)))
         {
             _sources.AddFromRedis("resp-cluster-port", "off", "the Redis configuration", isFlag: false);
         }
@@ -171,9 +173,36 @@ internal sealed class RedisConfiguration
             : tls with { Port = port == mainPort ? null : port, RequiresClientCertificate = requiresCertificate };
     }
 
-    private ServerOptions AddUsers(ServerOptions options)
+    // Without 'bind', Redis listens on all addresses, but serves other machines only with a password or without protected mode.
+    private ServerOptions AddDefaultBind(ServerOptions options, bool hasRedisDefaults, bool needsLogin)
+    {
+        if (hasRedisDefaults && (needsLogin || options.Insecure))
+        {
+            return options with { Bind = [IPAddress.IPv6Any] };
+        }
+
+        if (hasRedisDefaults)
+        {
+            _warnings.Add("listening only on loopback, because the default user has no password; to serve other machines and containers, "
+                + SecurityChecks.RedisRemedy);
+        }
+        else if (_sources.IsInContainer)
+        {
+            _warnings.Add("listening only on loopback, so nothing outside this container can connect; add --bind. To replace a Redis "
+                + "without a password, use the command 'redis-server --protected-mode no'");
+        }
+
+        return options;
+    }
+
+    private ServerOptions AddUsers(ServerOptions options, bool hasRedisDefaults)
     {
         List<ConfiguredUser> users = ReadUsers();
+        if (!ServerSettings.HasBind(_sources))
+        {
+            options = AddDefaultBind(options, hasRedisDefaults, users.Exists(user => user is { Name: DefaultUser, IsOpen: false }));
+        }
+
         foreach (ConfiguredUser user in users.Where(user => user.HasShortPassword))
         {
             _warnings.Add($"user '{user.Name}' has a short password, which is easier to guess; use 32 or more random characters");
