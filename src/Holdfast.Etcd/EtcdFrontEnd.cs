@@ -17,7 +17,7 @@ internal sealed class EtcdFrontEnd
         _spaces = new SpaceDirectory(ports, node);
         var admission = new Admission(_spaces, node);
         _grpc = new(() => new GrpcTransport(_methods, admission, node));
-        _gateway = new(() => new JsonGateway(_methods, admission, node.Stopping));
+        _gateway = new(() => new JsonGateway(_methods, admission));
         Probes = new GatewayProbes(_spaces);
     }
 

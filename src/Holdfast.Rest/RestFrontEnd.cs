@@ -27,6 +27,7 @@ using Holdfast.Rest.Target;
 using Holdfast.Rest.Users;
 using Holdfast.Rest.Watching;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Hosting;
@@ -65,7 +66,7 @@ internal sealed class RestFrontEnd : IDisposable
         _browserRules = new BrowserRules(options);
         _nodePages = new NodePages(cluster);
         var changes = new PlacementChanges(_calls);
-        var described = new ClusterCalls(cluster, options.Joining);
+        var described = new ClusterCalls(cluster, options.Joining, _isStopping);
         Metrics = new NodeMetrics(cluster, requests, watchCounts, options);
         Routes = new ResourceTable(
             gate,
@@ -140,9 +141,8 @@ internal sealed class RestFrontEnd : IDisposable
             NodePages.Admit(http);
         }
 
-        // The etcd gateway reports a stopping node in the format that its clients expect.
-        Problem? problem = _browserRules.Check(http.Request, isOfNode)
-            ?? (_isStopping.IsCancellationRequested && (resource is not null || isOfNode) ? Problem.Stopping : null);
+        CloseIfStopping(http);
+        Problem? problem = _browserRules.Check(http.Request, isOfNode);
         if (problem is null && isOfNode && NodePages.TryAnswer(http))
         {
             return;
@@ -166,12 +166,7 @@ internal sealed class RestFrontEnd : IDisposable
             await http.Response.WriteProblemAsync(problem, verb?.IsWrite ?? !BrowserRules.IsSafe(http.Request.Method));
         }
 
-        if (_isStopping.IsCancellationRequested && !http.Response.HasStarted && HttpProtocol.IsHttp11(http.Request.Protocol))
-        {
-            // The connection is about to close, which must not happen while the client sends its next request.
-            http.Response.Headers.Connection = "close";
-        }
-
+        CloseIfStopping(http);
         if (isBrief)
         {
             loop?.ExpectBriefCall();
@@ -184,6 +179,24 @@ internal sealed class RestFrontEnd : IDisposable
         _stopping.Dispose();
         _watches.Dispose();
         _calls.Dispose();
+    }
+
+    /// <summary>A stopping node serves a request, and tells the client to send no more on its connection, which is about to close.</summary>
+    private void CloseIfStopping(HttpContext http)
+    {
+        if (!_isStopping.IsCancellationRequested)
+        {
+            return;
+        }
+
+        if (HttpProtocol.IsHttp2(http.Request.Protocol))
+        {
+            http.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        }
+        else if (!http.Response.HasStarted)
+        {
+            http.Response.Headers.Connection = "close";
+        }
     }
 
     private async ValueTask<Problem?> AnswerAsync(HttpContext http, RequestTarget target, Verb verb, ICallLoop? loop)

@@ -61,6 +61,10 @@ public sealed record ClusterView
     /// <summary>What the node still waits for before it is ready; null when ready.</summary>
     public string? WaitingFor { get; init; }
 
+    /// <summary>Whether the node waits only for lost groups or for copies of other nodes' replicas, and can serve some partition.</summary>
+    [JsonIgnore]
+    public bool IsPartlyReady { get; init; }
+
     /// <summary>Whether that node is still loading partitions from its disk.</summary>
     [JsonIgnore]
     public bool IsLoading => Nodes.Any(node => node.Id == Self && node.Loading > 0);

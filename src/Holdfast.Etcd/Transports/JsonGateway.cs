@@ -22,11 +22,10 @@ internal sealed class JsonGateway : IMethodBinder
 
     private readonly Dictionary<string, Route> _routes = new(StringComparer.Ordinal);
     private readonly Admission _admission;
-    private readonly CancellationToken _stopping;
 
-    public JsonGateway(IReadOnlyList<EtcdMethod> methods, Admission admission, CancellationToken stopping)
+    public JsonGateway(IReadOnlyList<EtcdMethod> methods, Admission admission)
     {
-        (_admission, _stopping) = (admission, stopping);
+        _admission = admission;
         foreach (EtcdMethod method in methods)
         {
             method.BindTo(this);
@@ -57,11 +56,6 @@ internal sealed class JsonGateway : IMethodBinder
 
         try
         {
-            if (_stopping.IsCancellationRequested)
-            {
-                throw EtcdErrors.Stopped;
-            }
-
             using EtcdCall call = await _admission.AdmitAsync(http, route?.Method ?? throw EtcdErrors.Unimplemented(path));
             call.Begin(timeout: null, MaxResponseBytes, route.IsStream ? 0 : ResponseCopies, http.RequestAborted);
             await route.Serve(call);

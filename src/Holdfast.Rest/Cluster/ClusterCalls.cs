@@ -8,7 +8,7 @@ namespace Holdfast.Rest.Cluster;
 /// <summary>
 /// What the node knows of its cluster and of itself. Nothing is asked of the store, so these answer while it can't. Thread-safe.
 /// </summary>
-internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>? joining)
+internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>? joining, CancellationToken stopping)
 {
     /// <summary><c>GET /v1/cluster</c>.</summary>
     public async ValueTask<Problem?> ClusterAsync(RestCall call)
@@ -59,12 +59,17 @@ internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>
 
     /// <summary>
     /// <c>GET /health/ready</c>: the node can serve, or what it waits for. Where it has no room left it is not ready, unless the probe asks with
-    /// <c>writes=false</c>: reads, and the deletes that make room, have to reach it.
+    /// <c>writes=false</c>: reads, and the deletes that make room, have to reach it. With <c>partial=true</c>, lost partitions are ignored.
     /// </summary>
     public async ValueTask<Problem?> ReadyAsync(RestCall call)
     {
+        if (stopping.IsCancellationRequested)
+        {
+            return Problem.Stopping;
+        }
+
         ClusterView view = source.Current;
-        if (view.WaitingFor is { } waitingFor)
+        if (view.WaitingFor is { } waitingFor && !(view.IsPartlyReady && call.Query.Text("partial") == "true"))
         {
             return Problem.Of(FaultCode.Starting, $"The node is waiting for {waitingFor}.") with { WaitingFor = waitingFor };
         }

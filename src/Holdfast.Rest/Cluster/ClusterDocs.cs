@@ -52,8 +52,9 @@ internal static class ClusterDocs
     /// <summary><c>GET /health/ready</c>.</summary>
     public static readonly CallDoc Ready = CallDoc.OfView(
         "Checks that the node is ready to serve requests",
-        Shape.Written(RestJson.Default.StatusBody), ParameterDoc.Flag("writes",
-        "With `false`, the node counts as ready even if it has no memory or disk space left for writes"));
+        Shape.Written(RestJson.Default.StatusBody),
+        ParameterDoc.Flag("writes", "With `false`, the node counts as ready even if it has no memory or disk space left for writes"),
+        ParameterDoc.Flag("partial", "With `true`, the node counts as ready even if some partitions, but not all, have no leader"));
 
     /// <summary><c>GET /v1/settings</c>.</summary>
     public static readonly CallDoc Settings = CallDoc.OfView(

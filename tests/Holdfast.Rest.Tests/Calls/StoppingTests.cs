@@ -6,14 +6,23 @@ namespace Holdfast.Rest.Tests.Calls;
 public sealed class StoppingTests
 {
     [Fact]
-    public async Task A_call_is_refused_as_not_applied_and_its_connection_closes()
+    public async Task A_call_is_served_and_its_connection_closes()
     {
         await using RestHost host = await RestHost.StartAsync();
         host.BeginStop();
         Answer answer = await host.PutAsync("/v1/kv/a", "1");
-        Assert.Equal(503, answer.Status);
-        Assert.Contains("\"code\":\"stopping\",\"outcome\":\"not-applied\"", answer.Text, StringComparison.Ordinal);
+        Assert.InRange(answer.Status, 200, 204);
         Assert.Equal("close", answer.Header("Connection"));
-        Assert.Empty(host.Gate.Seen);
+    }
+
+    [Fact]
+    public async Task The_node_is_live_but_not_ready()
+    {
+        await using RestHost host = await RestHost.StartAsync();
+        host.BeginStop();
+        Assert.Equal(200, (await host.SendAsync("GET", "/health/live")).Status);
+        Answer answer = await host.SendAsync("GET", "/health/ready?writes=false&partial=true");
+        Assert.Equal(503, answer.Status);
+        Assert.Contains("\"code\":\"stopping\"", answer.Text, StringComparison.Ordinal);
     }
 }

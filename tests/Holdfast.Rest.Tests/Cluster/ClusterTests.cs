@@ -113,6 +113,18 @@ public sealed class ClusterTests : HostedTest
     }
 
     [Fact]
+    public async Task Only_the_partial_probe_accepts_a_node_with_lost_partitions()
+    {
+        Host.Cluster.Current = Host.Cluster.Current with { WaitingFor = "1 of 2 partitions to catch up with a leader" };
+        Assert.Equal(503, (await Host.SendAsync("GET", "/health/ready?partial=true")).Status);
+
+        Host.Cluster.Current = Host.Cluster.Current with { IsPartlyReady = true };
+        Assert.Equal(200, (await Host.SendAsync("GET", "/health/ready?partial=true")).Status);
+        Assert.Equal(503, (await Host.SendAsync("GET", "/health/ready")).Status);
+        Assert.Equal(503, (await Host.SendAsync("GET", "/health/ready?writes=false")).Status);
+    }
+
+    [Fact]
     public async Task Without_room_for_values_a_node_is_ready_only_for_what_needs_none()
     {
         var full = new ProblemView("memory-full", DateTimeOffset.UnixEpoch, "No memory", "delete keys");

@@ -147,9 +147,10 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # A full node still serves reads, and deletes that free up space.
+          # A pod is ready once its replicas vote, so the next one may be stopped. Full nodes and lost partitions don't make it unready,
+          # because they would take all pods out of the Service at the same time.
           readinessProbe:
-            httpGet: { path: "/health/ready?writes=false", port: holdfast, scheme: {{ include "holdfast.scheme" . }} }
+            httpGet: { path: "/health/ready?writes=false&partial=true", port: holdfast, scheme: {{ include "holdfast.scheme" . }} }
             periodSeconds: 5
             timeoutSeconds: 5
           volumeMounts:

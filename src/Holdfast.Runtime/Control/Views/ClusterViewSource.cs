@@ -59,10 +59,12 @@ public sealed class ClusterViewSource : IClusterViewSource
     internal void Refresh()
     {
         ClusterView view = _build();
+        string? otherWait = FindOtherWait?.Invoke();
         Volatile.Write(ref _current, view with
         {
             Problems = [.. view.Problems, .. FindOthers?.Invoke() ?? []],
-            WaitingFor = view.WaitingFor ?? FindOtherWait?.Invoke(),
+            WaitingFor = view.WaitingFor ?? otherWait,
+            IsPartlyReady = view.IsPartlyReady && otherWait is null,
         });
     }
 }

@@ -49,6 +49,7 @@ internal sealed class NodeViewBuilder(
         ClusterView view = describer.Describe(readiness.WaitingFor(), levels.Describe(), problems.FindAll());
         return view with
         {
+            IsPartlyReady = view.WaitingFor is not null && view.Health != ClusterHealth.Unavailable && readiness.HasCaughtUp(),
             Placement = placement.Describe(HasReaders),
             Events = events.All,
             Backup = host.Backup is { IsStandby: false } own ? own : view.Backup,

@@ -2,19 +2,52 @@ using System.Globalization;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
+using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Replication;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.InterEngine;
+using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.Views;
 
-/// <summary>Decides whether the node is ready to serve, and otherwise explains what it is waiting for.</summary>
+/// <summary>
+/// Decides whether the node is ready, and otherwise explains what it is waiting for. Orchestrators send clients to a ready node, and also
+/// take it as permission to stop the next one (docs/adr/0079).
+/// </summary>
 internal sealed class Readiness(
     LocalNode node, GroupSet groups, PeerTable peers, FormationMachine formation, NodeTotals totals, OtherEngines others, RaftClock clock)
 {
+    // When the node had first caught up with group 0. Before that, it may not have heard from leaders that exist.
+    private long? _joinedMicros;
+    private bool _hasCaughtUpOnce;
+
     /// <summary>Completes the sentence "waiting for …"; null if the node is ready.</summary>
     public string? WaitingFor()
+    {
+        string? waitingFor = WaitingForStart() ?? WaitingForGroups() ?? WaitingForRebuild() ?? WaitingForLevel();
+        _hasCaughtUpOnce |= waitingFor is null;
+        return waitingFor;
+    }
+
+    /// <summary>
+    /// Whether the node has done its own part: each of its votes counts, and has caught up wherever there is a leader. Lost partitions and
+    /// copies of other nodes' replicas don't matter, because they affect many nodes at the same time.
+    /// </summary>
+    public bool HasCaughtUp()
+    {
+        bool hasCaughtUp = (WaitingForStart() ?? WaitingForRebuild()) is null && !totals.Replicas.Any(IsBehind)
+            && (_hasCaughtUpOnce || !IsNewClusterBelowItsLevel());
+        _hasCaughtUpOnce |= hasCaughtUp;
+        return hasCaughtUp;
+    }
+
+    // A copy gets its vote shortly before it has caught up.
+    private bool IsBehind(ReplicaFacts replica) => replica is { IsVoter: true, IsSound: true, IsCurrent: false }
+        && !(replica.BeganEmpty && _hasCaughtUpOnce)
+        && !HasLostLeader(replica.Leader, Math.Max(replica.LastLedMicros, _joinedMicros!.Value));
+
+    private string? WaitingForStart()
     {
         if (formation.WaitingFor is { } formationStep)
         {
@@ -31,33 +64,49 @@ internal sealed class Readiness(
             return "the other nodes to confirm that its data directory is up to date" + DescribeDownPeers();
         }
 
-        if (groups.System is not { IsCurrent: true } system || node.Manifest.Map is null)
+        if (groups.System is not { IsCurrent: true } || node.Manifest.Map is null)
         {
             return "the system group" + DescribeDownPeers();
         }
 
-        if (HasLostLeader(system.Raft.Leader?.Node, system.LastLedMicros))
+        _joinedMicros ??= clock.Micros;
+        return others.Running.Count(static other => other.KnowsMap) < others.Statuses.Length ? "all its engines to start" : null;
+    }
+
+    private string? WaitingForGroups()
+    {
+        if (HasLostLeader(groups.System!.Raft.Leader?.Node, groups.System.LastLedMicros))
         {
             return "the system group (cluster metadata) to have a leader again" + DescribeDownPeers();
         }
 
-        if (others.Running.Count(static other => other.KnowsMap) < others.Statuses.Length)
-        {
-            return "all its engines to start";
-        }
-
-        // A replica that is being rebuilt doesn't count: its requests go to other nodes.
+        // A quarantined replica doesn't count: it still votes, and its requests go to other nodes.
         int behind = totals.Replicas.Count(
             replica => (replica.IsSound && !replica.IsCurrent) || HasLostLeader(replica.Leader, replica.LastLedMicros));
-        if (behind > 0)
+        return behind == 0 ? null : string.Create(
+            CultureInfo.InvariantCulture, $"{behind} of {totals.ReplicaCount} partitions to catch up with a leader{DescribeDownPeers()}");
+    }
+
+    /// <summary>A replica that was lost with an earlier data directory counts toward its group's quorum until a new one votes.</summary>
+    private string? WaitingForRebuild()
+    {
+        uint firstGeneration = ClusterNodes.Find(node.Manifest, node.Id)?.FirstGeneration ?? 0;
+        bool IsLost(ReplicaId replica) => replica.Node == node.Id && replica.Generation < firstGeneration;
+
+        ClusterMap map = ClusterMaps.NewestOf(node.Manifest)!;
+        int lost = map.Partitions.SelectMany(static partition => partition.Replicas)
+            .Concat(map.Moves.Where(static move => move.HasReplaces).Select(static move => move.Replaces))
+            .Count(replica => IsLost(new ReplicaId(replica)));
+        if (lost > 0)
         {
-            return string.Create(
-                CultureInfo.InvariantCulture,
-                $"{behind} of {totals.ReplicaCount} partitions to catch up with a leader{DescribeDownPeers()}");
+            return string.Create(CultureInfo.InvariantCulture, $"{lost} of its replicas to be rebuilt{DescribeDownPeers()}");
         }
 
-        return IsNewClusterBelowItsLevel() ? "the new cluster to enable the features that its nodes support" : null;
+        return groups.System!.Raft.Configuration.Members.Any(IsLost) ? "its replica of the system group to be rebuilt" : null;
     }
+
+    private string? WaitingForLevel() =>
+        IsNewClusterBelowItsLevel() ? "the new cluster to enable the features that its nodes support" : null;
 
     /// <summary>A normal election must not take a node out of service, since the other nodes have no leader either.</summary>
     private bool HasLostLeader(NodeId? leader, long lastLedMicros) =>

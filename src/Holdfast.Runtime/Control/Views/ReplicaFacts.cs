@@ -31,6 +31,10 @@ internal readonly struct ReplicaFacts(PartitionReplica replica)
     /// <inheritdoc cref="Replica.LedUntilMicros"/>
     public long? LedUntilMicros { get; } = replica.LedUntilMicros;
 
+    public bool IsVoter { get; } = replica.Raft.Configuration.IsVoter(replica.Raft.Id);
+
+    public bool BeganEmpty { get; } = replica.BeganEmpty;
+
     public bool IsCurrent { get; } = replica.IsCurrent;
 
     public bool IsSound { get; } = replica.IsSound;
