@@ -28,6 +28,9 @@ public sealed partial class LoopConnection
     /// </summary>
     internal bool IsReceivingBulk { get; set; }
 
+    /// <summary>When input last arrived after <see cref="Close"/>, in the loop's time; zero if none has.</summary>
+    public long DiscardedMicros { get; private set; }
+
     /// <summary>Gives the handler what it left, after a pause or after high output has drained.</summary>
     internal void Redeliver()
     {
@@ -289,9 +292,17 @@ public sealed partial class LoopConnection
     private void Discard()
     {
         int received = TcpSocket.Receive(_fd, Loop.SharedInput.Span);
-        if (received == 0 || (received < 0 && !Errno.IsRetry(-received)))
+        if (received > 0)
         {
-            End(CloseReason.Requested);
+            DiscardedMicros = Loop.NowMicros;
+        }
+        else if (received == 0 && _state == State.Flushing)
+        {
+            _isInputEnded = true;
+        }
+        else if (received == 0 || !Errno.IsRetry(-received))
+        {
+            End(_state == State.Flushing ? CloseReason.Reset : CloseReason.Requested);
         }
     }
 }

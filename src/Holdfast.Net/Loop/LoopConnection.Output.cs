@@ -25,6 +25,21 @@ public sealed partial class LoopConnection
         }
     }
 
+    /// <summary>While this is set, buffered output waits. <see cref="Close"/> sends it.</summary>
+    public bool IsOutputHeld
+    {
+        get;
+        set
+        {
+            if (field && !value)
+            {
+                MarkDirty();
+            }
+
+            field = value;
+        }
+    }
+
     /// <summary>All bytes that were written so far, sent or not.</summary>
     public long WrittenOutput => _output.Written;
 
@@ -54,6 +69,12 @@ public sealed partial class LoopConnection
         _isDirty = false;
         if (_state is not (State.Open or State.Flushing))
         {
+            return;
+        }
+
+        if (IsOutputHeld && _state == State.Open)
+        {
+            UpdateInterest();
             return;
         }
 

@@ -126,6 +126,9 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
     /// <summary>Whether input is not being delivered, because of <see cref="Pause"/> or high output.</summary>
     internal bool IsPaused => _isPaused || _isOutputBlocking;
 
+    // A client that sends a whole pipeline before it reads would otherwise never get the last output.
+    private bool DiscardsInput => _state is State.Flushing or State.Lingering && !_isInputEnded;
+
     private bool WantsInput => _state == State.Open && !_isInputEnded && (WantsDelivery || _input.Length < _readAheadBytes)
         && _budget is not { MayRead: false };
 
@@ -169,7 +172,7 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
         }
     }
 
-    /// <summary>Reads no more, sends what was written, then closes.</summary>
+    /// <summary>Delivers no more input, sends what was written, then closes.</summary>
     public void Close()
     {
         if (_state is State.Connecting or State.Opening)
@@ -229,7 +232,7 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
             return;
         }
 
-        if (_state == State.Lingering)
+        if (DiscardsInput)
         {
             Discard();
         }
@@ -366,7 +369,7 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
         }
 
         // Most pauses end before more input arrives. So only unwanted input ends the interest in it, which saves two system calls.
-        Watch((WantsInput || _state == State.Lingering ? PollEvents.Readable : _interest & PollEvents.Readable)
+        Watch((WantsInput || DiscardsInput ? PollEvents.Readable : _interest & PollEvents.Readable)
             | (_isWaitingToWrite ? PollEvents.Writable : PollEvents.None));
     }
 

@@ -13,9 +13,6 @@ internal static class FaultText
     /// <summary>What a session answers to data commands while its node does not know the cluster yet.</summary>
     public const string Starting = "LOADING Holdfast is starting: the partitions are not known yet";
 
-    /// <summary>What a session answers to data commands once its node is stopping.</summary>
-    public const string Stopping = "CLUSTERDOWN not-applied: the node is stopping";
-
     // What a function refuses with a code of Redis' own begins with it.
     private static readonly byte[][] Codes = [.. new[] { "WRONGTYPE ", "INVALIDOBJ ", "BUSYKEY ", "BUSYGROUP ", "NOGROUP ", "UNBLOCKED " }.Select(Encoding.ASCII.GetBytes)];
 

@@ -65,9 +65,6 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>What INFO says of the process.</summary>
     public RespIdentity Identity { get; } = identity;
 
-    /// <summary>Whether the node is stopping: commands on keys are refused from then on, while those before are still answered.</summary>
-    public bool IsStopping { get; set; }
-
     /// <summary>How many sessions are open.</summary>
     public int ConnectedClients => Clients.Count;
 

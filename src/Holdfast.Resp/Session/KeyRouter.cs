@@ -120,12 +120,6 @@ internal sealed class KeyRouter(SessionContext context, ReplyQueue replies)
 
     private bool IsAvailable()
     {
-        if (context.Server.IsStopping)
-        {
-            replies.Writer.Error(FaultText.Stopping);
-            return false;
-        }
-
         if (context.Server.Gate.PartitionCount == 0)
         {
             replies.Writer.Error(FaultText.Starting);

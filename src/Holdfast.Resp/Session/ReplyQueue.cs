@@ -307,6 +307,27 @@ internal sealed class ReplyQueue(SessionContext context)
         return true;
     }
 
+    /// <summary>Writes the reply of each pending command. One that isn't complete gets an error, and may still take effect.</summary>
+    public void FailPending(ReadOnlySpan<byte> detail)
+    {
+        while (_pending.Count > 0)
+        {
+            if (TryWriteNext())
+            {
+                continue;
+            }
+
+            ref PendingCommand command = ref _pending[_pending.First];
+            if (!command.Is(PendingFlags.Silent))
+            {
+                byte[] error = FaultText.Of(FaultCode.Timeout, Outcome.Unknown, detail, command.Is(PendingFlags.Write));
+                new RespWriter(_output.Writer, command.Is(PendingFlags.Resp3), _errors).Error(error);
+            }
+
+            RemoveFirst(command);
+        }
+    }
+
     /// <summary>Drops all pending commands and frees their replies.</summary>
     public void Clear()
     {

@@ -5,6 +5,24 @@ namespace Holdfast.Resp;
 // How a connection ends.
 public sealed partial class RespSession
 {
+    /// <summary>Whether the client has sent WATCH or MULTI, and has yet to end that transaction.</summary>
+    public bool HasOpenTransaction => Transaction is { IsOpen: true } or { IsWatching: true };
+
+    /// <summary>
+    /// Closes the session because the node stops. A command in flight gets an error, since a client would repeat it after a silent close.
+    /// A blocked command gets no reply: it has had no effect, and clients send it again.
+    /// </summary>
+    public void Stop()
+    {
+        if (!NeedsReader && !Replies.IsReplyIncomplete)
+        {
+            Replies.FailPending("the node stopped before the command completed"u8);
+        }
+
+        Context.Disconnect(DisconnectReason.Shutdown);
+        Dispose();
+    }
+
     /// <summary>Closes the session. Pending replies are dropped; requests that were already sent may still take effect.</summary>
     public void Dispose()
     {

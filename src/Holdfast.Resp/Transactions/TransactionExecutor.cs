@@ -142,10 +142,6 @@ internal sealed class TransactionExecutor(
             OnCommitted(queue, default);
             ApplyQueuedDatabase();
         }
-        else if (context.Server.IsStopping)
-        {
-            replies.Writer.Error(FaultText.Stopping);
-        }
         else
         {
             Current.AnswerLate(host);

@@ -1,89 +1,66 @@
-using Holdfast.Api;
 using Holdfast.Net.Loop;
 
 namespace Holdfast.Server.Connections;
 
-/// <summary>A client's connection on the node's loop, as far as the node's end concerns it. Times are the loop's.</summary>
+/// <summary>A client's connection, as a stopping node sees it. Times are the loop's, in microseconds.</summary>
 internal interface IClientConnection
 {
-    /// <summary>Its connection.</summary>
     LoopConnection Connection { get; }
 
-    /// <summary>Whether all that it asked has been answered.</summary>
-    bool IsAnswered { get; }
+    /// <summary>When it last sent a request or got a reply.</summary>
+    long ActiveMicros { get; }
 
-    /// <summary>Whether a part of something came that it has not finished.</summary>
-    bool IsAsking { get; }
-
-    /// <summary>When something last came from it, in microseconds.</summary>
-    long AskedMicros { get; }
-
-    /// <summary>When something was last written to it, in microseconds.</summary>
-    long AnsweredMicros { get; }
+    /// <summary>Closes the connection once that leaves its client in no doubt about any request. Called until it is closed.</summary>
+    void Drain(long stoppingSinceMicros, long nowMicros);
 }
 
-/// <summary>
-/// The clients on one of the node's loops, and how they are let go. To close while a request is on its way leaves its client in doubt, so a node that stops
-/// waits until each has asked again and was told that the node takes no more, or seems to have nothing to ask. Used on the loop's thread.
-/// </summary>
-internal sealed class ClientConnections(Incidents incidents)
+/// <summary>The clients on one of the node's loops, which are drained when the node stops. Used on the loop's thread.</summary>
+internal sealed class ClientConnections
 {
-    /// <summary>Who was busy within that asks again within that, on a busy machine too.</summary>
-    private const long BusyMicros = 1_000_000;
-
-    /// <summary>Who was told and is quiet for so long has understood.</summary>
-    private const long ToldMicros = 50_000;
-
-    /// <summary>Who was told and still asks after that will not leave by itself.</summary>
-    private const long MostToldMicros = 1_500_000;
-
-    /// <summary>For the last answers to be read before the sockets close.</summary>
-    private const long LingerMicros = 100_000;
+    /// <summary>
+    /// How long a client gets to read its last replies and close its side. Once the process has exited, anything that the client sends
+    /// causes a reset, which can destroy those replies. Connection pools don't close idle connections, so the wait has to end.
+    /// </summary>
+    private const long LingerMicros = 1_000_000;
 
     private readonly HashSet<IClientConnection> _open = [];
     private long _stoppingSinceMicros;
-    private long _closedMicros;
 
-    /// <summary>Whether the node stops: what is asked now is refused, as not applied.</summary>
+    /// <summary>Whether the node is stopping.</summary>
     public bool IsStopping { get; private set; }
 
-    /// <summary>A client has connected.</summary>
+    /// <summary>Whether all clients have been drained. The process may exit at any time, so a late client must not start anything.</summary>
+    public bool IsDrained { get; private set; }
+
+    /// <summary>A client has connected, or has moved to this loop.</summary>
     public void Add(IClientConnection client) => _open.Add(client);
 
-    /// <summary>Its connection has closed.</summary>
+    /// <summary>Its connection has closed, or has left this loop.</summary>
     public void Remove(IClientConnection client) => _open.Remove(client);
 
-    /// <summary>From now on nothing new is taken.</summary>
+    /// <summary>Starts the stop.</summary>
     public void Stop(long nowMicros)
     {
         IsStopping = true;
         _stoppingSinceMicros = nowMicros;
     }
 
-    /// <summary>Closes those that need not be waited for any more; true when there are no others.</summary>
-    public bool LetGo(long nowMicros)
+    /// <summary>Closes the connections that can be closed now, and updates <see cref="IsDrained"/>.</summary>
+    public void Drain(long nowMicros)
     {
-        bool isDone = true;
+        bool isDrained = true;
         foreach (IClientConnection client in _open)
         {
-            if (client.Connection.IsOpen && MayClose(client, nowMicros))
+            LoopConnection connection = client.Connection;
+            if (connection.IsOpen)
             {
-                incidents.Disconnect(DisconnectReason.Shutdown, client.Connection.RemoteEndPoint?.ToString());
-                client.Connection.Close();
-                _closedMicros = nowMicros;
+                client.Drain(_stoppingSinceMicros, nowMicros);
             }
 
-            isDone &= !client.Connection.IsOpen && client.Connection.PendingOutput == 0;
+            isDrained &= !connection.IsOpen && connection.PendingOutput == 0
+                && nowMicros - Math.Max(client.ActiveMicros, connection.DiscardedMicros) >= LingerMicros;
         }
 
-        return isDone && (_open.Count == 0 || nowMicros - _closedMicros >= LingerMicros);
-    }
-
-    private bool MayClose(IClientConnection client, long nowMicros)
-    {
-        long quietMicros = nowMicros - Math.Max(client.AskedMicros, client.AnsweredMicros);
-        bool wasTold = client.AskedMicros > _stoppingSinceMicros && !client.IsAsking;
-        return client.IsAnswered
-            && (quietMicros >= (wasTold ? ToldMicros : BusyMicros) || (wasTold && nowMicros - _stoppingSinceMicros >= MostToldMicros));
+        IsDrained |= isDrained;
     }
 }

@@ -11,7 +11,7 @@ internal sealed record ClientLoop(EventLoop Loop, RespServer Resp)
     public IRequestGate Gate => Resp.Gate;
 
     /// <summary>The connections that are on it.</summary>
-    public ClientConnections Clients { get; } = new(Resp.Incidents);
+    public ClientConnections Clients { get; } = new();
 
     /// <summary>Records that a connection closed, if the loop forced it to. Handlers record the disconnects that they decide on.</summary>
     public void RecordClose(LoopConnection connection, CloseReason reason)

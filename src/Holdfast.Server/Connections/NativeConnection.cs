@@ -18,6 +18,15 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
 
     private const int IdOffset = 8;
 
+    /// <summary>A client that was active within this time may have another request on its way.</summary>
+    private const long BusyMicros = 1_000_000;
+
+    /// <summary>A client that was refused, and has been quiet for this long, has moved to another node.</summary>
+    private const long RefusedQuietMicros = 50_000;
+
+    /// <summary>A client that is refused and still sends requests after this time won't leave.</summary>
+    private const long MaxRefusedMicros = 1_500_000;
+
     private static readonly int PreambleBytes = NativeProtocol.Magic.Length + 1;
 
     private readonly Dictionary<ulong, int> _writeBytes = [];
@@ -31,15 +40,15 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
     private long _unanswered;
     private long _pendingBytes;
     private int _skippedBytes;
+    private bool _hasPartialRequest;
+    private long _requestMicros;
+    private long _replyMicros;
 
     /// <inheritdoc/>
     public int InputLimit => NativeProtocol.MaxMessageBytes + sizeof(uint) + PreambleBytes;
 
     /// <inheritdoc/>
     public bool InvariantsAreFatal => false;
-
-    /// <inheritdoc/>
-    public bool IsAnswered => _unanswered == 0;
 
     /// <inheritdoc/>
     public bool IsPipelined => true;
@@ -51,13 +60,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
     public Reservation? ReplyMemory { get; private set; }
 
     /// <inheritdoc/>
-    public bool IsAsking { get; private set; }
-
-    /// <inheritdoc/>
-    public long AskedMicros { get; private set; }
-
-    /// <inheritdoc/>
-    public long AnsweredMicros { get; private set; }
+    public long ActiveMicros => Math.Max(_requestMicros, _replyMicros);
 
     /// <inheritdoc/>
     public LoopConnection Connection => _connection ?? throw new InvalidOperationException("the connection is not open yet");
@@ -88,7 +91,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
     /// <inheritdoc/>
     public int OnData(LoopConnection connection, ReadOnlySpan<byte> data)
     {
-        AskedMicros = connection.Loop.NowMicros;
+        _requestMicros = connection.Loop.NowMicros;
         int start = 0;
         if (!_hasPreamble)
         {
@@ -145,7 +148,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
         }
 
         CountRequests();
-        IsAsking = end < data.Length || _skippedBytes > 0;
+        _hasPartialRequest = end < data.Length || _skippedBytes > 0;
         if (status == OperationStatus.InvalidData)
         {
             // The stream has lost its frame: nothing after this can be understood.
@@ -182,14 +185,14 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
     /// <inheritdoc/>
     public void OnReplies(ReadOnlySpan<byte> replies)
     {
-        AnsweredMicros = Connection.Loop.NowMicros;
+        _replyMicros = Connection.Loop.NowMicros;
         bool letsAll = _user!.LetsReplies;
         int end = 0;
         int passed = 0;
         while (Reply.TryRead(replies[end..], out Reply reply, out int consumed) == OperationStatus.Done)
         {
             end += consumed;
-            _samples?.Complete(reply, AnsweredMicros);
+            _samples?.Complete(reply, _replyMicros);
             _pendingBytes -= _pendingBytes > 0 && _writeBytes.Remove(reply.Id, out int bytes) ? bytes : 0;
             if (letsAll && reply.Fault != FaultCode.WrongType)
             {
@@ -210,6 +213,19 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
 
     /// <inheritdoc/>
     public void OnFailed(Exception failure) => Connection.Fail(failure);
+
+    /// <inheritdoc/>
+    /// <remarks>This protocol's clients resend a refused request to another node, but can't know the outcome of one after a close.</remarks>
+    public void Drain(long stoppingSinceMicros, long nowMicros)
+    {
+        bool wasRefused = _requestMicros > stoppingSinceMicros && !_hasPartialRequest;
+        bool isQuiet = nowMicros - ActiveMicros >= (wasRefused ? RefusedQuietMicros : BusyMicros);
+        if (_unanswered == 0 && (isQuiet || (wasRefused && nowMicros - stoppingSinceMicros >= MaxRefusedMicros)))
+        {
+            loop.Resp.Incidents.Disconnect(DisconnectReason.Shutdown, Connection.RemoteEndPoint?.ToString());
+            Connection.Close();
+        }
+    }
 
     /// <summary>Reserves memory for an incomplete request, or refuses one that can never fit. Returns the bytes that it consumed.</summary>
     private int AwaitOrSkip(ReadOnlySpan<byte> head)
@@ -242,7 +258,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
         _unanswered++;
         if (loop.Resp.Traffic.IsOn)
         {
-            (_samples ??= new NativeSamples(loop.Resp.Traffic, Connection.RemoteEndPoint?.ToString() ?? "?")).Begin(request, AskedMicros);
+            (_samples ??= new NativeSamples(loop.Resp.Traffic, Connection.RemoteEndPoint?.ToString() ?? "?")).Begin(request, _requestMicros);
         }
     }
 
@@ -293,7 +309,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
 
     private void CloseWhenAnswered()
     {
-        if (_inputEnded && IsAnswered)
+        if (_inputEnded && _unanswered == 0)
         {
             Connection.Close();
         }

@@ -16,12 +16,26 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     : IConnectionHandler, IRespOutput, IClientConnection
 #pragma warning restore CA1001
 {
+    /// <summary>At a stop, a client that sends nothing for this long has sent its whole pipeline.</summary>
+    private const long QuietMicros = 50_000;
+
+    /// <summary>How long a stopping node waits for a client to be quiet. After that, the end of the received input will do.</summary>
+    private const long MaxBusyMicros = 1_000_000;
+
+    /// <summary>How long a stopping node waits for the rest of a command or transaction.</summary>
+    private const long MaxIncompleteMicros = 1_500_000;
+
+    /// <summary>How long a stopping node waits for the commands that it has started.</summary>
+    private const long MaxInFlightMicros = 3_000_000;
+
     private ClientLoop _here = loops[0];
     private LoopConnection? _connection;
     private RespSession? _session;
     private bool _paused;
     private bool _inputEnded;
     private bool _wasBlocked;
+    private bool _hasUnconsumedInput;
+    private bool _refusesInput;
 
     /// <inheritdoc/>
     public int InputLimit => options.MaxCommandBytes + (1024 * 1024);
@@ -46,21 +60,15 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     public bool FinishesInputAfterReset => true;
 
     /// <inheritdoc/>
-    public bool IsAnswered => Session.IsIdle;
-
-    /// <inheritdoc/>
-    public bool IsAsking { get; private set; }
-
-    /// <inheritdoc/>
-    public long AskedMicros { get; private set; }
-
-    /// <inheritdoc/>
-    public long AnsweredMicros { get; private set; }
+    public long ActiveMicros { get; private set; }
 
     /// <inheritdoc/>
     public LoopConnection Connection => _connection ?? throw new InvalidOperationException("the connection is not open yet");
 
     private RespSession Session => _session ?? throw new InvalidOperationException("the connection is not open yet");
+
+    // Whether a close now would cut a pipeline or a transaction in two. Commands behind a blocked one might wait forever.
+    private bool IsIncomplete => !Session.IsBlocked && (_hasUnconsumedInput || Session.HasOpenTransaction || !Session.HasRoom);
 
     /// <inheritdoc/>
     public void OnOpen(LoopConnection connection)
@@ -96,10 +104,11 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     /// <inheritdoc/>
     public int OnData(LoopConnection connection, ReadOnlySpan<byte> data)
     {
-        AskedMicros = connection.Loop.NowMicros;
-        int consumed = Session.Consume(data);
-        IsAsking = consumed < data.Length;
-        if (IsAsking)
+        ActiveMicros = connection.Loop.NowMicros;
+        _refusesInput |= _here.Clients.IsDrained;
+        int consumed = _refusesInput ? 0 : Session.Consume(data);
+        _hasUnconsumedInput = consumed < data.Length;
+        if (_hasUnconsumedInput)
         {
             connection.Await(Session.NeededBytes);
         }
@@ -135,8 +144,29 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     public void Changed()
     {
         // A message is no answer: a node that stops would wait for the end of them.
-        AnsweredMicros = Session.GetsPushes ? AnsweredMicros : Connection.Loop.NowMicros;
+        ActiveMicros = Session.GetsPushes ? ActiveMicros : Connection.Loop.NowMicros;
         Settle();
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>
+    /// Redis clients reconnect and retry after a close, but pass an error to the application. So commands are served until the close, and
+    /// each one that has started gets its reply. Some clients retry a whole pipeline, so the close falls between pipelines if it can.
+    /// </remarks>
+    public void Drain(long stoppingSinceMicros, long nowMicros)
+    {
+        long elapsedMicros = nowMicros - stoppingSinceMicros;
+        bool isQuiet = Session.IsIdle && nowMicros - ActiveMicros >= QuietMicros;
+        _refusesInput |= IsIncomplete ? elapsedMicros >= MaxIncompleteMicros : isQuiet || elapsedMicros >= MaxBusyMicros;
+        if (_refusesInput && (Session.IsIdle || Session.NeedsReader || elapsedMicros >= MaxInFlightMicros))
+        {
+            Session.Stop();
+            Connection.Close();
+        }
+        else
+        {
+            Settle();
+        }
     }
 
     /// <inheritdoc/>
@@ -165,6 +195,9 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     private void Settle()
     {
         Connection.ExpectsMoreOutput = Session.ExpectsMoreReplies;
+
+        // A client that waits for its last replies sends nothing more, so a stopping node finds it quiet and can close right behind them.
+        Connection.IsOutputHeld = _here.Clients.IsStopping && Session.IsIdle && !IsIncomplete;
         Connection.CountRequests(new RequestMemory(Session.PendingRequestBytes, Session.QueuedRequestBytes, Session.AwaitsServer));
         if (Session.CloseAfterFlush || (_inputEnded && Session.IsIdle) || (Connection.IsReset && Session.NeedsReader))
         {
@@ -182,7 +215,7 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
         bool isBlocked = Session.IsBlocked;
         bool wasUnblocked = _wasBlocked && !isBlocked;
         _wasBlocked = isBlocked;
-        bool pause = !Session.WantsInput && !isBlocked;
+        bool pause = _refusesInput || (!Session.WantsInput && !isBlocked);
         Connection.ReadAheadBytes = Session.ReadAheadBytes;
         if (wasUnblocked && !pause)
         {

@@ -35,7 +35,7 @@ internal sealed class FrontEnds : IAsyncDisposable
 {
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(3.5);
 
-    /// <summary>Who is busy over HTTP asks again within that, is refused, and told that the connection closes. The others are idle.</summary>
+    /// <summary>A busy HTTP client sends another request within this time, and the response closes its connection.</summary>
     private static readonly TimeSpan HttpTold = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StopPoll = TimeSpan.FromMilliseconds(20);
 
@@ -253,8 +253,8 @@ internal sealed class FrontEnds : IAsyncDisposable
     }
 
     /// <summary>
-    /// Takes no more, has the engine hand over what it can, answers what is under way, and lets the clients go. Gives up after 3.5 seconds: the process
-    /// is to end within five.
+    /// Closes the ports, transfers leadership, and drains the clients (docs/adr/0079). Gives up after 3.5 seconds, so that the process
+    /// exits within five.
     /// </summary>
     /// <param name="hasFailed">Whether the engine can't go on.</param>
     public async Task StopAsync(Func<bool> hasFailed)
@@ -262,12 +262,12 @@ internal sealed class FrontEnds : IAsyncDisposable
         using var patience = new CancellationTokenSource(StopPatience);
         CloseListeners();
 
-        // HTTP refuses from now on, and watches end: they would go on for as long as their clients stay.
+        // HTTP responses close their connections from now on. Watches end, since they would last as long as their clients stay.
         _app.Lifetime.StopApplication();
         Stopping[] stopping = [.. _loops.Zip(_engines, static (loop, running) => new Stopping(loop, running.Engine))];
         long beganMs = Environment.TickCount64;
         bool IsHttpTold() => _http.Connections == 0 || Environment.TickCount64 - beganMs >= HttpTold.TotalMilliseconds;
-        await UntilAsync(stopping, () => hasFailed() || (Array.TrueForAll(stopping, static one => one.HasLetGo) && IsHttpTold()), patience.Token);
+        await UntilAsync(stopping, () => hasFailed() || (Array.TrueForAll(stopping, static one => one.IsDrained) && IsHttpTold()), patience.Token);
         await _app.StopAsync(patience.Token);
         await UntilAsync(stopping, () => hasFailed() || Array.TrueForAll(stopping, static one => one.IsQuiet), patience.Token);
     }
@@ -331,10 +331,10 @@ internal sealed class FrontEnds : IAsyncDisposable
 
     private sealed class Stopping(ClientLoop served, IEngine engine) : ILoopWork
     {
-        private bool _hasLetGo;
+        private bool _isDrained;
         private bool _isQuiet;
 
-        public bool HasLetGo => Volatile.Read(ref _hasLetGo);
+        public bool IsDrained => Volatile.Read(ref _isDrained);
 
         public bool IsQuiet => Volatile.Read(ref _isQuiet);
 
@@ -342,16 +342,16 @@ internal sealed class FrontEnds : IAsyncDisposable
 
         public void Execute()
         {
-            (EventLoop loop, RespServer resp) = served;
+            long nowMicros = served.Loop.NowMicros;
             ClientConnections clients = served.Clients;
             if (!clients.IsStopping)
             {
-                clients.Stop(loop.NowMicros);
-                resp.IsStopping = true;
+                clients.Stop(nowMicros);
                 engine.PrepareStop();
             }
 
-            Volatile.Write(ref _hasLetGo, clients.LetGo(loop.NowMicros));
+            clients.Drain(nowMicros);
+            Volatile.Write(ref _isDrained, clients.IsDrained);
             Volatile.Write(ref _isQuiet, engine.IsQuiet);
         }
     }

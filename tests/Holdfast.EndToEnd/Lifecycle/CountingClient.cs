@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Net.Sockets;
 using Holdfast.EndToEnd.Harness;
 
@@ -43,9 +44,15 @@ internal sealed class CountingClient(Cluster cluster, string key, bool isHttp, i
             string answer = await connection.ReadUntilAsync(isHttp ? "}" : "\r\n");
             bool isDone = answer.StartsWith(isHttp ? "HTTP/1.1 200 " : ":", StringComparison.Ordinal);
             Acknowledged += isDone ? 1 : 0;
-            if (!isDone && !answer.Contains("not-applied", StringComparison.Ordinal))
+            if (!isDone && (isHttp || answer.Length > 0) && !answer.Contains("not-applied", StringComparison.Ordinal))
             {
                 Unknown.Enqueue($"'{answer}'");
+            }
+
+            // A Redis command must not be applied if its connection closes without a reply. The next count shows whether one was.
+            while (isDone && !isHttp && int.Parse(answer[1..], CultureInfo.InvariantCulture) > Acknowledged + Unknown.Count)
+            {
+                Unknown.Enqueue("''");
             }
 
             if (!isDone || answer.Contains("Connection: close", StringComparison.Ordinal))

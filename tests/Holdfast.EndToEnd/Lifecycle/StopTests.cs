@@ -88,6 +88,70 @@ public sealed class StopTests(ITestOutputHelper output)
         }
     }
 
+    [Fact]
+    public async Task A_stopping_proxy_or_node_replies_to_exactly_the_Redis_commands_that_it_runs()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);
+        int port = FreePorts.Take(1);
+        await using var proxy = NodeProcess.Start(["proxy", "--port", $"{port}", "--join", cluster.AddressOf(0)]);
+        using var through = new NodeClient(port);
+        await cluster.UntilAsync("the proxy is ready", through.IsReadyAsync);
+
+        Dictionary<string, int> atProxy = await StopUnderClientsAsync(proxy, port, "proxy");
+        Dictionary<string, int> atNode = await StopUnderClientsAsync(cluster[0], cluster.PortOf(0), "node");
+
+        cluster.Start(0);
+        await cluster.ReadyAsync();
+        foreach ((string key, int replies) in atProxy.Concat(atNode))
+        {
+            Assert.Equal($"{replies}", await cluster.Clients[0].GetAsync(key));
+        }
+    }
+
+    /// <summary>Stops a process under clients in all states. Returns how many increments of each key were acknowledged.</summary>
+    private static async Task<Dictionary<string, int>> StopUnderClientsAsync(NodeProcess process, int port, string prefix)
+    {
+        using RawConnection blocked = await OpenAsync($"PING\r\nBLPOP {prefix}/queue 0\r\n", "PONG\r\n");
+        using RawConnection subscriber = await OpenAsync("SUBSCRIBE news\r\n", ":1\r\n");
+        using RawConnection transaction = await OpenAsync($"SET {prefix}/multi 0\r\nMULTI\r\nINCR {prefix}/multi\r\n", "QUEUED\r\n");
+        using RawConnection unfinished = await OpenAsync($"SET {prefix}/open 0\r\nMULTI\r\nINCR {prefix}/open\r\n", "QUEUED\r\n");
+        using RawConnection pipeline = await OpenAsync($"SET {prefix}/pipeline 0\r\n", "OK\r\n");
+
+        // It never pauses, so the node closes the connection with unread input.
+        using var closed = new CancellationTokenSource();
+        Task sending = Task.Run(async () =>
+        {
+            string commands = string.Concat(Enumerable.Repeat($"INCR {prefix}/pipeline\r\n", 20));
+            while (!closed.IsCancellationRequested && await pipeline.SendAsync(commands))
+            {
+                await Task.Delay(1, CancellationToken.None);
+            }
+        });
+        Task<string> replies = pipeline.ReadToEndAsync();
+        await process.SignalAsync("TERM");
+
+        Assert.Equal("", await subscriber.ReadToEndAsync());
+        await transaction.SendAsync("EXEC\r\n");
+        string executed = await transaction.ReadToEndAsync();
+        Assert.True(executed is "*1\r\n:1\r\n" or "", executed);
+        Assert.Equal("", await blocked.ReadToEndAsync());
+        Assert.Equal("", await unfinished.ReadToEndAsync());
+        string[] counts = (await replies).Split("\r\n", StringSplitOptions.RemoveEmptyEntries);
+        await closed.CancelAsync();
+        await sending;
+        Assert.Equal(Enumerable.Range(1, counts.Length).Select(count => $":{count}"), counts);
+        Assert.Equal(0, await process.ExitAsync());
+        return new() { [$"{prefix}/pipeline"] = counts.Length, [$"{prefix}/multi"] = executed.Length > 0 ? 1 : 0, [$"{prefix}/open"] = 0 };
+
+        async Task<RawConnection> OpenAsync(string commands, string lastReply)
+        {
+            RawConnection connection = await RawConnection.OpenAsync(port);
+            await connection.SendAsync(commands);
+            await connection.ReadUntilAsync(lastReply);
+            return connection;
+        }
+    }
+
     /// <summary>Writes one after another until told to stop; each must succeed within the default deadline.</summary>
     private static async Task<int> WriteAsync(NodeClient client, CancellationToken stop)
     {

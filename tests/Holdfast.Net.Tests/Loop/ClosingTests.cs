@@ -37,6 +37,55 @@ public sealed class ClosingTests
     }
 
     [Fact]
+    public void A_last_reply_arrives_although_the_client_sends_everything_before_it_reads()
+    {
+        // More than the kernel buffers in either direction.
+        byte[] large = new byte[32 * 1024 * 1024];
+        large[0] = (byte)'*';
+        using var test = new TestLoop();
+        var handler = new TestHandler
+        {
+            Data = (connection, data) =>
+            {
+                connection.Output.Write(large);
+                connection.Close();
+                return 1;
+            },
+        };
+        using PortListener listener = test.Listen(handler);
+        using Socket client = TestClient.Connect(listener);
+        client.Send(large);
+        client.Shutdown(SocketShutdown.Send);
+        Assert.Equal(large.Length, client.ReceiveToEnd().Length);
+    }
+
+    [Fact]
+    public void Held_output_waits_until_the_connection_is_closed()
+    {
+        using var test = new TestLoop();
+        var handler = new TestHandler
+        {
+            Data = (connection, data) =>
+            {
+                connection.IsOutputHeld = true;
+                connection.Output.Write("last"u8);
+                return data.Length;
+            },
+        };
+        using PortListener listener = test.Listen(handler);
+        using Socket client = TestClient.Connect(listener);
+        client.Send("*"u8);
+        Eventually.True(() => handler.DataCalls == 1, "the handler has replied");
+        test.OnLoop(() => { });
+        test.OnLoop(() =>
+        {
+            Assert.Equal(4, handler.Connection!.PendingOutput);
+            handler.Connection.Close();
+        });
+        Assert.Equal("last"u8, client.ReceiveToEnd());
+    }
+
+    [Fact]
     public void A_client_that_ends_its_side_still_gets_a_late_reply()
     {
         using var test = new TestLoop();

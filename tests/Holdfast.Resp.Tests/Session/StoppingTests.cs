@@ -2,31 +2,31 @@ using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Session;
 
-/// <summary>What is asked of a node that is about to stop.</summary>
+/// <summary>How a session ends when its node stops.</summary>
 public sealed class StoppingTests
 {
-    private const string Refusal = "-CLUSTERDOWN not-applied: the node is stopping\r\n";
-
     [Fact]
-    public void Commands_on_keys_are_refused_as_not_applied_and_the_store_is_not_asked()
+    public void Commands_in_flight_get_errors_in_their_places_among_the_replies()
     {
         var node = new FakeNode();
         using FakeConnection client = node.Connect();
-        node.Server.IsStopping = true;
-        Assert.Equal(Refusal, client.Call("INCR", "a"));
-        Assert.Equal(Refusal, client.Call("FLUSHALL"));
-        Assert.Equal("+PONG\r\n", client.Call("PING"));
-        Assert.Empty(node.Gate.Log);
+        client.Feed("INCR a\r\nPING\r\n");
+        client.Session.Stop();
+        node.Gate.DeliverAll();
+        Assert.Equal("-UNKNOWN outcome unknown: the node stopped before the command completed\r\n+PONG\r\n", client.Take());
     }
 
     [Fact]
-    public void A_transaction_that_was_queued_before_is_refused_whole()
+    public void A_transaction_is_open_from_WATCH_or_MULTI_until_EXEC()
     {
         var node = new FakeNode();
         using FakeConnection client = node.Connect();
-        Assert.Equal("+OK\r\n+QUEUED\r\n", client.Send("MULTI\r\nINCR a\r\n"));
-        node.Server.IsStopping = true;
-        Assert.Equal(Refusal, client.Call("EXEC"));
-        Assert.Empty(node.Gate.Log);
+        foreach (string start in (string[])["MULTI\r\n", "WATCH a\r\n"])
+        {
+            client.Send(start);
+            Assert.True(client.Session.HasOpenTransaction);
+            client.Send("MULTI\r\nINCR a\r\nEXEC\r\n");
+            Assert.False(client.Session.HasOpenTransaction);
+        }
     }
 }
