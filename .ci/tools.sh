@@ -139,6 +139,10 @@ install_extended_tools() {
   conda_program npm nodejs=20
   command -v promtool >/dev/null || install_promtool
   install_etcd_tools
+  # Debian 12's redis-py doesn't retry pipelines.
+  if [ -z "${REDIS_PY6_FILES:-}" ] && folder=$(debian_unpack redis-py-6 trixie python3-redis); then
+    export REDIS_PY6_FILES=$folder/usr/lib/python3/dist-packages
+  fi
   # Migrations are tested with newer servers than Debian's. They stay off PATH, since both packages have a redis-server.
   if [ -z "${REDIS8_SERVER:-}" ] && folder=$(conda_install redis-server=8.8); then
     export REDIS8_SERVER=$folder/redis-server
