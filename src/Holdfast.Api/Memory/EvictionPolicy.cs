@@ -26,6 +26,12 @@ public enum EvictionPolicy : byte
 
     /// <summary>Those that expire first.</summary>
     VolatileTtl = 7,
+
+    /// <summary>The least recently modified.</summary>
+    AllKeysLrm = 8,
+
+    /// <summary>The least recently modified of those that expire.</summary>
+    VolatileLrm = 9,
 }
 
 /// <summary>The names that Redis has for policies, and what the policies have in common.</summary>
@@ -33,7 +39,10 @@ public static class EvictionPolicies
 {
     /// <summary>All names, in the order of the policies' numbers.</summary>
     public static IReadOnlyList<string> Names { get; } =
-        ["noeviction", "allkeys-lru", "allkeys-lfu", "allkeys-random", "volatile-lru", "volatile-lfu", "volatile-random", "volatile-ttl"];
+    [
+        "noeviction", "allkeys-lru", "allkeys-lfu", "allkeys-random", "volatile-lru", "volatile-lfu", "volatile-random", "volatile-ttl",
+        "allkeys-lrm", "volatile-lrm",
+    ];
 
     /// <summary>What Redis calls it.</summary>
     public static string Name(this EvictionPolicy policy) => Names[(int)policy];
@@ -50,10 +59,14 @@ public static class EvictionPolicies
     public static EvictionPolicy OfNumber(uint number) => number < Names.Count ? (EvictionPolicy)number : EvictionPolicy.NoEviction;
 
     /// <summary>Whether it evicts only keys that have a deadline.</summary>
-    public static bool IsVolatile(this EvictionPolicy policy) => policy >= EvictionPolicy.VolatileLru;
+    public static bool IsVolatile(this EvictionPolicy policy) =>
+        policy is (>= EvictionPolicy.VolatileLru and <= EvictionPolicy.VolatileTtl) or EvictionPolicy.VolatileLrm;
 
     /// <summary>Whether it goes by how often keys are used.</summary>
     public static bool IsByFrequency(this EvictionPolicy policy) => policy is EvictionPolicy.AllKeysLfu or EvictionPolicy.VolatileLfu;
+
+    /// <summary>Whether it goes by when keys were last modified.</summary>
+    public static bool IsByChange(this EvictionPolicy policy) => policy is EvictionPolicy.AllKeysLrm or EvictionPolicy.VolatileLrm;
 
     /// <summary>A policy, narrowed to the keys that another one allows to be evicted.</summary>
     public static EvictionPolicy Within(this EvictionPolicy policy, EvictionPolicy other) => policy switch
@@ -62,6 +75,7 @@ public static class EvictionPolicies
         EvictionPolicy.AllKeysLru when other.IsVolatile() => EvictionPolicy.VolatileLru,
         EvictionPolicy.AllKeysLfu when other.IsVolatile() => EvictionPolicy.VolatileLfu,
         EvictionPolicy.AllKeysRandom when other.IsVolatile() => EvictionPolicy.VolatileRandom,
+        EvictionPolicy.AllKeysLrm when other.IsVolatile() => EvictionPolicy.VolatileLrm,
         _ => policy,
     };
 }

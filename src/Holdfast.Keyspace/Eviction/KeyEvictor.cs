@@ -95,7 +95,7 @@ public sealed class KeyEvictor
         long usedAt = _uses.Seconds - _uses.IdleSeconds(record.Use);
         return policy switch
         {
-            EvictionPolicy.AllKeysLru or EvictionPolicy.VolatileLru => usedAt,
+            EvictionPolicy.AllKeysLru or EvictionPolicy.VolatileLru or EvictionPolicy.AllKeysLrm or EvictionPolicy.VolatileLrm => usedAt,
             EvictionPolicy.AllKeysLfu or EvictionPolicy.VolatileLfu => ((long)_uses.Frequency(record.Use) << 40) + usedAt,
             EvictionPolicy.VolatileTtl => (long)Math.Min(record.DeadlineMs, long.MaxValue),
             _ => 0,

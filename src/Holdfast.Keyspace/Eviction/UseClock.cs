@@ -32,6 +32,9 @@ public sealed class UseClock
     /// <summary>Whether uses are counted; else the last one is noted.</summary>
     public bool CountsUses { get; set; }
 
+    /// <summary>Whether only a change of a key counts as a use. A read doesn't, nor does a write that changes nothing.</summary>
+    public bool NotesOnlyChanges { get; set; }
+
     /// <summary>Seconds since the node started.</summary>
     public long Seconds
     {
@@ -46,9 +49,18 @@ public sealed class UseClock
     internal void Note(Record record)
     {
         uint use = CountsUses ? Counted(record.Use) : _second;
-        if (use != record.Use)
+        if (use != record.Use && !NotesOnlyChanges)
         {
             record.Use = use;
+        }
+    }
+
+    /// <summary>A key has a new value or deadline.</summary>
+    internal void NoteChange(Record record)
+    {
+        if (NotesOnlyChanges)
+        {
+            record.Use = _second;
         }
     }
 

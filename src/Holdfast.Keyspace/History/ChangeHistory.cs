@@ -16,6 +16,7 @@ internal sealed unsafe partial class ChangeHistory
     private readonly ChangeBlocks _blocks;
     private readonly ChangeReader _reader;
     private readonly ValueChains _chains;
+    private readonly UseClock _uses;
     private readonly long _shareBytes;
     private readonly ulong _maxAgeMs;
     private readonly bool _isScratch;
@@ -39,6 +40,7 @@ internal sealed unsafe partial class ChangeHistory
         _blocks = new ChangeBlocks(arena);
         _reader = new ChangeReader(_blocks);
         _chains = new ValueChains(arena);
+        _uses = arena.Uses;
         _maxBytes = _ceilingBytes = _shareBytes = options.MaxHistoryBytes;
         _maxAgeMs = options.HistoryMs;
         _isScratch = options.IsScratch;
@@ -82,6 +84,7 @@ internal sealed unsafe partial class ChangeHistory
     /// <summary>Adds that a record was put, appended to, or given another deadline.</summary>
     public void AddPut(Record record, ulong timeMs)
     {
+        _uses.NoteChange(record);
         if (_isScratch)
         {
             AddRemoval(ChangeKind.Put, record.Revision, record.Key, timeMs);
@@ -141,6 +144,7 @@ internal sealed unsafe partial class ChangeHistory
     /// <summary>Adds what was done to a collection: an <see cref="EditLog"/>, in the place of a value.</summary>
     public void AddEdit(Record record, ReadOnlySpan<byte> log, ulong timeMs)
     {
+        _uses.NoteChange(record);
         ulong stamp = TakeStamp(record.Revision, record.Key, timeMs);
         Change change = AddBytes(record.Slot, record.Key, log, record.Revision, stamp, _transaction);
         (change.Fields.Kind, change.Fields.DeadlineMs) = (ChangeKind.Edit, record.DeadlineMs);

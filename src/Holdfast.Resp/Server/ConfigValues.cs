@@ -164,7 +164,8 @@ internal static class ConfigValues
         "maxmemory-samples" => PlanNumber(text, isSize: false, 1, MemorySettings.MaxSamples, count => memory.MemorySettings = memory.MemorySettings with { Samples = (int)count }),
         _ when EvictionPolicies.TryParse(Encoding.ASCII.GetString(text), out EvictionPolicy policy) =>
             (null, () => memory.MemorySettings = memory.MemorySettings with { Policy = policy }),
-        _ => ("argument(s) must be one of the following: volatile-lru, volatile-lfu, volatile-random, volatile-ttl, allkeys-lru, allkeys-lfu, allkeys-random, noeviction", null),
+        _ => ("argument(s) must be one of the following: volatile-lru, volatile-lfu, volatile-random, volatile-ttl, volatile-lrm, "
+            + "allkeys-lru, allkeys-lfu, allkeys-random, allkeys-lrm, noeviction", null),
     };
 
     private static (string? Refusal, Action? Change) PlanNumber(ReadOnlySpan<byte> text, bool isSize, long least, long most, Action<long> set) =>

@@ -177,6 +177,32 @@ public sealed class EvictionTests : IDisposable
         Assert.InRange(_keyspace.UsedBytes, 5_000, 10_000);
     }
 
+    [Theory]
+    [InlineData(EvictionPolicy.AllKeysLrm)]
+    [InlineData(EvictionPolicy.VolatileLrm)]
+    public void Only_a_change_protects_a_key_from_eviction_by_modification(EvictionPolicy policy)
+    {
+        _arena.Uses.NotesOnlyChanges = true;
+        Put("key", lifetime: Lifetime.At(60_000));
+        _arena.Uses.Seconds = 10;
+        Read("key");
+        Assert.Equal(0, Sample(policy).Rank);
+
+        Put("key", "other", Lifetime.At(60_000));
+        _arena.Uses.Seconds = 20;
+        Read("key");
+        Assert.Equal(10, Sample(policy).Rank);
+    }
+
+    [Fact]
+    public void Eviction_by_modification_takes_keys_without_a_deadline_only_if_every_node_allows_it()
+    {
+        Put("key");
+        Assert.Equal(1, _keyspace.Eviction.CountEvictable(EvictionPolicy.AllKeysLrm.Within(EvictionPolicy.AllKeysLru)));
+        Assert.Equal(0, _keyspace.Eviction.CountEvictable(EvictionPolicy.AllKeysLrm.Within(EvictionPolicy.VolatileLru)));
+        Assert.Equal(0, _keyspace.Eviction.CountEvictable(EvictionPolicy.AllKeysLru.Within(EvictionPolicy.VolatileLrm)));
+    }
+
     private EvictionCandidate Sample(EvictionPolicy policy)
     {
         Assert.True(_keyspace.Eviction.TrySample(policy, _random, out EvictionCandidate candidate));

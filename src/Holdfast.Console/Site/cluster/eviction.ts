@@ -7,9 +7,11 @@ import type { Cluster } from './cluster.js';
 const VICTIMS: Readonly<Record<string, string>> = {
   'allkeys-lru': 'the least recently used keys',
   'allkeys-lfu': 'the least frequently used keys',
+  'allkeys-lrm': 'the least recently modified keys',
   'allkeys-random': 'random keys',
   'volatile-lru': 'the least recently used keys that have an expiry',
   'volatile-lfu': 'the least frequently used keys that have an expiry',
+  'volatile-lrm': 'the least recently modified keys that have an expiry',
   'volatile-random': 'random keys that have an expiry',
   'volatile-ttl': 'the keys that expire soonest',
 };

@@ -61,6 +61,7 @@ internal sealed class MemoryManager
         {
             (Budget.MaxBytes, Evictor.Policy, Evictor.Samples) = value;
             _arena.Uses.CountsUses = value.Policy.IsByFrequency();
+            _arena.Uses.NotesOnlyChanges = value.Policy.IsByChange();
         }
     }
 
