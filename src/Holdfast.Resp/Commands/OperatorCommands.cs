@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Access;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Sentinel;
 using Holdfast.Resp.Server;
@@ -29,6 +30,32 @@ internal static class OperatorCommands
     /// <summary>BGREWRITEAOF.</summary>
     public static void RewriteLog(RespSession session, in RespCommand command) =>
         session.Writer.Simple($"Background append only file rewriting {Progress(session)}");
+
+    /// <summary>
+    /// SHUTDOWN [NOSAVE|SAVE] [NOW] [FORCE] [ABORT], and Valkey's SAFE and FAILOVER. Every stop is graceful, so the options change nothing.
+    /// </summary>
+    public static void Shutdown(RespSession session, in RespCommand command)
+    {
+        HashSet<string> options =
+            [.. command.Copy(1, command.Count).Select(static word => Encoding.Latin1.GetString(word).ToUpperInvariant())];
+        bool aborts = options.Contains("ABORT");
+        if (!options.IsSubsetOf(["NOSAVE", "SAVE", "NOW", "FORCE", "ABORT", "SAFE", "FAILOVER"])
+            || options.IsSupersetOf(["NOSAVE", "SAVE"]) || (aborts && options.Count > 1))
+        {
+            session.Writer.Error("ERR syntax error"u8);
+        }
+        else if (aborts)
+        {
+            session.Writer.Error(session.Server.IsStopping ? "ERR A shutdown can't be aborted."u8 : "ERR No shutdown in progress."u8);
+        }
+        else
+        {
+            var deed = new Deed("cluster", "shutdown", "SHUTDOWN was called");
+            session.Server.Access.Note(deed, session.Login, AccessEvent.IsDone);
+            session.Context.CloseAfterReplies();
+            session.Server.Identity.RequestStop();
+        }
+    }
 
     /// <summary>LASTSAVE.</summary>
     public static void LastSave(RespSession session, in RespCommand command) => session.Writer.Integer(ServerInfo.LastSave(session.Server));

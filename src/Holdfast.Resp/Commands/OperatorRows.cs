@@ -97,6 +97,14 @@ internal static class OperatorRows
             Summary = "Confirm that all acknowledged writes are on disk",
             Limits = NoFile,
         },
+        new("shutdown", -1, Admin | AnyTime | CommandTraits.NoMulti | CommandTraits.AllowBusy, OperatorCommands.Shutdown)
+        {
+            ComesAfterReplies = true,
+            Arguments = "[NOSAVE|SAVE] [NOW] [FORCE] [ABORT]",
+            Group = "server",
+            Since = "1.0.0",
+            Summary = "Stop the process that receives the command",
+        },
     ];
 
     /// <summary>The subcommands of MEMORY that are about the whole node.</summary>

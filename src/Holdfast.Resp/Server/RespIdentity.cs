@@ -2,7 +2,7 @@ using Holdfast.Api;
 
 namespace Holdfast.Resp;
 
-/// <summary>What INFO and CONFIG say of the process.</summary>
+/// <summary>The process, as the sessions of all its engines see it.</summary>
 public sealed record RespIdentity
 {
     /// <summary>Keeps client IDs exact as doubles, which is how JavaScript and Lua hold them.</summary>
@@ -37,6 +37,9 @@ public sealed record RespIdentity
 
     /// <summary>The master names that SENTINEL MASTERS lists.</summary>
     public IReadOnlyList<string> MasterNames { get; init; } = ["mymaster"];
+
+    /// <summary>Starts a graceful stop of the process, and returns immediately. Thread-safe.</summary>
+    public Action RequestStop { get; init; } = static () => { };
 
     /// <summary>The limit and policy of <see cref="Memory"/>.</summary>
     public MemorySettings MemorySettings => Memory?.MemorySettings ?? new(MaxBytes: 0, EvictionPolicy.NoEviction, MemorySettings.DefaultSamples);

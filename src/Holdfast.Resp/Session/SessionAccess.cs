@@ -15,12 +15,12 @@ namespace Holdfast.Resp;
 /// <summary>A session's login. Checks each command against the user's current permissions and rate limits.</summary>
 internal sealed class SessionAccess
 {
-    // These change the state of a connection or reply more than once, so a call can't use them.
+    // These change the state of a connection, or don't reply exactly once, so a call can't use them.
     private static readonly FrozenSet<string> ConnectionOnlyCommands = new[]
     {
         "auth", "hello", "reset", "quit", "client|reply", "client|tracking", "multi", "exec", "discard", "watch", "unwatch",
         "subscribe", "psubscribe", "ssubscribe", "unsubscribe", "punsubscribe", "sunsubscribe", "monitor",
-        "replconf", "sync",
+        "replconf", "sync", "shutdown",
     }.ToFrozenSet();
 
     private readonly SessionContext _context;

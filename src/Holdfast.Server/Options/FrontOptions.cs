@@ -91,6 +91,9 @@ public record FrontOptions
     /// <summary>How many nodes share the process, and so its memory.</summary>
     internal int NodesInProcess { get; init; } = 1;
 
+    /// <summary>Starts a graceful stop of the process, for SHUTDOWN. Thread-safe.</summary>
+    internal Action RequestStop { get; init; } = static () => { };
+
     /// <summary>The CPU time that a running script may use.</summary>
     public TimeSpan ScriptCpuTime { get; init; } = ScriptLimits.Default.CpuTime;
 

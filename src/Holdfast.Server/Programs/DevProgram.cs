@@ -37,7 +37,10 @@ public static class DevProgram
             authority = DevCertificates.AuthorityIn(options.Data);
         }
 
-        ServerOptions[] nodes = [.. Enumerable.Range(0, options.Nodes).Select(id => OptionsOf(options, id))];
+        // SHUTDOWN stops all nodes, because one that has stopped alone can't be started again in this process.
+        using var stop = new ProcessStop(cancellationToken);
+        ServerOptions[] nodes =
+            [.. Enumerable.Range(0, options.Nodes).Select(id => OptionsOf(options, id) with { RequestStop = stop.Request })];
         NodeLog[] logs = [.. nodes.Select((_, id) => output.For($"node {id}"))];
         List<NodeHost> hosts = [];
         var logOf = new Dictionary<NodeHost, NodeLog>();
@@ -78,7 +81,7 @@ public static class DevProgram
                 story.Look(host.View.Latest, now);
             }
         });
-        Task<int[]> stopped = Task.WhenAll(hosts.Select(host => RunNodeAsync(host, output, logOf[host], cancellationToken)));
+        Task<int[]> stopped = Task.WhenAll(hosts.Select(host => RunNodeAsync(host, output, logOf[host], stop.Token)));
         if (await IsReadyBeforeAsync(stopped, hosts))
         {
             Console.WriteLine($"Console: {hosts[0].MakeConsoleLink()}");

@@ -13,6 +13,8 @@ public static class ProxyProgram
     {
         using var output = new ProcessLog("proxy", options.Log);
         NodeLog log = output.For("proxy");
+        using var stop = new ProcessStop(cancellationToken);
+        options = options with { RequestStop = stop.Request };
         ProxyHost host;
         try
         {
@@ -27,6 +29,6 @@ public static class ProxyProgram
         LocalEndpoint.Write(options, log);
         await ServerProgram.PrintAsync(
             $"holdfast proxy listens on {host.Address} and forwards to the cluster at {string.Join(", ", options.Peers)}");
-        return await ServerProgram.RunMonitoredAsync(host, output, log, onStop: null, cancellationToken);
+        return await ServerProgram.RunMonitoredAsync(host, output, log, onStop: null, stop.Token);
     }
 }

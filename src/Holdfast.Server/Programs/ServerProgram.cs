@@ -58,6 +58,8 @@ public static class ServerProgram
             log.MemoryLimitChosen(keyBytes >> 20, limit >> 20);
         }
 
+        using var stop = new ProcessStop(cancellationToken);
+        options = options with { RequestStop = stop.Request };
         NodeHost host;
         try
         {
@@ -84,7 +86,7 @@ public static class ServerProgram
         string directory = Path.GetFullPath(options.Data);
         await PrintAsync($"holdfast node {self} listens on {host.Address}{cluster}; data in {directory}");
         log.Started(directory, host.RecoveryReport);
-        return await RunMonitoredAsync(host, output, log, log.Stopping, cancellationToken);
+        return await RunMonitoredAsync(host, output, log, log.Stopping, stop.Token);
     }
 
     /// <summary>Prints a line on standard output. If that is a full pipe, the process continues without waiting for it.</summary>

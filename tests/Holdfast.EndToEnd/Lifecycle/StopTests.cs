@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net.Sockets;
 using Holdfast.EndToEnd.Harness;
 using Xunit.Abstractions;
 
@@ -56,6 +57,17 @@ public sealed class StopTests(ITestOutputHelper output)
         string[] health = [.. Repository.Command, "health", "--endpoint", cluster.AddressOf(0)];
         (await Tool.RunAsync(health[0], health[1..])).Succeeded();
         Assert.DoesNotContain("stopping", cluster[0].Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_command_SHUTDOWN_stops_the_node_with_status_0_and_no_reply()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);
+        using var client = new TcpClient("localhost", cluster.PortOf(0));
+        await client.GetStream().WriteAsync("*1\r\n$8\r\nSHUTDOWN\r\n"u8.ToArray());
+
+        Assert.Equal(0, await cluster[0].ExitAsync());
+        Assert.Equal(0, await client.GetStream().ReadAsync(new byte[1]));
     }
 
     [Fact]

@@ -26,6 +26,10 @@ public sealed class RespCallsTests
     }
 
     [Fact]
+    public async Task A_call_can_not_stop_the_node() =>
+        Assert.Equal("-ERR 'shutdown' requires a Redis protocol connection\r\n", await CallAsync(["shutdown"]));
+
+    [Fact]
     public async Task A_transaction_is_one_change()
     {
         Assert.Equal($"{Multi}+QUEUED\r\n+QUEUED\r\n*2\r\n+OK\r\n:2\r\n", await TransactAsync(["set", "a", "1"], ["incr", "a"]));

@@ -63,7 +63,7 @@ public sealed class FakeNode
     {
         Gate = new FakeGate(partitions) { NowMs = () => Clock.UnixTimeMicroseconds / 1_000 };
         var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000, Memory = memory, ClientIdBase = clientIdBase };
-        identity = identity with { MemoryParts = () => MemoryParts };
+        identity = identity with { MemoryParts = () => MemoryParts, RequestStop = () => StopRequests++ };
         Server = new RespServer(Gate, cluster ?? new FakeCluster(), Clock, identity with { SyncsWrites = syncsWrites })
         {
             Access = access ?? AccessControl.Open,
@@ -83,6 +83,8 @@ public sealed class FakeNode
     public uint FoundingLevel { get; set; } = FeatureLevels.Newest;
 
     public List<MemoryPart> MemoryParts { get; } = [];
+
+    public int StopRequests { get; private set; }
 
     public FakeWorker Worker { get; } = new();
 
