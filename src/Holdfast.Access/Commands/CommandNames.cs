@@ -50,11 +50,16 @@ public static class CommandNames
     /// <summary>Whether a name in lower case, such as <c>get</c>, <c>client</c> or <c>client|kill</c>, is a command.</summary>
     public static bool Contains(string name) => Known.Contains(name);
 
+    /// <summary>Whether a name in lower case is that of a Redis command or container, whether or not Holdfast has it.</summary>
+    public static bool IsRedisCommand(string name) => RedisNames().Any(known => known.Split('|')[0] == name);
+
+    private static string[] RedisNames() => Redis.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+
     private static HashSet<string> Collect()
     {
         string[] names =
         [
-            .. Redis.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries),
+            .. RedisNames(),
             .. Enum.GetValues<Operation>().Select(static operation => operation.Row().Command),
             .. FunctionTable.All.Select(static function => function.Row().Command),
             "etcd|read",

@@ -184,7 +184,7 @@ internal static class AclCommands
         {
             session.Writer.Error([.. "ERR User '"u8, .. command[2], .. "' not found"u8]);
         }
-        else if (CommandTable.Find(tried) is not { } spec)
+        else if (session.Server.Commands.Find(tried) is not { } spec)
         {
             session.Writer.Error([.. "ERR Command '"u8, .. tried[0], .. "' not found"u8]);
         }

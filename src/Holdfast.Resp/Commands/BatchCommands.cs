@@ -111,7 +111,7 @@ internal static class BatchCommands
             return true;
         }
 
-        session.Writer.Error($"ERR wrong number of arguments for '{CommandTable.Find(command)!.Name}' command");
+        session.Writer.Error($"ERR wrong number of arguments for '{session.Server.Commands.Find(command)!.Name}' command");
         return false;
     }
 

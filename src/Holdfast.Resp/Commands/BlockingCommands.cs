@@ -54,7 +54,7 @@ internal static class BlockingCommands
 
     private static void PopMany(RespSession session, in RespCommand command, Function function, KeyType type)
     {
-        CommandSpec spec = CommandTable.Find(command)!;
+        CommandSpec spec = session.Server.Commands.Find(command)!;
         if (CountedKeyErrors.Find(spec, command) is { } error)
         {
             session.Writer.Error(error);

@@ -10,15 +10,15 @@ internal static class CommandCommands
     /// <summary>COMMAND.</summary>
     public static void All(RespSession session, in RespCommand command)
     {
-        session.Writer.Array(CommandTable.All.Count);
-        foreach (CommandSpec spec in CommandTable.All)
+        session.Writer.Array(session.Server.Commands.All.Count);
+        foreach (CommandSpec spec in session.Server.Commands.All)
         {
             CommandDescription.WriteInfo(session.Writer, spec);
         }
     }
 
     /// <summary>COMMAND COUNT.</summary>
-    public static void Count(RespSession session, in RespCommand command) => session.Writer.Integer(CommandTable.All.Count);
+    public static void Count(RespSession session, in RespCommand command) => session.Writer.Integer(session.Server.Commands.All.Count);
 
     /// <summary>COMMAND INFO [name ...].</summary>
     public static void Info(RespSession session, in RespCommand command)
@@ -32,7 +32,7 @@ internal static class CommandCommands
         session.Writer.Array(command.Count - 2);
         for (int i = 2; i < command.Count; i++)
         {
-            if (CommandTable.FindByFullName(command[i]) is { } spec)
+            if (session.Server.Commands.FindByFullName(command[i]) is { } spec)
             {
                 CommandDescription.WriteInfo(session.Writer, spec);
             }
@@ -49,13 +49,13 @@ internal static class CommandCommands
         List<CommandSpec> specs = [];
         for (int i = 2; i < command.Count; i++)
         {
-            if (CommandTable.FindByFullName(command[i]) is { } spec)
+            if (session.Server.Commands.FindByFullName(command[i]) is { } spec)
             {
                 specs.Add(spec);
             }
         }
 
-        IReadOnlyList<CommandSpec> chosen = command.Count == 2 ? CommandTable.All : specs;
+        IReadOnlyList<CommandSpec> chosen = command.Count == 2 ? session.Server.Commands.All : specs;
         session.Writer.Map(chosen.Count);
         foreach (CommandSpec spec in chosen)
         {
@@ -66,7 +66,7 @@ internal static class CommandCommands
     /// <summary>COMMAND LIST [FILTERBY PATTERN pattern | FILTERBY ACLCAT category | FILTERBY MODULE name].</summary>
     public static void List(RespSession session, in RespCommand command)
     {
-        IEnumerable<CommandSpec> chosen = CommandTable.Rows;
+        IEnumerable<CommandSpec> chosen = session.Server.Commands.All.SelectMany(static spec => spec.Subcommands.Prepend(spec));
         if (command.Count == 5 && Ascii.EqualsIgnoreCase(command[2], "filterby"u8))
         {
             byte[] value = Encoding.ASCII.GetBytes(Encoding.Latin1.GetString(command[4]).ToLowerInvariant());
@@ -112,7 +112,7 @@ internal static class CommandCommands
     private static void GetKeys(RespSession session, in RespCommand command, bool withFlags)
     {
         int count = command.Count - 2;
-        if (CommandTable.Find(command.From(2)) is not { } spec)
+        if (session.Server.Commands.Find(command.From(2)) is not { } spec)
         {
             session.Writer.Error("ERR Invalid command specified"u8);
             return;
@@ -177,7 +177,7 @@ internal static class CommandCommands
     /// <summary>HELP of a container: its commands and what they do.</summary>
     public static void Help(RespSession session, in RespCommand command)
     {
-        CommandSpec container = CommandTable.FindContainer(command)!;
+        CommandSpec container = session.Server.Commands.FindContainer(command)!;
         session.Writer.Array((container.Subcommands.Count * 2) + 1);
         string name = container.Name.ToUpperInvariant();
         session.Writer.Simple($"{name} <subcommand> [<arg> [value] [opt] ...]. Subcommands are:");

@@ -22,11 +22,11 @@ internal static class CommandErrors
             // A browser that was tricked into posting to this port must not have the rest of its request read as commands.
             session.Context.Disconnect(DisconnectReason.ProtocolError);
         }
-        else if (CommandTable.FindContainer(command) is { } container)
+        else if (session.Server.Commands.FindContainer(command) is not null)
         {
             session.Writer.Error([
                 .. "ERR unknown subcommand '"u8, .. Shown(command[1], ShownBytes), .. "'. Try "u8,
-                .. Encoding.ASCII.GetBytes(container.Name.ToUpperInvariant()), .. " HELP."u8]);
+                .. Encoding.ASCII.GetBytes(Encoding.ASCII.GetString(command[0]).ToUpperInvariant()), .. " HELP."u8]);
         }
         else if (UnsupportedFamilies.Find(command[0]) is { } family)
         {

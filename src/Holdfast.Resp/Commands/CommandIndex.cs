@@ -9,10 +9,10 @@ internal sealed class CommandIndex
     private const int MaxNameBytes = 16;
 
     private readonly (UInt128 Key, CommandSpec? Spec)[] _buckets;
-    private readonly CommandSpec[] _long;
+    private readonly KeyValuePair<string, CommandSpec>[] _long;
 
-    /// <summary>An index over commands with names of their own.</summary>
-    public CommandIndex(IReadOnlyList<CommandSpec> specs)
+    /// <summary>An index over commands by their ASCII names.</summary>
+    public CommandIndex(IReadOnlyDictionary<string, CommandSpec> specs)
     {
         int size = 16;
         while (size < specs.Count * 4)
@@ -21,10 +21,10 @@ internal sealed class CommandIndex
         }
 
         _buckets = new (UInt128, CommandSpec?)[size];
-        _long = [.. specs.Where(spec => spec.Name.Length > MaxNameBytes)];
-        foreach (CommandSpec spec in specs.Except(_long))
+        _long = [.. specs.Where(named => named.Key.Length > MaxNameBytes)];
+        foreach ((string name, CommandSpec spec) in specs.Where(named => named.Key.Length <= MaxNameBytes))
         {
-            Invariant.Require(Fold(Encoding.ASCII.GetBytes(spec.Name), out UInt128 key), "a command has a name");
+            Invariant.Require(Fold(Encoding.ASCII.GetBytes(name), out UInt128 key), "a command has a name");
             int bucket = Bucket(key);
             while (_buckets[bucket].Spec is not null)
             {
@@ -86,9 +86,9 @@ internal sealed class CommandIndex
 
     private CommandSpec? FindLong(ReadOnlySpan<byte> name)
     {
-        foreach (CommandSpec spec in _long)
+        foreach ((string known, CommandSpec spec) in _long)
         {
-            if (Ascii.EqualsIgnoreCase(name, spec.Name))
+            if (Ascii.EqualsIgnoreCase(name, known))
             {
                 return spec;
             }

@@ -44,7 +44,7 @@ internal static class FunctionCommands
 
     private static void Ask(RespSession session, ReplyShape shape, Function function, in RespCommand command, ReadOnlySpan<byte> extra)
     {
-        CommandSpec spec = CommandTable.Find(command)!;
+        CommandSpec spec = session.Server.Commands.Find(command)!;
         if (command.Count > CallBody.MaxSmallArguments
             && session.Server.Cluster.Latest.FeatureLevel is { Active: < FeatureLevels.LargeRequests, HeldBackBy.Count: > 0 })
         {

@@ -13,7 +13,7 @@ internal static class GeoCommands
         CommandHandler show = FunctionCommands.Of(shown);
         return (RespSession session, in RespCommand command) =>
         {
-            KeyArguments keys = CommandTable.Find(command)!.Keys.In(command);
+            KeyArguments keys = session.Server.Commands.Find(command)!.Keys.In(command);
             if (keys.Count == 1)
             {
                 show(session, command);

@@ -32,10 +32,9 @@ internal static class PairOperations
     }
 
     /// <summary>The memory that <see cref="TryEncode"/> fills at once for a command as the client gave it; 0 for other commands.</summary>
-    public static int MemoryFor(in RespCommand given)
+    public static int MemoryFor(CommandSpec spec, in RespCommand given)
     {
-        CommandSpec? spec = CommandTable.Find(given);
-        int count = CountOperations(given, ifAbsent: spec?.Name == "msetnx");
+        int count = CountOperations(given, ifAbsent: spec.Name == "msetnx");
         if (spec is not { Name: "mset" or "msetnx" } || given.Count % 2 == 0 || count is 0 or > Limits.MaxSmallBatchOperations)
         {
             return 0;

@@ -139,7 +139,7 @@ internal static class StringCommands
         }
         else if (time <= 0 || !unit.TryExpiry(time, session.Server.Clock, out Expiry expiry))
         {
-            session.Writer.Error($"ERR invalid expire time in '{CommandTable.Find(command)!.Name}' command");
+            session.Writer.Error($"ERR invalid expire time in '{session.Server.Commands.Find(command)!.Name}' command");
         }
         else
         {

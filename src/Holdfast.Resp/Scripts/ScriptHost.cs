@@ -243,7 +243,7 @@ internal sealed class ScriptHost
         }
 
         RespCommand command = _command.Command;
-        spec = CommandTable.Find(command);
+        spec = _server.Commands.Find(command);
         return spec is null ? "ERR Unknown Redis command called from script"u8
             : !spec.TakesCount(command.Count) ? "ERR Wrong number of args calling Redis command from script"u8
             : (spec.Traits & CommandTraits.NoScript) != CommandTraits.None ? "ERR This Redis command is not allowed from script"u8
@@ -306,7 +306,7 @@ internal sealed class ScriptHost
             throw ScriptErrors.Of(call, "Please specify at least one argument for this redis.acl_check_cmd() call");
         }
 
-        if (CommandTable.Find(_command.Command) is not { } spec)
+        if (_server.Commands.Find(_command.Command) is not { } spec)
         {
             throw ScriptErrors.Of(call, "Invalid command passed to redis.acl_check_cmd()");
         }

@@ -12,12 +12,14 @@ namespace Holdfast.Resp.Scripts;
 /// Encodes a connection's scripts for the leader of their keys, and decodes them there (little-endian):
 /// <code>
 /// version u8, users' version u64, libraries' version u64, login kind u8, user, address and protocol u16+bytes,
+/// in version 2: the fingerprint of the renamed commands u64,
 /// for each script: flags u8, database u8, hash or name u32+bytes, source u32+bytes, keys and arguments: each u32 and that many u32+bytes
 /// </code>
 /// </summary>
 internal sealed class ScriptLoader(RespServer server) : IProgramLoader
 {
     private const byte Version = 1;
+    private const byte VersionWithRenames = 2;
     private const byte ReadOnlyBit = 1;
     private const byte Resp3Bit = 2;
     private const byte FunctionBit = 4;
@@ -35,7 +37,7 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         }
 
         FunctionCatalog functions = server.Functions.Current;
-        WriteHead(login, functions.Source.Version, output);
+        WriteHead(login, functions.Source.Version, server.Commands.Fingerprint, output);
         HashSet<string>? sent = null;
         for (ScriptRun? run = first; run is not null; run = run.Next)
         {
@@ -62,9 +64,10 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         (byte version, ulong usersVersion, ulong librariesVersion) = (reader.Byte(), reader.UInt64(), reader.UInt64());
         (var kind, string user) = ((LoginKind)reader.Byte(), Encoding.UTF8.GetString(reader.Bytes16()));
         var caller = new Caller(Encoding.UTF8.GetString(reader.Bytes16()), IsLocal: false, Encoding.UTF8.GetString(reader.Bytes16()));
+        ulong? renames = version == VersionWithRenames ? reader.UInt64() : null;
 
-        // A node that doesn't serve clients yet may not know the cluster's settings.
-        if (version != Version || server.Gate.PartitionCount == 0
+        // A script must see the command names of its caller's node. A node that doesn't serve clients yet may not know the settings.
+        if (version is not (Version or VersionWithRenames) || renames != server.Commands.Fingerprint || server.Gate.PartitionCount == 0
             || server.Access.Delegate(user, usersVersion, caller, kind) is not { } login)
         {
             return null;
@@ -88,10 +91,10 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
 
     private static bool HasLevel(RespServer server, uint level) => server.Cluster.Latest.FeatureLevel?.Active >= level;
 
-    private static void WriteHead(Login login, ulong librariesVersion, IBufferWriter<byte> output)
+    private static void WriteHead(Login login, ulong librariesVersion, ulong? renames, IBufferWriter<byte> output)
     {
         var writer = new ByteWriter(output.GetSpan(2 + (2 * sizeof(ulong))));
-        writer.Byte(Version);
+        writer.Byte(renames is null ? Version : VersionWithRenames);
         writer.UInt64(login.UsersVersion);
         writer.UInt64(librariesVersion);
         writer.Byte((byte)login.Kind);
@@ -99,6 +102,11 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         WriteText(login.User.Name, output);
         WriteText(login.Caller.Address, output);
         WriteText(login.Caller.Protocol, output);
+        if (renames is { } fingerprint)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(output.GetSpan(sizeof(ulong)), fingerprint);
+            output.Advance(sizeof(ulong));
+        }
     }
 
     private static void WriteText(string text, IBufferWriter<byte> output)

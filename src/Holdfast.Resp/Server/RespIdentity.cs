@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Resp.Commands;
 
 namespace Holdfast.Resp;
 
@@ -37,6 +38,16 @@ public sealed record RespIdentity
 
     /// <summary>The master names that SENTINEL MASTERS lists.</summary>
     public IReadOnlyList<string> MasterNames { get; init; } = ["mymaster"];
+
+    /// <summary>The directives <c>rename-command</c>, in their order. An empty new name disables the command.</summary>
+    public IReadOnlyList<(string Name, string NewName)> RenamedCommands
+    {
+        get;
+        init => (field, Commands) = (value, CommandCatalog.Of(value));
+    } = [];
+
+    /// <summary>The commands after <see cref="RenamedCommands"/>.</summary>
+    internal CommandCatalog Commands { get; private init; } = CommandCatalog.Standard;
 
     /// <summary>Starts a graceful stop of the process, and returns immediately. Thread-safe.</summary>
     public Action RequestStop { get; init; } = static () => { };

@@ -5,6 +5,7 @@ using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Changes;
 using Holdfast.Resp.Clients;
+using Holdfast.Resp.Commands;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Scripts.Functions;
@@ -82,6 +83,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
 
     /// <summary>A number that tells this process from the others of the cluster.</summary>
     internal uint RunTag { get; } = Crc32C.Compute(Encoding.ASCII.GetBytes(identity.RunId));
+
+    /// <summary>The commands by the names that this process's clients use.</summary>
+    internal CommandCatalog Commands { get; } = identity.Commands;
 
     /// <summary>The open sessions.</summary>
     internal ClientList Clients { get; private init; } = new(identity.ClientIdBase);

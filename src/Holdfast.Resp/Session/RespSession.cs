@@ -309,8 +309,10 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         {
             // A command that will be refused or paused must not take the memory.
             RespCommand command = _parser.Command(input);
-            bool willRun = !Server.Pause.IsOn && CommandTable.Find(command) is { } spec && Access.MayRun(spec);
-            HugeCopy = new CopyMemory(Context, willRun ? PairOperations.MemoryFor(command) : 0);
+            int bytes = !Server.Pause.IsOn && Server.Commands.Find(command) is { } spec && Access.MayRun(spec)
+                ? PairOperations.MemoryFor(spec, command)
+                : 0;
+            HugeCopy = new CopyMemory(Context, bytes);
         }
 
         bool isDispatched = HugeCopy?.TryPrepare() != false && TryDispatch(status, input);
@@ -327,7 +329,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
 
     private bool TryDispatch(in RespCommand given)
     {
-        CommandSpec? spec = CommandTable.Find(given);
+        CommandSpec? spec = Server.Commands.Find(given);
         RespCommand command = (_qualifiedKeys ??= new(Context)).Qualify(spec, given, Database);
         if ((spec is { RunsAt: not RunsAt.AnyEngine } && MovesFirst(spec, command))
             || (Server.Pause.IsOn && Server.Pause.Holds(this, spec, command)))

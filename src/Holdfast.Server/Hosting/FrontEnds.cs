@@ -107,6 +107,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             MaxClients = clients.Most,
             LegacyEventNames = options.LegacyEventNames,
             MasterNames = options.SentinelMasterNames,
+            RenamedCommands = options.RenamedCommands,
             RequestStop = options.RequestStop,
             SyncsWrites = options is not ServerOptions { Fsync: false },
             ClientIdBase = Random.Shared.NextInt64(RespIdentity.MaxClientIdBase),

@@ -115,6 +115,9 @@ public record FrontOptions
     /// <summary>Initial values of settings that CONFIG SET can change, by their Redis names.</summary>
     public IReadOnlyList<(string Name, string Value)> RedisSettings { get; init; } = [];
 
+    /// <summary>The Redis commands that have another name, or are disabled by an empty one, in the order of the configuration.</summary>
+    public IReadOnlyList<(string Name, string NewName)> RenamedCommands { get; init; } = [];
+
     /// <summary>The file of a Unix socket for the Redis protocol; null is none.</summary>
     public string? UnixSocket { get; init; }
 

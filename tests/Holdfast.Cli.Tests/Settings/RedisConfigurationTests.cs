@@ -174,7 +174,9 @@ public sealed class RedisConfigurationTests : IDisposable
     }
 
     [Theory]
-    [InlineData("rename-command FLUSHALL \"\"", "redis.conf:1: rename-command: commands can't be renamed")]
+    [InlineData("rename-command GET a\nrename-command FLUSHAL hunter2", "redis.conf:2: rename-command: no such command")]
+    [InlineData("rename-command GET hunter2\nrename-command SET hunter2", "a command with the new name already exists")]
+    [InlineData("rename-command FLUSHALL", "expected a command and its new name")]
     [InlineData("aclfile users.acl", "ACL files are not supported")]
     [InlineData("replicaof db 6379", "can't be a replica")]
     [InlineData("min-replicas-to-write 1", "is always a majority")]
@@ -201,6 +203,16 @@ public sealed class RedisConfigurationTests : IDisposable
         Assert.Contains(error, _cli.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", _cli.Error, StringComparison.Ordinal);
         Assert.Null(_cli.Server);
+    }
+
+    [Fact]
+    public async Task Every_rename_applies_and_the_warning_shows_no_new_name()
+    {
+        ServerOptions server =
+            await StartAsync("rename-command FLUSHDB \"\"\nrename-command CONFIG hunter2", "--rename-command", "SLAVEOF", "");
+
+        Assert.Equal([("FLUSHDB", ""), ("CONFIG", "hunter2"), ("SLAVEOF", "")], server.RenamedCommands);
+        Assert.Contains("on this node: FLUSHDB, CONFIG. ", Assert.Single(server.Warnings), StringComparison.Ordinal);
     }
 
     private async Task<ServerOptions> StartAsync(string text, params string[] flags)

@@ -59,11 +59,12 @@ public sealed class FakeNode
     public FakeNode(
         int partitions = 4, IClusterViewSource? cluster = null, IRouteMap? routes = null, AccessControl? access = null,
         IMemoryControl? memory = null, long clientIdBase = 0, bool syncsWrites = true, long budgetBytes = BufferBudget.AmpleBytes,
-        ScriptLimits? scriptLimits = null, FlushGate? flushGate = null)
+        ScriptLimits? scriptLimits = null, FlushGate? flushGate = null, (string Name, string NewName)[]? renames = null)
     {
         Gate = new FakeGate(partitions) { NowMs = () => Clock.UnixTimeMicroseconds / 1_000 };
         var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000, Memory = memory, ClientIdBase = clientIdBase };
         identity = identity with { MemoryParts = () => MemoryParts, RequestStop = () => StopRequests++ };
+        identity = identity with { RenamedCommands = renames ?? [] };
         Server = new RespServer(Gate, cluster ?? new FakeCluster(), Clock, identity with { SyncsWrites = syncsWrites })
         {
             Access = access ?? AccessControl.Open,

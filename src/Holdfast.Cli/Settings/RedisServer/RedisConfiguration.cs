@@ -59,6 +59,8 @@ internal sealed class RedisConfiguration
             Tls = AddTls(options.Tls, tlsPort, options.Port),
             RedisSettings = [.. options.RedisSettings, .. RuntimeSettings.Select(Use).OfType<Directive>().Select(d => (d.Name, d.Value()))],
         };
+        _used.Add(CommandRenames.Name);
+        options = CommandRenames.Apply(options, _directives, _warnings);
         CheckDurability(options);
         SecurityChecks.RefuseUnsafe(options, hasRedisDefaults);
         WarnOfIgnored(options.Fsync);
@@ -82,8 +84,7 @@ internal sealed class RedisConfiguration
                 throw directive.Error("is followed by the name of a file; put the configuration file before all flags");
             }
 
-            bool counts = directive.Name == "rename-command" || ReferenceEquals(directive, Find(directive.Name));
-            if (counts && UnsafeDirectives.Explain(directive) is { } problem)
+            if (ReferenceEquals(directive, Find(directive.Name)) && UnsafeDirectives.Explain(directive) is { } problem)
             {
                 throw directive.Error(problem);
             }

@@ -8,7 +8,6 @@ internal static class UnsafeDirectives
     {
         ("sentinel", _) => "Holdfast needs no separate sentinels; start the nodes with --sentinel-port",
         (_, "") => null,
-        ("rename-command", _) => "commands can't be renamed or removed; deny the command with a rule such as 'user default ... -flushall'",
         ("aclfile", _) => "ACL files are not supported; to apply the file's 'user' lines, load it with 'include' instead",
         ("replicaof" or "slaveof", not "no one") =>
             "a Holdfast node can't be a replica of Redis, and ignoring this directive would leave the node open to writes; "
