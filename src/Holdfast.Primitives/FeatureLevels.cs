@@ -36,6 +36,9 @@ public static class FeatureLevels
     /// <summary>The first level at which MGET, EXISTS, TOUCH and DEL are one request, and pipelines can be ordered across keys.</summary>
     public const uint AtomicCommands = 18;
 
+    /// <summary>The first level at which users may have ACL selectors.</summary>
+    public const uint Selectors = 18;
+
     /// <summary>The first level at which keys may hold spaces, the keyspaces of the etcd API.</summary>
     public const uint Spaces = 17;
 

@@ -13,7 +13,7 @@ public static class KeyNames
 
     /// <summary>Whether a user may read every key that begins with a prefix.</summary>
     public static bool MaySeePrefix(User user, ReadOnlySpan<byte> prefix) =>
-        user.Keys.AllowsRange(prefix, KeyRange.EndOfPrefix(prefix), KeyAccess.Read);
+        user.Permissions.VisibleKeys.AllowsRange(prefix, KeyRange.EndOfPrefix(prefix), KeyAccess.Read);
 
     /// <summary>Whether a user may see the name of a channel. That of a key's notifications contains the key.</summary>
     public static bool MaySeeChannel(User user, ReadOnlySpan<byte> channel)
@@ -25,13 +25,13 @@ public static class KeyNames
         }
 
         int end = channel.StartsWith("__keyspace@"u8) ? channel.IndexOf("__:"u8) : -1;
-        return end < 0 || user.Keys.Allows(channel[(end + "__:".Length)..], KeyAccess.Read);
+        return end < 0 || user.Permissions.VisibleKeys.Allows(channel[(end + "__:".Length)..], KeyAccess.Read);
     }
 
     /// <summary>The command, key or channel of a refusal, as a user may see it.</summary>
     public static string Show(Refusal refusal, User user) => refusal.Reason switch
     {
-        "key" when !user.Keys.Allows(Encoding.UTF8.GetBytes(refusal.What), KeyAccess.Read) => Hidden,
+        "key" when !user.Permissions.VisibleKeys.Allows(Encoding.UTF8.GetBytes(refusal.What), KeyAccess.Read) => Hidden,
         "channel" when !MaySeeChannel(user, Encoding.UTF8.GetBytes(refusal.What)) => Hidden,
         _ => refusal.What,
     };

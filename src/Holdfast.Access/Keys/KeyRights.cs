@@ -110,6 +110,10 @@ public sealed class KeyRights
     /// <summary>The words that make these rights.</summary>
     public override string ToString() => string.Join(' ', _patterns.AsEnumerable());
 
+    /// <summary>The keys that any of several rights allow.</summary>
+    internal static KeyRights Union(KeyRights[] rights) => rights is [var only] ? only
+        : Array.Find(rights, static one => one.AllowsAll) ?? new([.. rights.SelectMany(static one => one._patterns)]);
+
     /// <summary>These rights for the stored keys of a database. A pattern that begins with a wildcard also applies unchanged.</summary>
     internal KeyRights InDatabase(int database)
     {

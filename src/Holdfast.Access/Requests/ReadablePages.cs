@@ -31,7 +31,7 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
         {
             ReadOnlySpan<byte> start = request.Key;
             ReadOnlySpan<byte> end = request.Value;
-            bool isAny = user.KeysAt(start).TryNarrow(ref start, ref end);
+            bool isAny = user.Permissions.ListedAt(Operation.List, start).TryNarrow(ref start, ref end);
             request.Flags &= start.SequenceEqual(request.Key) ? ~RequestFlags.None : ~RequestFlags.AfterStart;
 
             // From a key to itself there is nothing.
@@ -53,7 +53,9 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
         {
             _ = Request.TryRead(asked, out Request request, out _);
             _page.ResetWrittenCount();
-            ReadOnlySpan<byte> last = request.Operation == Operation.Changes ? KeepChanges(user, reply.Payload) : KeepItems(user, reply.Payload);
+            ReadOnlySpan<byte> last = request.Operation == Operation.Changes
+                ? KeepChanges(user, reply.Payload)
+                : KeepItems(user, request.Operation, reply.Payload);
             if (request.Operation == Operation.List && _page.WrittenCount == 0 && (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
             {
                 // A page of an earlier moment may hold nothing but the key to go on from.
@@ -72,13 +74,13 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
     }
 
     /// <summary>Keeps the pairs that may be read; returns the last key of all.</summary>
-    private ReadOnlySpan<byte> KeepItems(User user, ReadOnlySpan<byte> page)
+    private ReadOnlySpan<byte> KeepItems(User user, Operation operation, ReadOnlySpan<byte> page)
     {
         ReadOnlySpan<byte> last = default;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
             last = item.Key;
-            if (user.MayUseStoredKey(item.Key, KeyAccess.Read))
+            if (user.Permissions.MayList(operation, item.Key))
             {
                 item.Write(_page);
             }
@@ -91,7 +93,7 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
     {
         while (ChangeItem.TryRead(ref page, out ChangeItem item))
         {
-            if (item.Kind == ChangeKind.Flush || user.MayUseStoredKey(item.Key, KeyAccess.Read))
+            if (item.Kind == ChangeKind.Flush || user.Permissions.MayList(Operation.Changes, item.Key))
             {
                 item.Write(_page);
             }

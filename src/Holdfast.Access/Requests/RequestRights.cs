@@ -39,11 +39,20 @@ public static class RequestRights
         }
 
         OperationRow row = request.Row();
-        return !user.Commands.Allows(CommandWord.Of(row)) ? $"may not use '{row.Command}'"
-            : request.Operation is Operation.Publish or Operation.Subscribe && !user.MayUseChannel(request.Key, (ChannelKind)request.Argument) ? "may not use this channel"
-            : !MayUseKeys(user, request, row)
-                ? $"may not use '{row.Command}' on {(row.HasKey ? "this key" : "at least one of these keys")}"
-            : null;
+        var command = CommandWord.Of(row);
+        bool usesChannel = request.Operation is Operation.Publish or Operation.Subscribe;
+        foreach (Selector selector in user.Permissions.All)
+        {
+            if (selector.Commands.Allows(command) && (!usesChannel || selector.AllowsChannel(request.Key, (ChannelKind)request.Argument))
+                && MayUseKeys(user.Permissions, selector.Keys, request, row))
+            {
+                return null;
+            }
+        }
+
+        return !user.Permissions.AllowsCommand(command) ? $"may not use '{row.Command}'"
+            : usesChannel ? "may not use this channel"
+            : $"may not use '{row.Command}' on {(row.HasKey ? "this key" : "at least one of these keys")}";
     }
 
     private static string? RefuseBatch(User user, ReadOnlySpan<byte> operations)
@@ -62,22 +71,25 @@ public static class RequestRights
         return null;
     }
 
-    private static bool MayUseKeys(User user, in Request request, OperationRow row) => request.Operation switch
+    private static bool MayUseKeys(Permissions user, KeyRights keys, in Request request, OperationRow row) => request.Operation switch
     {
-        Operation.Call or Operation.Query => MayUseKeys(user, request.Value, row),
-        Operation.Clear => user.KeysAt(request.Key).AllowsRange(request.Key, request.Value, row.Access),
+        Operation.Call or Operation.Query => MayUseKeys(user, keys, request.Value, row),
+        Operation.Clear => user.At(keys, request.Key).AllowsRange(request.Key, request.Value, row.Access),
         Operation.CountRange => CountedKeys.TryRead(request.Value, out CountedKeys counted)
-            && user.KeysAt(request.Key).AllowsCount(request.Key, counted),
-        Operation.Flush or Operation.Listing => user.Keys.AllowsRange(default, default, row.Access),
-        _ => !row.HasKey || (user.MayUseStoredKey(request.Key, AccessOf(request, row))
-            && (row.Keys != KeyUse.Two || user.MayUseStoredKey(request.Value, row.OtherAccess))),
+            && user.ListedAt(Operation.CountRange, request.Key).AllowsCount(request.Key, counted),
+        Operation.Flush or Operation.Listing => keys.AllowsRange(default, default, row.Access),
+        _ => !row.HasKey || (MayUseKey(user, keys, request.Key, AccessOf(request, row))
+            && (row.Keys != KeyUse.Two || MayUseKey(user, keys, request.Value, row.OtherAccess))),
     };
+
+    private static bool MayUseKey(Permissions user, KeyRights keys, ReadOnlySpan<byte> storedKey, KeyAccess access) =>
+        user.At(keys, storedKey).Allows(storedKey, access);
 
     /// <summary>A write that answers with the value that it found reads it, too.</summary>
     private static KeyAccess AccessOf(in Request request, OperationRow row) =>
         (request.Flags & RequestFlags.ReturnOld) != RequestFlags.None ? row.Access | KeyAccess.Read : row.Access;
 
-    private static bool MayUseKeys(User user, ReadOnlySpan<byte> call, OperationRow row)
+    private static bool MayUseKeys(Permissions user, KeyRights keys, ReadOnlySpan<byte> call, OperationRow row)
     {
         if (!CallBody.TryRead(call, out CallBody body))
         {
@@ -87,7 +99,7 @@ public static class RequestRights
         ArgumentReader arguments = body.Arguments;
         for (int i = 0; i < body.KeyCount; i++)
         {
-            if (!user.MayUseStoredKey(arguments.Next(), i == 0 ? row.Access : row.OtherAccess))
+            if (!MayUseKey(user, keys, arguments.Next(), i == 0 ? row.Access : row.OtherAccess))
             {
                 return false;
             }

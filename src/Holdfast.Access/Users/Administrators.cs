@@ -9,7 +9,7 @@ public static class Administrators
 
     /// <summary>Whether a user is an administrator at a time.</summary>
     public static bool Includes(User user, long unixMs) =>
-        user.IsOn && user.Commands.Allows(SetUser)
+        user.IsOn && user.Permissions.AllowsCommand(SetUser)
         && (user.NeedsNoSecret || user.TakesCertificate || user.Password is not null
             || user.Secrets.Any(secret => !secret.HasEnded(unixMs)));
 

@@ -47,7 +47,7 @@ public sealed class UserDirectory
 
     /// <summary>The stored rules that name a command that doesn't exist, each with its user's name.</summary>
     public IReadOnlyList<(string User, CommandRule Rule)> UnknownRules =>
-        field ??= [.. All.SelectMany(static user => user.Commands.Unknown.Select(rule => (user.Name, rule)))];
+        field ??= [.. from user in All from one in user.Permissions.All from rule in one.Commands.Unknown select (user.Name, rule)];
 
     /// <summary>Grows with each change; 0 until the first.</summary>
     public ulong Version { get; }

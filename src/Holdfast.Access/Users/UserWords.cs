@@ -6,7 +6,7 @@ namespace Holdfast.Access;
 /// <summary>The words of ACL SETUSER, each of which changes a user a little. Their order counts, as in Redis.</summary>
 public static class UserWords
 {
-    /// <summary>The most rules of each sort that a user has.</summary>
+    /// <summary>The most rules of each sort that a user has, in all its selectors together.</summary>
     public const int MaxRules = 256;
 
     private const int MaxWordBytes = Limits.MaxShortKeyBytes;
@@ -18,24 +18,46 @@ public static class UserWords
     /// <returns>The user, or null and what is wrong with a rule.</returns>
     public static (User? User, string Problem) Apply(User user, IEnumerable<string> words, bool keepsUnknownCommands = false)
     {
-        foreach (string word in words)
+        foreach (string word in JoinSelectors(words))
         {
-            bool isUnknown = !keepsUnknownCommands && word is ['+' or '-', _, ..] && CommandRule.Read(word) is { IsUnknown: true };
-            (User? next, string problem) = isUnknown ? (null, "Unknown command or category name in ACL") : Apply(user, word);
+            (User? next, string problem) = Apply(user, word, keepsUnknownCommands);
             if (next is null)
             {
-                return (null, $"'{word}': {problem}");
+                // A selector may have a misplaced password.
+                return (null, $"'{(word is ['(', ..] && word.AsSpan().ContainsAny("><#!") ? "(...)" : word)}': {problem}");
             }
 
             user = next;
         }
 
-        return user.Commands.Count > MaxRules || user.Keys.Count > MaxRules || user.Channels.Count > MaxRules
+        bool Exceeds(Func<Selector, int> count) => user.Permissions.All.Sum(count) > MaxRules;
+        return Exceeds(static one => one.Commands.Count) || Exceeds(static one => one.Keys.Count)
+            || Exceeds(static one => one.Channels.Count)
             ? (null, $"a user can have at most {MaxRules} rules of each kind")
             : (user, "");
     }
 
-    private static (User? User, string Problem) Apply(User user, string word) => word.ToLowerInvariant() switch
+    /// <summary>Makes one word of each selector that is spread over several, as in a <c>user</c> line.</summary>
+    public static IEnumerable<string> JoinSelectors(IEnumerable<string> words)
+    {
+        List<string> open = [];
+        foreach (string word in words)
+        {
+            open.Add(word);
+            if (open[0] is not ['(', ..] || word is [.., ')'])
+            {
+                yield return string.Join(' ', open);
+                open.Clear();
+            }
+        }
+
+        if (open.Count > 0)
+        {
+            yield return string.Join(' ', open);
+        }
+    }
+
+    private static (User? User, string Problem) Apply(User user, string word, bool keepsUnknownCommands) => word.ToLowerInvariant() switch
     {
         "on" => (user with { IsOn = true }, ""),
         "off" => (user with { IsOn = false }, ""),
@@ -44,40 +66,79 @@ public static class UserWords
         "resetpass" => (user with { NeedsNoSecret = false, Secrets = [] }, ""),
         "cert" => (user with { TakesCertificate = true }, ""),
         "nocert" => (user with { TakesCertificate = false }, ""),
-        "allkeys" => (user with { Keys = KeyRights.All }, ""),
-        "resetkeys" => (user with { Keys = KeyRights.None }, ""),
-        "allchannels" => (user with { Channels = ["*"] }, ""),
-        "resetchannels" => (user with { Channels = [] }, ""),
-        "allcommands" => (user with { Commands = CommandRules.All }, ""),
-        "nocommands" => (user with { Commands = CommandRules.None }, ""),
         "reset" => (new User(user.Name) { Limits = user.Limits, SessionsFromMs = user.SessionsFromMs }, ""),
-        "clearselectors" or "sanitize-payload" or "skip-sanitize-payload" => (user, ""),
-        _ => ApplyRule(user, word),
+        "sanitize-payload" or "skip-sanitize-payload" => (user, ""),
+        "clearselectors" => (user with { Permissions = user.Permissions.WithoutSelectors() }, ""),
+        ['#' or '!', _, ..] when IsWellFormed(word) => ApplySecret(user, word),
+        ['(', .., ')'] => AddSelector(user, word[1..^1], keepsUnknownCommands),
+        ['(', ..] => (null, "Unmatched parenthesis in acl selector"),
+        _ => ApplyToRoot(user, word, keepsUnknownCommands),
     };
 
-    private static (User? User, string Problem) ApplyRule(User user, string word)
+    private static (User? User, string Problem) ApplyToRoot(User user, string word, bool keepsUnknownCommands)
     {
-        if (word.Length < 2 || word.Any(static letter => char.IsWhiteSpace(letter) || char.IsControl(letter)) || Encoding.UTF8.GetByteCount(word) > MaxWordBytes)
+        (Selector? root, string problem) = ApplyRule(user.Permissions.Root, word, keepsUnknownCommands);
+        return (root is null ? null : user with { Permissions = user.Permissions.WithRoot(root) }, problem);
+    }
+
+    private static (User? User, string Problem) AddSelector(User user, string rules, bool keepsUnknownCommands)
+    {
+        // Redis removes them, so a pattern that kept them would match other keys.
+        if (rules.AsSpan().ContainsAny('"', '\''))
         {
-            return word is "~" or "&" ? (null, "the pattern is missing; use * to match everything") : (null, "unknown rule");
+            return (null, "a selector can't contain quotes");
         }
 
-        return word[0] switch
+        Selector selector = Selector.None;
+        foreach (string word in rules.Split([' ', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries))
         {
-            '+' or '-' => CommandRule.Read(word) is { } rule ? (user with { Commands = user.Commands.With(rule) }, "") : (null,
-                "unknown category; ACL CAT lists the categories"),
-            '~' or '%' => KeyPattern.Read(word) is { } pattern ? (user with { Keys = user.Keys.With(pattern) }, "") : (null,
-                "invalid key pattern; expected a form such as ~app/*, %R~app/* or %W~app/*"),
-            '&' => (user with { Channels = [.. user.Channels.Where(channel => channel != word[1..]), word[1..]] }, ""),
-            '#' => Secret.Read("", word[1..]) is { } added ? (With(user, added), "") : (null,
-                "the hash of a secret must have 64 hexadecimal digits"),
-            '!' => Secret.Read("", word[1..])?.Hash is not { } removed ? (null, "the hash of a secret must have 64 hexadecimal digits")
-                : user.Secrets.Any(secret => secret.Hash == removed) ? (user with { Secrets = [.. user.Secrets.Where(secret => secret.Hash != removed)] }, "")
-                : (null, "the user has no such secret"),
-            '(' => (null, "selectors are not supported; create a separate user instead"),
+            (Selector? next, string problem) = ApplyRule(selector, word, keepsUnknownCommands);
+            if (next is null)
+            {
+                return (null, problem);
+            }
+
+            selector = next;
+        }
+
+        return (user with { Permissions = user.Permissions.With(selector) }, "");
+    }
+
+    private static (Selector? Selector, string Problem) ApplyRule(Selector rules, string word, bool keepsUnknownCommands) =>
+        word.ToLowerInvariant() switch
+        {
+            "allkeys" => (rules with { Keys = KeyRights.All }, ""),
+            "resetkeys" => (rules with { Keys = KeyRights.None }, ""),
+            "allchannels" => (rules with { Channels = ["*"] }, ""),
+            "resetchannels" => (rules with { Channels = [] }, ""),
+            "allcommands" => (rules with { Commands = CommandRules.All }, ""),
+            "nocommands" => (rules with { Commands = CommandRules.None }, ""),
+            "alldbs" => (rules, ""),
+            "resetdbs" or ['d', 'b', '=', ..] =>
+                (null, "rules for single databases are not supported; use key patterns, or -select to allow only database 0"),
+            "~" or "&" => (null, "the pattern is missing; use * to match everything"),
+            _ when !IsWellFormed(word) => (null, "unknown rule"),
+            ['+' or '-', ..] => CommandRule.Read(word) switch
+            {
+                null => (null, "unknown category; ACL CAT lists the categories"),
+                { IsUnknown: true } when !keepsUnknownCommands => (null, "Unknown command or category name in ACL"),
+                var rule => (rules with { Commands = rules.Commands.With(rule) }, ""),
+            },
+            ['~' or '%', ..] => KeyPattern.Read(word) is { } pattern
+                ? (rules with { Keys = rules.Keys.With(pattern) }, "")
+                : (null, "invalid key pattern; expected a form such as ~app/*, %R~app/* or %W~app/*"),
+            ['&', ..] => (rules with { Channels = [.. rules.Channels.Where(channel => channel != word[1..]), word[1..]] }, ""),
             _ => (null, "unknown rule"),
         };
-    }
+
+    private static bool IsWellFormed(string word) => word.Length >= 2 && Encoding.UTF8.GetByteCount(word) <= MaxWordBytes
+        && !word.Any(static letter => char.IsWhiteSpace(letter) || char.IsControl(letter));
+
+    private static (User? User, string Problem) ApplySecret(User user, string word) =>
+        Secret.Read("", word[1..]) is not { } named ? (null, "the hash of a secret must have 64 hexadecimal digits")
+        : word[0] == '#' ? (With(user, named), "")
+        : user.Secrets.All(secret => secret.Hash != named.Hash) ? (null, "the user has no such secret")
+        : (user with { Secrets = [.. user.Secrets.Where(secret => secret.Hash != named.Hash)] }, "");
 
     private static User With(User user, Secret added) => user.Secrets.Any(secret => secret.Hash == added.Hash) ? user : user with
     {

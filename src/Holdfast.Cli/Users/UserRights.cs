@@ -37,6 +37,7 @@ internal static class UserRights
         AddIf(MayRead(user), "read");
         AddIf(MayWrite(user), "write");
         AddIf(MayAdminister(user.Rules), "administer");
+        AddIf(user.Rules.Any(rule => rule.StartsWith('(')), "selectors");
         return may.Count > 0 ? string.Join(", ", may) : user.Rules.Any(rule => rule.StartsWith('+')) ? "some commands" : "nothing";
 
         void AddIf(bool condition, string word)

@@ -21,11 +21,18 @@ internal readonly struct SpaceRights(AccessControl access, Login login, SpaceNam
             return true;
         }
 
-        KeyRights rights = login.User.Keys;
         byte[] start = NameOf(keys.Key.Span);
-        return AllowsCommands(use) && (keys.IsSingle
-            ? rights.Allows(start, use)
-            : rights.AllowsRange(start, keys.IsOpenEnded ? KeyRange.EndOfPrefix(NameOf([])) : NameOf(keys.End.Span), use));
+        ReadOnlySpan<byte> end = keys.IsSingle ? default : keys.IsOpenEnded ? KeyRange.EndOfPrefix(NameOf([])) : NameOf(keys.End.Span);
+        foreach (Selector selector in login.User.Permissions.All)
+        {
+            if (AllowsCommands(selector, use)
+                && (keys.IsSingle ? selector.Keys.Allows(start, use) : selector.Keys.AllowsRange(start, end, use)))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Like <see cref="Allows"/>, but records a refusal.</summary>
@@ -84,16 +91,17 @@ internal readonly struct SpaceRights(AccessControl access, Login login, SpaceNam
     /// <summary>For calls that name no key, such as those on leases: the user needs this access to some key of the space.</summary>
     public void RequireAnyKey(KeyAccess use)
     {
-        if (!login.User.MayDoAll && !(AllowsCommands(use) && login.User.Keys.MayAllowUnder(NameOf([]), use)))
+        byte[] prefix = NameOf([]);
+        if (!login.User.Permissions.All.Any(selector => AllowsCommands(selector, use) && selector.Keys.MayAllowUnder(prefix, use)))
         {
-            access.Refused(login, "key", Encoding.UTF8.GetString(NameOf([])));
+            access.Refused(login, "key", Encoding.UTF8.GetString(prefix));
             throw EtcdErrors.PermissionDenied;
         }
     }
 
-    private bool AllowsCommands(KeyAccess use) =>
-        (!use.HasFlag(KeyAccess.Read) || login.User.Commands.Allows(Read))
-        && (!use.HasFlag(KeyAccess.Write) || login.User.Commands.Allows(Write));
+    private static bool AllowsCommands(Selector selector, KeyAccess use) =>
+        (!use.HasFlag(KeyAccess.Read) || selector.Commands.Allows(Read))
+        && (!use.HasFlag(KeyAccess.Write) || selector.Commands.Allows(Write));
 
     private byte[] NameOf(ReadOnlySpan<byte> key) => [.. "etcd:"u8, .. space.Key.Span[SpaceName.Prefix.Length..], (byte)':', .. key];
 }

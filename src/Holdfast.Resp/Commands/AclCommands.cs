@@ -43,14 +43,14 @@ internal static class AclCommands
         WriteStatuses(writer, [user.IsOn ? "on" : "off", .. user.NeedsNoSecret ? ["nopass"] : (string[])[], .. user.TakesCertificate ? ["cert"] : (string[])[]]);
         writer.Bulk("passwords"u8);
         WriteAll(writer, user.Secrets.Select(secret => secret.HashText));
-        writer.Bulk("commands"u8);
-        writer.Bulk(user.Commands.ToString());
-        writer.Bulk("keys"u8);
-        writer.Bulk(user.Keys.ToString());
-        writer.Bulk("channels"u8);
-        writer.Bulk(string.Join(' ', user.Channels.Select(channel => "&" + channel)));
+        WriteRules(writer, user.Permissions.Root);
         writer.Bulk("selectors"u8);
-        writer.Array(0);
+        writer.Array(user.Permissions.Selectors.Count());
+        foreach (Selector selector in user.Permissions.Selectors)
+        {
+            writer.Map(3);
+            WriteRules(writer, selector);
+        }
     }
 
     /// <summary>ACL CAT [categoryname].</summary>
@@ -128,7 +128,7 @@ internal static class AclCommands
             return null;
         }
 
-        if (!session.Login.User.Commands.Allows(CommandWord.Of(Operation.SetUser.Row())))
+        if (!session.Login.User.Permissions.AllowsCommand(CommandWord.Of(Operation.SetUser.Row())))
         {
             return "changing the password requires permission to run ACL SETUSER";
         }
@@ -192,13 +192,14 @@ internal static class AclCommands
         {
             session.Writer.Error($"ERR wrong number of arguments for '{spec.FullName}' command");
         }
-        else if (!CommandRights.Of(user)[spec.Number] && (spec.Traits & CommandTraits.NoAuth) == CommandTraits.None)
+        else if ((spec.Traits & CommandTraits.NoAuth) == CommandTraits.None && CommandRights.Of(user).FindDenial(spec, tried) is { } denial)
         {
-            session.Writer.Bulk($"User {user.Name} has no permissions to run the '{spec.FullName}' command");
-        }
-        else if (CommandRights.FindForbiddenKey(user, spec, tried) is { } key)
-        {
-            session.Writer.Bulk($"User {user.Name} has no permissions to access the '{key}' key");
+            session.Writer.Bulk($"User {user.Name} has no permissions to " + denial.Kind switch
+            {
+                DenialKind.Key => $"access the '{denial.NameIn(tried)}' key",
+                DenialKind.Channel => $"access the '{denial.NameIn(tried)}' channel",
+                _ => $"run the '{spec.FullName}' command",
+            });
         }
         else
         {
@@ -230,6 +231,16 @@ internal static class AclCommands
         {
             Write(session.Writer, refusal, session.Login.User, session.Server.Clock.UnixTimeMicroseconds / 1000);
         }
+    }
+
+    private static void WriteRules(RespWriter writer, Selector rules)
+    {
+        writer.Bulk("commands"u8);
+        writer.Bulk(rules.Commands.ToString());
+        writer.Bulk("keys"u8);
+        writer.Bulk(rules.Keys.ToString());
+        writer.Bulk("channels"u8);
+        writer.Bulk(string.Join(' ', rules.Channels.Select(channel => "&" + channel)));
     }
 
     private static void Write(RespWriter writer, Refusal refusal, User reader, long nowMs)

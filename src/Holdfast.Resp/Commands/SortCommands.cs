@@ -60,11 +60,12 @@ internal static class SortCommands
         }
 
         string option = options is { By: not null, KeepsOrder: false } ? "BY" : "GET";
+        byte[]? stored = options.Destination is { } target ? KeyDatabase.NameOf(target).ToArray() : null;
         if (options.HasPatterns && session.IsCluster)
         {
             session.Writer.Error($"ERR {option} option of SORT denied in Cluster mode.");
         }
-        else if (options.HasPatterns && !session.Access.MayReadAll)
+        else if (options.HasPatterns && !session.Access.MayRunOnAllKeys(session.Server.Commands.Find(command)!, stored))
         {
             session.Writer.Error($"ERR {option} option of SORT denied due to insufficient ACL permissions.");
         }

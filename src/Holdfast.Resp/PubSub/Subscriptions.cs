@@ -139,7 +139,8 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
         }
     }
 
-    private bool MayUseAllChannels() => Kinds.All(kind => Channels[kind].All(name => access.Login.User.MayUseChannel(name, kind)));
+    private bool MayUseAllChannels() =>
+        Kinds.All(kind => Channels[kind].All(name => access.Login.User.Permissions.All.Any(rules => rules.AllowsChannel(name, kind))));
 
     // The change travels with the session's other requests, so the node applies it before the client's next command.
     private void Register(Operation operation, ChannelKind kind, ReadOnlySpan<byte> name)

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
-using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Lua;
@@ -311,9 +310,6 @@ internal sealed class ScriptHost
             throw ScriptErrors.Of(call, "Invalid command passed to redis.acl_check_cmd()");
         }
 
-        User user = _run!.Login.User;
-        call.Push(_run.Login.IsUnchecked || (CommandRights.Of(user)[spec.Number]
-            && CommandRights.FindForbiddenKey(user, spec, _command.Command) is null
-            && CommandRights.FindForbiddenChannel(user, spec, _command.Command) is null));
+        call.Push(_run!.Login.IsUnchecked || CommandRights.Of(_run.Login.User).FindDenial(spec, _command.Command) is null);
     }
 }

@@ -7,18 +7,52 @@ using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Server;
 
-/// <summary>What a user may do with the commands of the table.</summary>
-internal static class CommandRights
+/// <summary>What a user may do with the commands of the table. Immutable.</summary>
+internal sealed class CommandRights
 {
-    private static readonly ConditionalWeakTable<User, bool[]> Known = [];
+    private static readonly ConditionalWeakTable<Permissions, CommandRights> Known = [];
 
-    /// <summary>Whether each command is allowed, by its number: worked out once for each version of a user.</summary>
-    public static bool[] Of(User user) => Known.GetValue(user, static user => [.. CommandTable.Rows.Select(row => user.Commands.Allows(row.Word))]);
+    // Each selector, with whether it allows each command, by the command's number.
+    private readonly (Selector Rules, bool[] Commands)[] _selectors;
 
-    /// <summary>A key of a command that a user may not use so, for people; null when there is none.</summary>
-    public static string? FindForbiddenKey(User user, CommandSpec spec, in RespCommand command)
+    private CommandRights(Permissions permissions) => _selectors =
+        [.. permissions.All.Select(static one => (one, CommandTable.Rows.Select(row => one.Commands.Allows(row.Word)).ToArray()))];
+
+    /// <summary>The rights of a user, which are computed once for each version of its rules.</summary>
+    public static CommandRights Of(User user) => Known.GetValue(user.Permissions, static permissions => new CommandRights(permissions));
+
+    /// <summary>Whether some selector allows a command, leaving its keys and channels aside.</summary>
+    public bool Allows(CommandSpec spec) => _selectors.Any(selector => selector.Commands[spec.Number]);
+
+    /// <summary>Whether one selector allows a command, reading all keys, and writing the key with this name, if there is one.</summary>
+    public bool AllowsOnAllKeys(CommandSpec spec, byte[]? written = null) => _selectors.Any(selector =>
+        selector.Commands[spec.Number] && selector.Rules.Keys.AllowsRange(default, default, KeyAccess.Read)
+        && (written is null || selector.Rules.Keys.Allows(written, KeyAccess.Write)));
+
+    /// <summary>Null if one selector allows all of a command. Otherwise, as in Redis, the denial of the one that got furthest.</summary>
+    public Denial? FindDenial(CommandSpec spec, in RespCommand command)
     {
-        KeyRights keys = user.Keys;
+        var furthest = new Denial(DenialKind.Command, 0);
+        foreach ((Selector rules, bool[] commands) in _selectors)
+        {
+            if (!commands[spec.Number])
+            {
+                continue;
+            }
+
+            if ((FindForbiddenKey(rules.Keys, spec, command) ?? FindForbiddenChannel(rules, spec, command)) is not { } denial)
+            {
+                return null;
+            }
+
+            furthest = (denial.Kind, denial.Argument).CompareTo((furthest.Kind, furthest.Argument)) > 0 ? denial : furthest;
+        }
+
+        return furthest;
+    }
+
+    private static Denial? FindForbiddenKey(KeyRights keys, CommandSpec spec, in RespCommand command)
+    {
         if (keys.AllowsAll || spec.Keys.Access == KeyPositions.NoKey)
         {
             return null;
@@ -26,7 +60,7 @@ internal static class CommandRights
 
         if (spec.NeedsOfAll != KeyAccess.None)
         {
-            return keys.AllowsRange(default, default, spec.NeedsOfAll) ? null : "all keys";
+            return keys.AllowsRange(default, default, spec.NeedsOfAll) ? null : new Denial(DenialKind.Key, 0);
         }
 
         KeyArguments named = spec.Keys.In(command);
@@ -35,7 +69,7 @@ internal static class CommandRights
             if (!keys.Allows(command[named[i]], i == 0 ? spec.Keys.Needs : spec.Keys.OtherNeeds)
                 && !(IsSetWithoutRead(spec, command) && keys.Allows(command[named[i]], KeyAccess.Write)))
             {
-                return Encoding.UTF8.GetString(command[named[i]]);
+                return new Denial(DenialKind.Key, named[i]);
             }
         }
 
@@ -54,8 +88,7 @@ internal static class CommandRights
         return isPlain;
     }
 
-    /// <summary>A channel of a command that a user may not use so, for people; null when there is none.</summary>
-    public static string? FindForbiddenChannel(User user, CommandSpec spec, in RespCommand command)
+    private static Denial? FindForbiddenChannel(Selector rules, CommandSpec spec, in RespCommand command)
     {
         if (spec.Channels is not { } channels)
         {
@@ -64,9 +97,9 @@ internal static class CommandRights
 
         for (int i = 1; i < (channels.IsFirstAlone ? 2 : command.Count); i++)
         {
-            if (!user.MayUseChannel(command[i], channels.Kind))
+            if (!rules.AllowsChannel(command[i], channels.Kind))
             {
-                return Encoding.UTF8.GetString(command[i]);
+                return new Denial(DenialKind.Channel, i);
             }
         }
 

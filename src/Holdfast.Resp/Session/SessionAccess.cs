@@ -28,7 +28,7 @@ internal sealed class SessionAccess
     private readonly AccessControl _control;
     private readonly Caller _caller;
     private readonly bool _isOnSentinelPort;
-    private bool[] _allowedCommands = [];
+    private CommandRights _rights = CommandRights.Of(User.Open);
     private UserMeter _connectionMeter = UserMeter.Unlimited;
     private bool _isCallCounted;
 
@@ -57,18 +57,18 @@ internal sealed class SessionAccess
     /// <summary>Whether the next command is a login that waits for a slow password check.</summary>
     public bool IsCheckingPassword { get; private set; }
 
-    /// <summary>Whether the user may read every key.</summary>
-    public bool MayReadAll => Login.IsUnchecked || Login.User.Keys.AllowsRange(default, default, KeyAccess.Read);
-
     /// <summary>The patterns of the keys that the user may read.</summary>
     public IReadOnlyList<byte[]> ReadablePatterns =>
-        [.. (Login.IsUnchecked ? KeyRights.All : Login.User.Keys).Readable.Select(static pattern => pattern.Bytes.ToArray())];
+        [.. Login.User.Permissions.VisibleKeys.Readable.Select(static pattern => pattern.Bytes.ToArray())];
 
     /// <summary>The error for a command that a call can't use.</summary>
     public static string NeedsConnection(string command) => $"ERR '{command}' requires a Redis protocol connection";
 
-    /// <summary>Whether the user may read a key.</summary>
-    public bool MayRead(ReadOnlySpan<byte> key) => Login.IsUnchecked || Login.User.Keys.Allows(key, KeyAccess.Read);
+    /// <summary>Whether the user may see the name of a key.</summary>
+    public bool MayRead(ReadOnlySpan<byte> key) => Login.IsUnchecked || Login.User.Permissions.VisibleKeys.Allows(key, KeyAccess.Read);
+
+    /// <inheritdoc cref="CommandRights.AllowsOnAllKeys"/>
+    public bool MayRunOnAllKeys(CommandSpec spec, byte[]? written = null) => Login.IsUnchecked || _rights.AllowsOnAllKeys(spec, written);
 
     /// <summary>If a command logs in with an unchecked short password, starts the check. The command is dispatched again later.</summary>
     public bool BeginsPasswordCheck(CommandSpec? spec, in RespCommand command) =>
@@ -99,14 +99,14 @@ internal sealed class SessionAccess
 
     /// <summary>Whether the client may run a command, leaving its keys aside. Unlike <see cref="Authorize"/>, it writes no error.</summary>
     public bool MayRun(CommandSpec spec) =>
-        (IsCurrent || TryRefresh()) && (Login.IsUnchecked || (!Login.IsNobody && _allowedCommands[spec.Number]));
+        (IsCurrent || TryRefresh()) && (Login.IsUnchecked || (!Login.IsNobody && _rights.Allows(spec)));
 
     /// <summary>Whether the client still has all the permissions that <paramref name="user"/> had.</summary>
     public bool StillHasRightsOf(User user) => IsCurrent || (TryRefresh() && Login.User.HasRightsOf(user));
 
     /// <summary>Whether the client may still see the commands of all others.</summary>
     public bool MayMonitor() => (IsCurrent || TryRefresh())
-        && (Login.IsUnchecked || (!Login.IsNobody && _allowedCommands[CommandTable.FindByFullName("monitor"u8)!.Number] && MayReadAll));
+        && !Login.IsNobody && MayRunOnAllKeys(CommandTable.FindByFullName("monitor"u8)!);
 
     /// <summary>Releases the session's place in its user's connection limit.</summary>
     public void ReleaseConnection() => _connectionMeter.Disconnect();
@@ -187,7 +187,7 @@ internal sealed class SessionAccess
         }
 
         Login = login;
-        _allowedCommands = login.IsUnchecked ? [] : CommandRights.Of(login.User);
+        _rights = CommandRights.Of(login.User);
         _context.Client.UserName = login.User.Name;
         return true;
     }
@@ -199,7 +199,7 @@ internal sealed class SessionAccess
             return Deny("NOAUTH Authentication required.");
         }
 
-        if (Login.IsProvisional && !_allowedCommands[spec.Number])
+        if (Login.IsProvisional && !_rights.Allows(spec))
         {
             return Deny(FaultText.Starting);
         }
@@ -215,25 +215,20 @@ internal sealed class SessionAccess
 
     private string? FindMissingPermission(CommandSpec spec, in RespCommand command)
     {
-        if (!_allowedCommands[spec.Number])
+        switch (_rights.FindDenial(spec, command))
         {
-            _control.Refused(Login, "command", spec.FullName);
-            return $"User {Login.User.Name} has no permissions to run the '{spec.FullName}' command";
+            case null:
+                return null;
+            case { Kind: DenialKind.Key } denial:
+                _control.Refused(Login, "key", denial.NameIn(command));
+                return "No permissions to access a key";
+            case { Kind: DenialKind.Channel } denial:
+                _control.Refused(Login, "channel", denial.NameIn(command));
+                return "No permissions to access a channel";
+            default:
+                _control.Refused(Login, "command", spec.FullName);
+                return $"User {Login.User.Name} has no permissions to run the '{spec.FullName}' command";
         }
-
-        if (CommandRights.FindForbiddenKey(Login.User, spec, command) is { } key)
-        {
-            _control.Refused(Login, "key", key);
-            return "No permissions to access a key";
-        }
-
-        if (CommandRights.FindForbiddenChannel(Login.User, spec, command) is { } channel)
-        {
-            _control.Refused(Login, "channel", channel);
-            return "No permissions to access a channel";
-        }
-
-        return null;
     }
 
     // A call was counted as one request when its caller was authenticated, so its first command only adds bytes.

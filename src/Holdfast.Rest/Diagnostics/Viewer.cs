@@ -16,14 +16,14 @@ internal sealed class Viewer(Login login, AccessControl access)
     public bool SeesClients { get; } = Right.Clients.IsOf(login.User);
 
     /// <summary>Whether the user may read a stored key.</summary>
-    public bool MayRead(ReadOnlySpan<byte> key) => ReadsAll || login.User.MayUseStoredKey(key, KeyAccess.Read);
+    public bool MayRead(ReadOnlySpan<byte> key) => ReadsAll || KeysAt(key).Allows(key, KeyAccess.Read);
 
     /// <summary>Sorted prefixes that don't overlap. Every stored key that the user may read begins with one of them.</summary>
     public List<byte[]> FindReadablePrefixes()
     {
         List<byte[]> all =
         [
-            .. Enumerable.Range(0, KeyDatabase.Count).SelectMany(database => login.User.KeysAt(KeyDatabase.Prefix(database)).Readable)
+            .. Enumerable.Range(0, KeyDatabase.Count).SelectMany(database => KeysAt(KeyDatabase.Prefix(database)).Readable)
                 .Select(static pattern => pattern.Prefix.ToArray()).Where(static prefix => prefix.Length <= Limits.MaxKeyBytes),
         ];
         all.Sort(static (left, right) => left.AsSpan().SequenceCompareTo(right));
@@ -46,4 +46,6 @@ internal sealed class Viewer(Login login, AccessControl access)
         { } current when !current.User.HasRightsOf(login.User) => Problem.Forbidden("The user's permissions changed during the request."),
         _ => null,
     };
+
+    private KeyRights KeysAt(ReadOnlySpan<byte> key) => login.User.Permissions.At(login.User.Permissions.VisibleKeys, key);
 }

@@ -82,9 +82,9 @@ public sealed class GateCall : IClientSink, IBudgetedSink, IValueTaskSource, IDi
 
     private static long NowMicros => (long)Stopwatch.GetElapsedTime(0).TotalMicroseconds;
 
-    /// <summary>Whether whom it asks for may read a key.</summary>
-    public bool MayRead(ReadOnlySpan<byte> key) =>
-        Login is null or { IsUnchecked: true } || Login.User.MayUseStoredKey(key, KeyAccess.Read);
+    /// <summary>Whether a listing may show a key to its user.</summary>
+    public bool MayList(ReadOnlySpan<byte> key) =>
+        Login is null or { IsUnchecked: true } || Login.User.Permissions.MayList(Operation.List, key);
 
     /// <summary>
     /// Sends a request, numbering it, and completes when <see cref="Reply"/> is there: that of the store, or a refusal when the user may not ask this. The request's

@@ -31,7 +31,7 @@ internal sealed record ValueRange(long First, long Last, string Tag)
             && RangeHeaderValue.TryParse(headers.Range.ToString(), out RangeHeaderValue? range)
             && range.Unit.Equals(Unit, StringComparison.OrdinalIgnoreCase)
             && range.Ranges.Count == 1
-            && call.Login.User.Commands.Allows(Command)
+            && call.Login.User.Permissions.AllowsCommand(Command)
             ? Of(range.Ranges.Single(), headers.IfRange.ToString())
             : null;
     }

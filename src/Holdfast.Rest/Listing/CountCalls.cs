@@ -37,7 +37,8 @@ internal sealed class CountCalls(IRequestGate gate, GateCallPool calls)
             return badOptions;
         }
 
-        using var count = new RangeCount(gate.PartitionCount, range.Narrow(call.Login.User), options, call.Login, calls);
+        ListingRange readable = range.Narrow(call.Login.User, Operation.CountRange);
+        using var count = new RangeCount(gate.PartitionCount, readable, options, call.Login, calls);
         if (await count.RunAsync(limit, call.Aborted) is { } problem)
         {
             return problem;

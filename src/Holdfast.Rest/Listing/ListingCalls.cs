@@ -19,7 +19,7 @@ internal sealed class ListingCalls(IRequestGate gate, GateCallPool calls)
             return refusal;
         }
 
-        query = query with { Range = query.Range.Narrow(call.Login.User) };
+        query = query with { Range = query.Range.Narrow(call.Login.User, Operation.List) };
         await using var moment = new KeptMoment(gate.PartitionCount, call.Login, calls);
         if (query.IsSnapshot)
         {

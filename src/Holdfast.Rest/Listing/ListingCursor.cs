@@ -86,7 +86,7 @@ internal sealed class ListingCursor(PartitionId partition, in ListingQuery query
             Invariant.Require(PageItem.TryRead(ref page, out PageItem item), "a page holds whole items");
             _keyLength = item.Key.Length;
             _following = _rest[^page.Length..];
-            if (gateCall.MayRead(item.Key) && (_query.Type is null || item.Type == _query.Type))
+            if (gateCall.MayList(item.Key) && (_query.Type is null || item.Type == _query.Type))
             {
                 return true;
             }

@@ -83,7 +83,7 @@ internal sealed class Right
     {
         foreach (CommandWord word in _words)
         {
-            if (user.Commands.Allows(word))
+            if (user.Permissions.AllowsCommand(word))
             {
                 return true;
             }

@@ -8,7 +8,7 @@ namespace Holdfast.Rest.Users;
 internal static class UserRules
 {
     /// <summary>Takes the rules that a role is to replace.</summary>
-    private static readonly string[] Clean = ["resetkeys", "resetchannels", "nocommands"];
+    private static readonly string[] Clean = ["resetkeys", "resetchannels", "nocommands", "clearselectors"];
 
     /// <summary>Reads them, or says what is wrong with the body.</summary>
     public static Problem? Read(UserChangeBody body, out IReadOnlyList<string> rules)

@@ -30,8 +30,8 @@ internal sealed class WatchRights(AccessControl access, Login login, byte[] pref
     {
         ReadOnlySpan<byte> start = prefix;
         ReadOnlySpan<byte> end = KeyRange.EndOfPrefix(prefix);
-        return !login.IsNobody && login.User.Commands.Allows(CommandWord.Of(Operation.Changes.Row()))
-            && login.User.KeysAt(prefix).TryNarrow(ref start, ref end);
+        return !login.IsNobody && login.User.Permissions.AllowsCommand(CommandWord.Of(Operation.Changes.Row()))
+            && login.User.Permissions.ListedAt(Operation.Changes, prefix).TryNarrow(ref start, ref end);
     }
 
     /// <summary>Counts what the client is sent against what its user may take.</summary>
@@ -39,5 +39,5 @@ internal sealed class WatchRights(AccessControl access, Login login, byte[] pref
 
     /// <summary>Whether a change of a key may be shown.</summary>
     public bool MayRead(ReadOnlySpan<byte> key) =>
-        Current is { } known && (known.IsUnchecked || known.User.MayUseStoredKey(key, KeyAccess.Read));
+        Current is { } known && (known.IsUnchecked || known.User.Permissions.MayList(Operation.Changes, key));
 }

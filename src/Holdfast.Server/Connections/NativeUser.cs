@@ -76,7 +76,8 @@ internal sealed class NativeUser(
             Submit(request, encoded);
             return true;
         }
-        else if (ReadablePages.MayBeEmpty(request) || (ReadablePages.IsPage(request.Operation) && !login.User.Keys.AllowsAll))
+        else if (ReadablePages.MayBeEmpty(request)
+            || (ReadablePages.IsPage(request.Operation) && !login.User.Permissions.ListedAt(request.Operation, []).AllowsAll))
         {
             _pages.Ask(login.User, request);
             return true;

@@ -28,7 +28,7 @@ public sealed record ConfiguredUser(string Name, IReadOnlyList<string> Rules)
             return "a '<' rule removes a password that the line doesn't add";
         }
 
-        string[] rules = [.. Rules.Where(rule => rule is not ['>' or '<', ..])];
+        string[] rules = [.. UserWords.JoinSelectors(Rules).Where(rule => rule is not ['>' or '<', ..])];
         var change = new Api.UserChange { Kind = Api.UserChangeKind.Set, Name = Name, Rules = rules, Force = true };
         return UserChanges.Apply(UserDirectory.Open, change with { KeepsUnknownCommands = keepsUnknownCommands }).Fault?.Detail;
     }

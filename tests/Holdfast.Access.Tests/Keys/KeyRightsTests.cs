@@ -49,5 +49,5 @@ public sealed class KeyRightsTests
 
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 
-    private static KeyRights Rights(string rules) => UserWords.Apply(new User("ada"), rules.Split(' ')).User!.Keys;
+    private static KeyRights Rights(string rules) => UserWords.Apply(new User("ada"), rules.Split(' ')).User!.Permissions.Root.Keys;
 }

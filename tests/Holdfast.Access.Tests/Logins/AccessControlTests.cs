@@ -85,9 +85,9 @@ public sealed class AccessControlTests : IAccessClock, IAccessLog
     {
         Set(new User("ada") { IsOn = true, Secrets = [Secret("one"), Secret("two")] });
         Login login = LogIn("ada", "one")!;
-        Set(new User("ada") { IsOn = true, Keys = KeyRights.All, Secrets = [Secret("one")] });
+        Set(new User("ada") { IsOn = true, Permissions = User.Open.Permissions, Secrets = [Secret("one")] });
         Assert.False(_access.IsCurrent(login));
-        Assert.True(_access.Renew(login)!.User.Keys.AllowsAll);
+        Assert.True(_access.Renew(login)!.User.Permissions.Root.Keys.AllowsAll);
         Set(new User("ada") { IsOn = true, Secrets = [Secret("two")] });
         Assert.Null(_access.Renew(login));
     }

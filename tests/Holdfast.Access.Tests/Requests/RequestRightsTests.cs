@@ -61,6 +61,27 @@ public sealed class RequestRightsTests : IAccessClock, IAccessLog
     }
 
     [Fact]
+    public void One_selector_must_allow_a_request_with_all_its_keys()
+    {
+        Become("on ~a* +get (~b* +set +bitop) (~c* +bitop)");
+        Assert.Null(Refuse(new Request { Operation = Operation.Put, Key = "b"u8 }));
+        Assert.NotNull(Refuse(new Request { Operation = Operation.Put, Key = "a"u8 }));
+        Assert.NotNull(Refuse(new Request { Operation = Operation.Get, Key = "b"u8 }));
+        Assert.Null(Refuse(BitOp("c1", "c2")));
+        Assert.NotNull(Refuse(BitOp("b1", "c2")));
+    }
+
+    [Theory]
+    [InlineData(Operation.List)]
+    [InlineData(Operation.Scan)]
+    [InlineData(Operation.Changes)]
+    public void A_listing_shows_only_the_keys_of_selectors_that_allow_it_and_GET(Operation operation)
+    {
+        Become("on ~a +set (~b +@read) (~c +@read -get) (~d +get) (%W~e +@all)");
+        Assert.Equal(["b"], "a b c d e".Split(' ').Where(key => _user.Permissions.MayList(operation, Bytes(key))));
+    }
+
+    [Fact]
     public void All_keys_of_a_call_must_be_allowed()
     {
         Become("on ~app/* %R~in/* +@all");

@@ -53,7 +53,7 @@ public sealed class AdministratorsTests
     private static UserChange Update => new() { Kind = UserChangeKind.Update, Name = "ops", AskedMs = NowMs };
 
     private static User Administrator(string name, long endsMs = 0) =>
-        new(name) { IsOn = true, Commands = CommandRules.All, Secrets = [new Secret("main", SecretText.Hash(name), 0, endsMs)] };
+        new(name) { IsOn = true, Permissions = User.Open.Permissions, Secrets = [new Secret("main", SecretText.Hash(name), 0, endsMs)] };
 
     private static string? Refusal(UserChange change, params User[] users) =>
         UserChanges.Apply(new UserDirectory(1, users, default), change).Fault?.Detail;

@@ -11,6 +11,9 @@ public sealed class UserWordsTests
     [InlineData("~a* resetkeys ~b* &news resetchannels &chat", "off ~b* &chat -@all")]
     [InlineData("on cert reset", "off -@all")]
     [InlineData("+@all -SHUTDOWN -module|load -cluster -etcd|write -clear", "off +@all -shutdown -module|load -cluster -etcd|write -clear")]
+    [InlineData("(~a* +get) +ping ( &c allkeys alldbs ) ()", "off -@all +ping (~a* -@all +get) (~* &c -@all) (-@all)")]
+    [InlineData("(+get) clearselectors alldbs (+set)", "off -@all (-@all +set)")]
+    [InlineData("(+get) reset", "off -@all")]
     public void Words_change_a_user_in_their_order(string words, string expected) =>
         Assert.Equal(expected, string.Join(' ', Apply(words).Words));
 
@@ -25,7 +28,14 @@ public sealed class UserWordsTests
     [InlineData("%X~a*")]
     [InlineData("%RR~a*")]
     [InlineData("#abc")]
-    [InlineData("(+@read ~a*)")]
+    [InlineData("(+@read ~a*")]
+    [InlineData("(on)")]
+    [InlineData("((+get))")]
+    [InlineData("(+flushal)")]
+    [InlineData("(+get ~\"a\")")]
+    [InlineData("db=0")]
+    [InlineData("resetdbs")]
+    [InlineData("(+get DB=1,2)")]
     [InlineData("hello")]
     public void A_word_that_is_none_changes_nothing_and_is_named(string word)
     {
@@ -55,6 +65,18 @@ public sealed class UserWordsTests
     [Fact]
     public void A_user_has_no_more_rules_than_can_be_looked_through() =>
         Assert.Null(UserWords.Apply(new User("ada"), Enumerable.Range(0, UserWords.MaxRules + 1).Select(i => $"~{i}*")).User);
+
+    [Fact]
+    public void Selectors_share_the_limit_on_rules() =>
+        Assert.Null(UserWords.Apply(new User("ada"), Enumerable.Repeat("()", UserWords.MaxRules)).User);
+
+    [Fact]
+    public void A_selector_is_stored_as_one_word_so_that_an_older_version_skips_all_of_it()
+    {
+        string[] stored = [.. Apply("on ~a (~b)* +get +@write)").Words];
+        Assert.Equal(["on", "~a", "-@all", "(~b)* -@all +get +@write)"], stored);
+        Assert.Equal(stored, stored.Aggregate(new User("ada"), (user, word) => UserWords.Apply(user, [word]).User!).Words);
+    }
 
     private static User Apply(string words) => UserWords.Apply(new User("ada"), words.Split(' ')).User!;
 }

@@ -189,7 +189,9 @@ public sealed class RedisConfigurationTests : IDisposable
     [InlineData("", "put the configuration file before all flags", "--daemonize", "no", "/etc/redis.conf")]
     [InlineData("requirepass hunter2 # ours", "expected one value")]
     [InlineData("requirepass \"hunter2", "unbalanced quotes")]
-    [InlineData("user ada on >hunter2 (+get ~a)", "selectors are not supported")]
+    [InlineData("user ada on (+get >hunter2 ~a)", "'(...)': unknown rule")]
+    [InlineData("user ada on (+get ~a >hunter2", "Unmatched parenthesis")]
+    [InlineData("user ada on >hunter2 db=1", "'db=1': rules for single databases are not supported")]
     [InlineData("maxmemory 2tb", "is not a size")]
     [InlineData("include /nowhere/more.conf", "can't read the Redis configuration")]
     [InlineData("bind 0.0.0.0", "would expose the data")]
@@ -213,6 +215,13 @@ public sealed class RedisConfigurationTests : IDisposable
 
         Assert.Equal([("FLUSHDB", ""), ("CONFIG", "hunter2"), ("SLAVEOF", "")], server.RenamedCommands);
         Assert.Contains("on this node: FLUSHDB, CONFIG. ", Assert.Single(server.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task User_lines_may_have_selectors_and_the_rule_alldbs()
+    {
+        Assert.Empty((await StartAsync("user default on nopass sanitize-payload ~* &* alldbs +@all")).Users);
+        Assert.Single((await StartAsync("user ada on alldbs -@all (~a resetchannels alldbs -@all +get)")).Users);
     }
 
     private async Task<ServerOptions> StartAsync(string text, params string[] flags)

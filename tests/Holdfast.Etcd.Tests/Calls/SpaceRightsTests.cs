@@ -53,6 +53,8 @@ public sealed class SpaceRightsTests
     [InlineData("+@all -etcd|write", true, false)]
     [InlineData("+@all -etcd", false, false)]
     [InlineData("+get +set", false, false)]
+    [InlineData("+@read (~etcd:default:b +@write)", true, false)]
+    [InlineData("(~etcd:default:a +@write) (+@read)", false, true)]
     public void Reads_and_writes_also_need_their_command(string commands, bool reads, bool writes)
     {
         SpaceRights rights = RightsOf($"~* {commands}");

@@ -18,6 +18,8 @@ public sealed class ListingRightsTests : HostedTest
     [InlineData("~app1/* +@read", "?after=app1/a", "app1/b")]
     [InlineData("~app1/* +@read", "?after=a", "app1/a app1/b")]
     [InlineData("+@read", "", "")]
+    [InlineData("~app1/* +@read (~app3/* +@read)", "", "app1/a app1/b app3/a")]
+    [InlineData("~* +set (~app1/* +@read) (~app2/* +@read -get)", "", "app1/a app1/b")]
     public async Task A_listing_leaves_out_what_may_not_be_read(string rules, string query, string expected)
     {
         Gate.PageKeys = 1;

@@ -22,6 +22,18 @@ public sealed class WatchRightsTests : WatchTest
     }
 
     [Fact]
+    public async Task The_keys_of_a_selector_that_may_not_watch_are_left_out()
+    {
+        Users.Set("ada", "on ~app2/* +set (~app1/* +@read)");
+        using WatchClient client = await WatchClient.StartAsync(Host, "", FakeUsers.As("ada"));
+        await JoinedAsync(client, "app1/joined");
+        Changes.Put(0, "app2/a", "hidden");
+        Changes.Put(0, "app1/a", "1");
+
+        Assert.Equal("app1/a", (await client.NextChangeAsync()).Key);
+    }
+
+    [Fact]
     public async Task Neither_does_the_history_tell_more()
     {
         Users.SetRole("ada", "reader", "app1/");

@@ -254,7 +254,7 @@ internal sealed class RedisConfiguration
         }
 
         // CONFIG REWRITE in Redis writes a line for the default user even if it is unchanged. That line alone needs no cluster secret.
-        string[] open = ["reset", "on", "nopass", "sanitize-payload", "~*", "&*", "allchannels", "+@all"];
+        string[] open = ["reset", "on", "nopass", "sanitize-payload", "~*", "&*", "allchannels", "alldbs", "+@all"];
         bool isUnchanged = users is [{ Name: DefaultUser, Rules: var only }] && only.All(open.Contains)
             && only.Intersect(["on", "nopass", "~*", "+@all"]).Count() == 4 && only.Intersect(["&*", "allchannels"]).Any();
         return isUnchanged ? [] : users;

@@ -19,7 +19,8 @@ internal static class UserRecords
 
     /// <summary>The feature level that a change needs.</summary>
     public static uint LevelOf(UserUpdate update) =>
-        update.User?.Secrets.Any(secret => PasswordHash.Read(secret.Hash) is not null) == true ? FeatureLevels.SharedSettings
+        update.User?.Rules.Any(static rule => rule.StartsWith('(')) == true ? FeatureLevels.Selectors
+        : update.User?.Secrets.Any(secret => PasswordHash.Read(secret.Hash) is not null) == true ? FeatureLevels.SharedSettings
         : update.RotatedMs > 0 ? FeatureLevels.SessionKeyRotation
         : FeatureLevels.Users;
 

@@ -46,9 +46,10 @@ internal sealed class UserRequests(EngineOptions options, SystemRecords records,
             return (null, fault);
         }
 
-        if (FeatureLevel < UserRecords.LevelOf(update))
+        if (UserRecords.LevelOf(update) is var level && FeatureLevel < level)
         {
-            return (null, BadRequest("passwords of fewer than 32 characters can't be stored until all nodes are upgraded"));
+            string feature = level == FeatureLevels.Selectors ? "selectors" : "passwords of fewer than 32 characters";
+            return (null, BadRequest($"{feature} can't be stored until all nodes are upgraded"));
         }
 
         update.Version = records.Users.Version + 1;

@@ -175,6 +175,20 @@ public sealed class UserRequestsTests : IDisposable
         Assert.Contains("until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Selectors_are_stored_only_when_all_nodes_can_enforce_them()
+    {
+        UserChange change = Change(UserChangeKind.Add, "ada", "(~a", "+get)");
+        Assert.Equal(FaultCode.None, Answer(0, change).Fault);
+        _cluster.Until(() => _cluster.Nodes.All(node => node.Engine.Users.Find("ada")?.Words[^1] == "(~a -@all +get)"));
+
+        using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 17 });
+        old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 17);
+        Submit(old[0].Engine.Open(_sink), change);
+        old.Until(() => _sink.Find(_id) is not null);
+        Assert.Contains("selectors can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
+    }
+
     private static byte[] KeyOf(byte fill) => [.. Enumerable.Repeat(fill, SecretText.RandomBytes)];
 
     private static UserChange Change(UserChangeKind kind, string name, params string[] rules) => new() { Kind = kind, Name = name, Rules = rules };
