@@ -14,6 +14,7 @@ public class EvictionSeedTests(ITestOutputHelper output)
     [Theory]
     [InlineData(EvictionPolicy.AllKeysLru, 7)]
     [InlineData(EvictionPolicy.VolatileRandom, 2)]
+    [InlineData(EvictionPolicy.AllKeysLrm, 7)]
     public void A_cache_holds_every_rule_of_eviction(EvictionPolicy policy, ulong seed)
     {
         SeedResult result = SeedRunner.Run(seed, Options.Evicting(policy), new EngineFactory());
