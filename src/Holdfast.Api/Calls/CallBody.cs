@@ -58,21 +58,24 @@ public readonly ref struct CallBody
     public static bool IsLarge(ReadOnlySpan<byte> body) =>
         KeyCountOf(body) > ushort.MaxValue || BinaryPrimitives.ReadUInt32LittleEndian(body[6..]) > MaxSmallArguments;
 
+    /// <summary>Whether bytes start with a valid header. Unlike <see cref="TryRead"/>, it doesn't go through the arguments.</summary>
+    public static bool HasHeader(ReadOnlySpan<byte> source) => source.Length >= HeaderBytes && source[2] == 0
+        && BinaryPrimitives.ReadUInt32LittleEndian(source[6..]) is var arguments and <= MaxArguments
+        && KeyCountOf(source) is var keys and > 0 && keys <= arguments;
+
+    /// <summary>Reads a body that was validated before, in constant time.</summary>
+    public static CallBody Read(ReadOnlySpan<byte> source) => new(source);
+
     /// <summary>Reads exactly one body; false when the bytes are none.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, out CallBody body)
     {
         body = default;
-        if (source.Length < HeaderBytes || source[2] != 0)
+        if (!HasHeader(source))
         {
             return false;
         }
 
         uint arguments = BinaryPrimitives.ReadUInt32LittleEndian(source[6..]);
-        if (arguments > MaxArguments || KeyCountOf(source) is var keys && (keys == 0 || keys > arguments))
-        {
-            return false;
-        }
-
         var reader = new ByteReader(source[HeaderBytes..]);
         for (uint i = 0; i < arguments; i++)
         {

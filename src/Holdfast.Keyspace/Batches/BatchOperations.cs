@@ -46,14 +46,18 @@ internal ref struct BatchOperations(ReadOnlySpan<byte> operations)
         return operations.IsAtEnd ? CommandError.None : CommandError.TrailingBytes;
     }
 
-    /// <summary>Reads the next operation of a batch that is valid.</summary>
-    public void Read(out Command operation) =>
-        Invariant.Require(TryRead(out operation, out _), "a batch that is applied holds valid operations");
+    /// <summary>Reads the next operation of a batch that was validated before.</summary>
+    public void Read(out Command operation) => Invariant.Require(
+        CommandCodec.TryDecodeOperation(ReadEncoded(), out operation, out _, validatesContent: false),
+        "a batch that is applied holds valid operations");
+
+    /// <summary>Reads the next operation without decoding it; empty if it is truncated.</summary>
+    public ReadOnlySpan<byte> ReadEncoded() => _reader.Bytes32();
 
     /// <summary>Reads the next operation, or says why it is malformed.</summary>
     public bool TryRead(out Command operation, out CommandError error)
     {
-        ReadOnlySpan<byte> bytes = _reader.Bytes32();
+        ReadOnlySpan<byte> bytes = ReadEncoded();
         if (_reader.Failed)
         {
             operation = default;

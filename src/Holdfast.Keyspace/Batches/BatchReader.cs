@@ -61,7 +61,7 @@ public static class BatchReader
                 return;
             }
 
-            _ = CallBody.TryRead(read.Value, out CallBody call);
+            var call = CallBody.Read(read.Value);
             ArgumentReader keys = call.Arguments;
             for (int i = 0; i < call.KeyCount; i++)
             {

@@ -118,15 +118,17 @@ public ref partial struct Command
     /// <param name="slots">The slots of its keys, each a u16.</param>
     public static Command Call(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots)
     {
-        bool made = TryMakeCall(body, slots, out Command command);
+        var command = new Command { Kind = CommandKind.Call };
+        bool made = Api.CallBody.TryRead(body, out _) && TrySetCall(ref command, body, slots);
         Invariant.Require(made, "a call is whole, and has a slot for each key");
         return command;
     }
 
-    internal static bool TryMakeCall(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, out Command command)
+    /// <summary>Sets the fields of a call whose body has a valid header.</summary>
+    internal static bool TrySetCall(ref Command command, ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots)
     {
-        command = default;
-        if (!Api.CallBody.TryRead(body, out Api.CallBody call) || slots.Length != call.KeyCount * sizeof(ushort))
+        var call = Api.CallBody.Read(body);
+        if (slots.Length != call.KeyCount * sizeof(ushort))
         {
             return false;
         }
@@ -137,7 +139,10 @@ public ref partial struct Command
             return false;
         }
 
-        command = new Command { Kind = CommandKind.Call, Value = body, Slots = slots, Key = call.Arguments.Next(), Slot = new Slot(first) };
+        command.Value = body;
+        command.Slots = slots;
+        command.Key = call.Arguments.Next();
+        command.Slot = new Slot(first);
         return true;
     }
 

@@ -17,8 +17,8 @@ public static partial class CommandCodec
     }
 
     /// <summary>
-    /// As <see cref="TryDecode"/>, but doesn't validate what a batch or a transaction's step contains, which takes as long as decoding all
-    /// its operations. For commands that are validated when they are applied.
+    /// As <see cref="TryDecode"/>, but doesn't validate the arguments of a call, or the operations of a batch or a transaction's step,
+    /// which takes as long as decoding them all. For commands that are validated when they are applied.
     /// </summary>
     public static bool TryDecodeOuter(ReadOnlySpan<byte> source, out Command command)
     {
@@ -28,11 +28,25 @@ public static partial class CommandCodec
     }
 
     /// <summary>Reads exactly one operation of a batch, in place.</summary>
-    internal static bool TryDecodeOperation(ReadOnlySpan<byte> source, out Command operation, out CommandError error)
+    internal static bool TryDecodeOperation(
+        ReadOnlySpan<byte> source, out Command operation, out CommandError error, bool validatesContent = true)
     {
         operation = default;
-        error = Decode(source, inBatch: true, ref operation);
+        error = Decode(source, inBatch: true, ref operation, validatesContent);
         return Succeeds(error, ref operation);
+    }
+
+    /// <summary>The body and the slots of an encoded call, alone or in a batch. Nothing is validated.</summary>
+    internal static ReadOnlySpan<byte> FieldsOfCall(ReadOnlySpan<byte> source)
+    {
+        var reader = new ByteReader(source);
+        _ = reader.UInt16();
+        var flags = (CommandFlags)reader.UInt16();
+        _ = reader.Bytes((flags & CommandFlags.HasStamp) != CommandFlags.None ? sizeof(ulong) : 0u);
+        _ = reader.Bytes((flags & CommandFlags.HasSession) != CommandFlags.None ? 3u * sizeof(ulong) : 0);
+        _ = reader.Bytes((flags & CommandFlags.HasToken) != CommandFlags.None ? reader.Byte() + (ulong)sizeof(ulong) : 0);
+        _ = reader.Bytes((flags & CommandFlags.HasResultLimit) != CommandFlags.None ? sizeof(uint) : 0u);
+        return reader.Bytes((uint)reader.Remaining);
     }
 
     private static bool Succeeds(CommandError error, ref Command command)
@@ -241,12 +255,12 @@ public static partial class CommandCodec
                 return reader.Failed ? CommandError.Truncated : validatesContent ? BatchOperations.Validate(command) : CommandError.None;
             case CommandKind.Effects:
                 command.Value = reader.Bytes((uint)reader.Remaining);
-                return EffectsRunner.Validate(command.Value);
+                return validatesContent ? EffectsRunner.Validate(command.Value) : CommandError.None;
             case CommandKind.Listing:
                 command.Value = reader.Bytes((uint)reader.Remaining);
                 return ListingQuery.TryRead(command.Value, out _) ? CommandError.None : CommandError.OutOfRange;
             case CommandKind.Call:
-                return DecodeCall(reader.Bytes((uint)reader.Remaining), ref command);
+                return DecodeCall(reader.Bytes((uint)reader.Remaining), ref command, validatesContent);
             case >= CommandKind.Prepare and <= CommandKind.Resolve:
                 command.Value = reader.Bytes((uint)reader.Remaining);
                 return command.StampMs == 0 ? CommandError.UnknownFlags : validatesContent ? DecodeStep(command.Value) : CommandError.None;
@@ -276,7 +290,7 @@ public static partial class CommandCodec
     }
 
     // The body tells how many keys there are, and so where it ends: the slots are behind it.
-    private static CommandError DecodeCall(ReadOnlySpan<byte> source, ref Command command)
+    private static CommandError DecodeCall(ReadOnlySpan<byte> source, ref Command command, bool validatesContent)
     {
         if (source.Length < CallBody.HeaderBytes)
         {
@@ -284,21 +298,13 @@ public static partial class CommandCodec
         }
 
         int end = source.Length - (CallBody.KeyCountOf(source) * sizeof(ushort));
-        if (end < CallBody.HeaderBytes || !Command.TryMakeCall(source[..end], source[end..], out Command call))
+        if (end < CallBody.HeaderBytes || !(validatesContent ? CallBody.TryRead(source[..end], out _) : CallBody.HasHeader(source))
+            || !Command.TrySetCall(ref command, source[..end], source[end..]))
         {
             return CommandError.OutOfRange;
         }
 
-        if (CallBody.FunctionOf(source).Row().Place == OperationPlace.None)
-        {
-            return CommandError.UnknownKind;
-        }
-
-        command.Value = call.Value;
-        command.Slots = call.Slots;
-        command.Key = call.Key;
-        command.Slot = call.Slot;
-        return CommandError.None;
+        return CallBody.FunctionOf(source).Row().Place == OperationPlace.None ? CommandError.UnknownKind : CommandError.None;
     }
 
     private static CommandError DecodeKeyed(ref ByteReader reader, ref Command command)

@@ -34,7 +34,8 @@ public sealed class KeyUses
     /// <param name="slots">The slots of its keys, each a u16.</param>
     public void NoteCall(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots)
     {
-        if (!CallBody.TryRead(body, out CallBody call) || !IsUse(call.Function))
+        var call = CallBody.Read(body);
+        if (!IsUse(call.Function))
         {
             return;
         }

@@ -80,7 +80,8 @@ public sealed class CommandLookahead
     }
 
     /// <summary>As <see cref="Begin"/>, but runs only short calls. True if some call may take long, by its estimate.</summary>
-    public bool Plan(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null) => MayHoldLongCalls(stored) && PlanCalls(stored, earlier);
+    public bool Plan(ReadOnlySpan<byte> stored, CommandLookahead? earlier = null) =>
+        MayHoldLongCalls(stored, earlier) && PlanCalls(stored, earlier);
 
     /// <summary>As <see cref="Plan"/>, for a command whose bytes stay as they are.</summary>
     public bool PlanInPlace(ReadOnlyMemory<byte> stored)
@@ -90,6 +91,17 @@ public sealed class CommandLookahead
         _lasting = default;
         return hasWork;
     }
+
+    /// <summary>Whether a call is a write that its function and size show to be short, whatever its keys hold.</summary>
+    public bool IsShortWrite(ReadOnlySpan<byte> body) => CallBody.FunctionOf(body) is var function
+        && WriteEffort.Of(function, body.Length, _store.Options.SliceSteps) is null && function.Row().IsWrite;
+
+    /// <summary>
+    /// Whether a call may take long on the current keys. <see cref="Plan"/> finds no long call in a command unless this holds for one of
+    /// its calls, or it copies or renames a key that <see cref="IsLarge"/>.
+    /// </summary>
+    public bool MayTakeLong(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots) =>
+        Command.Call(body, slots) is var call && (IsSort(call) || MayTakeLong(call));
 
     /// <summary>Whether a query shows elements of its first key, and that is a collection too large to copy in a slice or two.</summary>
     public bool MayShowMuch(ReadOnlySpan<byte> body, Slot slot, ReadOnlySpan<byte> key) =>
@@ -107,6 +119,8 @@ public sealed class CommandLookahead
 
     private static bool ShowsElements(ReadOnlySpan<byte> body) => CallBody.FunctionOf(body) is var function
         && FunctionBodies.Find(function) is { FirstString: null } && function.Row() is { IsWrite: false, ShowsValues: true };
+
+    private static CommandKind? KindOf(ReadOnlySpan<byte> stored) => stored.Length > 1 ? (CommandKind)stored[1] : null;
 
     private static bool IsSort(in Command call) => CallBody.FunctionOf(call.Value) is Function.Sort or Function.SortStore;
 
@@ -247,13 +261,24 @@ public sealed class CommandLookahead
         }
     }
 
-    // Plain writes are not decoded twice. The second byte is the kind, and a finish doesn't hold its operations.
-    private bool MayHoldLongCalls(ReadOnlySpan<byte> stored) => stored.Length > 1 && (CommandKind)stored[1] switch
+    // Short writes are not decoded twice. A finish doesn't hold its operations.
+    private bool MayHoldLongCalls(ReadOnlySpan<byte> stored, CommandLookahead? earlier) => KindOf(stored) switch
     {
+        CommandKind.Call when earlier is null && IsShortWrite(CommandCodec.FieldsOfCall(stored)) => false,
         CommandKind.Call or CommandKind.Batch or CommandKind.Prepare or CommandKind.Decide =>
             _store.Table.Collections > 0 || stored.Length > ManyElements,
         CommandKind.Finish => true,
         CommandKind.Put => !_lasting.IsEmpty,
+        _ => false,
+    };
+
+    // The same for an operation of a batch, as long as no earlier operation is long or writes a large key.
+    private bool MayBeLongInBatch(ReadOnlySpan<byte> operation) => KindOf(operation) switch
+    {
+        CommandKind.Call => !IsShortWrite(CommandCodec.FieldsOfCall(operation)),
+        CommandKind.Put => !_lasting.IsEmpty,
+        CommandKind.Effects => operation.Length > _store.Options.SliceSteps,
+        CommandKind.Copy or CommandKind.Rename or null => true,
         _ => false,
     };
 
@@ -313,8 +338,19 @@ public sealed class CommandLookahead
     {
         BatchDependencies? found = null;
         var operations = new BatchOperations(stored);
-        for (int at = 0; !operations.IsAtEnd && operations.TryRead(out Command operation, out _); at = stored.Length - operations.Remaining)
+        for (int at = 0; !operations.IsAtEnd; at = stored.Length - operations.Remaining)
         {
+            ReadOnlySpan<byte> encoded = operations.ReadEncoded();
+            if (found is null && earlier is null && !MayBeLongInBatch(encoded))
+            {
+                continue;
+            }
+
+            if (!CommandCodec.TryDecodeOperation(encoded, out Command operation, out _))
+            {
+                break;
+            }
+
             switch (operation.Kind)
             {
                 case CommandKind.Put:
@@ -405,8 +441,8 @@ public sealed class CommandLookahead
     private bool MayReadMuch(in Command query)
     {
         bool combinesKeys = MayCombineCollections(query.Value);
-        if ((!combinesKeys && _store.Table.LogicalBytes < LargeKeyBytes) || !CallBody.TryRead(query.Value, out CallBody body)
-            || body is not { HasRequiredArguments: true, KeyCount: > 0 })
+        var body = CallBody.Read(query.Value);
+        if ((!combinesKeys && _store.Table.LogicalBytes < LargeKeyBytes) || !body.HasRequiredArguments)
         {
             return false;
         }
@@ -424,7 +460,7 @@ public sealed class CommandLookahead
     // Whether a write is valid and, by its estimate, may take more than a slice.
     private bool MayTakeLong(in Command write, WriteEffort.Estimate estimate)
     {
-        _ = CallBody.TryRead(write.Value, out CallBody body);
+        var body = CallBody.Read(write.Value);
         long elements = body.HasRequiredArguments ? estimate(new CallContext(_scope, body, write.Slots, _scope.Frame.Result)) : 0;
         _scope.EndEdits(ApplyStatus.Applied);
 

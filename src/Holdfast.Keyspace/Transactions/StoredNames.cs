@@ -123,7 +123,7 @@ public static class CallNames
     public static void Visit<TVisitor>(ReadOnlySpan<byte> body, ref TVisitor visitor)
         where TVisitor : INameVisitor
     {
-        _ = CallBody.TryRead(body, out CallBody call);
+        var call = CallBody.Read(body);
         OperationRow row = call.Function.Row();
         ArgumentReader arguments = call.Arguments;
         for (int i = 0; i < call.KeyCount; i++)

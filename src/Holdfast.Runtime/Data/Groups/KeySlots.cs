@@ -13,7 +13,7 @@ internal sealed class KeySlots
     /// <summary>A u16 for each key of a whole body; good until the next one.</summary>
     public ReadOnlySpan<byte> Of(ReadOnlySpan<byte> body, PartitionBy partitionBy)
     {
-        _ = CallBody.TryRead(body, out CallBody call);
+        var call = CallBody.Read(body);
         int size = call.KeyCount * sizeof(ushort);
         if (_slots.Length < size)
         {
