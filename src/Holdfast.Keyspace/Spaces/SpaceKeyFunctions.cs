@@ -14,8 +14,8 @@ internal static class SpaceKeyFunctions
     public static FunctionImplementation[] All { get; } =
     [
         SpaceFunction.Of(Function.SpaceRead, Txn(static txn => !txn.Has<SpacePut>() && !txn.Has<SpaceDelete>())),
-        SpaceFunction.Of(Function.SpaceTxn, Txn(static _ => true), EffortOfTxn),
-        SpaceFunction.Of(Function.SpaceDelete, Txn(static txn => !txn.Has<SpacePut>()), EffortOfTxn),
+        SpaceFunction.Of(Function.SpaceTxn, Txn(static _ => true)) with { Effort = SpaceTxnEffort.Effort },
+        SpaceFunction.Of(Function.SpaceDelete, Txn(static txn => !txn.Has<SpacePut>())) with { Effort = SpaceTxnEffort.Effort },
         SpaceFunction.Of(Function.SpaceCompact, Compact),
         SpaceFunction.Of(Function.SpaceSize, Size),
         SpaceFunction.Of(Function.SpaceChanges, Changes),
@@ -112,40 +112,4 @@ internal static class SpaceKeyFunctions
 
         return new VersionId(view.Revision + 1);
     }
-
-    private static long EffortOfTxn(SpaceView view, ReadOnlyMemory<byte> argument) =>
-        SpaceTxnCodec.Read(argument) is { } txn ? EffortOf(view, txn) : 0;
-
-    private static long EffortOf(SpaceView view, SpaceTxn txn)
-    {
-        long effort = Math.Max(EffortOf(view, txn.Success), EffortOf(view, txn.Failure));
-        for (int i = 0; i < txn.Compares.Count; i++)
-        {
-            effort += 2 * CountOf(view, SpacePart.Key, txn.Compares[i].Keys);
-        }
-
-        return effort;
-    }
-
-    private static long EffortOf(SpaceView view, IReadOnlyList<SpaceOperation> branch)
-    {
-        long effort = 0;
-        for (int i = 0; i < branch.Count; i++)
-        {
-            effort += branch[i] switch
-            {
-                SpaceRange range =>
-                    4 * (CountOf(view, SpacePart.Key, range.Keys) + (range.Revision > 0 ? CountOf(view, SpacePart.Past, range.Keys) : 0)),
-                SpacePut { KeepsValue: true } put when view.TryGet(put.Key.Span, out SpaceEntry entry) =>
-                    SpaceFunction.WriteCost + (view.VersionOf(entry).Value.Length / 1024),
-                SpaceDelete delete => SpaceFunction.WriteCost * CountOf(view, SpacePart.Key, delete.Keys),
-                SpaceTxn nested => EffortOf(view, nested),
-                _ => SpaceFunction.WriteCost,
-            };
-        }
-
-        return effort;
-    }
-
-    private static long CountOf(SpaceView view, SpacePart part, SpaceKeys keys) => keys.IsSingle ? 1 : view.RangeOf(part, keys).Count;
 }
