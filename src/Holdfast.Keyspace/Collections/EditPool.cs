@@ -15,8 +15,8 @@ internal sealed class EditPool
     private Dictionary<byte[], CollectionEdit>? _byKey;
     private int _indexed;
 
-    /// <summary>Those that are open, in the order in which they were opened.</summary>
-    public IReadOnlyList<CollectionEdit> Open => _open;
+    /// <summary>Those that are open, in the order in which they were opened. Enumerating an interface would allocate.</summary>
+    public List<CollectionEdit> Open => _open;
 
     /// <summary>The open one of a key, unless it is to replace what the key has.</summary>
     public CollectionEdit? Find(in CallKey key)

@@ -30,6 +30,9 @@ public sealed class CallRunner
     /// <summary>Whether a query can gain from slices. For MGET or EXISTS, copying the keys would cost more than the query.</summary>
     public static bool GainsFromSlices(ReadOnlySpan<byte> body) => !BulkFunctions.Has(CallBody.FunctionOf(body));
 
+    /// <summary>Whether a write may copy stored values. Collections are changed in place.</summary>
+    public static bool MayCopy(ReadOnlySpan<byte> body) => FunctionBodies.Find(CallBody.FunctionOf(body)) is { FirstString: not null };
+
     /// <summary>Runs a query. The result (<see cref="ResultReader"/>) or error text is valid until the next call or change.</summary>
     /// <param name="body">The call.</param>
     /// <param name="slots">The slots of its keys.</param>
@@ -115,17 +118,11 @@ public sealed class CallRunner
         };
     }
 
-    /// <summary>About how many bytes a write would copy now.</summary>
+    /// <summary>About how many bytes a write that <see cref="MayCopy"/> would copy now.</summary>
     public long EstimateCopying(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots)
     {
-        bool read = CallBody.TryRead(body, out CallBody call);
-        Invariant.Require(read, "a call was read before");
-        if (FunctionBodies.Find(call.Function) is not { FirstString: not null } function)
-        {
-            // Collections are changed in place.
-            return 0;
-        }
-
+        var call = CallBody.Read(body);
+        FunctionImplementation function = FunctionBodies.Of(call.Function);
         long reach = function.Reach is not null && call.HasRequiredArguments
             ? function.Reach(new CallContext(_scope, call, slots, _scope.Frame.Result))
             : 0;
@@ -166,8 +163,7 @@ public sealed class CallRunner
         CallFrame frame = _scope.Frame;
         frame.Result.ResetWrittenCount();
         (frame.Work, frame.HasOmittedElement) = (0, false);
-        bool read = CallBody.TryRead(command.Value, out CallBody body);
-        Invariant.Require(read, "a call was read before");
+        var body = CallBody.Read(command.Value);
         var call = new CallContext(_scope, body, command.Slots, frame.Result);
         ApplyStatus status = !body.HasRequiredArguments ? call.Refuse("wrong number of arguments"u8)
             : !_store.HasStrings(body, command.Slots) && !call.ChecksTypeItself(body.Function) ? ApplyStatus.WrongType

@@ -6,18 +6,43 @@ using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Groups;
 
-/// <content>What writes copy.</content>
+/// <content>Estimates of the work of writes.</content>
 internal sealed partial class PartitionMachine
 {
     /// <summary>About how many bytes of values a write copies that its entry doesn't hold.</summary>
     public long EstimateCopying(in Request write) => write.Operation switch
     {
-        Operation.Call => State.Calls.EstimateCopying(write.Value, _slots.Of(write.Value, PartitionBy)),
+        Operation.Call when CallRunner.MayCopy(write.Value) =>
+            State.Calls.EstimateCopying(write.Value, _slots.Of(write.Value, PartitionBy)),
         Operation.Copy => State.TryGet(SlotHash.Of(write.Key, PartitionBy), write.Key, out ValueView value) ? value.Value.Length : 0,
         Operation.Batch => EstimateCopyingOfAll(write.Value),
         Operation.Prepare or Operation.Decide => EstimateCopyingOfAll(StepRequest.BodyOf(write).Operations),
         _ => 0,
     };
+
+    /// <summary>Whether a write may take long on the current keys. If not, <see cref="CommandLookahead.Plan"/> finds no work.</summary>
+    public bool MayTakeLong(in Request write) => write.Operation switch
+    {
+        Operation.Call or Operation.Query =>
+            !State.Lookahead.IsShortWrite(write.Value) && State.Lookahead.MayTakeLong(write.Value, _slots.Of(write.Value, PartitionBy)),
+        Operation.Copy or Operation.Rename => State.Lookahead.IsLarge(SlotHash.Of(write.Key, PartitionBy), write.Key),
+        Operation.Batch => MayAnyTakeLong(write.Value),
+        Operation.Effects => true,
+        _ => false,
+    };
+
+    private bool MayAnyTakeLong(ReadOnlySpan<byte> rest)
+    {
+        for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
+        {
+            if (MayTakeLong(operation))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private long EstimateCopyingOfAll(ReadOnlySpan<byte> operations)
     {

@@ -57,6 +57,12 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             return false;
         }
 
+        // Most writes are short, which their request shows without being translated and planned.
+        if (!replica.LongWork.Early.Has(write.Session, write.Request.Id) && !replica.Machine.MayTakeLong(write.Request))
+        {
+            return false;
+        }
+
         Translate(replica, write.Request, write.Slot, isStamped: CommandTranslator.SpeaksOfTime(write.Request), _command);
         bool waits = replica.LongWork.Early.MustWait(write.Session, write.Request.Id, _command.Written);
         _command.Clear();
