@@ -22,8 +22,8 @@ internal readonly struct KeyGroups
     {
         int keys = (command.Count - 1) / step;
         (_step, _groupOfKey, _next) = (step, new ushort[keys], new int[keys]);
-        IRouteMap? routes = server.Routes;
         int[] groupsAfter = new int[server.Gate.PartitionCount];
+        IRouteMap? routes = groupsAfter.Length > 1 ? server.Routes : null;
         for (int key = 0; key < keys; key++)
         {
             ref int after = ref groupsAfter[routes?.PartitionOf(routes.SlotOf(command[ArgumentOf(key)])).Value ?? 0];

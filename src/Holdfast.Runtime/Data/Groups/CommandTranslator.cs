@@ -81,8 +81,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         ReadOnlySpan<byte> rest = request.Value;
         while (Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done)
         {
-            Slot slot = SlotHash.Of(operation.Key, partitionBy);
-            _batch.Add(CommandOf(operation, slot, partitionBy));
+            _batch.Add(CommandOf(operation, SlotOf(operation, partitionBy), partitionBy));
             rest = rest[consumed..];
         }
 
@@ -154,7 +153,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         {
             Command command = operation.Operation == Operation.Effects
                 ? Command.Effects(default)
-                : CommandOf(operation, SlotHash.Of(operation.Key, partitionBy), partitionBy);
+                : CommandOf(operation, SlotOf(operation, partitionBy), partitionBy);
             _batch.Admit(command);
             if (command.Kind == CommandKind.Effects)
             {
@@ -191,7 +190,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         ReadOnlySpan<byte> rest = effects.Operations;
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
-            StoredBatch.Write(CommandOf(operation, SlotHash.Of(operation.Key, partitionBy), partitionBy), output);
+            StoredBatch.Write(CommandOf(operation, SlotOf(operation, partitionBy), partitionBy), output);
         }
 
         effects.Operations = output.Reopen(header);
@@ -221,6 +220,10 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         Operation.Call or Operation.Query => Command.Call(request.Value, _slots.Of(request.Value, partitionBy)),
         _ => throw Invariant.Unreachable("only writes, and what a batch holds, become commands"),
     };
+
+    // The command of a call gets the slots of all its keys from its body.
+    private static Slot SlotOf(in Request operation, PartitionBy partitionBy) =>
+        operation.Operation is Operation.Call or Operation.Query ? default : SlotHash.Of(operation.Key, partitionBy);
 
     private static Command PutOf(in Request request, Slot slot) =>
         Command.Put(slot, request.Key, request.Value, ConditionOf(request), ExpiryOf(request), FlagsOf(request));

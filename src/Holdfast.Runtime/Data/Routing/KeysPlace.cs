@@ -7,7 +7,7 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <summary>Which partition the keys of an operation are in.</summary>
 internal static class KeysPlace
 {
-    /// <summary>The partition of all its keys; null when they are in several, or it is about all that there are.</summary>
+    /// <summary>The partition of all keys of a valid operation; null when they are in several, or it is about all keys.</summary>
     public static PartitionId? Of(in Request operation, SlotRanges ranges, PartitionBy partitionBy)
     {
         if (!operation.Operation.HasKey())
@@ -15,10 +15,23 @@ internal static class KeysPlace
             return null;
         }
 
-        PartitionId first = Of(operation.Key, ranges, partitionBy);
-        foreach (ReadOnlySpan<byte> key in new OtherKeys(operation))
+        if (ranges.Partitions == 1)
         {
-            if (Of(key, ranges, partitionBy) != first)
+            return default(PartitionId);
+        }
+
+        PartitionId first = Of(operation.Key, ranges, partitionBy);
+        if (operation.Operation is not (Operation.Call or Operation.Query))
+        {
+            return operation.Row().Keys == KeyUse.Two && Of(operation.Value, ranges, partitionBy) != first ? null : first;
+        }
+
+        var call = CallBody.Read(operation.Value);
+        ArgumentReader keys = call.Arguments;
+        _ = keys.Next();
+        for (int i = 1; i < call.KeyCount; i++)
+        {
+            if (Of(keys.Next(), ranges, partitionBy) != first)
             {
                 return null;
             }

@@ -65,7 +65,8 @@ internal static class RequestCheck
 
         return RefuseOperation(request, row, maxValueBytes)
             ?? (!row.HasKey && request.Partition.Value >= ranges.Partitions ? Fault(FaultCode.BadRequest, "there is no such partition")
-                : request.Operation is Operation.Call or Operation.Query && KeysPlace.Of(request, ranges, partitionBy) is null
+                : request.Operation is Operation.Call or Operation.Query && CallBody.KeyCountOf(request.Value) > 1
+                    && KeysPlace.Of(request, ranges, partitionBy) is null
                     ? Fault(FaultCode.CrossSlot, "the keys of a command must be in one partition, unless the command is part of a batch")
                 : null);
     }

@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Routing;
 
@@ -9,17 +10,27 @@ namespace Holdfast.Runtime.Data.Routing;
 internal static class StrategyClassifier
 {
     /// <summary>The strategy of a batch; null if the batch is invalid.</summary>
-    public static RequestStrategy? Classify(in Request batch, RoutingTable table)
+    /// <param name="batch">The batch.</param>
+    /// <param name="table">The partitions.</param>
+    /// <param name="reads">For <see cref="RequestStrategy.Read"/>, the batch split by partition.</param>
+    public static RequestStrategy? Classify(in Request batch, RoutingTable table, out SpreadBatch? reads)
     {
+        reads = null;
         if (table.Ranges is not { } ranges
             || RequestCheck.Refuse(batch, ranges, table.PartitionBy, table.MaxValueBytes, out bool isSpread) is not null)
         {
             return null;
         }
 
+        if (isSpread && BatchCheck.OnlyReads(batch))
+        {
+            // Splitting fails for data flow, so the keys need not be hashed once more to look for it.
+            reads = SpreadBatch.TrySplit(batch, ranges.PartitionOf(SlotHash.Of(batch.Key, table.PartitionBy)), ranges, table.PartitionBy);
+            return reads is null ? RequestStrategy.Computed : RequestStrategy.Read;
+        }
+
         return !isSpread ? RequestStrategy.Direct
             : HasDataFlow(batch.Value, ranges, table.PartitionBy) ? RequestStrategy.Computed
-            : BatchCheck.OnlyReads(batch) ? RequestStrategy.Read
             : RequestStrategy.Independent;
     }
 
