@@ -46,7 +46,7 @@ internal static class OperatorCommands
         }
         else if (aborts)
         {
-            session.Writer.Error(session.Server.IsStopping ? "ERR A shutdown can't be aborted."u8 : "ERR No shutdown in progress."u8);
+            session.Writer.Error("ERR No shutdown in progress."u8);
         }
         else
         {
