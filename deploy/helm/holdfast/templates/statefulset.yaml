@@ -119,6 +119,10 @@ spec:
             # Kubernetes 1.35 copies this label from the machine to the pod. Without the label, the variable is empty.
             - name: HOLDFAST_ZONE
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
+            {{- if include "holdfast.hasSentinel" . }}
+            # A cluster from before 0.4.0 uses this port only if it is set. Older images ignore the variable, but would refuse a flag.
+            - { name: HOLDFAST_SENTINEL_REPLICA_PORT, value: "36379" }
+            {{- end }}
             {{- with .Values.admin.secretName }}
             - name: HOLDFAST_ADMIN_SECRET
               valueFrom: { secretKeyRef: { name: {{ . }}, key: secret } }
