@@ -10,6 +10,7 @@ RUN case "$TARGETARCH" in amd64) runtime=linux-x64 ;; *) runtime=linux-$TARGETAR
     --wildcards '*/holdfast' '*/LICENSE' '*/THIRD-PARTY-NOTICES'
 
 # Definitions that were written for Redis's image need a shell and redis-cli (docs/adr/0080-the-image-is-debian-with-valkey-cli.md).
+# The shell is bash, because Debian's dash would stay the first process after sh -c 'redis-server', and ignore SIGTERM.
 FROM debian:trixie-slim
 RUN apt-get update \
   && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ca-certificates libstdc++6 openssl valkey-tools \
@@ -17,6 +18,7 @@ RUN apt-get update \
   && ln -s /usr/bin/valkey-cli /usr/local/bin/redis-cli \
   && ln -s /usr/bin/valkey-benchmark /usr/local/bin/redis-benchmark \
   && ln -s redis-server /usr/local/bin/valkey-server \
+  && ln -sf bash /usr/bin/sh \
   && groupadd --gid 1654 app \
   && useradd --uid 1654 --gid app --create-home app \
   && useradd --uid 1654 --gid app --non-unique --home-dir /home/app redis \

@@ -22,12 +22,12 @@ public sealed class ImageTests(PackageFolder packages)
     public async Task A_shell_can_start_redis_server_and_the_usual_health_checks_pass() => await RunAsync(
         "command",
         [
-            "--env", "PW=secret", "--env", "HOLDFAST_PORT=6379",
+            "--env", "PW=secret",
             "--health", """redis-cli -a "$PW" ping | grep PONG""",
             "--health", """["redis-cli", "ping"]""",
             "--health", "REDISCLI_AUTH=$PW valkey-cli -e -h localhost -p 6379 --raw incr ping",
             "--client", "redis-cli -e -h holdfast -a $PW ping",
-            "--", "sh", "-c", "exec valkey-server --port 6379 --bind 0.0.0.0 --requirepass \"$PW\"",
+            "--", "sh", "-c", "valkey-server --requirepass \"$PW\"",
         ]);
 
     [FactNeeding("mmdebstrap", Needs.Containers)]
