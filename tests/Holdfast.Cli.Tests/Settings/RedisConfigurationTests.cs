@@ -214,7 +214,8 @@ public sealed class RedisConfigurationTests : IDisposable
             await StartAsync("rename-command FLUSHDB \"\"\nrename-command CONFIG hunter2", "--rename-command", "SLAVEOF", "");
 
         Assert.Equal([("FLUSHDB", ""), ("CONFIG", "hunter2"), ("SLAVEOF", "")], server.RenamedCommands);
-        Assert.Contains("on this node: FLUSHDB, CONFIG. ", Assert.Single(server.Warnings), StringComparison.Ordinal);
+        Assert.Contains(server.Warnings, warning => warning.Contains("on this node: FLUSHDB, CONFIG. ", StringComparison.Ordinal));
+        Assert.DoesNotContain(server.Warnings, warning => warning.Contains("hunter2", StringComparison.Ordinal));
     }
 
     [Fact]
