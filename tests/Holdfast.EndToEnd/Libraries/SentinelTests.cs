@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.Net;
 using Holdfast.EndToEnd.Harness;
+using Holdfast.EndToEnd.RedisCluster;
 using StackExchange.Redis;
 using Xunit.Abstractions;
 
@@ -8,6 +10,68 @@ namespace Holdfast.EndToEnd.Libraries;
 [Trait("Tier", "Extended")]
 public sealed class SentinelTests(ITestOutputHelper output)
 {
+    // Connects through the sentinels of the two replicas, and writes again once it has left the frozen master.
+    private const string NodeScript = """
+        const nodes = () => process.argv.slice(1).map(port => ({ host: '127.0.0.1', port: Number(port) }));
+        (async () => {
+          const client = require('redis').createSentinel({ name: 'shop', sentinelRootNodes: nodes() }).on('error', () => {});
+          await client.connect();
+          await client.set('key', 'before');
+          const frozen = client.getMasterNode().port;
+          const reader = new (require('ioredis'))({ name: 'shop', sentinels: nodes(), role: 'slave' });
+          console.log(await reader.get('key'));
+          while ((client.getMasterNode()?.port ?? frozen) === frozen) {
+            await new Promise(resolve => setTimeout(resolve, 50));
+          }
+          console.log(await client.set('key', 'after'));
+          process.exit(0);
+        })();
+        """;
+
+    [FactNeedingNodeClients]
+    public async Task Ioredis_reads_from_a_replica_and_node_redis_leaves_a_frozen_master()
+    {
+        await using var cluster = new Cluster(output, 3, "--partitions", "1");
+        int firstPort = FreePorts.Take(3);
+        foreach (int id in cluster.Ids)
+        {
+            cluster.Start(id, Repository.Program, "--sentinel-port", $"{firstPort + id}");
+        }
+
+        await cluster.ReadyAsync(0, 1, 2);
+        string address = await RedisPorts.RedisAsync(firstPort, ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", "shop"]);
+        int master = cluster.Ids.Single(id => address == $"localhost\n{cluster.PortOf(id)}");
+        IEnumerable<string> sentinels = cluster.Ids.Where(id => id != master).Select(id => $"{firstPort + id}");
+        using Process script = Tool.Start("node", ["-e", NodeScript, .. sentinels], NodeClients.Folder);
+        try
+        {
+            Assert.Equal("before", await script.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(1)));
+            await cluster[master].SignalAsync("STOP");
+            Assert.Equal("OK", await script.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(1)));
+        }
+        finally
+        {
+            script.Kill();
+            await cluster[master].KillAsync();
+        }
+    }
+
+    [Fact]
+    public async Task A_cluster_from_before_replica_ports_lists_only_those_that_the_operator_has_chosen()
+    {
+        await using var cluster = new Cluster(output, 4, "--partitions", "1", "--max-feature-level", "17");
+        int firstPort = FreePorts.Take(4);
+        foreach (int id in cluster.Ids)
+        {
+            cluster.Start(id, Repository.Program, id < 2 ? "--sentinel-port" : "--sentinel-replica-port", $"{firstPort + id}");
+        }
+
+        await cluster.ReadyAsync(0, 1, 2, 3);
+        string[] expected = [.. cluster.Ids.Select(id => $"localhost:{(id < 2 ? cluster.PortOf(id) : firstPort + id)}")];
+        await cluster.UntilAsync("the three replicas have the expected ports", async () =>
+            (await RedisPorts.RedisAsync(firstPort, ["SENTINEL", "REPLICAS", "shop"])).Split('\n').Intersect(expected).Count() == 3);
+    }
+
     [Fact]
     public async Task A_Sentinel_client_with_a_Redis_password_continues_when_its_master_is_killed()
     {
@@ -24,6 +88,7 @@ public sealed class SentinelTests(ITestOutputHelper output)
         await using ConnectionMultiplexer sentinel = await ConnectionMultiplexer.SentinelConnectAsync(sentinels);
         await using var client = await ConnectionMultiplexer.ConnectAsync($"{sentinels},serviceName=shop,password=hunter2");
         Assert.True(await client.GetDatabase().StringSetAsync("key", "before"));
+        Assert.Equal("before", await client.GetDatabase().StringGetAsync("key", CommandFlags.PreferReplica));
         var master = (DnsEndPoint)(await sentinel.GetServers()[0].SentinelGetMasterAddressByNameAsync("shop"))!;
 
         await cluster[cluster.Ids.Single(id => cluster.PortOf(id) == master.Port)].KillAsync();
