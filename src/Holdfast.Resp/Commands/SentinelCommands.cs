@@ -44,7 +44,11 @@ internal static class SentinelCommands
     public static void Replicas(RespSession session, in RespCommand command)
     {
         SentinelView view = session.Server.Sentinel.Describe();
-        WriteAll(session, view, ReadName(session, command), view.Replicas);
+
+        // StackExchange.Redis fails over immediately to a master that it is connected to, but takes many seconds for a new address.
+        IReadOnlyList<SentinelInstance> replicas =
+            session.Client.DetectsRoles ? [.. view.Replicas.Select(static replica => replica.AtMainPort())] : view.Replicas;
+        WriteAll(session, view, ReadName(session, command), replicas);
     }
 
     /// <summary>SENTINEL SENTINELS name.</summary>

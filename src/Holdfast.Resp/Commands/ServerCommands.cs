@@ -21,6 +21,7 @@ internal static class ServerCommands
         }
 
         RespServer server = session.Server;
+        session.Client.DetectsRoles |= session.Options.Sentinel && sections is ["replication"];
         session.Writer.Text(session.Options.Sentinel
             ? server.Sentinel.Info()
             : ServerInfo.Of(server, session.IsCluster, session.Options.Replica, sections));

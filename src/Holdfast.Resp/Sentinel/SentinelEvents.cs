@@ -77,7 +77,7 @@ internal static class SentinelEvents
             // A former master keeps its clients, so the state of the main port matters too.
             if (channel is Down or Up && instance.Role == SentinelInstance.Replica && instance.Port != instance.Node.ClientPort)
             {
-                yield return (channel, $"{Describe(instance with { Port = instance.Node.ClientPort }, name)} @ {name} {master.Address}");
+                yield return (channel, $"{Describe(instance.AtMainPort(), name)} @ {name} {master.Address}");
             }
         }
     }

@@ -16,6 +16,9 @@ internal sealed record SentinelInstance(string Role, RedisNode Node, int Port, b
     /// <summary>The host and port as events have them, separated by a space.</summary>
     public string Address => $"{Node.Host} {Port}";
 
+    /// <summary>The same node and role, at the port for ordinary clients.</summary>
+    public SentinelInstance AtMainPort() => this with { Port = Node.ClientPort };
+
     /// <summary>The name that Redis Sentinel would give it.</summary>
     public string NameUnder(string masterName) => Role switch
     {

@@ -81,6 +81,9 @@ internal sealed class RespClient(long id, string remoteAddress, string localAddr
     /// <summary>Whether it has sent CLIENT NO-TOUCH ON.</summary>
     public bool NoTouch { get; set; }
 
+    /// <summary>Whether it has asked a sentinel for <c>INFO replication</c>. StackExchange.Redis asks every server for its role.</summary>
+    public bool DetectsRoles { get; set; }
+
     /// <summary>How many keys it watches.</summary>
     public int WatchedKeys => Session?.Transaction?.WatchedKeys ?? 0;
 

@@ -88,7 +88,7 @@ public sealed class SentinelTests(ITestOutputHelper output)
         await using ConnectionMultiplexer sentinel = await ConnectionMultiplexer.SentinelConnectAsync(sentinels);
         await using var client = await ConnectionMultiplexer.ConnectAsync($"{sentinels},serviceName=shop,password=hunter2");
         Assert.True(await client.GetDatabase().StringSetAsync("key", "before"));
-        Assert.Equal("before", await client.GetDatabase().StringGetAsync("key", CommandFlags.PreferReplica));
+        Assert.Equal(cluster.Ids.Select(cluster.PortOf), client.GetEndPoints().Select(server => ((DnsEndPoint)server).Port).Order());
         var master = (DnsEndPoint)(await sentinel.GetServers()[0].SentinelGetMasterAddressByNameAsync("shop"))!;
 
         await cluster[cluster.Ids.Single(id => cluster.PortOf(id) == master.Port)].KillAsync();

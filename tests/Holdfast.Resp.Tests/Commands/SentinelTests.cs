@@ -65,6 +65,16 @@ public sealed class SentinelTests
     }
 
     [Fact]
+    public void A_client_that_detects_roles_itself_gets_the_main_ports_of_replicas()
+    {
+        using FakeConnection client = _node.Connect(SentinelPort);
+        client.Call("INFO");
+        Assert.Matches("^name db0:36000 .* name db2:36002 ", Words(client.Call("SENTINEL", "REPLICAS", "m")));
+        client.Call("INFO", "replication");
+        Assert.Matches("^name db0:8000 .* name db2:8002 ", Words(client.Call("SENTINEL", "REPLICAS", "m")));
+    }
+
+    [Fact]
     public void Only_the_replica_port_reports_the_role_of_a_replica()
     {
         using FakeConnection replica = _node.Connect(new RespOptions { Replica = true });
