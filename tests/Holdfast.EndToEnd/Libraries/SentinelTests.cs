@@ -12,12 +12,12 @@ public sealed class SentinelTests(ITestOutputHelper output)
 {
     // Connects through the sentinels of the two replicas, and writes again once it has left the frozen master.
     private const string NodeScript = """
-        const nodes = () => process.argv.slice(1).map(port => ({ host: '127.0.0.1', port: Number(port) }));
+        const [frozen, ...sentinels] = process.argv.slice(1).map(Number);
+        const nodes = () => sentinels.map(port => ({ host: '127.0.0.1', port }));
         (async () => {
           const client = require('redis').createSentinel({ name: 'shop', sentinelRootNodes: nodes() }).on('error', () => {});
           await client.connect();
           await client.set('key', 'before');
-          const frozen = client.getMasterNode().port;
           const reader = new (require('ioredis'))({ name: 'shop', sentinels: nodes(), role: 'slave' });
           console.log(await reader.get('key'));
           while ((client.getMasterNode()?.port ?? frozen) === frozen) {
@@ -42,7 +42,7 @@ public sealed class SentinelTests(ITestOutputHelper output)
         string address = await RedisPorts.RedisAsync(firstPort, ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", "shop"]);
         int master = cluster.Ids.Single(id => address == $"localhost\n{cluster.PortOf(id)}");
         IEnumerable<string> sentinels = cluster.Ids.Where(id => id != master).Select(id => $"{firstPort + id}");
-        using Process script = Tool.Start("node", ["-e", NodeScript, .. sentinels], NodeClients.Folder);
+        using Process script = Tool.Start("node", ["-e", NodeScript, $"{cluster.PortOf(master)}", .. sentinels], NodeClients.Folder);
         try
         {
             Assert.Equal("before", await script.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(1)));
