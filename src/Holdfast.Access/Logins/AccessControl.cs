@@ -100,6 +100,11 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
             return open;
         }
 
+        if (name is not null && directory.Find(name) is { } named && TakesAnySecret(directory, named, caller))
+        {
+            return Welcome(new Login(directory, named, caller, LoginKind.Secret) { Meter = MeterOf(named) });
+        }
+
         RefuseLogin(name ?? "?", caller, LoginKind.Secret, found is { Secret: var ended } && ended.HasEnded(clock.UnixMs)
             ? "the secret has expired"
             : "refused");
@@ -224,7 +229,9 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
         }
 
         bool holds = directory.Find(login.User.Name) is { IsOn: true } user && (login.EndsMs == 0 || clock.UnixMs < login.EndsMs)
-            && (login.Kind == LoginKind.Secret ? directory.Find(login.Secret) is { } found && found.User == user : user.TakesCertificate);
+            && (login.Kind == LoginKind.Secret
+                ? directory.Find(login.Secret)?.User == user || TakesAnySecret(directory, user, login.Caller)
+                : user.TakesCertificate);
         return holds
             ? new Login(directory, directory.Find(login.User.Name)!, login.Caller, login.Kind)
             {
@@ -269,6 +276,11 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
 
         return directory.Find(hash) is { Secret.SlowHash: null } found ? found : null;
     }
+
+    // As in Redis's protected mode, other machines are kept out only while the default user needs no secret.
+    private bool TakesAnySecret(UserDirectory directory, User user, Caller caller) =>
+        user is { IsOn: true, NeedsNoSecret: true, Name: not User.DefaultName }
+        && (caller.IsLocal || TakesStrangers || directory.Default.IsProtected);
 
     private Login BeginAsDefault(Caller caller)
     {

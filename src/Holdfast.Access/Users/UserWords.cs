@@ -61,7 +61,6 @@ public static class UserWords
     {
         "on" => (user with { IsOn = true }, ""),
         "off" => (user with { IsOn = false }, ""),
-        "nopass" when user.Name != User.DefaultName => (null, "only the user 'default' can log in without a secret"),
         "nopass" => (user with { NeedsNoSecret = true, Secrets = [] }, ""),
         "resetpass" => (user with { NeedsNoSecret = false, Secrets = [] }, ""),
         "cert" => (user with { TakesCertificate = true }, ""),

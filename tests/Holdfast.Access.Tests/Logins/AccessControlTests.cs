@@ -93,6 +93,29 @@ public sealed class AccessControlTests : IAccessClock, IAccessLog
     }
 
     [Fact]
+    public void A_user_with_nopass_logs_in_by_name_until_it_needs_a_secret()
+    {
+        User ada = UserWords.Apply(new User("ada"), ["on", "nopass"]).User!;
+        var closed = new User(User.DefaultName) { IsOn = true, Secrets = [Secret("one")] };
+        Set(ada);
+        Assert.Equal("ada", LogIn("ada", "any", Here)?.User.Name);
+        Assert.Null(LogIn("ada", "any", There));
+
+        Set(ada, closed);
+        Assert.Null(LogIn(null, "any"));
+        Assert.Null(LogIn("default", "any"));
+        Login login = LogIn("ada", "one")!;
+        Assert.Equal("ada", _access.Renew(login)?.User.Name);
+
+        foreach (string rule in new[] { "off", "resetpass" })
+        {
+            Set(UserWords.Apply(ada, [rule]).User!, closed);
+            Assert.Null(_access.Renew(login));
+            Assert.Null(LogIn("ada", "any"));
+        }
+    }
+
+    [Fact]
     public void A_certificate_is_a_login_for_users_that_say_so()
     {
         Set(new User("ada") { IsOn = true }, new User("bob") { IsOn = true, TakesCertificate = true });

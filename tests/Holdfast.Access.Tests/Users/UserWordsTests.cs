@@ -18,7 +18,6 @@ public sealed class UserWordsTests
         Assert.Equal(expected, string.Join(' ', Apply(words).Words));
 
     [Theory]
-    [InlineData("nopass")]
     [InlineData("+@nonsense")]
     [InlineData("-flushal")]
     [InlineData("-config|sett")]
@@ -52,7 +51,7 @@ public sealed class UserWordsTests
     }
 
     [Fact]
-    public void Only_the_default_user_can_do_without_a_secret_and_then_has_none()
+    public void A_user_that_needs_no_secret_has_none()
     {
         string hash = SecretText.Hash("secret").ToString();
         User user = UserWords.Apply(User.Open, ["#" + hash]).User!;

@@ -98,6 +98,15 @@ public sealed class RedisConfigurationTests : IDisposable
     }
 
     [Fact]
+    public async Task A_named_user_without_a_password_is_accepted_with_a_warning()
+    {
+        ServerOptions server = await StartAsync("requirepass secret\nuser quota on nopass ~q* +get");
+
+        Assert.Equal(["quota", "default"], server.Users.Select(user => user.Name));
+        Assert.Contains("user 'quota' has 'nopass'", string.Concat(server.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_server_command_keeps_its_own_defaults_and_tells_a_container_what_to_change()
     {
         _cli.Variables["DOTNET_RUNNING_IN_CONTAINER"] = "true";

@@ -57,7 +57,6 @@ public sealed class AclCommandTests : IDisposable
     [InlineData("+nonsense", "Unknown command or category name in ACL")]
     [InlineData("+@nonsense", "unknown category")]
     [InlineData(">short\u00ff", "must be UTF-8 text")]
-    [InlineData("nopass", "only the user 'default' can log in without a secret")]
     [InlineData("blah", "unknown rule")]
     public void A_word_that_is_no_rule_is_refused_and_named(string word, string problem)
     {

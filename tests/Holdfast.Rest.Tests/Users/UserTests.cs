@@ -101,7 +101,6 @@ public sealed class UserTests : HostedTest
     [InlineData("""{"name":"ada","role":"king"}""", 400, "Unknown role 'king'. The valid roles are reader, writer, admin.")]
     [InlineData("""{"name":"ada","prefixes":["a"]}""", 400, "'prefixes'")]
     [InlineData("""{"name":"ada","rules":["+@nothing"]}""", 400, "'+@nothing'")]
-    [InlineData("""{"name":"ada","rules":["nopass"]}""", 400, "only the user 'default'")]
     [InlineData("""{"name":"ada","rules":[null]}""", 400, "An item is null")]
     [InlineData("""{"name":"ada","secret":{"ttl":"soon"}}""", 400, "invalid-ttl")]
     [InlineData("""{"name":"ada","secret":{"name":""}}""", 400, "A secret's name")]

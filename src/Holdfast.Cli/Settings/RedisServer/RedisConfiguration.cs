@@ -209,6 +209,11 @@ internal sealed class RedisConfiguration
             _warnings.Add($"user '{user.Name}' has a short password, which is easier to guess; use 32 or more random characters");
         }
 
+        foreach (ConfiguredUser user in users.Where(user => user is { Name: not DefaultUser, IsOpen: true }))
+        {
+            _warnings.Add($"user '{user.Name}' has 'nopass', so a client needs only its name to log in");
+        }
+
         if (users.Count > 0 && options is { OpenAddress: { } open, Tls.Mode: TlsMode.Off })
         {
             _warnings.Add($"passwords and data on {open} are not encrypted; add --tls-cert and --tls-key");

@@ -17,9 +17,14 @@ internal static class UserRecords
             state.Users.Select(Read),
             new SessionKeys(state.SessionKey.Memory, state.PreviousSessionKey.Memory, state.RotatedMs));
 
+    /// <summary>Whether a change lets a user other than the default one log in without a secret.</summary>
+    public static bool OpensNamedUser(UserUpdate update) =>
+        update.User is { Name: not User.DefaultName } user && user.Rules.Contains("nopass");
+
     /// <summary>The feature level that a change needs.</summary>
     public static uint LevelOf(UserUpdate update) =>
         update.User?.Rules.Any(static rule => rule.StartsWith('(')) == true ? FeatureLevels.Selectors
+        : OpensNamedUser(update) ? FeatureLevels.NamedUsersWithoutSecrets
         : update.User?.Secrets.Any(secret => PasswordHash.Read(secret.Hash) is not null) == true ? FeatureLevels.SharedSettings
         : update.RotatedMs > 0 ? FeatureLevels.SessionKeyRotation
         : FeatureLevels.Users;

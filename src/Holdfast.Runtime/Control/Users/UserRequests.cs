@@ -48,7 +48,9 @@ internal sealed class UserRequests(EngineOptions options, SystemRecords records,
 
         if (UserRecords.LevelOf(update) is var level && FeatureLevel < level)
         {
-            string feature = level == FeatureLevels.Selectors ? "selectors" : "passwords of fewer than 32 characters";
+            string feature = UserRecords.OpensNamedUser(update) ? "'nopass' for a user other than 'default'"
+                : level == FeatureLevels.Selectors ? "selectors"
+                : "passwords of fewer than 32 characters";
             return (null, BadRequest($"{feature} can't be stored until all nodes are upgraded"));
         }
 

@@ -189,6 +189,20 @@ public sealed class UserRequestsTests : IDisposable
         Assert.Contains("selectors can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_named_user_gets_nopass_only_when_all_nodes_accept_it()
+    {
+        UserChange change = Change(UserChangeKind.Add, "ada", "on", "nopass");
+        Assert.Equal(FaultCode.None, Answer(0, change).Fault);
+        _cluster.Until(() => _cluster.Nodes.All(node => node.Engine.Users.Find("ada") is { NeedsNoSecret: true }));
+
+        using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 17 });
+        old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 17);
+        Submit(old[0].Engine.Open(_sink), change);
+        old.Until(() => _sink.Find(_id) is not null);
+        Assert.Contains("can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
+    }
+
     private static byte[] KeyOf(byte fill) => [.. Enumerable.Repeat(fill, SecretText.RandomBytes)];
 
     private static UserChange Change(UserChangeKind kind, string name, params string[] rules) => new() { Kind = kind, Name = name, Rules = rules };
