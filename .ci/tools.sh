@@ -108,6 +108,14 @@ install_etcd_tools() {
   conda_program kube-apiserver kubernetes-server=1.34.3
 }
 
+# The files of the container image. Downloading them can take longer than a test may. Without namespaces, their tests are skipped.
+install_image() {
+  command -v mmdebstrap >/dev/null && unshare --mount true 2>/dev/null || return 0
+  local log
+  log=$(tests/containers/run build 2>&1 </dev/null) || log=$(tests/containers/run build 2>&1 </dev/null) ||
+    printf '%s\nnot installed: the files of the container image\n' "$log" >&2
+}
+
 # The tests of a tool that could not be installed are skipped, which fails the run in CI.
 install_default_tools() {
   local missing=()
@@ -139,6 +147,8 @@ install_extended_tools() {
   conda_program npm nodejs=20
   command -v promtool >/dev/null || install_promtool
   install_etcd_tools
+  # Needs python3-yaml, which is installed with the etcd tools.
+  install_image
   # Debian 12's redis-py doesn't retry pipelines.
   if [ -z "${REDIS_PY6_FILES:-}" ] && folder=$(debian_unpack redis-py-6 trixie python3-redis); then
     export REDIS_PY6_FILES=$folder/usr/lib/python3/dist-packages

@@ -35,11 +35,25 @@ def read_instructions() -> list[tuple[str, str, str]]:
     return re.findall(r"^([A-Z]+) ([^\n]*<<'END'[^\n]*|[^\n]*)\n(?:(#!.*?\n)END\n)?", stage, re.M | re.S)
 
 
-def build_base() -> Path:
-    """The result of FROM and RUN, which is cached. Debian's minimal system stands in for the base image, which is made from it."""
-    steps = [arguments for name, arguments, _ in read_instructions() if name in ("FROM", "RUN")]
+def read_base_steps() -> list[str]:
+    return [arguments for name, arguments, _ in read_instructions() if name in ("FROM", "RUN")]
+
+
+def base_folder() -> Path:
+    """Where the result of FROM and RUN is cached."""
+    return CACHE / f"image-{hashlib.sha256(repr(read_base_steps()).encode()).hexdigest()[:12]}"
+
+
+def find_mirror() -> str:
+    """This system's Debian mirror, or the public one on another distribution."""
+    sources = subprocess.check_output(["apt-get", "indextargets", "--no-release-info", "--format", "$(REPO_URI)"], text=True).split()
+    return next((source for source in sources if source.endswith("/debian/")), "http://deb.debian.org/debian/")
+
+
+def build_base() -> None:
+    """Runs FROM and RUN. Debian's minimal system stands in for the base image, which is made from it."""
+    root, steps = base_folder(), read_base_steps()
     release = steps[0].removeprefix("debian:").removesuffix("-slim")
-    root = CACHE / f"image-{hashlib.sha256(repr(steps).encode()).hexdigest()[:12]}"
     CACHE.mkdir(parents=True, exist_ok=True)
     with open(CACHE / "image.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -47,17 +61,16 @@ def build_base() -> Path:
             partial = root.with_suffix(".partial")
             shutil.rmtree(partial, ignore_errors=True)
             hooks = [f'--customize-hook=chroot "$1" env -i PATH={PATH} sh -c {shlex.quote(step)}' for step in steps[1:]]
-            mirror = "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian"
+            source = f"deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] {find_mirror()} {release} main"
             subprocess.run(
-                ["unshare", "--mount", "mmdebstrap", "--variant=minbase", "--format=directory", *hooks, release, partial,
-                 f"{mirror} {release} main"], check=True)
+                ["unshare", "--mount", "mmdebstrap", "--variant=minbase", "--format=directory", *hooks, release, partial, source],
+                check=True)
             partial.rename(root)
-    return root
 
 
 def assemble(program: Path, layer: Path) -> Image:
     """Puts the files of the COPY instructions into the layer. The program stands in for the executable of the archive."""
-    image = Image([layer, build_base()])
+    image = Image([layer, base_folder()])
     for name, arguments, document in read_instructions():
         words = shlex.split(arguments)
         match name:

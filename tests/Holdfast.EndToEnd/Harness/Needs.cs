@@ -8,13 +8,15 @@ internal sealed class FactNeedingAttribute : FactAttribute
     public FactNeedingAttribute(params string[] needs)
     {
         string[] missing = [.. needs.Select(ProgramFor).OfType<string>().Where(program => !Tool.Has(program))];
-        if (missing.Length > 0)
-        {
-            Skip = $"not installed: {string.Join(", ", missing)}";
-        }
-        else if (needs.FirstOrDefault(need => !IsSupported(need)) is { } unsupported)
+
+        // Installing the other programs would not help. But a right can't be checked without its own program.
+        if (needs.FirstOrDefault(need => !missing.Contains(ProgramFor(need)) && !IsSupported(need)) is { } unsupported)
         {
             Skip = $"unsupported on this machine: {unsupported}";
+        }
+        else if (missing.Length > 0)
+        {
+            Skip = $"not installed: {string.Join(", ", missing)}";
         }
     }
 
@@ -23,7 +25,7 @@ internal sealed class FactNeedingAttribute : FactAttribute
         Needs.Tracing => "strace",
         Needs.Mounting => "mount",
         Needs.Network => "unshare",
-        Needs.Containers => "ip",
+        Needs.Containers => Environment.IsPrivilegedProcess ? "ip" : null,
         Needs.Disk => null,
         _ => need,
     };

@@ -22,6 +22,10 @@ public sealed class ChartScaleTests(ITestOutputHelper output)
         await server.ReadyAsync();
         (await UpgradeAsync(3)).Succeeded();
 
+        // Helm 4 needs this flag to change a number that another tool has set. Helm 3 doesn't know it.
+        string version = (await server.HelmAsync("version", "--short")).Succeeded().Out;
+        string[] force = version.StartsWith("v3.", StringComparison.Ordinal) ? [] : ["--force-conflicts"];
+
         Assert.True(await PatchAsync(Scale, """{"spec":{"replicas":5}}"""));
         (await UpgradeAsync(3)).Succeeded();
         Assert.Equal(5, await ReplicasAsync());
@@ -40,13 +44,15 @@ public sealed class ChartScaleTests(ITestOutputHelper output)
         Assert.Contains("would delete the pod kv-holdfast-4", (await UpgradeAsync(4)).Error, StringComparison.Ordinal);
 
         await ReportCrashLoopAsync(exitCode: 0);
-        (await UpgradeAsync(4)).Succeeded();
+        (await UpgradeAsync(4, force)).Succeeded();
         Assert.Equal(4, await ReplicasAsync());
         Assert.Contains("would delete the pod kv-holdfast-3", (await UpgradeAsync(3)).Error, StringComparison.Ordinal);
 
-        Task<Ended> UpgradeAsync(int replicas) => server.HelmAsync(
-            "upgrade", "--install", "--force-conflicts", "kv", Path.Combine(Repository.Root, "deploy", "helm", "holdfast"),
-            "--set", $"{Values},replicas={replicas}");
+        Task<Ended> UpgradeAsync(int replicas, params string[] flags) => server.HelmAsync(
+        [
+            "upgrade", "--install", "kv", Path.Combine(Repository.Root, "deploy", "helm", "holdfast"),
+            "--set", $"{Values},replicas={replicas}", .. flags,
+        ]);
 
         async Task<int> ReplicasAsync() =>
             JsonElement.Parse(await server.Client.GetStringAsync(Url(Scale))).GetProperty("spec").GetProperty("replicas").GetInt32();

@@ -118,11 +118,10 @@ public sealed class ImageTests(PackageFolder packages)
             (await Tool.RunAsync("tar", ["-xzf", archive, "-C", packages["image"], "--strip-components=1"])).Succeeded();
         }
 
-        // The first run may have to download the image's packages.
         string script = Path.Combine(Repository.Root, "tests", "containers", "run");
         Ended ended = await Tool.RunAsync(
             "env", [$"HOLDFAST_PASSWORD={Password}", $"HOLDFAST_TLS_DIR={tlsFolder}", script, mode, program, .. arguments],
-            patience: TimeSpan.FromMinutes(10));
+            patience: TimeSpan.FromMinutes(5));
         return ended.Succeeded();
     }
 }
