@@ -1,3 +1,4 @@
+import { rights } from '../screens/users/dialogs/rights.js';
 import { userTable } from '../screens/users/table.js';
 import { same } from './run.js';
 
@@ -17,5 +18,11 @@ export default {
   'a user who may log in without a secret is not called unused'() {
     const users = [writer, { ...writer, has_password: true }, { ...writer, rules: ['on', 'cert'] }];
     same(users.map((user) => cellsOf(user).at(-2)), ['never', 'unknown', 'unknown'], 'the last use');
+  },
+
+  'edited rules replace the selectors of a user'() {
+    const start = { role: null, prefixes: null, rules: ['on', '-@all', '(~a* -@all +get)'] };
+    const { rules } = rights({ start, name: () => 'shop', isNew: false, redraw: () => undefined }).change;
+    same(rules.join(' '), 'resetkeys resetchannels nocommands clearselectors -@all (~a* -@all +get)', 'the change');
   },
 };

@@ -19,7 +19,7 @@ const CHOICES: readonly (readonly [string, string])[] = [
 /** These are said elsewhere: whether the user is on, and how it logs in. */
 const STATES = ['on', 'off', 'nopass', 'cert'];
 /** Takes the rules that others are to replace. */
-const CLEAN = ['resetkeys', 'resetchannels', 'nocommands'];
+const CLEAN = ['resetkeys', 'resetchannels', 'nocommands', 'clearselectors'];
 
 const words = (text: string): readonly string[] => text.split(/\s+/).filter(Boolean);
 export const rightsOf = (user: User): readonly string[] => user.rules.filter((rule) => !STATES.includes(rule));
