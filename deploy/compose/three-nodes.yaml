@@ -1,13 +1,21 @@
 # Three Holdfast nodes on one machine. The cluster keeps serving while one of them is down.
 # Other services reach any node at holdfast:6379. This machine reaches the nodes at localhost:6379, 6380 and 6381.
-#   echo "HOLDFAST_PASSWORD=$(openssl rand -hex 32)" >.env
+#   (umask 077; echo "HOLDFAST_PASSWORD=$(openssl rand -hex 32)" >.env)
 #   docker compose -f three-nodes.yaml up --wait
 # To require TLS, also set HOLDFAST_TLS_DIR to the path of a directory with tls.crt and tls.key, which user 1654 can read.
 name: holdfast-cluster
 
 x-node: &node
   image: ${HOLDFAST_IMAGE:-holdfast:0.4.0}
-  command: [server, --requirepass, "${HOLDFAST_PASSWORD:?choose a password}"]
+  # The password goes through standard input, because other users can see command lines. Each byte is escaped, so any text works.
+  command:
+    - sh
+    - -c
+    - |
+      escaped=$$(printf %s "$$HOLDFAST_SECRET" | od -An -v -tx1 | tr -d '\n' | sed 's/ /\\x/g')
+      exec holdfast server - <<END
+      requirepass "$$escaped"
+      END
   networks:
     default:
       aliases: [holdfast]
@@ -32,9 +40,10 @@ x-settings: &settings
   HOLDFAST_TLS: ${HOLDFAST_TLS_DIR:+require}
   HOLDFAST_TLS_CERT: ${HOLDFAST_TLS_DIR:+/tls/tls.crt}
   HOLDFAST_TLS_KEY: ${HOLDFAST_TLS_DIR:+/tls/tls.key}
-  # For holdfast and redis-cli in 'docker compose exec'.
+  # For the command above, and for holdfast and redis-cli in 'docker compose exec'.
   HOLDFAST_ENDPOINT: localhost:6379
-  HOLDFAST_SECRET: ${HOLDFAST_PASSWORD}
+  HOLDFAST_USER: default
+  HOLDFAST_SECRET: ${HOLDFAST_PASSWORD:?choose a password}
   REDISCLI_AUTH: ${HOLDFAST_PASSWORD}
 
 services:
