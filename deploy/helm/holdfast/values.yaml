@@ -56,7 +56,10 @@ clusterDomain: cluster.local
 terminationGracePeriodSeconds: 300
 # How long a pod keeps serving after its deletion, so that the Service stops sending it new connections first.
 preStopSeconds: 5
-# Since Kubernetes 1.35, each node learns its zone from its pod. On older versions, turn this on to read the zone from the API server.
+# Since Kubernetes 1.35, each node learns its zone from a label of its pod, unless "env" has HOLDFAST_ZONE.
+# Turn this off if you set the zones with "envFrom" or 'holdfast node update --zone'.
+zoneFromLabel: true
+# On older versions, turn this on to read the zone from the API server. The result overrides HOLDFAST_ZONE.
 # That needs a ClusterRole to get Kubernetes nodes, and a service account, which the chart creates unless you set serviceAccountName.
 zoneLookup: false
 topologySpread:

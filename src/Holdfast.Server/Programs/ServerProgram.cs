@@ -74,6 +74,7 @@ public static class ServerProgram
         catch (NodeStoppedException removed) when (removed.IsRemoved)
         {
             log.Removed(removed.Message);
+            TerminationMessage.WriteRemoved(removed.Message);
             return 0;
         }
         catch (Exception failure) when (failure is NodeStoppedException or DiskException or SocketException)
@@ -129,6 +130,7 @@ public static class ServerProgram
             if (failure is NodeStoppedException { IsRemoved: true })
             {
                 log.Removed(failure.Message);
+                TerminationMessage.WriteRemoved(failure.Message);
             }
             else
             {

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Holdfast.EndToEnd.Harness;
@@ -33,20 +32,39 @@ public sealed class ChartScaleTests(ITestOutputHelper output)
         await Patience.UntilAsync(
             "the policy refuses to scale down", async () => !await PatchAsync($"{Scale}?dryRun=All", """{"spec":{"replicas":4}}"""));
 
-        var pod = new
-        {
-            metadata = new { name = "kv-holdfast-4" },
-            spec = new { serviceAccountName = "kv-holdfast", containers = new[] { new { name = "holdfast", image = "holdfast" } } },
-        };
-        using HttpResponseMessage created = await server.Client.PostAsJsonAsync(Url(Pods), pod);
-        created.EnsureSuccessStatusCode();
-        await ReportCrashLoopAsync(exitCode: 1);
+        // Two ordinary stops, such as after failed liveness probes, also end with status 0.
+        await CreateAsync(
+            Pods,
+            """
+            { "metadata": { "name": "kv-holdfast-4" },
+              "spec": { "serviceAccountName": "kv-holdfast", "containers": [{ "name": "holdfast", "image": "holdfast" }] } }
+            """);
+        await ReportCrashLoopAsync(message: "");
         Assert.Contains("would delete the pod kv-holdfast-4", (await UpgradeAsync(4)).Error, StringComparison.Ordinal);
 
-        await ReportCrashLoopAsync(exitCode: 0);
+        await ReportCrashLoopAsync("removed: node 4 was removed from its cluster");
         (await UpgradeAsync(4, force)).Succeeded();
         Assert.Equal(4, await ReplicasAsync());
         Assert.Contains("would delete the pod kv-holdfast-3", (await UpgradeAsync(3)).Error, StringComparison.Ordinal);
+
+        // The surplus pod goes although the value is unchanged.
+        Assert.True(await PatchAsync(Scale, """{"spec":{"replicas":5}}"""));
+        (await UpgradeAsync(4, force)).Succeeded();
+        Assert.Equal(4, await ReplicasAsync());
+
+        // A stopped cluster keeps its members.
+        Assert.True(await PatchAsync(Scale, """{"spec":{"replicas":0}}"""));
+        await Patience.UntilAsync(
+            "the policy refuses too few pods", async () => !await PatchAsync($"{Scale}?dryRun=All", """{"spec":{"replicas":3}}"""));
+        Assert.Contains("would delete the pod kv-holdfast-3", (await UpgradeAsync(3)).Error, StringComparison.Ordinal);
+        await CreateAsync(
+            "/api/v1/namespaces/default/persistentvolumeclaims",
+            """
+            { "metadata": { "name": "data-kv-holdfast-5" },
+              "spec": { "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } } }
+            """);
+        (await UpgradeAsync(4, force)).Succeeded();
+        Assert.Equal(6, await ReplicasAsync());
 
         Task<Ended> UpgradeAsync(int replicas, params string[] flags) => server.HelmAsync(
         [
@@ -57,15 +75,22 @@ public sealed class ChartScaleTests(ITestOutputHelper output)
         async Task<int> ReplicasAsync() =>
             JsonElement.Parse(await server.Client.GetStringAsync(Url(Scale))).GetProperty("spec").GetProperty("replicas").GetInt32();
 
-        async Task ReportCrashLoopAsync(int exitCode) => Assert.True(await PatchAsync(
+        async Task ReportCrashLoopAsync(string message) => Assert.True(await PatchAsync(
             $"{Pods}/kv-holdfast-4/status",
             $$"""
             { "status": { "containerStatuses": [{
                 "name": "holdfast",
                 "state": { "waiting": { "reason": "CrashLoopBackOff" } },
-                "lastState": { "terminated": { "exitCode": {{exitCode}} } }
+                "lastState": { "terminated": { "exitCode": 0, "message": "{{message}}" } }
             }] } }
             """));
+
+        async Task CreateAsync(string path, string json)
+        {
+            using var content = new StringContent(json, Encoding.UTF8, "application/json");
+            using HttpResponseMessage response = await server.Client.PostAsync(Url(path), content);
+            response.EnsureSuccessStatusCode();
+        }
 
         async Task<bool> PatchAsync(string path, string patch)
         {

@@ -111,6 +111,19 @@ public sealed partial class ChartTests : IAsyncLifetime, IDisposable
     public async Task A_deleted_pod_keeps_serving_for_a_while() =>
         Assert.Matches(@"preStop:\n +exec: \{ command: \[sleep, ""5""\] \}", (await RenderAsync("replicas=3")).Succeeded().Out);
 
+    [FactNeeding("helm")]
+    public async Task The_values_of_an_older_chart_get_the_defaults_of_the_new_keys() => Assert.Equal(
+        (await RenderAsync("replicas=3")).Succeeded().Out,
+        (await RenderAsync("scaleGuard=null,preStopSeconds=null,sentinel=null,zoneFromLabel=null,zoneLookup=null")).Succeeded().Out);
+
+    [FactNeeding("helm")]
+    public async Task The_zone_label_does_not_override_the_zones_of_the_user()
+    {
+        string manifests = (await RenderAsync("env[0].name=HOLDFAST_ZONE,env[0].value=hall")).Succeeded().Out;
+        Assert.Equal(1, manifests.AsSpan().Count("HOLDFAST_ZONE"));
+        Assert.DoesNotContain("HOLDFAST_ZONE", (await RenderAsync("zoneFromLabel=false")).Succeeded().Out, StringComparison.Ordinal);
+    }
+
     private static Task<Ended> RenderAsync(string values) =>
         Tool.RunAsync("helm", ["template", "kv", Chart, "--set", $"insecure=true,{values}"]);
 

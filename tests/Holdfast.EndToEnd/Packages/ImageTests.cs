@@ -8,7 +8,7 @@ namespace Holdfast.EndToEnd.Packages;
 [Trait("Tier", "Extended")]
 public sealed class ImageTests(PackageFolder packages)
 {
-    private const string Password = "0123456789abcdef0123456789abcdef";
+    private const string Password = """a "long" pass'word with $HOME, \n and # in it""";
 
     [FactNeeding("mmdebstrap", Needs.Containers)]
     public async Task The_default_command_is_healthy_and_stops_on_SIGTERM() => await RunAsync(
@@ -45,11 +45,13 @@ public sealed class ImageTests(PackageFolder packages)
         ]);
 
     [FactNeeding("mmdebstrap", "docker-compose", Needs.Containers)]
-    public async Task The_Compose_file_for_one_node_keeps_its_data_in_a_volume() => await RunAsync(
+    public async Task The_Compose_file_for_one_node_keeps_its_data_in_a_volume_and_its_password_off_the_command_line() => await RunAsync(
         "compose",
         [
-            Deploy("compose/one-node.yaml"), "--rounds", "2",
-            "--client", $"test $(REDISCLI_AUTH={Password} redis-cli -h holdfast incr starts) = $ROUND",
+            Deploy("compose/one-node.yaml"), "--rounds", "2", "--env", $"PW={Password}",
+            "--health", "grep -a server /proc/1/cmdline && ! grep -a word /proc/1/cmdline",
+            "--health", "holdfast status",
+            "--client", "test $(REDISCLI_AUTH=$PW redis-cli -h holdfast incr starts) = $ROUND",
             "--client", "redis-cli -h holdfast get starts | grep NOAUTH",
         ]);
 
@@ -72,7 +74,7 @@ public sealed class ImageTests(PackageFolder packages)
     {
         using var certificates = new Certificates();
         WriteTlsSecret(certificates);
-        await File.WriteAllTextAsync(Path.Combine(packages.Make("secrets/cluster"), "secret"), Password);
+        await File.WriteAllTextAsync(Path.Combine(packages.Make("secrets/cluster"), "secret"), "0123456789abcdef0123456789abcdef");
         await RunAsync(
             "chart",
             [
@@ -82,6 +84,30 @@ public sealed class ImageTests(PackageFolder packages)
                 "--client", "redis-cli --tls --cacert /ca.crt -h kv-holdfast -p 26379 sentinel masters | grep mymaster",
             ]);
     }
+
+    [FactNeeding("mmdebstrap", Needs.Containers)]
+    public async Task Only_a_removed_node_writes_a_termination_message() => await RunAsync(
+        "command",
+        [
+            "--job", "--writable", "--user", "0", "--", "sh", "-ec",
+            """
+            message=/dev/termination-log second='holdfast server --data /tmp/1 --id 1 --port 8001 --join localhost:8000'
+            : >$message
+            holdfast server --data /tmp/0 --partitions 1 --replicas 1 & first=$!
+            $second &
+            until holdfast health --ready --endpoint localhost:8001; do sleep 0.2; done
+            holdfast node remove 1 --wait --endpoint localhost:8000
+            wait $!
+            grep ^removed: $message
+            : >$message
+            $second
+            grep ^removed: $message
+            : >$message
+            kill $first
+            wait $first
+            test ! -s $message
+            """,
+        ]);
 
     [FactNeeding("mmdebstrap", Needs.Containers)]
     public async Task A_Debian_upgrade_starts_the_node_if_it_was_running_or_is_enabled()

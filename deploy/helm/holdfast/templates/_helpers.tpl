@@ -42,7 +42,13 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.serviceAccountName | default (ternary (include "holdfast.name" .) "" (not (empty .Values.zoneLookup))) }}
 {{- end }}
 
-{{/* After 'helm upgrade --reuse-values' from an older chart, the whole section is missing. */}}
+{{/* After 'helm upgrade --reuse-values', the keys that the older chart lacked are missing, so the templates repeat their defaults. */}}
+{{- define "holdfast.hasZoneFromLabel" -}}
+{{- $names := list }}
+{{- range .Values.env }}{{ $names = append $names .name }}{{ end }}
+{{- if and (dig "zoneFromLabel" true .Values.AsMap) (not (has "HOLDFAST_ZONE" $names)) }}true{{ end }}
+{{- end }}
+
 {{- define "holdfast.hasSentinel" -}}
 {{ if (.Values.sentinel).enabled }}true{{ end }}
 {{- end }}

@@ -116,9 +116,11 @@ spec:
             # The pod's name ends in its number. Pods numbered "founders" or higher join the existing cluster.
             - name: HOLDFAST_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            {{- if include "holdfast.hasZoneFromLabel" . }}
             # Kubernetes 1.35 copies this label from the machine to the pod. Without the label, the variable is empty.
             - name: HOLDFAST_ZONE
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
+            {{- end }}
             {{- if include "holdfast.hasSentinel" . }}
             # A cluster from before 0.4.0 uses this port only if it is set. Older images ignore the variable, but would refuse a flag.
             - { name: HOLDFAST_SENTINEL_REPLICA_PORT, value: "36379" }
@@ -135,7 +137,7 @@ spec:
             - { name: sentinel, containerPort: 26379 }
             - { name: redis-replica, containerPort: 36379 }
             {{- end }}
-          {{- with .Values.preStopSeconds }}
+          {{- with dig "preStopSeconds" 5 .Values.AsMap }}
           lifecycle:
             preStop:
               exec: { command: [sleep, {{ quote . }}] }
