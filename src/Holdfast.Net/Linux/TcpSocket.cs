@@ -21,6 +21,7 @@ internal static unsafe class TcpSocket
     private const int SoAttachFilter = 26;
     private const int IpProtoTcp = 6;
     private const int TcpNoDelay = 1;
+    private const int TcpCork = 3;
     private const int TcpKeepIdle = 4;
     private const int TcpKeepInterval = 5;
     private const int TcpKeepCount = 6;
@@ -140,6 +141,9 @@ internal static unsafe class TcpSocket
 
     /// <summary>Acknowledges every second small segment instead of each one, until the connection is idle (TCP_QUICKACK, tcp(7)).</summary>
     internal static void DelayAcks(int fd) => Set(fd, IpProtoTcp, TcpQuickAck, 0);
+
+    /// <summary>Holds back a partial segment, so that it leaves together with the end of the output (TCP_CORK, tcp(7)).</summary>
+    internal static void Cork(int fd) => Set(fd, IpProtoTcp, TcpCork, 1);
 
     /// <summary>
     /// The bytes that the kernel has taken but not sent yet; 0 if it doesn't say. It takes megabytes at once, and then no more until a

@@ -25,7 +25,10 @@ public sealed partial class LoopConnection
         }
     }
 
-    /// <summary>While this is set, buffered output waits. <see cref="Close"/> sends it.</summary>
+    /// <summary>
+    /// While this is set, buffered output waits. <see cref="Close"/> sends it in one segment with the FIN, so a connection pool that has
+    /// read it also sees the close, and doesn't use the connection again.
+    /// </summary>
     public bool IsOutputHeld
     {
         get;

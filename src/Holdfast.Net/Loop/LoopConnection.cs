@@ -185,6 +185,11 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
         }
         else if (_state == State.Open)
         {
+            if (IsOutputHeld)
+            {
+                TcpSocket.Cork(_fd);
+            }
+
             _state = State.Flushing;
             UpdateInterest();
             MarkDirty();

@@ -60,7 +60,7 @@ public sealed class ClosingTests
     }
 
     [Fact]
-    public void Held_output_waits_until_the_connection_is_closed()
+    public void Held_output_arrives_together_with_the_close()
     {
         using var test = new TestLoop();
         var handler = new TestHandler
@@ -82,7 +82,9 @@ public sealed class ClosingTests
             Assert.Equal(4, handler.Connection!.PendingOutput);
             handler.Connection.Close();
         });
-        Assert.Equal("last"u8, client.ReceiveToEnd());
+        Assert.Equal("last"u8, client.ReceiveExactly(4));
+        Assert.True(client.Poll(0, SelectMode.SelectRead));
+        Assert.Empty(client.ReceiveToEnd());
     }
 
     [Fact]
