@@ -139,7 +139,7 @@ internal static class RetryingClients
             MaxCommandRetryCategory = CommandFlags.CommandRetryWriteAccumulating,
         });
         return await Task.WhenAll(
-            CountAsync($"se/{port}/single", key => Task.WhenAll(redis.StringIncrementAsync(key)), stop),
+            CountAsync($"se/{port}/single", async key => [await redis.StringIncrementAsync(key)], stop),
             CountAsync($"se/{port}/pipeline", key => IncrementAsync(redis, key), stop),
             CountAsync($"se/{port}/multi", TransactAsync, stop));
 
