@@ -15,10 +15,12 @@ internal static class SentinelCommands
     public static void MasterAddress(RespSession session, in RespCommand command)
     {
         ReadName(session, command);
-        SentinelInstance master = session.Server.Sentinel.Describe().Master;
-        session.Writer.Array(2);
-        session.Writer.Bulk(master.Node.Host);
-        session.Writer.Bulk(Text(master.Port));
+        if (DescribeOrRefuse(session) is { Master: var master })
+        {
+            session.Writer.Array(2);
+            session.Writer.Bulk(master.Node.Host);
+            session.Writer.Bulk(Text(master.Port));
+        }
     }
 
     /// <summary>SENTINEL MASTERS.</summary>
@@ -26,8 +28,11 @@ internal static class SentinelCommands
     {
         SentinelService sentinel = session.Server.Sentinel;
         SentinelView view = sentinel.Describe();
-        session.Writer.Array(sentinel.Names.Count);
-        foreach (string name in sentinel.Names)
+
+        // Not refused, because StackExchange.Redis sends it to every server that it connects to.
+        IReadOnlyList<string> names = view.HasJoined ? sentinel.Names : [];
+        session.Writer.Array(names.Count);
+        foreach (string name in names)
         {
             Write(session, view, name, view.Master);
         }
@@ -36,8 +41,11 @@ internal static class SentinelCommands
     /// <summary>SENTINEL MASTER name.</summary>
     public static void Master(RespSession session, in RespCommand command)
     {
-        SentinelView view = session.Server.Sentinel.Describe();
-        Write(session, view, ReadName(session, command), view.Master);
+        string name = ReadName(session, command);
+        if (DescribeOrRefuse(session) is { } view)
+        {
+            Write(session, view, name, view.Master);
+        }
     }
 
     /// <summary>SENTINEL REPLICAS name.</summary>
@@ -79,6 +87,26 @@ internal static class SentinelCommands
     public static void Unsupported(RespSession session, in RespCommand command) => session.Writer.Error(
         $"ERR SENTINEL {Encoding.ASCII.GetString(command[1]).ToUpperInvariant()} is not supported: Holdfast fails over by itself, and "
         + "serves only the discovery commands. Use 'holdfast node' to manage nodes");
+
+    /// <summary>A node that has not joined knows no master, although there may be one. After a close, clients ask another node.</summary>
+    private static SentinelView? DescribeOrRefuse(RespSession session)
+    {
+        if (session.Server.Sentinel.Describe() is { HasJoined: true } view)
+        {
+            return view;
+        }
+
+        if (session.Context.IsCall || session.Replies.IsReplyIncomplete)
+        {
+            session.Writer.Error("LOADING This node has not joined its cluster yet"u8);
+        }
+        else
+        {
+            session.Context.CloseAfterReplies();
+        }
+
+        return null;
+    }
 
     private static string ReadName(RespSession session, in RespCommand command)
     {

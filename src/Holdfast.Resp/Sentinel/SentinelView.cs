@@ -11,6 +11,9 @@ internal sealed record SentinelView(RedisNodes Nodes, RedisNode MasterNode, bool
 {
     private const int DefaultDownAfterMs = 300;
 
+    /// <summary>Whether this node knows the nodes of its cluster. Until then, the master is only a placeholder.</summary>
+    public bool HasJoined => Nodes.All.Count > 0;
+
     /// <summary>The master, at its main port.</summary>
     public SentinelInstance Master => new(SentinelInstance.Master, MasterNode, MasterNode.ClientPort, !HasQuorum);
 

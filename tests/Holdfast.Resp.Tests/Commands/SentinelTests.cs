@@ -125,11 +125,20 @@ public sealed class SentinelTests
     }
 
     [Fact]
-    public void Before_the_cluster_is_formed_a_node_names_itself()
+    public void A_node_that_has_not_joined_names_no_master_until_it_announces_one()
     {
         _cluster.Current = _cluster.Current with { Id = null, Nodes = [], System = new SystemView(null, 0, []) };
         using FakeConnection client = _node.Connect(SentinelPort);
-        Assert.Equal("localhost 8000", Words(client.Call("SENTINEL", "get-master-addr-by-name", "mymaster")));
+        foreach (string subcommand in (string[])["get-master-addr-by-name", "master"])
+        {
+            using FakeConnection refused = _node.Connect(SentinelPort);
+            Assert.Equal("", refused.Call("SENTINEL", subcommand, "mymaster"));
+            Assert.True(refused.Session.CloseAfterFlush);
+        }
+
+        using FakeConnection main = _node.Connect();
+        Assert.Contains("*1\r\n-LOADING ", main.Send("MULTI\r\nSENTINEL MASTER mymaster\r\nEXEC\r\n"), StringComparison.Ordinal);
+        Assert.Equal("*0\r\n", client.Call("SENTINEL", "MASTERS"));
         client.Call("SUBSCRIBE", "+switch-master");
         Assert.Equal(["+switch-master mymaster localhost 8000 db1 8001"], EventsAfter(client, leader: 1));
     }
