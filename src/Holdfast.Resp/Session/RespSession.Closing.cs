@@ -14,9 +14,10 @@ public sealed partial class RespSession
     /// </summary>
     public void Stop()
     {
-        if (!NeedsReader && !Replies.IsReplyIncomplete)
+        if (!NeedsReader)
         {
             Replies.FailPending("the node stopped before the command completed"u8);
+            _transactions?.FinishReply("ERR the node stopped before the command started"u8);
         }
 
         Context.Disconnect(DisconnectReason.Shutdown);

@@ -226,6 +226,27 @@ internal sealed class TransactionExecutor(
         }
     }
 
+    /// <summary>Writes the rest of an incomplete reply of EXEC, with an error for each command that has yet to run.</summary>
+    public void FinishReply(ReadOnlySpan<byte> error)
+    {
+        if (_incomplete is not { } queue)
+        {
+            return;
+        }
+
+        replies.BeginReplyPart();
+        queue.Write(replies.Writer, _incompleteResults);
+        while (queue.TakeOfAll() is not null)
+        {
+            replies.Writer.Error(error);
+            queue.Write(replies.Writer, _incompleteResults);
+        }
+
+        replies.EndCommand();
+        ReleaseSnapshot();
+        SetIncomplete(null, []);
+    }
+
     /// <summary>Lets the partitions drop the snapshot that they keep for the transaction, if there is one.</summary>
     public void ReleaseSnapshot()
     {
