@@ -25,7 +25,7 @@ internal sealed class Readiness(
     /// <summary>Completes the sentence "waiting for …"; null if the node is ready.</summary>
     public string? WaitingFor()
     {
-        string? waitingFor = WaitingForStart() ?? WaitingForGroups() ?? WaitingForRebuild() ?? WaitingForLevel();
+        string? waitingFor = WaitingForStart() ?? WaitingForGroups() ?? WaitingForRebuild(skipsLostPartitions: false) ?? WaitingForLevel();
         _hasCaughtUpOnce |= waitingFor is null;
         return waitingFor;
     }
@@ -36,11 +36,15 @@ internal sealed class Readiness(
     /// </summary>
     public bool HasCaughtUp()
     {
-        bool hasCaughtUp = (WaitingForStart() ?? WaitingForRebuild()) is null && !totals.Replicas.Any(IsBehind)
+        bool hasCaughtUp = (WaitingForStart() ?? WaitingForRebuild(skipsLostPartitions: true)) is null && !totals.Replicas.Any(IsBehind)
             && (_hasCaughtUpOnce || !IsNewClusterBelowItsLevel());
         _hasCaughtUpOnce |= hasCaughtUp;
         return hasCaughtUp;
     }
+
+    private static IEnumerable<ReplicaId> ReplicasOf(ClusterMap map, int partition) => map.Partitions[partition].Replicas
+        .Concat(map.Moves.Where(move => move.Partition == partition && move.HasReplaces).Select(static move => move.Replaces))
+        .Select(static replica => new ReplicaId(replica));
 
     // A copy gets its vote shortly before it has caught up.
     private bool IsBehind(ReplicaFacts replica) => replica is { IsVoter: true, IsSound: true, IsCurrent: false }
@@ -88,21 +92,34 @@ internal sealed class Readiness(
     }
 
     /// <summary>A replica that was lost with an earlier data directory counts toward its group's quorum until a new one votes.</summary>
-    private string? WaitingForRebuild()
+    private string? WaitingForRebuild(bool skipsLostPartitions)
     {
         uint firstGeneration = ClusterNodes.Find(node.Manifest, node.Id)?.FirstGeneration ?? 0;
         bool IsLost(ReplicaId replica) => replica.Node == node.Id && replica.Generation < firstGeneration;
 
         ClusterMap map = ClusterMaps.NewestOf(node.Manifest)!;
-        int lost = map.Partitions.SelectMany(static partition => partition.Replicas)
-            .Concat(map.Moves.Where(static move => move.HasReplaces).Select(static move => move.Replaces))
-            .Count(replica => IsLost(new ReplicaId(replica)));
+        int lost = Enumerable.Range(0, map.Partitions.Count)
+            .Count(partition => ReplicasOf(map, partition).Any(IsLost) && !(skipsLostPartitions && NeedsRecovery(map, partition)));
         if (lost > 0)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"{lost} of its replicas to be rebuilt{DescribeDownPeers()}");
+            string paused = map.IsPaused ? "; moves are paused until you run 'holdfast partition moves --resume'" : "";
+            return string.Create(CultureInfo.InvariantCulture, $"{lost} of its replicas to be rebuilt{paused}{DescribeDownPeers()}");
         }
 
         return groups.System!.Raft.Configuration.Members.Any(IsLost) ? "its replica of the system group to be rebuilt" : null;
+    }
+
+    /// <summary>
+    /// Whether a partition has lost its quorum for good, so that nothing is rebuilt until an operator recovers it. Replicas on nodes that
+    /// are only down may return. During a move, either the old or the new replicas may be the voters.
+    /// </summary>
+    private bool NeedsRecovery(ClusterMap map, int partition)
+    {
+        ReplicaId[] replicas = [.. ReplicasOf(map, partition)];
+        int fewestVoters = replicas.Length - map.Moves.Where(move => move.Partition == partition).Sum(static move => move.Copies.Count);
+        int surviving = replicas.Count(replica => ClusterNodes.Find(node.Manifest, replica.Node) is { } holder
+            && holder.Standing != NodeStanding.Left && replica.Generation >= holder.FirstGeneration);
+        return surviving <= fewestVoters / 2;
     }
 
     private string? WaitingForLevel() =>

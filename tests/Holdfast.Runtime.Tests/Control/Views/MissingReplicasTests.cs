@@ -28,6 +28,8 @@ public sealed class MissingReplicasTests : IDisposable
         ProblemView problem = _cluster[0].Engine.BuildView().Problems[0];
         Assert.Equal("4 partitions have fewer than 3 replicas", problem.What);
         Assert.StartsWith("moves are paused", problem.Do, StringComparison.Ordinal);
+        _cluster.Until(() => _cluster[2].Engine.BuildView().WaitingFor
+            == "4 of its replicas to be rebuilt; moves are paused until you run 'holdfast partition moves --resume'");
 
         Place(PlacementChangeKind.Resume);
         _cluster.Until(() => _cluster[0].Engine.BuildView().Problems.Count == 0);

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Tests.Fakes;
@@ -75,6 +76,30 @@ public sealed class ReadinessTests : IDisposable
     }
 
     [Fact]
+    public void A_node_with_a_replaced_disk_waits_for_a_partition_without_a_quorum_only_while_that_can_return()
+    {
+        using TestCluster cluster = TestCluster.Formed(nodes: 5, partitions: 10);
+        cluster.Until(() => cluster.Nodes.All(node => node.Engine.View.Current.WaitingFor is null));
+        uint[] holders = [.. cluster[0].Engine.View.Current.Partitions[0].Replicas.Select(replica => replica.Node)];
+        (uint first, uint second) = (holders[0], holders[1]);
+        int shared = cluster[0].Engine.View.Current.Partitions
+            .Count(partition => partition.Replicas.Count(replica => replica.Node == first || replica.Node == second) == 2);
+        bool WaitsOnlyForShared(uint id) =>
+            cluster[id].Engine.BuildView().WaitingFor?.StartsWith($"{shared} of its replicas", StringComparison.Ordinal) ?? false;
+
+        cluster.Crash(first);
+        cluster.Crash(second);
+        ForceReplace(cluster, first, through: holders[2]);
+        cluster.Until(() => WaitsOnlyForShared(first));
+        cluster.Steps(2000);
+        Assert.False(cluster[first].Engine.BuildView().IsPartlyReady);
+
+        ForceReplace(cluster, second, through: holders[2]);
+        cluster.Until(() => PassesPartialProbe(cluster, first) && PassesPartialProbe(cluster, second));
+        Assert.True(WaitsOnlyForShared(first) && WaitsOnlyForShared(second));
+    }
+
+    [Fact]
     public void A_node_that_is_copying_replicas_of_other_nodes_is_partly_ready()
     {
         _cluster.Start(3, _cluster.Options(3, 0, 4) with { Peers = [TestCluster.AddressOf(0)], Joins = true });
@@ -89,6 +114,21 @@ public sealed class ReadinessTests : IDisposable
             return _cluster[3].Engine.Replicas.Any(replica => replica.Group != GroupId.System && replica.IsCurrent);
         });
         Assert.True(wasCopying);
+    }
+
+    private static void ForceReplace(TestCluster cluster, uint id, uint through)
+    {
+        cluster.Until(() => cluster[through].Engine.BuildView().System.Leader is { } leader
+            && cluster.Network.Nodes.ContainsKey(TestCluster.AddressOf(leader)));
+        var change = new PlacementChange { Kind = PlacementChangeKind.ReplaceNode, Node = id };
+        byte[] value = JsonSerializer.SerializeToUtf8Bytes(change, PlacementJson.Default.PlacementChange);
+        var sink = new RecordingSink();
+        var request = new Request { Id = 1, Operation = Operation.Place, Value = value };
+        cluster[through].Engine.Open(sink).Submit(Fakes.Requests.Encode(request));
+        cluster.Until(() => sink.Find(1) is not null);
+        Assert.Equal(FaultCode.None, sink.Find(1)!.Fault);
+        cluster.Wipe(id);
+        cluster.Restart(id);
     }
 
     private static bool PassesPartialProbe(TestCluster cluster, uint id) =>
