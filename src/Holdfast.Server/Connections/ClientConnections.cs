@@ -15,7 +15,7 @@ internal interface IClientConnection
 }
 
 /// <summary>The clients on one of the node's loops, which are drained when the node stops. Used on the loop's thread.</summary>
-internal sealed class ClientConnections
+internal sealed class ClientConnections(UndrainedClients undrained)
 {
     /// <summary>
     /// How long a client gets to read its last replies and close its side. Once the process has exited, anything that the client sends
@@ -29,14 +29,28 @@ internal sealed class ClientConnections
     /// <summary>Whether the node is stopping.</summary>
     public bool IsStopping { get; private set; }
 
-    /// <summary>Whether all clients have been drained. The process may exit at any time, so a late client must not start anything.</summary>
-    public bool IsDrained { get; private set; }
+    /// <inheritdoc cref="UndrainedClients.IsSealed"/>
+    public bool IsNodeDrained => undrained.IsSealed;
 
-    /// <summary>A client has connected, or has moved to this loop.</summary>
-    public void Add(IClientConnection client) => _open.Add(client);
+    /// <summary>A client has connected.</summary>
+    public void Add(IClientConnection client)
+    {
+        _open.Add(client);
+        undrained.Update(client, isDrained: false);
+    }
 
-    /// <summary>Its connection has closed, or has left this loop.</summary>
-    public void Remove(IClientConnection client) => _open.Remove(client);
+    /// <summary>Its connection has closed.</summary>
+    public void Remove(IClientConnection client)
+    {
+        _open.Remove(client);
+        undrained.Update(client, isDrained: true);
+    }
+
+    /// <summary>A client moves to another loop. A stopping node still waits for it.</summary>
+    public void Leave(IClientConnection client) => _open.Remove(client);
+
+    /// <summary>A client has moved to this loop.</summary>
+    public void Arrive(IClientConnection client) => _open.Add(client);
 
     /// <summary>Starts the stop.</summary>
     public void Stop(long nowMicros)
@@ -45,10 +59,9 @@ internal sealed class ClientConnections
         _stoppingSinceMicros = nowMicros;
     }
 
-    /// <summary>Closes the connections that can be closed now, and updates <see cref="IsDrained"/>.</summary>
+    /// <summary>Closes the connections that can be closed now, and records which clients are drained.</summary>
     public void Drain(long nowMicros)
     {
-        bool isDrained = true;
         foreach (IClientConnection client in _open)
         {
             LoopConnection connection = client.Connection;
@@ -57,10 +70,9 @@ internal sealed class ClientConnections
                 client.Drain(_stoppingSinceMicros, nowMicros);
             }
 
-            isDrained &= !connection.IsOpen && connection.PendingOutput == 0
+            bool isDrained = !connection.IsOpen && connection.PendingOutput == 0
                 && nowMicros - Math.Max(client.ActiveMicros, connection.DiscardedMicros) >= LingerMicros;
+            undrained.Update(client, isDrained);
         }
-
-        IsDrained |= isDrained;
     }
 }

@@ -5,13 +5,10 @@ using Holdfast.Resp;
 namespace Holdfast.Server.Connections;
 
 /// <summary>Where clients are served: the loop of one engine, with what its connections share.</summary>
-internal sealed record ClientLoop(EventLoop Loop, RespServer Resp)
+internal sealed record ClientLoop(EventLoop Loop, RespServer Resp, ClientConnections Clients)
 {
     /// <summary>The way to that engine.</summary>
     public IRequestGate Gate => Resp.Gate;
-
-    /// <summary>The connections that are on it.</summary>
-    public ClientConnections Clients { get; } = new();
 
     /// <summary>Records that a connection closed, if the loop forced it to. Handlers record the disconnects that they decide on.</summary>
     public void RecordClose(LoopConnection connection, CloseReason reason)

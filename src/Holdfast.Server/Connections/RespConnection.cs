@@ -88,7 +88,7 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     /// <inheritdoc/>
     public void OnLeaving(LoopConnection connection)
     {
-        _here.Clients.Remove(this);
+        _here.Clients.Leave(this);
         Session.Leave();
     }
 
@@ -96,7 +96,7 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     public void OnArrived(LoopConnection connection)
     {
         _here = loops[Session.NextEngine!.Value];
-        _here.Clients.Add(this);
+        _here.Clients.Arrive(this);
         Session.Arrive();
         Settle();
     }
@@ -105,7 +105,7 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     public int OnData(LoopConnection connection, ReadOnlySpan<byte> data)
     {
         ActiveMicros = connection.Loop.NowMicros;
-        _refusesInput |= _here.Clients.IsDrained;
+        _refusesInput |= _here.Clients.IsNodeDrained;
         int consumed = _refusesInput ? 0 : Session.Consume(data);
         _hasUnconsumedInput = consumed < data.Length;
         if (_hasUnconsumedInput)

@@ -42,6 +42,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     private readonly FrontOptions _options;
     private readonly IReadOnlyList<RunningEngine> _engines;
     private readonly ClientLoop[] _loops;
+    private readonly UndrainedClients _undrained = new();
     private readonly ClientLimit _clientLimit;
     private readonly TlsSettings? _tls;
     private readonly RespOptions _respOptions;
@@ -137,8 +138,10 @@ internal sealed class FrontEnds : IAsyncDisposable
         RespUpkeep.Start(options, files, loop, resp, log);
         _loops =
         [
-            .. engines.Select((running, number) =>
-                new ClientLoop(running.Loop, number == 0 ? resp : resp.AddEngine(gate.OfEngine(number), running.Engine.Routes, running.Memory))),
+            .. engines.Select((running, number) => new ClientLoop(
+                running.Loop,
+                number == 0 ? resp : resp.AddEngine(gate.OfEngine(number), running.Engine.Routes, running.Memory),
+                new ClientConnections(_undrained))),
         ];
         foreach ((RunningEngine running, ClientLoop served) in engines.Zip(_loops))
         {
@@ -269,8 +272,11 @@ internal sealed class FrontEnds : IAsyncDisposable
         Stopping[] stopping = [.. _loops.Zip(_engines, static (loop, running) => new Stopping(loop, running.Engine))];
         long beganMs = Environment.TickCount64;
         bool IsHttpTold() => _http.Connections == 0 || Environment.TickCount64 - beganMs >= HttpTold.TotalMilliseconds;
-        await UntilAsync(stopping, () => hasFailed() || (Array.TrueForAll(stopping, static one => one.IsDrained) && IsHttpTold()), patience.Token);
-        await _app.StopAsync(patience.Token);
+        await UntilAsync(stopping, () => hasFailed() || IsHttpTold(), patience.Token);
+
+        // In parallel, so that a Redis client that doesn't read can't use up the time of the HTTP requests in flight.
+        await Task.WhenAll(
+            UntilAsync(stopping, () => hasFailed() || _undrained.TrySeal(), patience.Token), _app.StopAsync(patience.Token));
         await UntilAsync(stopping, () => hasFailed() || Array.TrueForAll(stopping, static one => one.IsQuiet), patience.Token);
     }
 
@@ -333,10 +339,7 @@ internal sealed class FrontEnds : IAsyncDisposable
 
     private sealed class Stopping(ClientLoop served, IEngine engine) : ILoopWork
     {
-        private bool _isDrained;
         private bool _isQuiet;
-
-        public bool IsDrained => Volatile.Read(ref _isDrained);
 
         public bool IsQuiet => Volatile.Read(ref _isQuiet);
 
@@ -353,7 +356,6 @@ internal sealed class FrontEnds : IAsyncDisposable
             }
 
             clients.Drain(nowMicros);
-            Volatile.Write(ref _isDrained, clients.IsDrained);
             Volatile.Write(ref _isQuiet, engine.IsQuiet);
         }
     }

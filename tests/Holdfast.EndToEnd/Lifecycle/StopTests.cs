@@ -120,6 +120,66 @@ public sealed class StopTests(ITestOutputHelper output)
         }
     }
 
+    [Fact]
+    public async Task A_stopping_node_finishes_a_pipeline_that_moves_between_its_engines()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1, "--engines", "2");
+        string scripts = string.Concat(Enumerable.Range(0, 16).Select(static i => $"EVAL \"return 1\" 1 key{i}\r\n"));
+        string replies = string.Concat(Enumerable.Repeat(":1\r\n", 16));
+        using RawConnection client = await RawConnection.OpenAsync(cluster.PortOf(0));
+
+        // The incomplete command keeps the connection open, while the other engine has nothing left to drain.
+        await client.SendAsync($"{scripts}PI");
+        await client.ReadUntilAsync(replies);
+        var watch = Stopwatch.StartNew();
+        using (RawConnection idle = await RawConnection.OpenAsync(cluster.PortOf(0)))
+        {
+            await idle.SendAsync("PING\r\n");
+            await idle.ReadUntilAsync("PONG\r\n");
+            await cluster[0].SignalAsync("TERM");
+            await idle.ReadToEndAsync();
+        }
+
+        await Task.Delay(100);
+        await client.SendAsync($"NG\r\n{scripts}");
+        string received = await client.ReadToEndAsync();
+
+        // After a second, which only a busy machine needs, the node may close earlier.
+        Assert.True(received == $"+PONG\r\n{replies}" || watch.Elapsed >= TimeSpan.FromSeconds(1), received);
+        Assert.Equal(0, await cluster[0].ExitAsync());
+    }
+
+    [Fact]
+    public async Task A_stopping_node_ends_HTTP_while_it_still_waits_for_a_stalled_subscriber()
+    {
+        const int Messages = 12;
+        const int MessageBytes = 512 * 1024;
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);
+        using var subscriber = new TcpClient { ReceiveBufferSize = 64 * 1024 };
+        await subscriber.ConnectAsync("localhost", cluster.PortOf(0));
+        await subscriber.GetStream().WriteAsync("SUBSCRIBE news\r\n"u8.ToArray());
+        await subscriber.GetStream().ReadExactlyAsync(new byte[1]);
+        using RawConnection publisher = await RawConnection.OpenAsync(cluster.PortOf(0));
+        for (int i = 0; i < Messages; i++)
+        {
+            await publisher.SendAsync($"*3\r\n$7\r\nPUBLISH\r\n$4\r\nnews\r\n${MessageBytes}\r\n{new string('x', MessageBytes)}\r\n");
+            Assert.Equal(":1\r\n", await publisher.ReadUntilAsync("\r\n"));
+        }
+
+        using RawConnection http = await RawConnection.OpenAsync(cluster.PortOf(0));
+        await http.SendAsync("GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n");
+        await http.ReadUntilAsync("\r\n\r\n");
+        await cluster[0].SignalAsync("TERM");
+        await http.ReadToEndAsync();
+
+        // The messages exceed the kernel's buffers, so all of them arrive only if the node is still waiting.
+        await Task.Delay(500);
+        using var received = new MemoryStream();
+        await subscriber.GetStream().CopyToAsync(received);
+        Assert.InRange(received.Length, Messages * MessageBytes, long.MaxValue);
+        Assert.Equal(0, await cluster[0].ExitAsync());
+    }
+
     /// <summary>Stops a process under clients in all states. Returns how many increments of each key were acknowledged.</summary>
     private static async Task<Dictionary<string, int>> StopUnderClientsAsync(NodeProcess process, int port, string prefix)
     {
