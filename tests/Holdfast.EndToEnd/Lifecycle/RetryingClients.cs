@@ -158,6 +158,7 @@ internal static class RetryingClients
     private static async Task<string> CountAsync(string key, Func<string, Task<long[]>> step, CancellationToken stop)
     {
         long total = 0;
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
         while (!stop.IsCancellationRequested)
         {
             // Each command is retried separately, so those of a pipeline may change their order.
@@ -166,7 +167,7 @@ internal static class RetryingClients
                 Assert.Equal((key, ++total), (key, reply));
             }
 
-            await Task.Delay(10, CancellationToken.None);
+            await pace.WaitForNextTickAsync(CancellationToken.None);
         }
 
         return $"{key} {total}";

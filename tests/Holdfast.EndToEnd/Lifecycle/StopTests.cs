@@ -132,15 +132,18 @@ public sealed class StopTests(ITestOutputHelper output)
         await client.SendAsync($"{scripts}PI");
         await client.ReadUntilAsync(replies);
         var watch = Stopwatch.StartNew();
-        using (RawConnection idle = await RawConnection.OpenAsync(cluster.PortOf(0)))
+        RawConnection[] idle = await Task.WhenAll(Enumerable.Range(0, 16).Select(async key =>
         {
-            await idle.SendAsync("PING\r\n");
-            await idle.ReadUntilAsync("PONG\r\n");
-            await cluster[0].SignalAsync("TERM");
-            await idle.ReadToEndAsync();
-        }
+            // A script moves its connection to the key's engine, so both engines have stopped once these connections are closed.
+            RawConnection connection = await RawConnection.OpenAsync(cluster.PortOf(0));
+            await connection.SendAsync($"EVAL \"return 1\" 1 key{key}\r\n");
+            await connection.ReadUntilAsync(":1\r\n");
+            return connection;
+        }));
+        await cluster[0].SignalAsync("TERM");
+        await Task.WhenAll(idle.Select(static connection => connection.ReadToEndAsync()));
+        Array.ForEach(idle, static connection => connection.Dispose());
 
-        await Task.Delay(100);
         await client.SendAsync($"NG\r\n{scripts}");
         string received = await client.ReadToEndAsync();
 
@@ -173,7 +176,6 @@ public sealed class StopTests(ITestOutputHelper output)
         await http.ReadToEndAsync();
 
         // The messages exceed the kernel's buffers, so all of them arrive only if the node is still waiting.
-        await Task.Delay(500);
         using var received = new MemoryStream();
         await subscriber.GetStream().CopyToAsync(received);
         Assert.InRange(received.Length, Messages * MessageBytes, long.MaxValue);
@@ -194,9 +196,10 @@ public sealed class StopTests(ITestOutputHelper output)
         Task sending = Task.Run(async () =>
         {
             string commands = string.Concat(Enumerable.Repeat($"INCR {prefix}/pipeline\r\n", 20));
+            using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
             while (!closed.IsCancellationRequested && await pipeline.SendAsync(commands))
             {
-                await Task.Delay(1, CancellationToken.None);
+                await pace.WaitForNextTickAsync(CancellationToken.None);
             }
         });
         Task<string> replies = pipeline.ReadToEndAsync();
