@@ -56,7 +56,9 @@ public static class NodeRecovery
     {
         Manifest manifest = OpenManifest(disk, options, random);
         DamagedDirectory.EndReplacing(disk, manifest);
-        if (manifest.Formation is not null && ClusterNodes.MembersOf(manifest) is [var only] && only.Id == manifest.Self.Id)
+        if (manifest.Formation is not null
+            && ClusterNodes.Of(manifest).All(node => node.Member.Id == manifest.Self.Id || node.Standing == NodeStanding.Left)
+            && ClusterNodes.MembersOf(manifest).Length == 1)
         {
             // No other node has to find this one, so its address may change. The next placement round records it in the map.
             manifest.Self = new Member(manifest.Self) { Address = options.Address };
