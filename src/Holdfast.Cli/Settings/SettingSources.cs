@@ -81,11 +81,11 @@ internal sealed class SettingSources
             ? (flag.Tokens.Count == 0 ? "true" : string.Join(',', flag.Tokens.Select(token => token.Value)), setting.FlagName)
             : null;
 
-    // The container image sets these values, so they must not override a redis.conf. But a node that has data in /data stays there.
+    // The container image sets these values, so they must not override a redis.conf.
     private bool HasImageDefault(Setting setting) => (setting.Name, FindVariable(setting)?.Text) switch
     {
         ("max-memory", "auto") => true,
-        ("data", "/data") => !File.Exists("/data/manifest"),
+        ("data", ImageDirectory.Default) => FindInRedis(setting, isFlag: false) is var (dir, _) && ImageDirectory.YieldsTo(dir),
         _ => false,
     };
 

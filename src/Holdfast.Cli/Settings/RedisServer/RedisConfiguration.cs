@@ -199,7 +199,9 @@ internal sealed class RedisConfiguration
     private ServerOptions AddUsers(ServerOptions options, bool hasRedisDefaults)
     {
         List<ConfiguredUser> users = ReadUsers();
-        if (!ServerSettings.HasBind(_sources))
+
+        // A joining node can't be reached at a wildcard address unless it advertises another.
+        if (!ServerSettings.HasBind(_sources) && options is not { Joins: true, Advertise: null })
         {
             options = AddDefaultBind(options, hasRedisDefaults, users.Exists(user => user is { Name: DefaultUser, IsOpen: false }));
         }
