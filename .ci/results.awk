@@ -1,5 +1,5 @@
-# Turns the test runner's TRX files into one line per test: seconds, outcome, name, and the reason of a skip, separated by tabs.
-# With strict=true a skip is a failure, unless the machine can't support the test whatever is installed.
+# Turns the test runner's TRX files into one line per test: seconds, outcome, name, and the reason of a skip or failure, separated by
+# tabs. With strict=true a skip is a failure, unless the machine can't support the test whatever is installed.
 
 function attribute(name) {
   match($0, " " name "=\"[^\"]*\"")
@@ -38,6 +38,11 @@ function flush() {
 outcome == "skipped" && reason == "" && sub(/^ *<(Message|StdOut)>/, "") {
   sub(/<\/(Message|StdOut)>.*/, "")
   reason = unescape($0)
+}
+
+outcome == "failed" && reason == "" && sub(/^ *<Message>/, "") {
+  sub(/<\/Message>.*/, "")
+  reason = substr(unescape($0), 1, 500)
 }
 
 /<\/Results>/ { flush() }
