@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Holdfast.EndToEnd.Harness;
@@ -78,6 +79,8 @@ internal sealed record GatewayClient(HttpClient Http, int Port, string? Token = 
 /// <summary>The lines of a streaming call of the JSON gateway.</summary>
 internal sealed class GatewayResponses(HttpResponseMessage response, StreamReader lines) : IDisposable
 {
+    public HttpStatusCode Status => response.StatusCode;
+
     /// <summary>The next line; null after the last.</summary>
     public async Task<JsonNode?> ReadLineAsync() =>
         await lines.ReadLineAsync().WaitAsync(Patience.Bound) is { } line ? JsonNode.Parse(line) : null;

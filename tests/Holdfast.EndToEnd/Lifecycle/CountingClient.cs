@@ -29,9 +29,9 @@ internal sealed class CountingClient(Cluster cluster, string key, bool isHttp, i
                 using RawConnection connection = await RawConnection.OpenAsync(cluster.PortOf(at));
                 await AskAsync(connection, stop);
             }
-            catch (SocketException refused) when (refused.SocketErrorCode == SocketError.ConnectionRefused)
+            catch (SocketException refused) when (refused.SocketErrorCode is SocketError.ConnectionRefused or SocketError.ConnectionReset)
             {
-                // On to the next node.
+                // Nothing was sent. A listener that closes resets the connections that it has not accepted.
             }
         }
     }

@@ -99,6 +99,10 @@ internal sealed class EtcdWorkload : Workload
         try
         {
             using GatewayResponses watch = await new GatewayClient(Http, port).OpenAsync("watch", request);
+            if (IsCausedByRestart(watch.Status))
+            {
+                return false;
+            }
 
             // No event comes once the writers have stopped.
             while ((await watch.ReadLineAsync().WaitAsync(TimeSpan.FromSeconds(1)))?["result"] is { } result)
