@@ -280,7 +280,7 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
     // As in Redis's protected mode, other machines are kept out only while the default user needs no secret.
     private bool TakesAnySecret(UserDirectory directory, User user, Caller caller) =>
         user is { IsOn: true, NeedsNoSecret: true, Name: not User.DefaultName }
-        && (caller.IsLocal || TakesStrangers || directory.Default.IsProtected);
+        && (caller.IsLocal || TakesStrangers || !directory.Default.NeedsNoSecret);
 
     private Login BeginAsDefault(Caller caller)
     {

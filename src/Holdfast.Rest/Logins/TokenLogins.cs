@@ -35,7 +35,11 @@ public sealed class TokenLogins
         await Admission.CheckPassword(_access, name, secret);
 
         // A default user without a secret accepts any, but only from callers that need no token.
-        return _access.LogIn(name, secret, caller) is { Kind: LoginKind.Secret } login ? _sessions.MakeToken(login, TokenLastsMs) : null;
+        // Other users without a secret are then limited to this machine too, and a token would work from anywhere.
+        return _access.LogIn(name, secret, caller) is { Kind: LoginKind.Secret } login
+            && !(login.User.NeedsNoSecret && _access.Users.Default.NeedsNoSecret)
+                ? _sessions.MakeToken(login, TokenLastsMs)
+                : null;
     }
 
     private ConnectionUser ConnectionOf(HttpContext http) => ConnectionUser.Of(http, _access, _sessions);

@@ -101,6 +101,9 @@ public sealed class AccessControlTests : IAccessClock, IAccessLog
         Assert.Equal("ada", LogIn("ada", "any", Here)?.User.Name);
         Assert.Null(LogIn("ada", "any", There));
 
+        Set(ada, new User(User.DefaultName) { IsOn = false, NeedsNoSecret = true });
+        Assert.Null(LogIn("ada", "any", There));
+
         Set(ada, closed);
         Assert.Null(LogIn(null, "any"));
         Assert.Null(LogIn("default", "any"));

@@ -108,8 +108,9 @@ export function showLogins({ users, name, session, changed, closed }: Logins): L
     h('section.part', h('h3', 'Secrets (API keys), for applications and the command line'),
       user.secrets.length > 0 ? table(['Name', ['Created',
         'desk'], 'Expires', 'Last used', ACTIONS], user.secrets.map((secret) => row(user, secret)))
-        : h('p', isOpen(user) ? 'Clients that don’t log in act as this user. If you add a secret, those clients will be rejected.'
-        : 'This user has no secrets.'),
+        : h('p', isOpen(user) && user.name === 'default'
+          ? 'Clients that don’t log in act as this user. If you add a secret, those clients will be rejected.'
+          : 'This user has no secrets.'),
       h('div.trio', { onkeydown: onEnter(() => makeSecret(user)) },
         field('New secret', plainInput('secret-name', secretName, (text) => { secretName = text.trim(); }, { placeholder: unusedName(user) })),
         field('Expires', lifetimes('secret-ttl', ttl, (next) => { ttl = next; })), button('Create…', { onclick: () => makeSecret(user) }))),
