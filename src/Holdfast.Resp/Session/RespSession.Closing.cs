@@ -14,7 +14,7 @@ public sealed partial class RespSession
     /// </summary>
     public void Stop()
     {
-        if (!NeedsReader)
+        if (!NeedsReader && !Context.IsDisposed)
         {
             Replies.FailPending("the node stopped before the command completed"u8);
             _transactions?.FinishReply("ERR the node stopped before the command started"u8);

@@ -243,8 +243,6 @@ internal sealed class TransactionExecutor(
         }
 
         replies.EndCommand();
-        ReleaseSnapshot();
-        SetIncomplete(null, []);
     }
 
     /// <summary>Lets the partitions drop the snapshot that they keep for the transaction, if there is one.</summary>
