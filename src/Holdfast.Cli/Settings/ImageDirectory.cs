@@ -19,7 +19,7 @@ internal static class ImageDirectory
             return true;
         }
 
-        if (Path.GetRelativePath(image, configured) != "." && File.Exists(Path.Combine(configured, "manifest")))
+        if (configured.Length > 0 && Path.GetRelativePath(image, configured) != "." && File.Exists(Path.Combine(configured, "manifest")))
         {
             throw new UsageException($"both {image} and {configured}, the 'dir' of the Redis configuration, hold data; choose with --data");
         }
