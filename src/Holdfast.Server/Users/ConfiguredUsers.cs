@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Runtime;
 using Holdfast.Server.Hosting;
 using Holdfast.Server.Logging;
@@ -29,6 +30,7 @@ internal sealed class ConfiguredUsers
     private readonly bool _mayHaveUsers;
     private UserDirectory? _checked;
     private volatile bool _isPending;
+    private bool _waitsForUpgrade;
 
     /// <param name="options">The configuration.</param>
     /// <param name="files">The node's data directory; null for a proxy.</param>
@@ -46,12 +48,17 @@ internal sealed class ConfiguredUsers
     /// <summary>Whether the node must not serve clients yet.</summary>
     public bool IsPending => _isPending;
 
+    /// <summary>Whether <see cref="ApplyAsync"/> has skipped a user that the cluster can store now, after an upgrade.</summary>
+    public bool HasUsersToApply => _waitsForUpgrade && !IsUpgrading;
+
     /// <summary>The users that the front ends go by.</summary>
     public UserDirectory Current =>
         _admin is not null ? _admin.Restrict(_engine.Users)
         : _isPending ? UserDirectory.Locked
         : _mayHaveUsers && _engine.PartitionCount == 0 ? WhileStarting(_engine.Users)
         : _engine.Users;
+
+    private bool IsUpgrading => _engine.View.Current.FeatureLevel?.Active < FeatureLevels.Newest;
 
     /// <summary>A salt for the slow hash of a password.</summary>
     public static byte[] NewSalt() => RandomNumberGenerator.GetBytes(PasswordHash.SaltBytes);
@@ -83,19 +90,24 @@ internal sealed class ConfiguredUsers
         await SecureClusterAsync(gate, cancellation);
         Dictionary<string, string> before = ReadRecord();
         List<string> record = [];
+        _waitsForUpgrade = false;
         foreach (ConfiguredUser user in _options.Users)
         {
             string definition = string.Join('\n', user.Rules);
             PasswordHash? applied = PasswordHash.Read(before.GetValueOrDefault(user.Name, ""));
             bool isUnchanged = applied?.IsOf(definition) == true;
-            if (!isUnchanged || !IsProtected(user))
+            if (!isUnchanged || _engine.Users.Find(user.Name) is null or { Name: User.DefaultName, IsProtected: false })
             {
                 // A new node may have an outdated configuration, which must not bring back a revoked password.
-                await StoreAsync(gate, user, onlyIfUnprotected: applied is null || isUnchanged, cancellation);
-                applied = PasswordHash.Make(definition, NewSalt());
+                bool isDone = await TryStoreAsync(gate, user, onlyIfUnprotected: applied is null || isUnchanged, cancellation);
+                applied = isDone ? PasswordHash.Make(definition, NewSalt()) : applied;
+                _waitsForUpgrade |= !isDone;
             }
 
-            record.Add($"{user.Name} {applied}\n");
+            if (applied is not null)
+            {
+                record.Add($"{user.Name} {applied}\n");
+            }
         }
 
         try
@@ -150,7 +162,8 @@ internal sealed class ConfiguredUsers
 
     private bool IsProtected(ConfiguredUser user) => _engine.Users.Find(user.Name) is { IsProtected: true };
 
-    private async Task StoreAsync(IRequestGate gate, ConfiguredUser user, bool onlyIfUnprotected, CancellationToken cancellation)
+    /// <summary>Returns false if the user has to wait until all nodes are upgraded.</summary>
+    private async Task<bool> TryStoreAsync(IRequestGate gate, ConfiguredUser user, bool onlyIfUnprotected, CancellationToken cancellation)
     {
         List<string> rules = PasswordRules.Hash(_engine.Users.Find(user.Name) ?? new User(user.Name), user.Rules, NewSalt);
         var change = new UserChange
@@ -167,13 +180,20 @@ internal sealed class ConfiguredUsers
             if (await UserQuestion.AskAsync(gate, change, NowMs()).WaitAsync(cancellation) is not { } fault)
             {
                 _log.ConfiguredUserSaved(user.Name);
-                return;
+                return true;
             }
 
             if (fault.Code == FaultCode.AlreadyExists && onlyIfUnprotected && IsProtected(user))
             {
                 _log.ConfiguredUserIgnored(user.Name);
-                return;
+                return true;
+            }
+
+            // A rollout waits for this node to be ready. Only the default user's rules can be what keeps the cluster closed.
+            if (fault.Code == FaultCode.BadRequest && user.Name != User.DefaultName && IsUpgrading)
+            {
+                _log.ConfiguredUserPostponed(user.Name, fault.Detail);
+                return false;
             }
 
             await WaitToRetryAsync(change, fault, failures, cancellation);

@@ -61,6 +61,11 @@ internal sealed class UserKeeper(
                     continue;
                 }
 
+                if (configured.HasUsersToApply)
+                {
+                    await configured.ApplyAsync(openGate, _stopping.Token);
+                }
+
                 await ResetAsync().WaitAsync(_stopping.Token);
                 WarnIfOnlyLocal();
                 await RotateSessionKeyAsync().WaitAsync(_stopping.Token);

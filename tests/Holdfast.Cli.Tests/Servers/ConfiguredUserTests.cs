@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using Holdfast.Cli.Tests.Support;
 using Holdfast.Client;
+using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
 using Holdfast.Server;
@@ -91,6 +92,21 @@ public sealed class ConfiguredUserTests : IAsyncLifetime, IDisposable
 
         await ServeAsync(mistyped);
         await UntilStatusShowsAsync("unknown-rule", "users.acl:1", "secret-ignored");
+    }
+
+    [Fact]
+    public async Task A_user_that_needs_an_upgrade_does_not_keep_the_node_unready_and_is_stored_afterwards()
+    {
+        ServerOptions options = _options with
+        {
+            Users = [new("shop", ["on", "nopass", "+@all"]), new("default", ["on", ">" + First, "~*", "&*", "+@all"])],
+        };
+        await ServeAsync(options with { MaxFeatureLevel = (int)FeatureLevels.NamedUsersWithoutSecrets - 1 });
+        Assert.StartsWith("NOAUTH", await CallAsync("SET k v"), StringComparison.Ordinal);
+        Assert.StartsWith("WRONGPASS", await CallAsync("AUTH shop any"), StringComparison.Ordinal);
+
+        await ServeAsync(options);
+        await UntilAsync(async () => await CallAsync("AUTH shop any") == "OK");
     }
 
     private static async Task UntilAsync(Func<Task<bool>> condition)

@@ -72,4 +72,7 @@ internal static partial class SecurityEvents
 
     [LoggerMessage(5018, LogLevel.Information, "disabled the user 'default', because HOLDFAST_ADMIN_SECRET is set")]
     public static partial void AnonymousAccessDisabled(this ILogger log);
+
+    [LoggerMessage(5019, LogLevel.Warning, "will save the configured user '{User}' after the cluster's upgrade: {Reason}")]
+    public static partial void ConfiguredUserPostponed(this ILogger log, string user, string reason);
 }
