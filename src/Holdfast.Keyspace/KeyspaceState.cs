@@ -57,7 +57,7 @@ public sealed class KeyspaceState : IDisposable
 
         Effects = new EffectsRunner(Store, sessions, _reader, _operations);
         Batches = new BatchRunner(Store, sessions, Scope, _operations, Effects, new ListingRunner(Store, _reader, Lookahead));
-        _transactions = new TransactionParticipant(Store, sessions, _locks, Batches, _deleter);
+        _transactions = new TransactionParticipant(Store, sessions, _locks, Batches, Effects, _deleter);
         _commands = new CommandRunner(Store, sessions, _operations, Effects, Batches, _transactions, _deleter, _expiry, Eviction);
         _retries = new RetryFilter(sessions, Store, _commands);
         _transactions.LockPrepared();

@@ -111,9 +111,6 @@ internal sealed class BatchRunner(
         }
     }
 
-    /// <summary>Lets the running command give what its trial gave, which may have had another leader's limit.</summary>
-    public void RemoveResultLimit() => scope.Frame.ResultLimit = 0;
-
     /// <summary>Whether a limit fails the whole batch. A committed transaction was checked by its trial, and must not fail.</summary>
     private bool AbortsOnLimits(BatchUse use) =>
         store.FeatureLevel >= FeatureLevels.AtomicLimits && use is not (BatchUse.Prepared or BatchUse.Flushed);
@@ -163,12 +160,7 @@ internal sealed class BatchRunner(
     {
         Begin(use, Math.Min(MaxRoundBytes, store.MaxWorkBytes), step.OtherResultBytes);
 
-        // A follower runs a trial only to learn whether it fails, and a commit only for its writes.
-        if (!keepsItems && use == BatchUse.Trial && batch.Limit * BatchItem.HeaderBytes <= _replyRoom && CannotFail(batch))
-        {
-            return -1;
-        }
-
+        // A follower runs a commit only for its writes.
         bool skipsReads = !keepsItems && use == BatchUse.Prepared;
         var operations = new BatchOperations(batch.Value);
         int index = 0;
@@ -233,29 +225,13 @@ internal sealed class BatchRunner(
     {
         if (use is BatchUse.Prepared or BatchUse.Flushed)
         {
-            RemoveResultLimit();
+            // It must give what its trial gave, which may have had another leader's limit.
+            scope.Frame.ResultLimit = 0;
         }
 
         budget = BudgetAt(budget, scope.Frame.ResultLimit);
         _skipsChecks = use == BatchUse.Flushed;
         (_abortsOnLimits, _budget, _replyRoom) = (AbortsOnLimits(use), budget, scope.MaxReplyBytes - otherResultBytes);
-    }
-
-    // Whether all operations are unconditional writes that use none of the budget, as those of MSET are.
-    private bool CannotFail(in Command batch)
-    {
-        for (var operations = new BatchOperations(batch.Value); !operations.IsAtEnd;)
-        {
-            operations.Read(out Command operation);
-            if (operation.Kind != CommandKind.Put || operation.Condition != default || operation.ReturnsOldValue
-                || !store.IsValidKey(operation.Key) || SpaceName.IsReserved(operation.Key)
-                || operation.Value.Length > store.MaxValueBytes)
-            {
-                return false;
-            }
-        }
-
-        return true;
     }
 
     private void Prefetch(BatchOperations next, bool skipsReads)

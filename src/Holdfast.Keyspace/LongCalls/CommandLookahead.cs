@@ -43,8 +43,8 @@ public sealed class CommandLookahead
         (_arena, _memory) = (arena, new PrefaultedMemory(arena));
     }
 
-    /// <summary>Whether it also walks the keys for the KEYS commands of a prepare. Only a leader needs that.</summary>
-    public bool WalksKeys { get; set; }
+    /// <summary>Whether this replica may have to reply to the command. Only then does it need a prepare's trial and listings.</summary>
+    public bool MayReply { get; set; }
 
     /// <summary>The steps that its calls have taken.</summary>
     public long Steps => _calls?.Steps ?? 0;
@@ -52,6 +52,9 @@ public sealed class CommandLookahead
     private int ManyElements => _store.Options.SliceSteps / WorkMeter.TreeSteps;
 
     private long LargeKeyBytes => 2L * _store.Options.SliceSteps * WorkMeter.BytesPerStep;
+
+    // Any other lookahead belongs to a leader that is about to propose the command.
+    private bool RunsTrials => MayReply || this != _state.Lookahead || _store.FeatureLevel < FeatureLevels.LocalTrials;
 
     private bool AreRecordsReady => _staged is not { IsReady: false } && _memory.IsReady;
 
@@ -171,7 +174,10 @@ public sealed class CommandLookahead
                 Stage(slot: default, key, command.Value, TransactionNote.HeadSize);
             }
 
-            AddStep(command.Kind, step, actingMs, command.ResultLimit, earlier);
+            if (command.Kind != CommandKind.Prepare || RunsTrials)
+            {
+                AddStep(command.Kind, step, actingMs, command.ResultLimit, earlier);
+            }
         }
 
         if (earlier?._staged is { } filled)
@@ -285,7 +291,7 @@ public sealed class CommandLookahead
     // A small partition is listed when the prepare is applied. A merged round has no listings.
     private bool PlanWalks(ReadOnlySpan<byte> prepare)
     {
-        if (!WalksKeys || _store.Table.Count <= ManyElements
+        if (!MayReply || _store.Table.Count <= ManyElements
             || !StoredNames.TryFindStep(prepare, out _, out TransactionBody step) || !step.Members.IsEmpty
             || !CommandCodec.TryDecodeOuter(step.Operations, out Command batch))
         {
@@ -320,7 +326,7 @@ public sealed class CommandLookahead
             }
 
             step = note.Body;
-            (actingMs, resultLimit) = (note.TimeMs, 0);
+            (actingMs, resultLimit) = (note.TimeMs, kind == CommandKind.Prepare ? resultLimit : 0);
 
             // Only a command removes a note, and the next one is the command that is planned.
             _lasting = step.Operations.Length >= _store.Options.SliceSteps ? new NativeBytes(step.Operations).Memory : default;

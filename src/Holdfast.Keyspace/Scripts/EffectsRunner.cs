@@ -39,6 +39,9 @@ public sealed class EffectsRunner
     internal EffectsRunner(RecordStore store, SessionTable sessions, KeyReader reader, OperationRunner runner) =>
         (_store, _sessions, _reader, _runner, _hasher) = (store, sessions, reader, runner, store.Options.Hasher);
 
+    /// <summary>Whether only this replica runs the effects. It must then free no closed results, because no undo restores them.</summary>
+    internal bool IsLocalTrial { get; set; }
+
     /// <summary>What a name adds to <see cref="ScriptListing.Digest"/>.</summary>
     public ulong HashOf(ReadOnlySpan<byte> name) => _hasher.Hash(name);
 
@@ -170,7 +173,7 @@ public sealed class EffectsRunner
     {
         SessionCall call = Find(number);
         return !call.IsKept && !IsExpired(call) && _numbers.Add((number.Session, number.Sequence))
-            && _sessions.Admit(call, addsResult: true, _receiptBytes) == ApplyStatus.Applied;
+            && _sessions.Admit(call, addsResult: true, _receiptBytes, mayFree: !IsLocalTrial) == ApplyStatus.Applied;
     }
 
     private bool HasListedNames(ReadOnlySpan<byte> listings)

@@ -35,7 +35,7 @@ internal sealed partial class SessionTable
     }
 
     /// <summary>Decides whether a command that has no kept result may be carried out.</summary>
-    public ApplyStatus Admit(in SessionCall call, bool addsResult, long payloadBytes)
+    public ApplyStatus Admit(in SessionCall call, bool addsResult, long payloadBytes, bool mayFree = true)
     {
         if (call.Sequence - Math.Max(call.LowestKept, call.LowestOpen) >= MaxOpen)
         {
@@ -47,8 +47,12 @@ internal sealed partial class SessionTable
             return ApplyStatus.Applied;
         }
 
-        // Results that are closed already may be all that is in the way.
-        FreeClosed(call.Recent.Id, call.LowestKept);
+        if (mayFree)
+        {
+            // Results that are closed already may be all that is in the way.
+            FreeClosed(call.Recent.Id, call.LowestKept);
+        }
+
         return HasRoom(payloadBytes) ? ApplyStatus.Applied : ApplyStatus.SessionsFull;
     }
 

@@ -9,7 +9,7 @@ namespace Holdfast.Keyspace;
 /// decides, and then the others finish.
 /// </summary>
 internal sealed class TransactionParticipant(
-    RecordStore store, SessionTable sessions, TransactionLocks locks, BatchRunner batches, BulkDeleter deleter)
+    RecordStore store, SessionTable sessions, TransactionLocks locks, BatchRunner batches, EffectsRunner effects, BulkDeleter deleter)
 {
     // How far a transaction's deadline may be ahead of group time. Part of what the log means: never changes.
     private const ulong MaxTransactionMs = 300_000;
@@ -39,21 +39,25 @@ internal sealed class TransactionParticipant(
         }
     }
 
-    /// <summary>Runs the operations as a trial, and undoes them. If they succeed, their keys are locked until the decision.</summary>
+    /// <summary>
+    /// Records a transaction's operations, and locks their keys until its finish. Only the replica that replies, and so has an output,
+    /// runs them as a trial. If they fail there, the coordinator aborts the transaction.
+    /// </summary>
     public void Prepare(in Command command, ref ApplyResult result, IBufferWriter<byte>? output)
     {
         TransactionBody body = BodyOf(command);
         bool isKnown = sessions.TryFind(body.Id, out TransactionNote note);
         if (isKnown && note.Kind == TransactionNoteKind.Intent)
         {
-            // A repeated prepare gives the same results, even if a leader with a lower limit has proposed it.
-            batches.RemoveResultLimit();
-            locks.Unlock(body.Id);
-            batches.IsPrepared = true;
-            Run(body, note.TimeMs, BatchUse.Trial, ref result, output);
-            batches.IsPrepared = false;
-            KeepCut(body);
-            locks.Lock(body);
+            if (output is not null)
+            {
+                // The first trial may have failed or never run, so this one makes all checks again.
+                locks.Unlock(body.Id);
+                RunLocalTrial(body, note.TimeMs, ref result, output);
+                KeepCut(body, result);
+                locks.Lock(body);
+            }
+
             return;
         }
 
@@ -69,18 +73,27 @@ internal sealed class TransactionParticipant(
             return;
         }
 
-        Run(body, _clock.TimeMs, BatchUse.Trial, ref result, output);
-        if (result.Status == ApplyStatus.Applied)
+        if (store.FeatureLevel < FeatureLevels.LocalTrials)
         {
-            if (store.Staged.Count == 0 || !sessions.TryNoteStaged(body.Id, _clock.TimeMs, command.Value, store))
+            Run(body, _clock.TimeMs, BatchUse.Trial, ref result, output);
+            if (result.Status != ApplyStatus.Applied)
             {
-                sessions.Note(body.Id, TransactionNoteKind.Intent, _clock.TimeMs, command.Value, untilMs: 0);
-                store.StoredBytes += command.Value.Length;
+                return;
             }
-
-            KeepCut(body);
-            locks.Lock(body);
         }
+        else if (output is not null)
+        {
+            RunLocalTrial(body, _clock.TimeMs, ref result, output);
+        }
+
+        if (store.Staged.Count == 0 || !sessions.TryNoteStaged(body.Id, _clock.TimeMs, command.Value, store))
+        {
+            sessions.Note(body.Id, TransactionNoteKind.Intent, _clock.TimeMs, command.Value, untilMs: 0);
+            store.StoredBytes += command.Value.Length;
+        }
+
+        KeepCut(body, result);
+        locks.Lock(body);
     }
 
     /// <summary>Whether a decision repeats one that has committed. It then has no further effect.</summary>
@@ -205,7 +218,7 @@ internal sealed class TransactionParticipant(
 
     private void RunAtHome(scoped TransactionBody body, BatchUse use, ref ApplyResult result, IBufferWriter<byte>? output)
     {
-        KeepCut(body);
+        KeepCut(body, result);
         if (body.Is(TransactionFlags.Flushes))
         {
             // A flush can't be undone, so a trial must show first that all operations succeed.
@@ -233,6 +246,14 @@ internal sealed class TransactionParticipant(
         {
             RoundResults.Keep(sessions, body.Members, results.WrittenSpan, _clock.Revision, _clock.TimeMs);
         }
+    }
+
+    // The other replicas skip this, so it must leave no trace in the state.
+    private void RunLocalTrial(scoped TransactionBody body, ulong asOfMs, ref ApplyResult result, IBufferWriter<byte> output)
+    {
+        effects.IsLocalTrial = true;
+        Run(body, asOfMs, BatchUse.Trial, ref result, output);
+        effects.IsLocalTrial = false;
     }
 
     private void RunPrepared(scoped TransactionNote intent, ref ApplyResult result, IBufferWriter<byte>? output)
@@ -289,9 +310,9 @@ internal sealed class TransactionParticipant(
 
     private bool IsOutOfTime(ulong endMs) => endMs <= _clock.TimeMs || endMs - _clock.TimeMs > MaxTransactionMs;
 
-    private void KeepCut(in TransactionBody step)
+    private void KeepCut(in TransactionBody step, in ApplyResult result)
     {
-        if (store.Cuts.KeepsRequested && step.Is(TransactionFlags.Cuts))
+        if (store.Cuts.KeepsRequested && step.Is(TransactionFlags.Cuts) && result.Status == ApplyStatus.Applied)
         {
             store.Cuts.Begin(step.Id);
         }

@@ -139,7 +139,7 @@ public sealed class KeyObserverTests : IDisposable, IKeyObserver
     {
         ApplyResult result = default;
         command.StampMs = stampMs;
-        _keyspace.Apply(command, ref result);
+        _keyspace.Apply(command, ref result, new ArrayBufferWriter<byte>());
         return result.Status;
     }
 

@@ -87,6 +87,7 @@ public sealed class StagedRecordTests : IDisposable
     public void A_transaction_is_prepared_and_finished_without_copying_at_its_entries()
     {
         Apply(Stored(Puts(1).ToCommand()));
+        _sliced.Lookahead.MayReply = true;
         foreach (byte[] step in new[] { Step(CommandKind.Prepare, Stored(Puts(0).ToCommand())), Step(CommandKind.Finish, []) })
         {
             Assert.InRange(RunAhead(_sliced.Lookahead, step), Slices, 4 * Slices);
@@ -169,7 +170,7 @@ public sealed class StagedRecordTests : IDisposable
         long steps = _sliced.Steps;
         ApplyResult sliced = default;
         ApplyResult plain = default;
-        _sliced.Apply(command, ref sliced);
+        _sliced.Apply(command, ref sliced, new ArrayBufferWriter<byte>());
         _plain.Apply(command, ref plain);
         Assert.Equal((plain.Status, _plain.Checksum), (sliced.Status, _sliced.Checksum));
         Assert.Equal(_plain.SnapshotAll(), _sliced.SnapshotAll());

@@ -96,13 +96,11 @@ public sealed class AbsenceMarkTests : IDisposable
         var batch = new StoredBatch(BatchMode.Sequential);
         batch.Add(Command.Check(Slot, "k"u8, Condition.StillAbsent(Mark("k"u8))));
         batch.Add(Command.Put(Slot, "k"u8, "v"u8));
-        byte[] operations = Encode(batch.ToCommand());
-        Assert.Equal(ApplyStatus.Applied, Step(CommandKind.Prepare, TransactionFlags.None, operations));
+        Assert.Equal(ApplyStatus.Applied, Step(CommandKind.Prepare, TransactionFlags.None, Encode(batch.ToCommand())));
 
         Pass(2 * AbsenceMarks.LongLifeMs);
 
         Assert.Equal(0, _keyspace.Marks.Count);
-        Assert.Equal(ApplyStatus.Applied, Step(CommandKind.Prepare, TransactionFlags.None, operations));
         Step(CommandKind.Finish, TransactionFlags.Commits, []);
         Assert.Equal(1, _keyspace.Count);
     }
@@ -191,7 +189,7 @@ public sealed class AbsenceMarkTests : IDisposable
     {
         ApplyResult result = default;
         command.StampMs = _now;
-        _keyspace.Apply(Encode(command), ref result);
+        _keyspace.Apply(Encode(command), ref result, new ArrayBufferWriter<byte>());
         return (result.Status, result.Revision, result.More);
     }
 }

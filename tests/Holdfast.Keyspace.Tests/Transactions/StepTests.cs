@@ -108,7 +108,7 @@ public sealed class StepTests : IDisposable
     }
 
     [Fact]
-    public void What_can_not_be_done_is_said_and_leaves_no_lock()
+    public void Below_level_18_a_failed_trial_leaves_no_lock()
     {
         Apply(Command.Put(Slot, "text"u8, "no number"u8));
         Assert.Equal(ApplyStatus.NotAnInteger, Prepare(Increment("text")));

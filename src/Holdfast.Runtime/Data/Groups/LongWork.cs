@@ -66,6 +66,7 @@ internal sealed class LongWork(PartitionReplica replica)
 
         CommandLookahead? early = Early.Take(entry.Id);
         CommandLookahead lookahead = replica.Machine.State.Lookahead;
+        lookahead.MayReply = replica.Writes.Count > 0;
         bool hasWork = isAssembled ? lookahead.BeginInPlace(entry.Data, early) : lookahead.Begin(command, early);
         early?.Clear();
         if (!hasWork)
@@ -84,7 +85,6 @@ internal sealed class LongWork(PartitionReplica replica)
     /// </summary>
     public void AfterApply()
     {
-        replica.Machine.State.Lookahead.WalksKeys = replica.IsLeader;
         Large.Update();
         Early.DropIfDeposed();
         if (Early.NeedsSlices)

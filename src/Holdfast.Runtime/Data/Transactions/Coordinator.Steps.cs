@@ -294,9 +294,9 @@ internal sealed partial class Coordinator
     {
         if (isResult && transaction.IsKept)
         {
-            if (transaction.AwaitsQuorum)
+            if (!transaction.PreparesHome)
             {
-                // The home may never reply, and this attempt can't commit anyway.
+                // This attempt can't commit, so its locks needn't wait for the home, which may never reply.
                 Abort(transaction);
                 transaction.SkipsPrepares = true;
             }

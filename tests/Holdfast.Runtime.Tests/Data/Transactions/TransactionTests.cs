@@ -47,6 +47,69 @@ public sealed class TransactionTests : IDisposable
     }
 
     [Fact]
+    public void A_follower_executes_an_operation_once_and_only_a_leader_that_prepares_executes_it_twice()
+    {
+        // The steps of a batch within one partition stand for one execution.
+        long[] alone = StepsOfIncrements(home: _keys[1]);
+        long[] spread = StepsOfIncrements(home: _keys[0]);
+
+        Assert.Equal(
+            Enumerable.Range(0, 3).Select(node => node == _cluster.LeaderOf(1) ? 2.0 : 1.0),
+            spread.Zip(alone, static (steps, once) => Math.Round((double)steps / once)));
+
+        long[] StepsOfIncrements(string home)
+        {
+            long[] before = [.. Enumerable.Range(0, 3).Select(StepsAt)];
+            for (int i = 0; i < 20; i++)
+            {
+                _client.Add(Operation.Increment, _keys[1]);
+            }
+
+            Assert.Equal(FaultCode.None, _client.Add(Operation.Increment, home).Send(0, home).Fault);
+            _cluster.Until(() => Enumerable.Range(0, 3).All(node => ReplicaOf((uint)node, 1).Raft.Applied.Value == LastIndexOf(1)));
+            return [.. before.Select((steps, node) => StepsAt(node) - steps)];
+        }
+
+        long StepsAt(int node) => ReplicaOf((uint)node, 1).Machine.State.Steps;
+    }
+
+    [Fact]
+    public void A_failed_prepare_is_aborted_before_the_home_has_stored_the_failure()
+    {
+        _client.Put(_keys[2], "no number");
+        ulong entries = LastIndexOf(partition: 2);
+
+        _client.Add(Operation.Increment, _keys[0]).Add(Operation.Increment, _keys[2]);
+        _client.Begin(_cluster.LeaderOf(0)!.Value, _keys[0], token: "once");
+        _cluster.Until(() => LastIndexOf(partition: 2) > entries);
+        ulong decision = LastIndexOf(partition: 0) + 1;
+        _cluster.Until(() => ReplicaOf(_cluster.LeaderOf(0)!.Value, 0).Raft.Applied.Value >= decision);
+
+        Assert.Equal(entries + 2, LastIndexOf(partition: 2));
+    }
+
+    [Fact]
+    public void An_operation_that_fails_never_commits_whenever_the_leader_that_prepares_it_dies()
+    {
+        _client.Put(_keys[1], "no number");
+        uint leader = _cluster.LeaderOf(1)!.Value;
+        uint other = (leader + 1) % 3;
+        for (int died = 0; died < 8; died++)
+        {
+            BatchSink transaction = _client.Add(Operation.Increment, _keys[0]).Add(Operation.Increment, _keys[1]).Begin(other, _keys[0]);
+            _cluster.Steps(died);
+            _cluster.Crash(leader);
+
+            Assert.Equal(FaultCode.NotAnInteger, _client.Wait(transaction).Fault);
+            Assert.Equal(("", "no number"), (_client.Get(other, _keys[0]), _client.Get(other, _keys[1])));
+            _cluster.Restart(leader);
+            _cluster.Until(() => _cluster.HasLeaders(Partitions) && _cluster.LeaderOf(1) == leader);
+        }
+
+        AssertNothingIsLocked();
+    }
+
+    [Fact]
     public void Its_changes_name_it_in_all_partitions_and_those_of_a_batch_in_one_name_their_first()
     {
         _client.Put(_keys[1], "alone");
@@ -330,8 +393,10 @@ public sealed class TransactionTests : IDisposable
         AssertNothingIsLocked();
     }
 
-    private ulong LastIndexOf(int partition) => _cluster[_cluster.LeaderOf(partition)!.Value].Engine.Replicas
-        .OfType<PartitionReplica>().Single(replica => replica.Group.Partition.Value == partition).Raft.LastIndex.Value;
+    private ulong LastIndexOf(int partition) => ReplicaOf(_cluster.LeaderOf(partition)!.Value, partition).Raft.LastIndex.Value;
+
+    private PartitionReplica ReplicaOf(uint node, int partition) =>
+        _cluster[node].Engine.Replicas.OfType<PartitionReplica>().Single(replica => replica.Group.Partition.Value == partition);
 
     private void AssertNothingIsLocked()
     {
