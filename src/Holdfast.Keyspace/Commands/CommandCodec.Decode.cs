@@ -32,7 +32,9 @@ public static partial class CommandCodec
         ReadOnlySpan<byte> source, out Command operation, out CommandError error, bool validatesContent = true)
     {
         operation = default;
-        error = Decode(source, inBatch: true, ref operation, validatesContent);
+        error = source is [_, _, 0, 0, ..] && TryDecodePlainPut(source, ref operation)
+            ? CommandError.None
+            : Decode(source, inBatch: true, ref operation, validatesContent);
         return Succeeds(error, ref operation);
     }
 
@@ -134,7 +136,8 @@ public static partial class CommandCodec
             return CommandError.Truncated;
         }
 
-        CommandError error = DecodeBlocks(ref reader, inBatch, ref command);
+        bool isPlainOperation = inBatch && command.Flags == CommandFlags.None && BatchOperations.MayHold(command.Kind);
+        CommandError error = isPlainOperation ? CommandError.None : DecodeBlocks(ref reader, inBatch, ref command);
         if (error == CommandError.None)
         {
             error = DecodeFields(ref reader, ref command, validatesContent);

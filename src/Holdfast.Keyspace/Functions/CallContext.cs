@@ -160,6 +160,9 @@ internal ref struct CallContext
     public readonly long ItemsOf(in CallKey key) =>
         _scope.Find(key) is { IsNone: false, Type: not KeyType.String } record ? CollectionItems.CountOf(record) : 0;
 
+    /// <summary>Whether removing all of an open collection takes at most a slice, so that a removal needs no closer estimate.</summary>
+    public readonly bool FitsOneSlice(CollectionEdit edit) => edit.Count <= _scope.Store.Options.SliceSteps / WorkMeter.TreeSteps;
+
     /// <summary>Whether a key exists and has an expiry time.</summary>
     public readonly bool Expires(in CallKey key) => _scope.Find(key) is { IsNone: false, DeadlineMs: not 0 };
 

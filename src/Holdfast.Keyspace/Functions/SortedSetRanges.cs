@@ -31,7 +31,7 @@ internal static class SortedSetRanges
 
     private static long SizeOfRange(CallContext call, By by)
     {
-        if (!call.TryOpenSortedSet(call.NextKey(), out SortedSetEdit set) || !set.IsLarge)
+        if (!call.TryOpenSortedSet(call.NextKey(), out SortedSetEdit set) || !set.IsLarge || call.FitsOneSlice(set))
         {
             return 0;
         }

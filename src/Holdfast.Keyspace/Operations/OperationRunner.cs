@@ -31,7 +31,7 @@ internal sealed class OperationRunner(
             return;
         }
 
-        if (command.Kind == CommandKind.Call)
+        if (command.Kind == CommandKind.Call && CallBody.KeyCountOf(command.Value) > 1)
         {
             uses.NoteCall(command.Value, command.Slots);
         }
@@ -82,10 +82,10 @@ internal sealed class OperationRunner(
         }
     }
 
-    // A call notes the uses of its keys itself.
+    // The keys of a call that has several are noted together.
     private static bool IsUse(in Command command) => command.Kind switch
     {
-        CommandKind.Call => false,
+        CommandKind.Call => CallBody.KeyCountOf(command.Value) == 1 && KeyUses.IsUse(CallBody.FunctionOf(command.Value)),
         CommandKind.Measure => (command.Flags & CommandFlags.Use) != CommandFlags.None,
         CommandKind.Check => (command.Flags & CommandFlags.NoUse) == CommandFlags.None,
         _ => true,

@@ -92,7 +92,9 @@ internal static class EntryFunctions
         _ = call.NextStreamSettings();
         ProducedMessage message = default;
         _ = ReadAdd(ref call, ref message, out StreamTrim trim, out _, out _);
-        return trim.HasStrategy && call.TryOpenStream(key, out StreamEdit stream) ? trim.Estimate(stream.View) : 0;
+        return trim.HasStrategy && call.TryOpenStream(key, out StreamEdit stream) && !call.FitsOneSlice(stream)
+            ? trim.Estimate(stream.View)
+            : 0;
     }
 
     // Up to the first field.
