@@ -6,7 +6,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Keyspace;
 
 /// <summary>
-/// What an atomic batch has changed so far: of each key the record that was there before, kept out of the indexes until the batch
+/// What an atomic batch has changed so far: for each key its earlier record or a copy of it, kept out of the indexes until the batch
 /// ends, or that there was none. A record that the batch made itself is told by its revision, so a key's first image is its only one.
 /// </summary>
 internal sealed unsafe class BatchUndo
@@ -66,6 +66,15 @@ internal sealed unsafe class BatchUndo
         return taken;
     }
 
+    /// <summary>Called before a small record changes in place: copies it if it is from before the batch.</summary>
+    public void KeepCopy(Record record, RecordHeap records)
+    {
+        if (record.Revision <= Before)
+        {
+            _images.Add(new Image { Old = records.Clone(record, RecordHeap.RoomOf(record)), IsCopy = true });
+        }
+    }
+
     /// <summary>Called when a key that was not there is added.</summary>
     public void NoteAdded(Slot slot, ReadOnlySpan<byte> key)
     {
@@ -101,6 +110,12 @@ internal sealed unsafe class BatchUndo
                 continue;
             }
 
+            if (images[i].IsCopy && !current.IsLarge && current.Type == old.Type && RecordHeap.RoomOf(current) == RecordHeap.RoomOf(old))
+            {
+                table.Restore(place, current, old, hasSum);
+                continue;
+            }
+
             if (old.IsNone)
             {
                 table.Remove(place, current);
@@ -132,5 +147,8 @@ internal sealed unsafe class BatchUndo
         public Slot Slot;
         public int KeyStart;
         public int KeyLength;
+
+        /// <summary>Whether <see cref="Old"/> is a copy, which nothing else refers to.</summary>
+        public bool IsCopy;
     }
 }

@@ -12,11 +12,11 @@ internal sealed class CollectionWriter(RecordStore store)
 
     private readonly KeyspaceClock _clock = store.Clock;
 
-    /// <summary>Gives a large collection a new record before its first change, if an undo or a snapshot needs the old one.</summary>
+    /// <summary>Gives a large collection a new record before its first change, if an undo or a snapshot takes the old one over.</summary>
     public void MakeWritable(CollectionEdit edit)
     {
         KeyTarget target = store.Locate(edit.Slot, edit.Key);
-        if (store.IsHeld(target.Place, target.Record))
+        if (store.IsHeldBeforeEdit(target.Place, target.Record))
         {
             store.Table.Replace(target.Place, target.Record, store.Table.Records.Clone(target.Record));
         }

@@ -60,6 +60,18 @@ internal sealed unsafe class RecordHeap(SlabHeap heap, ValueChains? chains = nul
         return grown;
     }
 
+    /// <summary>Overwrites a small record with another of the same key and room, and frees that one's memory.</summary>
+    public void Move(Record source, Record destination)
+    {
+        if (destination.IsTree)
+        {
+            ReleaseTree(destination);
+        }
+
+        new ReadOnlySpan<byte>(source.Address, source.Size).CopyTo(new Span<byte>(destination.Address, source.Size));
+        heap.Free(source.Address, large: false);
+    }
+
     /// <summary>A large record without more room than it needs; it may move, and the old record is gone.</summary>
     public Record Trim(Record record) => new(heap.ResizeLarge(record.Address, record.Size));
 

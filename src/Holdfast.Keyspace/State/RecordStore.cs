@@ -122,7 +122,7 @@ internal sealed class RecordStore
     {
         if (ValueChain.IsLong(value.Length) && TakeStaged(Table, target.Slot, target.Key, head: [], value) is { IsNone: false } staged)
         {
-            bool held = BeginReplacing(target, KeyType.String);
+            bool held = BeginReplacing(target, KeyType.String, fits: false);
             (staged.Revision, staged.DeadlineMs) = (Clock.NextRevision(), deadlineMs);
             staged.Sum += StateSum.OfHead(target.Place.Hash, staged);
             AddOrReplace(target, staged, held, showOld, hasSum: true);
@@ -154,9 +154,10 @@ internal sealed class RecordStore
     {
         RecordTable table = Table;
         Record old = target.Stored;
-        bool held = BeginReplacing(target, type);
-        bool inPlace = !old.IsNone && !held && !showOld && old.IsPlain(type) && !isTree && RecordHeap.FitsExactly(old, value.Length)
+        bool fits = !old.IsNone && !showOld && old.IsPlain(type) && !isTree && RecordHeap.FitsExactly(old, value.Length)
             && !IsInHistory(old);
+        bool held = BeginReplacing(target, type, fits);
+        bool inPlace = fits && !held;
         if (inPlace)
         {
             table.Exclude(old);
@@ -233,6 +234,21 @@ internal sealed class RecordStore
 
         Cuts.Preserve(record);
         return Walk is not null && Walk.TryTake(place, record);
+    }
+
+    /// <summary>
+    /// As <see cref="IsHeld"/>, for a change that fits into the record. An undo keeps a copy of a small record instead of the record,
+    /// because replacing that takes a search in each ordered index, and so does putting it back.
+    /// </summary>
+    public bool IsHeldBeforeEdit(KeyPlace place, Record record)
+    {
+        if (!Undo.IsActive || record.IsLarge || HasReaders(place, record))
+        {
+            return IsHeld(place, record);
+        }
+
+        Undo.KeepCopy(record, Table.Records);
+        return false;
     }
 
     /// <summary>Frees the old value that the last result pointed into.</summary>
@@ -330,7 +346,7 @@ internal sealed class RecordStore
 
     // Called before a key gets a whole new value. True if an undo or a snapshot takes its record over.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private bool BeginReplacing(scoped in KeyTarget target, KeyType type)
+    private bool BeginReplacing(scoped in KeyTarget target, KeyType type, bool fits)
     {
         Record old = target.Stored;
         History.Causes.NotePrior(old, target.Record, type);
@@ -339,7 +355,7 @@ internal sealed class RecordStore
             Marks.NoteCreated(target.Place);
         }
 
-        bool held = !old.IsNone && IsHeld(target.Place, old);
+        bool held = !old.IsNone && (fits ? IsHeldBeforeEdit(target.Place, old) : IsHeld(target.Place, old));
         if (!old.IsNone && target.Record.IsNone)
         {
             // The expiry of the old record is a separate change, before this one.

@@ -212,6 +212,18 @@ internal sealed class RecordTable
         Include(place, replacement, hasSum);
     }
 
+    /// <summary>Moves an earlier copy of a small record back into that record, which has the same room. The copy is freed.</summary>
+    public void Restore(KeyPlace place, Record record, Record copy, bool hasSum)
+    {
+        Exclude(record);
+        Fields.Remove(record);
+        Reschedule(record, copy.DeadlineMs);
+        copy.Use = record.Use;
+        Records.Move(copy, record);
+        Fields.Add(record);
+        Include(place, record, hasSum);
+    }
+
     /// <summary>Changes the deadline of a record that is not counted into the sums at the moment.</summary>
     public void Reschedule(Record record, ulong deadlineMs)
     {

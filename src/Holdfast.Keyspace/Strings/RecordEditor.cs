@@ -129,9 +129,11 @@ internal sealed class RecordEditor(RecordStore store)
     // The key's record with its value unchanged, room for a length, and no other user than the history's chain if that is kept.
     private Record MakeWritable(KeyPlace place, Record record, int length, bool keepsChain)
     {
-        bool isHeld = !(keepsChain && TryUndoInPlace(place, record)) && store.IsHeld(place, record);
+        bool fits = RecordHeap.Fits(record, length);
+        bool isHeld = !(keepsChain && TryUndoInPlace(place, record))
+            && (fits ? store.IsHeldBeforeEdit(place, record) : store.IsHeld(place, record));
         bool isCopied = isHeld || !keepsChain;
-        if (!isCopied && RecordHeap.Fits(record, length))
+        if (!isCopied && fits)
         {
             return record;
         }
