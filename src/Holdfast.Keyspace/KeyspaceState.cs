@@ -41,7 +41,7 @@ public sealed class KeyspaceState : IDisposable
         Store.MaxValueBytes = Math.Max(options.MaxValueBytes, sessions.ValueLimit);
         Pieces = new PieceStore(sessions);
         _reader = new KeyReader(Store.Tables, Store.Clock);
-        _locks = new TransactionLocks(Store.Tables, Store.Clock);
+        _locks = new TransactionLocks(Store.Tables, Store.Clock, sessions);
         _checksum = new StateChecksum(Store, sessions);
         _borrower = options.IsScratch ? new Borrower(Store) : null;
         Uses = new KeyUses(Store, arena.Uses);
@@ -53,7 +53,7 @@ public sealed class KeyspaceState : IDisposable
         Calls = new CallRunner(Scope, collections, Lookahead);
         _operations = new OperationRunner(Store, Scope.Editor, collections, Calls, Uses, Scope.Meter);
         _deleter = new BulkDeleter(Store, Scope.Meter, new PendingFlush(sessions, Locks));
-        _expiry = new ExpirySweep(Store, Scope, sessions, Locks);
+        _expiry = new ExpirySweep(Store, Scope, sessions, _locks);
 
         Effects = new EffectsRunner(Store, sessions, _reader, _operations);
         Batches = new BatchRunner(Store, sessions, Scope, _operations, Effects, new ListingRunner(Store, _reader, Lookahead));
@@ -352,6 +352,7 @@ public sealed class KeyspaceState : IDisposable
         Array.ForEach([.. Scope.CopyHolders], static holder => holder.Dispose());
         _lastSnapshot?.Dispose();
         Store.Close();
+        Locks.Clear();
         Store.Tables.Discard(Sessions.State.Heap);
         Sessions.Reset(new RecordTable(_arena, Store.Options.Hasher, ofSessions: true));
         while (Reclaim(long.MaxValue))

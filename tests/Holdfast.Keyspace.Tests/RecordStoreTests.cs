@@ -38,6 +38,21 @@ public sealed class RecordStoreTests : IDisposable
     }
 
     [Fact]
+    public void A_batch_changes_and_restores_a_small_record_without_moving_it()
+    {
+        (Record Record, ulong Checksum, long Bytes) before = (Store.Table.Find(default, "b"u8), Store.Table.Checksum, Store.UsedBytes);
+        Store.BeginUndoable();
+        _keys.Put("b", "3", deadlineMs: 300);
+        _keys.Put("b", "4");
+        Assert.Equal(before.Record, Store.Table.Find(default, "b"u8));
+
+        Store.RollBack();
+
+        Assert.Equal(before, (Store.Table.FirstToExpire, Store.Table.Checksum, Store.UsedBytes));
+        Assert.Equal(("a=1 b=2", 200UL), (_keys.List(), before.Record.DeadlineMs));
+    }
+
+    [Fact]
     public void A_write_over_an_expired_key_takes_a_revision_for_the_expiry()
     {
         Store.Clock.MoveTo(200);
@@ -106,16 +121,22 @@ public sealed class RecordStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_locked_key_has_no_deadline_until_it_is_unlocked()
+    public void A_locked_key_is_suspended_when_it_is_the_next_to_expire_and_until_it_is_unlocked()
     {
         var batch = new StoredBatch(BatchMode.Atomic);
         batch.Add(Command.Delete(default, "b"u8));
         var operations = new System.Buffers.ArrayBufferWriter<byte>();
         CommandCodec.Encode(batch.ToCommand(), operations);
-        var locks = new TransactionLocks(Store.Tables, Store.Clock);
+        var locks = new TransactionLocks(Store.Tables, Store.Clock, _keys.Sessions);
+        var body = new TransactionBody { Id = Id, EndMs = 1, Operations = operations.WrittenSpan };
+        var encoded = new System.Buffers.ArrayBufferWriter<byte>();
+        body.Write(encoded);
+        _keys.Sessions.Note(Id, TransactionNoteKind.Intent, timeMs: 100, encoded.WrittenSpan, untilMs: 0);
 
-        locks.Lock(new TransactionBody { Id = Id, Operations = operations.WrittenSpan });
+        locks.Lock(body);
         Assert.True(locks.Conflicts(new TransactionBody { Id = new TransactionId(3, 4), Operations = operations.WrittenSpan }));
+        Assert.Equal(1, Store.Table.CountWithDeadline);
+        locks.SuspendFirstToExpire();
         Assert.Equal((true, false, 0L), (locks.IsReadable("a"u8), locks.IsReadable("b"u8), Store.Table.CountWithDeadline));
 
         locks.Unlock(Id);

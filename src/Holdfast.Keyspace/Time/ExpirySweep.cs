@@ -4,7 +4,7 @@ using Holdfast.Api;
 namespace Holdfast.Keyspace;
 
 /// <summary>Removes the keys, hash fields, sessions and tokens whose deadlines have passed, a bounded number for each log entry.</summary>
-internal sealed class ExpirySweep(RecordStore store, CallScope scope, SessionTable sessions, NameLocks locks)
+internal sealed class ExpirySweep(RecordStore store, CallScope scope, SessionTable sessions, TransactionLocks locks)
 {
     /// <summary>An advance ends once it has removed this many bytes. Part of what the log means: never changes.</summary>
     public const long MaxAdvanceBytes = 4 << 20;
@@ -23,10 +23,13 @@ internal sealed class ExpirySweep(RecordStore store, CallScope scope, SessionTab
 
     private RecordTable Table => store.Table;
 
-    // Nothing expires while a transaction covers all keys.
-    private Record FirstKey => locks.HoldsRange ? Record.None : Table.FirstToExpire;
+    private Record FirstKey => TrySkipLockedKeys() ? Table.FirstToExpire : Record.None;
 
-    private ulong FirstFieldMs => locks.HoldsRange ? 0 : Table.Fields.FirstMs;
+    private ulong FirstFieldMs => TrySkipLockedKeys() ? Table.Fields.FirstMs : 0;
+
+    // Zero, for no field deadline, wraps around to after all times.
+    private bool HasPastDeadline => (Table.FirstToExpire is { IsNone: false } key && key.DeadlineMs <= TimeMs)
+        || Table.Fields.FirstMs - 1 < TimeMs;
 
     private bool HasDueKey => FirstKey is { IsNone: false } key && key.IsPast(TimeMs);
 
@@ -75,6 +78,23 @@ internal sealed class ExpirySweep(RecordStore store, CallScope scope, SessionTab
     }
 
     private static ulong Earlier(ulong first, ulong second) => first == 0 || second == 0 ? first | second : Math.Min(first, second);
+
+    // Locks matter only once some deadline has passed. False if a transaction covers a range of keys: nothing expires then.
+    private bool TrySkipLockedKeys()
+    {
+        if (locks.Names.IsEmpty || !HasPastDeadline)
+        {
+            return true;
+        }
+
+        if (locks.Names.HoldsRange())
+        {
+            return false;
+        }
+
+        locks.SuspendFirstToExpire();
+        return true;
+    }
 
     private bool HasFieldsDueSoon(Record hash)
     {

@@ -11,13 +11,22 @@ namespace Holdfast.Keyspace;
 /// </summary>
 public sealed class NameLocks
 {
+    // Clearing this many buckets takes less time than removing one name.
+    private const int BucketsPerRemoval = 64;
+
     private readonly Dictionary<byte[], Claims> _names = new(BytesComparer.Instance);
     private readonly Dictionary<byte[], Claims>.AlternateLookup<ReadOnlySpan<byte>> _byName;
     private readonly Dictionary<TransactionId, Holder> _holders = [];
     private readonly List<(byte[] Start, byte[] End, Claim Claim)> _ranges = [];
+    private readonly List<TransactionId> _deferred = [];
+    private readonly Action<TransactionId>? _holdDeferred;
 
     /// <summary>Nothing is held.</summary>
     public NameLocks() => _byName = _names.GetAlternateLookup<ReadOnlySpan<byte>>();
+
+    /// <summary>Locks with a callback that holds the names of a transaction from <see cref="Defer"/>.</summary>
+    internal NameLocks(Action<TransactionId> holdDeferred)
+        : this() => _holdDeferred = holdDeferred;
 
     /// <summary>Whether nobody holds anything.</summary>
     public bool IsEmpty => _holders.Count == 0;
@@ -52,6 +61,16 @@ public sealed class NameLocks
         _ranges.Add((start.ToArray(), end.ToArray(), new Claim(id, age, isWritten)));
     }
 
+    /// <summary>
+    /// Adds a holder whose names are requested only when a query depends on them. It must not write a range. Most transactions end
+    /// before any such query, above all at followers.
+    /// </summary>
+    internal void Defer(TransactionId id, TransactionAge age)
+    {
+        HolderOf(id, age);
+        _deferred.Add(id);
+    }
+
     /// <summary>Somebody holds nothing any more.</summary>
     public void Release(TransactionId id)
     {
@@ -60,7 +79,18 @@ public sealed class NameLocks
             return;
         }
 
-        _ranges.RemoveAll(range => range.Claim.Holder == id);
+        _deferred.Remove(id);
+        if (_ranges.Count > 0)
+        {
+            ReleaseRanges(id);
+        }
+
+        if (IsEmpty && _names.Capacity / BucketsPerRemoval <= holder.Names.Count)
+        {
+            _names.Clear();
+            return;
+        }
+
         foreach (byte[] name in holder.Names)
         {
             // Most names have one holder, and then take one lookup.
@@ -78,13 +108,22 @@ public sealed class NameLocks
         _names.Clear();
         _holders.Clear();
         _ranges.Clear();
+        _deferred.Clear();
     }
 
     /// <summary>The names that somebody holds, each once; good also after they were released.</summary>
-    public IReadOnlyList<byte[]> NamesOf(TransactionId id) => _holders.TryGetValue(id, out Holder? holder) ? holder.Names : [];
+    public IReadOnlyList<byte[]> NamesOf(TransactionId id)
+    {
+        HoldDeferred();
+        return _holders.TryGetValue(id, out Holder? holder) ? holder.Names : [];
+    }
 
     /// <summary>Whether somebody holds a range of names.</summary>
-    public bool HoldsRange => _ranges.Count > 0;
+    public bool HoldsRange()
+    {
+        HoldDeferred();
+        return _ranges.Count > 0;
+    }
 
     /// <summary>Whether a transaction holds a range of names in order to write it, as a flush does.</summary>
     public bool WritesRange(TransactionId id)
@@ -103,6 +142,7 @@ public sealed class NameLocks
     /// <summary>Whether somebody holds a name by itself, and one of them to write it.</summary>
     public bool IsHeld(ReadOnlySpan<byte> name, out bool isWritten)
     {
+        HoldDeferred();
         bool isHeld = _byName.TryGetValue(name, out Claims claims);
         isWritten = false;
         foreach (Claim claim in claims.All)
@@ -136,6 +176,7 @@ public sealed class NameLocks
     public TransactionAge? OldestHolderOf(
         ReadOnlySpan<byte> name, bool writes, TransactionId except = default, IReadOnlySet<TransactionId>? gone = null)
     {
+        HoldDeferred(except, gone);
         TransactionAge? oldest = null;
         if (_byName.TryGetValue(name, out Claims claims))
         {
@@ -152,6 +193,7 @@ public sealed class NameLocks
     public TransactionAge? OldestInTheWay(
         ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool writes, TransactionId except = default, IReadOnlySet<TransactionId>? gone = null)
     {
+        HoldDeferred(except, gone);
         TransactionAge? oldest = null;
         foreach ((byte[] name, Claims claims) in _names)
         {
@@ -178,6 +220,7 @@ public sealed class NameLocks
     /// </summary>
     public bool HasOlderConflict(ReadOnlySpan<byte> name, bool writes, TransactionAge age, HashSet<TransactionId>? except = null)
     {
+        HoldDeferred();
         if (_byName.TryGetValue(name, out Claims claims))
         {
             foreach (Claim claim in claims.All)
@@ -206,6 +249,7 @@ public sealed class NameLocks
     /// </summary>
     public bool HasOlderConflict(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool writes, TransactionAge age)
     {
+        HoldDeferred();
         foreach (Holder holder in _holders.Values)
         {
             foreach (byte[] name in holder.Oldest < age ? CollectionsMarshal.AsSpan(holder.Names) : default)
@@ -257,6 +301,22 @@ public sealed class NameLocks
 
     private static bool IsWithin(ReadOnlySpan<byte> name, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
         name.SequenceCompareTo(start) >= 0 && (end.IsEmpty || name.SequenceCompareTo(end) < 0);
+
+    private void HoldDeferred(TransactionId except = default, IReadOnlySet<TransactionId>? gone = null)
+    {
+        for (int i = _deferred.Count - 1; i >= 0; i--)
+        {
+            TransactionId id = _deferred[i];
+            if ((except.IsNone || id != except) && gone?.Contains(id) != true)
+            {
+                _holdDeferred!(id);
+                _deferred.RemoveAt(i);
+            }
+        }
+    }
+
+    // A method of its own, because its closure is allocated on entry.
+    private void ReleaseRanges(TransactionId id) => _ranges.RemoveAll(range => range.Claim.Holder == id);
 
     private Holder HolderOf(TransactionId id, TransactionAge age)
     {

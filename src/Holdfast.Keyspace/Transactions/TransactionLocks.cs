@@ -3,13 +3,26 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>Locks the keys of prepared transactions, and keeps those keys from expiring while they are locked.</summary>
-internal sealed class TransactionLocks(TableSet tables, KeyspaceClock clock)
+/// <summary>
+/// Locks the keys of prepared transactions, and keeps those keys from expiring while they are locked. Both happen on demand: the names
+/// are read from a transaction's note when a query needs them, and a key is suspended when it is the next to expire.
+/// </summary>
+internal sealed class TransactionLocks
 {
-    // The locked keys that have a deadline. Only these are looked up when their locks are released.
+    private readonly TableSet _tables;
+    private readonly KeyspaceClock _clock;
+    private readonly SessionTable _sessions;
+
+    // The locked keys that were taken out of the order of deadlines. Only these are looked up when their locks are released.
     private readonly HashSet<byte[]> _suspended = new(BytesComparer.Instance);
 
-    public NameLocks Names { get; } = new();
+    public TransactionLocks(TableSet tables, KeyspaceClock clock, SessionTable sessions)
+    {
+        (_tables, _clock, _sessions) = (tables, clock, sessions);
+        Names = new NameLocks(HoldNoted);
+    }
+
+    public NameLocks Names { get; }
 
     /// <inheritdoc cref="KeyspaceState.IsReadable"/>
     public bool IsReadable(ReadOnlySpan<byte> key)
@@ -20,9 +33,9 @@ internal sealed class TransactionLocks(TableSet tables, KeyspaceClock clock)
         }
 
         // A key that a transaction has read still exists for it, even after its deadline.
-        Record record = tables.Current.FindByName(key);
+        Record record = _tables.Current.FindByName(key);
         return Names.OldestInTheWay(key, writes: false) is null
-            && (record.IsNone || !(clock.IsPast(record) || record.HasDueFields(clock.ActingMs)));
+            && (record.IsNone || !(_clock.IsPast(record) || record.HasDueFields(_clock.ActingMs)));
     }
 
     /// <summary>Whether another transaction holds a lock that this one needs.</summary>
@@ -38,47 +51,64 @@ internal sealed class TransactionLocks(TableSet tables, KeyspaceClock clock)
         return search.IsLocked;
     }
 
+    /// <summary>Locks the names of a prepared transaction. Its note must stay until <see cref="Unlock"/>.</summary>
     public void Lock(in TransactionBody body)
     {
-        var taker = new LockTaker(this, body.Id, body.Age);
-        StoredNames.Visit(body, ref taker);
+        if (body.IsAboutAll || body.LocksOnlyDatabase || body.Operations.IsEmpty)
+        {
+            StoredNames.Hold(Names, body);
+        }
+        else
+        {
+            Names.Defer(body.Id, body.Age);
+        }
     }
 
     public void Unlock(TransactionId id)
     {
+        if (_suspended.Count == 0)
+        {
+            Names.Release(id);
+            return;
+        }
+
         IReadOnlyList<byte[]> names = Names.NamesOf(id);
         Names.Release(id);
         foreach (byte[] name in names)
         {
-            if (_suspended.Count > 0 && !Names.IsHeld(name, out _) && _suspended.Remove(name)
-                && tables.Current.FindByName(name) is { IsNone: false } record)
+            if (!Names.IsHeld(name, out _) && _suspended.Remove(name) && _tables.Current.FindByName(name) is { IsNone: false } record)
             {
-                tables.Current.Resume(record);
+                _tables.Current.Resume(record);
             }
         }
     }
 
-    private void SuspendExpiry(ReadOnlySpan<byte> name)
+    /// <summary>Suspends locked keys until neither the first key nor the first hash field to expire is locked.</summary>
+    public void SuspendFirstToExpire()
     {
-        RecordTable table = tables.Current;
-        if ((table.CountWithDeadline > 0 || !table.Fields.IsEmpty) && !Names.IsHeld(name, out _)
-            && table.FindByName(name) is { IsNone: false } record && (record.HasDeadline || record.HasFieldDeadlines))
+        RecordTable table = _tables.Current;
+        while (TrySuspend(table.FirstToExpire) || (!table.Fields.IsEmpty && TrySuspend(table.Fields.First)))
         {
-            _suspended.Add(name.ToArray());
-            table.Suspend(record);
         }
     }
 
-    private readonly struct LockTaker(TransactionLocks locks, TransactionId id, TransactionAge age) : INameVisitor
+    private bool TrySuspend(Record record)
     {
-        public void Visit(ReadOnlySpan<byte> name, bool isWritten)
+        if (record.IsNone || !Names.IsHeld(record.Key, out _))
         {
-            locks.SuspendExpiry(name);
-            locks.Names.Hold(id, age, name, isWritten);
+            return false;
         }
 
-        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) =>
-            locks.Names.HoldRange(id, age, start, end, isWritten);
+        _suspended.Add(record.Key.ToArray());
+        _tables.Current.Suspend(record);
+        return true;
+    }
+
+    private void HoldNoted(TransactionId id)
+    {
+        bool isNoted = _sessions.TryFind(id, out TransactionNote note);
+        Invariant.Require(isNoted && note.Kind == TransactionNoteKind.Intent, "a transaction that holds locks is noted as prepared");
+        StoredNames.Hold(Names, note.Body);
     }
 
     private struct LockSearch(NameLocks locks, TransactionId id) : INameVisitor

@@ -131,6 +131,59 @@ public sealed class StepTests : IDisposable
     }
 
     [Fact]
+    public void An_advance_passes_over_locked_keys_and_hashes_without_counting_them()
+    {
+        Apply(Command.Level(FeatureLevels.FieldExpiry));
+        var batch = new StoredBatch(BatchMode.Atomic);
+        for (byte key = 1; key <= 4; key++)
+        {
+            Apply(Command.Put(Slot, [key], "1"u8, lifetime: Lifetime.At(Now + key)));
+        }
+
+        Apply(Collections.HashKeyspace.CallOf(Function.HSetEx, $"locked PXAT {Now + 5} FIELDS 1 f v"));
+        Apply(Collections.HashKeyspace.CallOf(Function.HSetEx, $"unlocked PXAT {Now + 6} FIELDS 1 f v"));
+        batch.Add(Command.Get(Slot, [1]));
+        batch.Add(Command.Increment(Slot, [3], 1));
+        batch.Add(Command.Measure(default, "locked"u8));
+        Assert.Equal(ApplyStatus.Applied, Prepare(Encode(batch)));
+        Assert.Equal(7, _keyspace.Count);
+
+        _now += 1_000;
+        Apply(Command.Advance(_now, 3));
+        Assert.Equal((4, 0UL), (_keyspace.Count, _keyspace.NextDeadlineMs));
+
+        Step(CommandKind.Finish, TransactionFlags.Commits);
+        Apply(Command.Advance(_now, 3));
+        Assert.Equal(1, _keyspace.Count);
+    }
+
+    [Fact]
+    public void Locks_that_nobody_asks_about_take_no_memory_for_their_keys()
+    {
+        const int Keys = 1_000;
+        var batch = new StoredBatch(BatchMode.Atomic);
+        for (int i = 0; i < Keys; i++)
+        {
+            batch.Add(Command.Put(Slot, BitConverter.GetBytes(i), "1"u8));
+        }
+
+        byte[] operations = Encode(batch);
+        var body = new TransactionBody { Id = _id, Operations = operations };
+        Prepare(operations);
+        var locks = new TransactionLocks(_keyspace.Store.Tables, _keyspace.Store.Clock, _keyspace.Sessions);
+        HashSet<TransactionId> ending = [_id];
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        locks.Lock(body);
+        bool isInTheWay = locks.Names.WritesRange(_id) || locks.Names.OldestInTheWay([0, 0, 0, 0], writes: true, gone: ending) is not null;
+        locks.Unlock(_id);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 4 * Keys);
+        Assert.False(isInTheWay);
+        Assert.False(_keyspace.IsReadable([0, 0, 0, 0]));
+    }
+
+    [Fact]
     public void All_keys_go_between_the_checks_and_what_is_put()
     {
         var batch = new StoredBatch(BatchMode.Atomic);
