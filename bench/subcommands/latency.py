@@ -47,7 +47,7 @@ class HoldfastEvents(Holdfast):
         expect("the backup's number of keys, and whether it was verified", (backup["pairs"], backup["checked"]), (keys, True))
 
     def prepare_failover(self) -> int:
-        self.wait_until_balanced()
+        """The writes may have gathered the leaders, so that this node leads all partitions."""
         return max(range(NODES), key=lambda node: len(self.led_by(node)))
 
     def check_failover(self, failed: int) -> None:

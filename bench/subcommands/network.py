@@ -67,6 +67,10 @@ class RelayedCluster(Holdfast):
         join_group = ["sh", "-c", 'echo $$ >"$0" && exec "$@"', self._members[node]] if self._members else []
         return [*join_group, *super().command(node), "--advertise", self.addresses[node]]
 
+    def keep_leaders_spread(self) -> None:
+        """The measurements choose keys by their leaders, and count every change of a leader as an election."""
+        self.retry(lambda: self.run_client("cluster", "update", "--leaders", "spread"))
+
     def keys_led_by(self, node: int) -> list[bytes]:
         led, partitions = self.led_by(node), self.partitions()
         return [key for key in KEYS if partition_of(key, partitions) in led]
@@ -127,7 +131,6 @@ def measure(cluster: RelayedCluster, duration: float) -> dict[str, float]:
         "`SET`/s, 64 clients": rate(write(KEYS)),
         "`SET`/s, 64 clients, pipelines of 64": 64 * rate(write(KEYS, depth=64)),
         "`SET`/s of 64 KiB to one key, 64 clients": rate(write([b"{%s}large" % here[0]], LARGE_VALUE), nodes=1),
-        # Transactions can make the leaders gather on one node, so they run after the elections are counted.
         "Elections": round(sum(cluster.metric("holdfast_leaderships_total")) - leaderships),
         "`MSET` across two leaders, p50 in ms": latency(transaction),
         "Election timeout after this load, in s": max(cluster.metric("holdfast_election_timeout_seconds")),
@@ -142,6 +145,7 @@ def run(options: argparse.Namespace) -> None:
         with Testbed(options) as bed:
             cluster = bed.start(RelayedCluster(bed, build, options))
             cluster.wait_until_balanced()
+            cluster.keep_leaders_spread()
             redis_benchmark.fill(cluster, len(KEYS))
             for delay in 0, round_trip:
                 cluster.round_trip.value = delay / 1000

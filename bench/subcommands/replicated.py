@@ -26,7 +26,7 @@ def measure(servers: list[Server], kind: type[Workload], options: argparse.Names
     def send(server: Server, seconds: float) -> Result:
         return Result(*workloads[server].run(seconds))
 
-    # Holdfast's leaders move only after two seconds of requests across partitions. Redis has nothing to adapt.
+    # Holdfast's leaders move only after two seconds of a load. Redis has nothing to adapt.
     warm_up(servers[1:], send, options.warm / 10)
     warm_up(servers[:1], send, options.warm)
     ours, *others = ([run[RATE] for run in runs] for runs in measure_rounds(servers, send, options).values())

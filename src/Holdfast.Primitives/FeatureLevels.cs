@@ -153,6 +153,9 @@ public static class FeatureLevels
     /// <summary>The first level at which the cluster map may gather the leaders on one node.</summary>
     public const uint GatheredLeaders = 13;
 
+    /// <summary>The first level at which all nodes report their CPU use, so that forwarded writes may gather the leaders.</summary>
+    public const uint GatheredWrites = 18;
+
     /// <summary>The first level at which scripts are forwarded to a leader, and batches may hold their effects.</summary>
     public const uint LeaderScripts = 14;
 

@@ -3,7 +3,7 @@ namespace Holdfast.Api;
 /// <summary>Where the leaders of partitions should be. The numbers are stored in the cluster map.</summary>
 public enum LeaderMode
 {
-    /// <summary>Gathered while many requests span partitions, and spread otherwise.</summary>
+    /// <summary>Gathered while that makes the traffic cheaper, and spread otherwise.</summary>
     Auto = 0,
 
     /// <summary>Always spread evenly over the nodes.</summary>

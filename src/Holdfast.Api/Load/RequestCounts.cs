@@ -21,6 +21,7 @@ public sealed class RequestCounts
     private readonly LatencyCounts _writes = new();
     private RequestCounts[] _parts = [];
     private long _spanning;
+    private long _forwardedWrites;
 
     /// <summary>How long reads of keys took, from when they came until they were answered.</summary>
     public LatencyCounts Reads => _parts.Length == 0 ? _reads : LatencyCounts.Sum([_reads, .. _parts.Select(static part => part._reads)]);
@@ -30,6 +31,9 @@ public sealed class RequestCounts
 
     /// <summary>How many transactions and scripts with keys in several partitions started here.</summary>
     public long Spanning => _spanning + _parts.Sum(static part => part._spanning);
+
+    /// <summary>How many writes and scripts that started here were executed by another node.</summary>
+    public long ForwardedWrites => _forwardedWrites + _parts.Sum(static part => part._forwardedWrites);
 
     /// <summary>The last that took long.</summary>
     public SlowRequests Slow { get; private init; } = new();
@@ -78,6 +82,9 @@ public sealed class RequestCounts
 
     /// <summary>Adds to <see cref="Spanning"/>.</summary>
     public void AddSpanning(int requests = 1) => _spanning += requests;
+
+    /// <summary>Adds a request to <see cref="ForwardedWrites"/> if it is a write.</summary>
+    public void AddForwarded(Operation operation) => _forwardedWrites += Kinds[(int)operation] == RequestKind.Write ? 1 : 0;
 
     /// <summary>Whether it is a read or write of keys, whose time tells how the cluster does.</summary>
     public static bool IsTimed(Operation operation) => Kinds[(int)operation] != RequestKind.Other;

@@ -60,6 +60,7 @@ internal static class KnownSentences
         All partitions have all their replicas again
         All partition leaders are being moved to node #
         Partition leaders are spread over all nodes again
+        One node was saturated at # requests per second, so partition leaders are spread again
         Partition #: requested a leader transfer to node #
         Partition #: requested a move from node # to node #
         # replica moved to another node

@@ -23,7 +23,7 @@ internal sealed class ClusterUpdateCommand : ClientCommand
     private static readonly Option<string?> Leaders = new Option<string?>("--leaders")
     {
         Description = "Placement of partition leaders: spread (over all nodes), together (on one node), "
-            + "or auto (on one node while many requests span partitions, otherwise over all nodes)",
+            + "or auto (on one node while that makes the traffic cheaper, otherwise over all nodes)",
         HelpName = "mode",
     }.OneOf("auto", "spread", "together");
 

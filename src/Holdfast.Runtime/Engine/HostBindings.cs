@@ -23,6 +23,9 @@ internal sealed class HostBindings
     /// <inheritdoc cref="Engine.WhenRemoved"/>
     public Action<NodeStoppedException>? WhenRemoved { get; set; }
 
+    /// <inheritdoc cref="Engine.MeasureCpu"/>
+    public Func<uint>? MeasureCpu { get; set; }
+
     /// <inheritdoc cref="Engine.RespClusterPort"/>
     public int RespClusterPort { get; set; }
 

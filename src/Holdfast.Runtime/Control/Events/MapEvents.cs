@@ -44,8 +44,9 @@ internal sealed class MapEvents
         {
             news.Add(new Occurrence(
                 Text($"leaders/{after.Version}"),
-                after.GatherOrder.Count > 0
-                    ? $"All partition leaders are being moved to node {after.GatherOrder[0]}"
+                after.GatherOrder.Count > 0 ? $"All partition leaders are being moved to node {after.GatherOrder[0]}"
+                    : after.SaturatedRate > before.SaturatedRate
+                    ? $"One node was saturated at {after.SaturatedRate} requests per second, so partition leaders are spread again"
                     : "Partition leaders are spread over all nodes again"));
         }
 

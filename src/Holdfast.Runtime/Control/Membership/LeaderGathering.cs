@@ -13,8 +13,8 @@ namespace Holdfast.Runtime.Control.Membership;
 /// </summary>
 internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
 {
-    private readonly SpanningTraffic _traffic = new();
-    private (uint Mode, bool IsGathered) _sampled;
+    private readonly LeaderPolicy _policy = new();
+    private (uint Mode, LeaderState State) _sampled;
 
     /// <summary>The mode that a map records. One of a newer version counts as automatic.</summary>
     public static LeaderMode ModeOf(ClusterMap map) =>
@@ -28,7 +28,7 @@ internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
             return WishResult.Done;
         }
 
-        next.LeaderMode = (uint)mode;
+        (next.LeaderMode, next.SaturatedRate) = ((uint)mode, 0);
         if (mode == LeaderMode.Spread)
         {
             next.GatherOrder.Clear();
@@ -38,28 +38,24 @@ internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
     }
 
     /// <summary>Called when this node doesn't decide.</summary>
-    public void Reset() => _traffic.Reset();
+    public void Reset() => _policy.Reset();
 
     /// <summary>Called once a second. Returns the next map, or null if nothing changes.</summary>
-    public ClusterMap? Decide(ClusterMap map, Formation formation)
+    public ClusterMap? Decide(ClusterMap map, Formation formation, uint featureLevel)
     {
-        (uint Mode, bool IsGathered) state = (map.LeaderMode, map.GatherOrder.Count > 0);
-        if (state != _sampled)
+        var state = new LeaderState(map.GatherOrder.Count > 0, map.SaturatedRate);
+        if ((map.LeaderMode, state) != _sampled)
         {
-            _sampled = state;
-            _traffic.Reset();
+            _sampled = (map.LeaderMode, state);
+            _policy.Reset();
         }
 
         uint[] nodes = [.. ClusterNodes.Of(map, formation).Where(Stays).Select(static node => node.Member.Id)];
-        uint[] up = [.. nodes.Where(node => isUp(new NodeId(node)))];
-        bool gathers = ModeOf(map) switch
-        {
-            LeaderMode.Auto => _traffic.Sample(state.IsGathered, up.Sum(loads.SpanningRateOf), up.Sum(node => loads.RateOf(node) ?? 0)),
-            LeaderMode.Together => true,
-            _ => false,
-        };
-        IReadOnlyList<uint> order = gathers && nodes.Length > 1 && map.Partitions.Count > 1 ? Rank(map, nodes) : [];
-        if (order.SequenceEqual(map.GatherOrder))
+        LeaderState decided = ModeOf(map) == LeaderMode.Auto
+            ? _policy.Sample(state, Measure(map, nodes), featureLevel >= FeatureLevels.GatheredWrites && IsFullyReplicated(map, nodes))
+            : state with { IsGathered = ModeOf(map) == LeaderMode.Together };
+        IReadOnlyList<uint> order = decided.IsGathered && nodes.Length > 1 && map.Partitions.Count > 1 ? Rank(map, nodes) : [];
+        if (order.SequenceEqual(map.GatherOrder) && decided.SaturatedRate == map.SaturatedRate)
         {
             return null;
         }
@@ -67,10 +63,31 @@ internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
         ClusterMap next = ClusterMaps.After(map, formation);
         next.GatherOrder.Clear();
         next.GatherOrder.Add(order);
+        next.SaturatedRate = decided.SaturatedRate;
         return next;
     }
 
     private static bool Stays(NodeRecord node) => ClusterNodes.TakesPart(node) && node.Standing == NodeStanding.Stays;
+
+    /// <summary>
+    /// Whether every node applies every write anyway. With more nodes than replicas, several nodes would still lead, so most frames and
+    /// forwarding would remain, and the first of those nodes would limit the others.
+    /// </summary>
+    private static bool IsFullyReplicated(ClusterMap map, uint[] nodes) =>
+        map.Partitions.All(partition => partition.Replicas.Count >= nodes.Length);
+
+    private TrafficSample Measure(ClusterMap map, uint[] nodes)
+    {
+        uint[] up = [.. nodes.Where(node => isUp(new NodeId(node)))];
+        TrafficSample[] samples = [.. up.Select(loads.TrafficOf)];
+        IEnumerable<uint> leading = map.GatherOrder.Count > 0 ? map.GatherOrder.Where(node => up.Contains(node)).Take(1) : up;
+        return new TrafficSample(
+            samples.Sum(static one => one.Total),
+            samples.Sum(static one => one.Spanning),
+            samples.Sum(static one => one.Writes),
+            samples.Sum(static one => one.ForwardedWrites),
+            leading.Select(node => loads.TrafficOf(node).CpuPercent).DefaultIfEmpty().Max());
+    }
 
     private uint[] Rank(ClusterMap map, uint[] nodes)
     {

@@ -66,7 +66,8 @@ internal sealed class PlacementDriver(
             _isMoving = RunRound(system);
         }
 
-        if (isSecond && node.FeatureLevel >= FeatureLevels.GatheredLeaders && gathering.Decide(map, node.Manifest.Formation) is { } next)
+        if (isSecond && node.FeatureLevel >= FeatureLevels.GatheredLeaders
+            && gathering.Decide(map, node.Manifest.Formation, node.FeatureLevel) is { } next)
         {
             proposer.Propose(new SystemCommand { Map = next });
         }

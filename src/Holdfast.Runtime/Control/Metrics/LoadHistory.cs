@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Wire.Control;
 
@@ -45,7 +46,7 @@ internal sealed class LoadHistory(long unixOffsetMs)
 
         _heard.Read(load, isSameStart ? before : null);
         long evicted = report.EvictedKeys - (isSameStart ? last.EvictedKeys : 0);
-        _last[node.Value] = new Last(load, report.EvictedKeys, nowMicros, _heard.Rate, _heard.SpanningRate);
+        _last[node.Value] = new Last(load, report.EvictedKeys, nowMicros, _heard.Traffic);
         foreach (LoadSeries series in _series)
         {
             series.Add(node, _heard, evicted, report, UnixMsOf(nowMicros));
@@ -53,10 +54,10 @@ internal sealed class LoadHistory(long unixOffsetMs)
     }
 
     /// <summary>How many reads and writes a second a node was last asked for; null when that isn't known.</summary>
-    public double? RateOf(uint node) => _last.GetValueOrDefault(node).Rate;
+    public double? RateOf(uint node) => _last.GetValueOrDefault(node).Traffic?.Total;
 
-    /// <summary>How many requests per second that span partitions a node last reported.</summary>
-    public double SpanningRateOf(uint node) => _last.GetValueOrDefault(node).SpanningRate;
+    /// <summary>The traffic that a node last reported; all zeros if that isn't known.</summary>
+    public TrafficSample TrafficOf(uint node) => _last.GetValueOrDefault(node).Traffic ?? default;
 
     /// <summary>All spans, from the shortest on. They change once a second at most.</summary>
     public IReadOnlyList<LoadSpan> Look(long nowMicros)
@@ -81,6 +82,6 @@ internal sealed class LoadHistory(long unixOffsetMs)
 
     private long UnixMsOf(long nowMicros) => (nowMicros / 1_000) + unixOffsetMs;
 
-    /// <summary>What a node last told, and how many reads and writes a second it had been asked for.</summary>
-    private readonly record struct Last(NodeLoad Load, long EvictedKeys, long HeardMicros, double? Rate, double SpanningRate = 0);
+    /// <summary>A node's last report, and its traffic since the one before.</summary>
+    private readonly record struct Last(NodeLoad Load, long EvictedKeys, long HeardMicros, TrafficSample? Traffic);
 }

@@ -1,5 +1,6 @@
 using Google.Protobuf.Collections;
 using Holdfast.Api;
+using Holdfast.Placement;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.Metrics;
@@ -22,15 +23,21 @@ internal sealed class ReportedLoad
     public ReadOnlySpan<long> Latencies => _latencies;
 
     /// <summary>Reads and writes a second.</summary>
-    public double Rate => (Reads + Writes) * 1e6 / Micros;
+    public double Rate => PerSecond(Reads + Writes);
 
-    /// <summary>Requests per second that spanned partitions.</summary>
-    public double SpanningRate { get; private set; }
+    /// <summary>The node's part of the traffic that decides where leaders are placed.</summary>
+    public TrafficSample Traffic { get; private set; }
 
     /// <summary>Puts it into a report.</summary>
     public static NodeLoad Tell(RequestCounts counts, long beganMicros, long nowMicros)
     {
-        var load = new NodeLoad { BeganUs = (ulong)beganMicros, ToldUs = (ulong)nowMicros, Spanning = (ulong)counts.Spanning };
+        var load = new NodeLoad
+        {
+            BeganUs = (ulong)beganMicros,
+            ToldUs = (ulong)nowMicros,
+            Spanning = (ulong)counts.Spanning,
+            ForwardedWrites = (ulong)counts.ForwardedWrites,
+        };
         Write(counts.Reads.Counts, load.Reads);
         Write(counts.Writes.Counts, load.Writes);
         return load;
@@ -40,11 +47,18 @@ internal sealed class ReportedLoad
     public void Read(NodeLoad load, NodeLoad? before)
     {
         Micros = (long)(load.ToldUs - (before?.ToldUs ?? load.BeganUs));
-        SpanningRate = (load.Spanning - (before?.Spanning ?? 0)) * 1e6 / Micros;
         Array.Clear(_latencies);
         Reads = Read(load.Reads, before?.Reads);
         Writes = Read(load.Writes, before?.Writes);
+        Traffic = new TrafficSample(
+            Rate,
+            PerSecond(load.Spanning - (before?.Spanning ?? 0)),
+            PerSecond(Writes),
+            PerSecond(load.ForwardedWrites - (before?.ForwardedWrites ?? 0)),
+            load.CpuPercent);
     }
+
+    private double PerSecond(double count) => count * 1e6 / Micros;
 
     private static void Write(ReadOnlySpan<long> counts, RepeatedField<ulong> told)
     {

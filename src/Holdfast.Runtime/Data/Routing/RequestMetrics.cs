@@ -23,6 +23,11 @@ internal sealed class RequestMetrics(EngineOptions options, RequestCounts counts
 
         long micros = clock.Micros - request.AskedMicros;
         counts.Add(request.Operation, reply.Fault, reply.Outcome, micros);
+        if (reply.ServedBy != options.Self && reply.Fault == FaultCode.None)
+        {
+            counts.AddForwarded(request.Operation);
+        }
+
         if (counts.Slow.Keeps(micros) && RequestCounts.IsTimed(request.Operation))
         {
             RecordSlow(session, request, handover.Micros, reply, isOfNode: false);

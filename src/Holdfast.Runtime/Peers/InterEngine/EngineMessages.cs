@@ -73,6 +73,8 @@ internal sealed class EngineStatus : EngineMessage
 
     public long AppliedWrites { get; init; }
 
+    public uint CpuPercent { get; init; }
+
     /// <inheritdoc cref="Data.Groups.WorkProgress.OwnCount"/>
     public ulong WorkCount { get; init; }
 

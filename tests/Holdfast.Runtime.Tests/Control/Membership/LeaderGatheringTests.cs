@@ -45,6 +45,43 @@ public sealed class LeaderGatheringTests : IDisposable
     }
 
     [Fact]
+    public void Forwarded_writes_gather_the_leaders_until_they_saturate_that_node_and_no_later_controller_gathers_them_again()
+    {
+        uint cpuPercent = 60;
+        _cluster[2].Engine.MeasureCpu = () => cpuPercent;
+        WriteUntil(_cluster, () => LeadingNodes is [2], seconds: 5);
+        Write(_cluster, seconds: 12);
+        Assert.Equal(new LeadersView(LeaderMode.Auto, 2), Shown);
+
+        cpuPercent = 95;
+        WriteUntil(_cluster, () => Shown.GatheredAt is null, seconds: 14);
+        cpuPercent = 60;
+        foreach (uint node in (uint[])[0, 1, 2])
+        {
+            _cluster.Crash(node);
+            _cluster.Restart(node);
+        }
+
+        _cluster.Until(() => LeadingNodes.OfType<uint>().Count() == 3 && _cluster.HasLeaders(Partitions));
+        long before = _cluster[2].Engine.Requests.ForwardedWrites;
+        Write(_cluster, seconds: 5);
+        Assert.InRange(_cluster[2].Engine.Requests.ForwardedWrites - before, 5 * 2_000, long.MaxValue);
+        Assert.Equal(new LeadersView(LeaderMode.Auto, null), Shown);
+    }
+
+    [Fact]
+    public void Forwarded_writes_do_not_gather_the_leaders_of_more_nodes_than_replicas()
+    {
+        using var cluster = TestCluster.Formed(nodes: 4, Partitions);
+        cluster.Until(() => cluster.Nodes.All(node => node.Engine.BuildView().FeatureLevel?.Active == FeatureLevels.Newest));
+
+        Write(cluster, seconds: 5);
+
+        Assert.InRange(cluster[2].Engine.Requests.ForwardedWrites, 5 * 2_000, long.MaxValue);
+        Assert.Null(cluster[2].Engine.BuildView().Leaders.GatheredAt);
+    }
+
+    [Fact]
     public void Leaders_that_are_pinned_as_spread_stay_spread()
     {
         Assert.True(Pin(LeaderMode.Spread).IsDone);
@@ -84,6 +121,26 @@ public sealed class LeaderGatheringTests : IDisposable
         Assert.True(Lead().IsDone);
 
         _cluster.Until(() => _cluster.LeaderOf(0) == other && Shown == new LeadersView(LeaderMode.Spread, null));
+    }
+
+    private static void Write(TestCluster cluster, int seconds)
+    {
+        long endMs = cluster.NowMs + (seconds * 1_000);
+        WriteUntil(cluster, () => cluster.NowMs >= endMs, seconds + 1);
+    }
+
+    /// <summary>Sends 5,000 writes per second to node 2.</summary>
+    private static void WriteUntil(TestCluster cluster, Func<bool> condition, int seconds)
+    {
+        byte[] writes = [.. Enumerable.Range(1, 100).SelectMany(static id => Fakes.Requests.Put((ulong)id, $"key{id}", "value"))];
+        IRequestSession session = cluster[2].Engine.Open(new RecordingSink());
+        cluster.StepMicros = 2_000;
+        for (long endMs = cluster.NowMs + (seconds * 1_000); !condition();)
+        {
+            Assert.True(cluster.NowMs < endMs, "the leaders did not move");
+            session.Submit(writes);
+            cluster.Steps(10);
+        }
     }
 
     private void SendTransaction()
