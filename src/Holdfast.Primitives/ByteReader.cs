@@ -37,22 +37,8 @@ public ref struct ByteReader(ReadOnlySpan<byte> source)
     public ulong UInt64() => TryTake(sizeof(ulong), out ReadOnlySpan<byte> bytes) ? BinaryPrimitives.ReadUInt64LittleEndian(bytes) : 0;
 
     /// <summary>An unsigned number in 7 bits a byte, the lowest first.</summary>
-    public ulong Varint()
-    {
-        ulong value = 0;
-        for (int shift = 0; shift < 64; shift += 7)
-        {
-            byte next = Byte();
-            value |= (ulong)(next & 0x7F) << shift;
-            if (next < 0x80)
-            {
-                return value;
-            }
-        }
-
-        Failed = true;
-        return 0;
-    }
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public ulong Varint() => Byte() is var first && first < 0x80 ? first : RestOfVarint(first);
 
     /// <summary>A signed number, as <see cref="ByteWriter.SignedVarint"/> writes it.</summary>
     public long SignedVarint()
@@ -72,6 +58,23 @@ public ref struct ByteReader(ReadOnlySpan<byte> source)
 
     /// <summary>A u32 length and so many bytes.</summary>
     public ReadOnlySpan<byte> Bytes32() => Bytes(UInt32());
+
+    private ulong RestOfVarint(byte first)
+    {
+        ulong value = first & 0x7FUL;
+        for (int shift = 7; shift < 64; shift += 7)
+        {
+            byte next = Byte();
+            value |= (ulong)(next & 0x7F) << shift;
+            if (next < 0x80)
+            {
+                return value;
+            }
+        }
+
+        Failed = true;
+        return 0;
+    }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool TryTake(ulong count, out ReadOnlySpan<byte> taken)

@@ -40,7 +40,7 @@ public sealed class RequestAllocationTests
     }
 
     [Fact]
-    public void A_read_across_partitions_allocates_no_copies_of_its_values()
+    public void A_read_across_partitions_allocates_nothing_for_its_parts()
     {
         using var cluster = new MemoryCluster(nodes: 3, partitions: 16, stepMicros: 1);
         cluster.Form();
@@ -48,7 +48,7 @@ public sealed class RequestAllocationTests
         using var client = new MemoryClient(cluster, node: 0, hasRoutes: true);
         client.SetEach();
 
-        // Each key is in another partition, so this is the cost of a part. One copy of its value would add about 300 bytes.
-        AllocationBudget.Require(900, client.MGet, MemoryClient.Keys);
+        // Each key is in another partition, so this is a part's share of the command's reply object. The smallest object has 24 bytes.
+        AllocationBudget.Require(0, client.MGet, MemoryClient.Keys);
     }
 }

@@ -46,6 +46,9 @@ public readonly ref struct ResultWriter(IBufferWriter<byte> output)
     /// <summary>The bytes that begin an array, before its results.</summary>
     public const int HeadBytes = 1 + sizeof(uint);
 
+    // Up to this length, bytes are written to one span together with their head. That halves the calls of the output.
+    private const int MaxShortBytes = 1024;
+
     /// <summary>Nothing.</summary>
     public void Null() => Plain(ResultKind.Null);
 
@@ -61,8 +64,18 @@ public readonly ref struct ResultWriter(IBufferWriter<byte> output)
     /// <summary>Bytes.</summary>
     public void Bytes(ReadOnlySpan<byte> value)
     {
-        Head(ResultKind.Bytes, value.Length);
-        output.Write(value);
+        if (value.Length > MaxShortBytes)
+        {
+            Head(ResultKind.Bytes, value.Length);
+            output.Write(value);
+            return;
+        }
+
+        Span<byte> span = output.GetSpan(HeadBytes + value.Length);
+        span[0] = (byte)ResultKind.Bytes;
+        BinaryPrimitives.WriteUInt32LittleEndian(span[1..], (uint)value.Length);
+        value.CopyTo(span[HeadBytes..]);
+        output.Advance(HeadBytes + value.Length);
     }
 
     /// <summary>Begins an array: so many results follow.</summary>

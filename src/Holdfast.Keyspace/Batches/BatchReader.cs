@@ -30,6 +30,11 @@ public static class BatchReader
             return true;
         }
 
+        if (since == keyspace.Revision && !MayHoldExpired(keyspace))
+        {
+            return false;
+        }
+
         var search = new Search(keyspace, since);
         for (var operations = new BatchOperations(batch.Value); !operations.IsAtEnd;)
         {
@@ -45,6 +50,11 @@ public static class BatchReader
         ChangesResult scan = keyspace.ReadChanges(new ChangeQuery { After = since, MaxScannedBytes = MaxScannedBytes }, ref search);
         return search.HasChanged || scan.More || scan.HasGap;
     }
+
+    // Only expiry changes a key without a new revision. Locked keys are left out of the deadline indexes.
+    private static bool MayHoldExpired(KeyspaceState keyspace) => !keyspace.Locks.IsEmpty
+        || keyspace.Table.Fields.FirstMs - 1 < keyspace.TimeMs
+        || (keyspace.Table.FirstToExpire is { IsNone: false } first && first.IsPast(keyspace.TimeMs));
 
     private struct Search(KeyspaceState keyspace, Revision since) : IChangeVisitor
     {

@@ -7,8 +7,12 @@ namespace Holdfast.Keyspace;
 /// <summary>Notes when or how often keys are used, for eviction. It changes nothing that replicas compare.</summary>
 public sealed class KeyUses
 {
+    // A call on more keys looks up the others again.
+    private const int MaxFound = 256;
+
     private readonly RecordStore _store;
     private readonly UseClock _uses;
+    private Record[]? _found;
 
     internal KeyUses(RecordStore store, UseClock uses) => (_store, _uses) = (store, uses);
 
@@ -32,12 +36,22 @@ public sealed class KeyUses
     /// </summary>
     /// <param name="body">A whole <see cref="CallBody"/>.</param>
     /// <param name="slots">The slots of its keys, each a u16.</param>
-    public void NoteCall(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots)
+    public void NoteCall(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots) => FindKeys(body, slots);
+
+    /// <summary>
+    /// As <see cref="NoteCall"/>. For a call such as MGET, it also returns the stored records of the first keys, so that the call needn't
+    /// look them up again. They are valid until the next change or call.
+    /// </summary>
+    internal ReadOnlySpan<Record> FindKeys(scoped ReadOnlySpan<byte> body, scoped ReadOnlySpan<byte> slots)
     {
         var call = CallBody.Read(body);
-        if (!IsUse(call.Function))
+        bool isUse = IsUse(call.Function);
+        Span<Record> found = BulkFunctions.IsRead(call.Function)
+            ? (_found ??= new Record[MaxFound]).AsSpan(0, Math.Min(call.KeyCount, MaxFound))
+            : default;
+        if (!isUse && found.IsEmpty)
         {
-            return;
+            return default;
         }
 
         ArgumentReader arguments = call.Arguments;
@@ -58,9 +72,20 @@ public sealed class KeyUses
 
             for (int i = 0; i < count; i++)
             {
-                Note(group.Find(i, CallValues.SlotAt(slots, first + i), arguments.Next()));
+                Record stored = group.Find(i, CallValues.SlotAt(slots, first + i), arguments.Next());
+                if (first + i < found.Length)
+                {
+                    found[first + i] = stored;
+                }
+
+                if (isUse)
+                {
+                    Note(stored);
+                }
             }
         }
+
+        return found;
     }
 
     /// <summary>Gives a restored key the idle time or the frequency that the call names, if any.</summary>

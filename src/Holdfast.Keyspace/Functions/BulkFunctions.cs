@@ -19,6 +19,9 @@ internal static class BulkFunctions
     public static bool Has(Function function) =>
         function is Function.MSet or Function.Absent or Function.MGet or Function.Del or Function.Exists or Function.Touch;
 
+    /// <summary>Whether a function is one of those that only look up each key.</summary>
+    public static bool IsRead(Function function) => function is Function.MGet or Function.Exists or Function.Touch;
+
     private static long ResultBytesOfRest(CallContext call)
     {
         long bytes = 0;
@@ -34,11 +37,12 @@ internal static class BulkFunctions
     {
         bool hasRoomForAll = false;
         call.Result.Array(call.KeysLeft);
-        while (call.KeysLeft > 0)
+        for (int i = 0; call.KeysLeft > 0; i++)
         {
             CountLookup(call);
-            CallKey key = call.NextKey();
-            ReadOnlySpan<byte> value = call.Peek(key, out bool found);
+            Record record = call.Find(call.NextKey(), i);
+            bool isString = record is { IsNone: false, Type: KeyType.String };
+            ReadOnlySpan<byte> value = isString ? record.Value : default;
             if (call.ExceedsResultLimit(value))
             {
                 return call.RefuseLength();
@@ -52,7 +56,7 @@ internal static class BulkFunctions
                 call.Output.MakeRoom((int)bytes, meter: null);
             }
 
-            if (found && (!value.IsEmpty || call.TypeOf(key) == KeyType.String))
+            if (isString)
             {
                 call.Result.Bytes(value);
             }
@@ -73,10 +77,10 @@ internal static class BulkFunctions
     private static ApplyStatus CountExisting(ref CallContext call)
     {
         long count = 0;
-        while (call.KeysLeft > 0)
+        for (int i = 0; call.KeysLeft > 0; i++)
         {
             CountLookup(call);
-            count += call.TypeOf(call.NextKey()) is null ? 0 : 1;
+            count += call.Find(call.NextKey(), i).IsNone ? 0 : 1;
         }
 
         call.Result.Integer(count);

@@ -40,6 +40,9 @@ internal ref struct CallContext
         _arguments = body.Arguments;
     }
 
+    /// <summary>The stored records of the first keys, if the caller has looked them up (<see cref="KeyUses.FindKeys"/>).</summary>
+    public ReadOnlySpan<Record> Found { get; init; }
+
     /// <summary>How many keys are left; they come before the other arguments.</summary>
     public readonly int KeysLeft => _slots.Length / sizeof(ushort);
 
@@ -155,6 +158,11 @@ internal ref struct CallContext
         found = !record.IsNone;
         return found && record.Type == KeyType.String ? record.Value : default;
     }
+
+    /// <summary>The record of the key at an index, for a function that changes nothing; none if the key is absent.</summary>
+    public readonly Record Find(in CallKey key, int index) => index >= Found.Length ? _scope.Find(key)
+        : KeyView.Shows(Found[index], _scope.Store.Clock.ActingMs) ? Found[index]
+        : Record.None;
 
     /// <summary>How many items a key's collection has; zero for a string or an absent key.</summary>
     public readonly long ItemsOf(in CallKey key) =>

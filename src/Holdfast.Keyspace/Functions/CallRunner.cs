@@ -44,7 +44,7 @@ public sealed class CallRunner
         _scope.BeginQuery(nowMs);
         try
         {
-            ApplyStatus status = Run(Command.Call(body, slots));
+            ApplyStatus status = Run(Command.Call(body, slots), found: default);
             result = _scope.Frame.Result.WrittenSpan;
             return status;
         }
@@ -148,23 +148,23 @@ public sealed class CallRunner
         return true;
     }
 
-    /// <summary>Applies a call of a command or a batch.</summary>
-    internal ApplyStatus Apply(in Command command, ref ApplyResult result)
+    /// <summary>Applies a call of a command or a batch, with the records that <see cref="KeyUses.FindKeys"/> has just found.</summary>
+    internal ApplyStatus Apply(in Command command, ReadOnlySpan<Record> found, ref ApplyResult result)
     {
         long steps = _scope.Meter.Steps;
-        ApplyStatus status = Run(command);
+        ApplyStatus status = Run(command, found);
         AppliedSteps += _scope.Meter.Steps - steps;
         result.Payload = _scope.Frame.Result.WrittenSpan;
         return status;
     }
 
-    private ApplyStatus Run(in Command command)
+    private ApplyStatus Run(in Command command, ReadOnlySpan<Record> found)
     {
         CallFrame frame = _scope.Frame;
         frame.Result.ResetWrittenCount();
         (frame.Work, frame.HasOmittedElement) = (0, false);
         var body = CallBody.Read(command.Value);
-        var call = new CallContext(_scope, body, command.Slots, frame.Result);
+        var call = new CallContext(_scope, body, command.Slots, frame.Result) { Found = found };
         ApplyStatus status = !body.HasRequiredArguments ? call.Refuse("wrong number of arguments"u8)
             : !_store.HasStrings(body, command.Slots) && !call.ChecksTypeItself(body.Function) ? ApplyStatus.WrongType
             : !_store.ValuesFit(body, command.Slots) ? call.Refuse(StoredErrors.ValuesTooLarge)

@@ -12,7 +12,7 @@ internal static class CallValues
     {
         int first = store.Table.Collections > 0 ? FunctionBodies.Of(body.Function).FirstString ?? int.MaxValue : int.MaxValue;
         ArgumentReader arguments = body.Arguments;
-        for (int i = 0; i < body.KeyCount; i++)
+        for (int i = 0; i < body.KeyCount && first < body.KeyCount; i++)
         {
             ReadOnlySpan<byte> key = arguments.Next();
             if (i >= first && store.TryGet(SlotAt(slots, i), key, out ValueView value) && value.Type != KeyType.String)

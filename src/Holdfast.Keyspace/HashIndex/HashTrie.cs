@@ -18,9 +18,13 @@ internal sealed unsafe partial class HashTrie(SlabHeap heap, SipHash13 hasher)
     private HashChild _root;
     private uint _inserts;
 
+    /// <summary>How many times a key was looked up. Tests limit that for each request.</summary>
+    public long Lookups { get; private set; }
+
     /// <summary>The record of a key, or none.</summary>
     public Record Find(KeyPlace place, Slot slot, ReadOnlySpan<byte> key)
     {
+        Lookups++;
         HashChild child = BucketOf(place);
         ulong* entry = child.IsNone ? null : child.Bucket->Find(place.Tag, slot, key);
         return entry == null ? Record.None : HashBucket.RecordOf(*entry);

@@ -31,11 +31,8 @@ internal sealed class OperationRunner(
             return;
         }
 
-        if (command.Kind == CommandKind.Call && CallBody.KeyCountOf(command.Value) > 1)
-        {
-            uses.NoteCall(command.Value, command.Slots);
-        }
-
+        bool hasSeveralKeys = command.Kind == CommandKind.Call && CallBody.KeyCountOf(command.Value) > 1;
+        ReadOnlySpan<Record> found = hasSeveralKeys ? uses.FindKeys(command.Value, command.Slots) : default;
         KeyTarget target = store.LocateVisible(command.Slot, command.Key);
         if (IsUse(command))
         {
@@ -73,6 +70,7 @@ internal sealed class OperationRunner(
                 CommandKind.Append => Append(target, command.Value, ref result),
                 CommandKind.Increment => Increment(target, command.By, ref result),
                 CommandKind.Delete => Delete(target, command, ref result),
+                CommandKind.Call => Call(command, found, ref result),
                 _ => ApplyRarely(target, command, ref result),
             };
         result.Revision = _clock.Revision != before ? _clock.Revision : result.Revision;
@@ -103,7 +101,6 @@ internal sealed class OperationRunner(
         CommandKind.Check =>
             IsPrepared || store.Marks.Meets(target.Place, command.Condition) ? ApplyStatus.Applied : ApplyStatus.ConditionFailed,
         CommandKind.Copy or CommandKind.Rename => Copy(target, command, ref result),
-        CommandKind.Call => Call(command, ref result),
         _ => throw Invariant.Unreachable("a command is of a known kind"),
     };
 
@@ -279,9 +276,10 @@ internal sealed class OperationRunner(
         return ApplyStatus.Applied;
     }
 
-    private ApplyStatus Call(in Command command, ref ApplyResult result)
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private ApplyStatus Call(in Command command, ReadOnlySpan<Record> found, ref ApplyResult result)
     {
-        ApplyStatus status = calls.Apply(command, ref result);
+        ApplyStatus status = calls.Apply(command, found, ref result);
         if (status == ApplyStatus.Applied && CallBody.FunctionOf(command.Value) == Function.Restore)
         {
             uses.Restore(command);

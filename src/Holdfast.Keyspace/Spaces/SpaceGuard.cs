@@ -27,7 +27,8 @@ internal static class SpaceGuard
         return command.Kind switch
         {
             CommandKind.Get or CommandKind.Measure or CommandKind.Check => false,
-            CommandKind.Call => !CallBody.FunctionOf(command.Value).IsOnSpace() && WritesReservedKey(command.Value),
+            CommandKind.Call => CallBody.FunctionOf(command.Value) is var function && function.Row().IsWrite && !function.IsOnSpace()
+                && WritesReservedKey(command.Value),
             CommandKind.Copy => SpaceName.IsReserved(command.End),
             CommandKind.Rename => SpaceName.IsReserved(command.End) || !MayRemove(store, command),
             CommandKind.Delete => !MayRemove(store, command),

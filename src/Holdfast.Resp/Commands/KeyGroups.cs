@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Resp.Protocol;
@@ -13,79 +14,84 @@ internal readonly struct KeyGroups
     private readonly int _step;
     private readonly ushort[] _groupOfKey;
 
-    // The keys of a group form a linked list, which ends at 0: the first key of the command follows no other.
-    private readonly int[] _next;
-    private readonly List<(int First, int Last)> _groups = [];
-
     /// <summary>Groups every <paramref name="step"/>th argument, from argument 1.</summary>
     public KeyGroups(in RespCommand command, RespServer server, int step = 1)
     {
-        int keys = (command.Count - 1) / step;
-        (_step, _groupOfKey, _next) = (step, new ushort[keys], new int[keys]);
-        int[] groupsAfter = new int[server.Gate.PartitionCount];
+        (_step, _groupOfKey) = (step, new ushort[(command.Count - 1) / step]);
+        Span<ushort> groupsAfter = stackalloc ushort[server.Gate.PartitionCount];
         IRouteMap? routes = groupsAfter.Length > 1 ? server.Routes : null;
-        for (int key = 0; key < keys; key++)
+        for (int key = 0; key < _groupOfKey.Length; key++)
         {
-            ref int after = ref groupsAfter[routes?.PartitionOf(routes.SlotOf(command[ArgumentOf(key)])).Value ?? 0];
-            if (after == 0)
-            {
-                _groups.Add((key, key));
-                after = _groups.Count;
-            }
-            else
-            {
-                (int first, int last) = _groups[after - 1];
-                _next[last] = key;
-                _groups[after - 1] = (first, key);
-            }
-
+            ref ushort after = ref groupsAfter[(int)(routes?.PartitionOf(routes.SlotOf(command[ArgumentOf(key)])).Value ?? 0)];
+            after = after == 0 ? (ushort)++Count : after;
             _groupOfKey[key] = (ushort)(after - 1);
         }
     }
 
     /// <summary>The number of groups.</summary>
-    public int Count => _groups.Count;
+    public int Count { get; }
 
     /// <summary>The group of each key, in the command's order.</summary>
     public ReadOnlySpan<ushort> OfKeys => _groupOfKey;
 
-    /// <summary>Adds a call for each group: its keys, and optionally their values. False if they don't fit.</summary>
-    public bool TryAddCalls(in RespCommand command, Function function, BatchBuilder batch, bool withValues = false)
+    /// <summary>Adds a call for each group to a batch's operations: its keys, and optionally their values. False if too large.</summary>
+    public bool TryAddCalls(in RespCommand command, Function function, PooledBuffer operations, bool withValues = false)
     {
-        int argumentsPerKey = withValues ? 2 : 1;
-        foreach ((int first, _) in _groups)
+        // The keys of a group form a linked list.
+        byte[] links = BufferPool.Rent(_groupOfKey.Length * sizeof(int));
+        Span<int> next = MemoryMarshal.Cast<byte, int>(links.AsSpan());
+        Span<Group> groups = stackalloc Group[Count];
+        for (int key = _groupOfKey.Length - 1; key >= 0; key--)
         {
-            (int keys, int size) = (0, CallBody.HeaderBytes);
-            for (int key = first; key >= 0; key = NextOf(key), keys++)
-            {
-                int argument = ArgumentOf(key);
-                size += CallBodyWriter.SizeOf(command[argument]) + (withValues ? CallBodyWriter.SizeOf(command[argument + 1]) : 0);
-            }
-
-            ReadOnlySpan<byte> firstKey = command[ArgumentOf(first)];
-            if (batch.WouldExceed(Request.HeaderBytes + firstKey.Length + size))
-            {
-                return false;
-            }
-
-            byte[] body = BufferPool.Rent(size);
-            var writer = new CallBodyWriter(body.AsSpan(0, size), function, keys, keys * argumentsPerKey);
-            for (int offset = 0; offset < argumentsPerKey; offset++)
-            {
-                for (int key = first; key >= 0; key = NextOf(key))
-                {
-                    writer.Add(command[ArgumentOf(key) + offset]);
-                }
-            }
-
-            batch.Add(new Request { Operation = function.Operation(), Key = firstKey, Value = body.AsSpan(0, size) });
-            BufferPool.Return(body);
+            ref Group group = ref groups[_groupOfKey[key]];
+            int argument = ArgumentOf(key);
+            int size = CallBodyWriter.SizeOf(command[argument]) + (withValues ? CallBodyWriter.SizeOf(command[argument + 1]) : 0);
+            next[key] = group.First;
+            group = new Group(key, group.Keys + 1, group.Bytes + size);
         }
 
-        return true;
+        long bytes = 0;
+        foreach (Group group in groups)
+        {
+            bytes += Request.HeaderBytes + command[ArgumentOf(group.First)].Length + CallBody.HeaderBytes + group.Bytes;
+        }
+
+        bool fits = operations.Written.Length + bytes <= Limits.MaxBatchBytes;
+        if (fits)
+        {
+            operations.GetSpan((int)bytes);
+            foreach (Group group in groups)
+            {
+                AddCall(command, function, group, next, argumentsPerKey: withValues ? 2 : 1, operations);
+            }
+        }
+
+        BufferPool.Return(links);
+        return fits;
+    }
+
+    private void AddCall(
+        in RespCommand command, Function function, Group group, ReadOnlySpan<int> next, int argumentsPerKey, PooledBuffer operations)
+    {
+        var call = new Request { Operation = function.Operation(), Key = command[ArgumentOf(group.First)] };
+        Range header = operations.SkipHeader(call.EncodedBytes);
+        int size = CallBody.HeaderBytes + (int)group.Bytes;
+        var writer = new CallBodyWriter(operations.GetSpan(size)[..size], function, group.Keys, group.Keys * argumentsPerKey);
+        for (int offset = 0; offset < argumentsPerKey; offset++)
+        {
+            for (int i = 0, key = group.First; i < group.Keys; i++, key = next[key])
+            {
+                writer.Add(command[ArgumentOf(key) + offset]);
+            }
+        }
+
+        operations.Advance(size);
+        call.Value = operations.Reopen(header);
+        call.Write(operations);
+        operations.RequireInPlace(call.Value);
     }
 
     private int ArgumentOf(int key) => 1 + (key * _step);
 
-    private int NextOf(int key) => _next[key] == 0 ? -1 : _next[key];
+    private readonly record struct Group(int First, int Keys, long Bytes);
 }

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Transactions;
@@ -51,28 +52,33 @@ internal static class MultiKeyCommands
         {
             KeyScatter.Start(session, command, ofEachKey, use);
         }
-        else if (!TrySend(session, command, function))
+        else
         {
-            session.RefuseOverLimit(Transaction.TooLarge);
+            var operations = new PooledBuffer(leastBytes: 256, keptBytes: 0);
+            if (!TrySend(session, command, function, operations))
+            {
+                session.RefuseOverLimit(Transaction.TooLarge);
+            }
+
+            operations.Clear();
         }
     }
 
-    private static bool TrySend(RespSession session, in RespCommand command, Function function)
+    private static bool TrySend(RespSession session, in RespCommand command, Function function, PooledBuffer operations)
     {
-        BatchBuilder batch = new();
         int keys = command.Count - 1;
 
         // Only with an operation for each key does the reply say which keys were removed. Client-side caching uses that.
         bool isPerKey = function == Function.Del && keys <= Limits.MaxSmallBatchOperations;
         KeyGroups groups = isPerKey ? default : new KeyGroups(command, session.Server);
-        if (!(isPerKey ? TryAddDeletes(command, batch) : groups.TryAddCalls(command, function, batch)))
+        if (!(isPerKey ? TryAddDeletes(command, operations) : groups.TryAddCalls(command, function, operations)))
         {
             return false;
         }
 
-        Request request = batch.ToRequest(command[1]);
+        Request request = new() { Operation = Operation.Batch, Key = command[1], Value = operations.Written };
         request.Flags |= RequestFlags.WithoutRevisions;
-        bool isBatch = batch.Count > 1 || session.HasKeysOverPartitions;
+        bool isBatch = (isPerKey ? keys : groups.Count) > 1 || session.HasKeysOverPartitions;
         if (!isBatch)
         {
             // A call by itself is cheaper.
@@ -86,17 +92,17 @@ internal static class MultiKeyCommands
         return true;
     }
 
-    private static bool TryAddDeletes(in RespCommand command, BatchBuilder batch)
+    private static bool TryAddDeletes(in RespCommand command, PooledBuffer operations)
     {
         for (int i = 1; i < command.Count; i++)
         {
             var delete = new Request { Operation = Operation.Delete, Key = command[i] };
-            if (batch.WouldExceed(delete.EncodedBytes))
+            if (operations.Written.Length + delete.EncodedBytes > Limits.MaxBatchBytes)
             {
                 return false;
             }
 
-            batch.Add(delete);
+            delete.Write(operations);
         }
 
         return true;

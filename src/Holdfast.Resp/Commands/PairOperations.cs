@@ -23,11 +23,11 @@ internal static class PairOperations
         }
 
         var groups = new KeyGroups(command, session.Server, step: 2);
-        var calls = new BatchBuilder();
+        var calls = new PooledBuffer(leastBytes: 0, keptBytes: 0);
         bool fits = (!ifAbsent || groups.TryAddCalls(command, Function.Absent, calls))
             && groups.TryAddCalls(command, Function.MSet, calls, withValues: true);
-        batch = fits ? calls.ToRequest(command[1]) : default;
-        count = calls.Count;
+        batch = fits ? new Request { Operation = Operation.Batch, Key = command[1], Value = calls.Take().Span } : default;
+        count = groups.Count * (ifAbsent ? 2 : 1);
         return fits;
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Transactions;
 
@@ -29,10 +30,10 @@ internal sealed class PipelinePacker
     public bool IsPaused { get; set; }
 
     /// <summary>Adds the connection's next request, which stays in one partition.</summary>
-    public void Add(in Request request, int lane) => _held.Add(Held.Of(request) with { Lane = lane });
+    public void Add(in Request request, int lane) => _held.Add(Held.Of(request, routes: null) with { Lane = lane });
 
     /// <summary>Adds the connection's next request, which is a batch over partitions.</summary>
-    public void AddSpread(in Request batch, IRouteMap routes) => _held.Add(Held.Of(batch) with { Routes = routes });
+    public void AddSpread(in Request batch, IRouteMap routes) => _held.Add(Held.Of(batch, routes));
 
     /// <summary>Writes the requests that can be sent now.</summary>
     public void WriteNext(IBufferWriter<byte> output)
@@ -55,14 +56,14 @@ internal sealed class PipelinePacker
         _pause -= _pause > 0 && !isLast ? 1 : 0;
         for (int i = 0; i < count; i++)
         {
-            output.Write(_held[i].Encoded.Span);
+            output.Write(_held[i].Encoded.AsSpan());
             if (!isLast)
             {
                 _inFlight.Add(_held[i].Id);
             }
         }
 
-        _held.RemoveRange(0, count);
+        Remove(count);
     }
 
     /// <summary>
@@ -92,7 +93,7 @@ internal sealed class PipelinePacker
             own.Write(output);
         }
 
-        _held.RemoveRange(0, _packed);
+        Remove(_packed);
         _packed = 0;
         replies = output.WrittenSpan;
         return true;
@@ -130,6 +131,16 @@ internal sealed class PipelinePacker
         return item;
     }
 
+    private void Remove(int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            _held[i].Release();
+        }
+
+        _held.RemoveRange(0, count);
+    }
+
     private int CountRun()
     {
         int count = 1;
@@ -146,7 +157,7 @@ internal sealed class PipelinePacker
         int count = 0;
         for (int bytes = 0; count < _held.Count && _held[count].IsPackable; count++)
         {
-            bytes += _held[count].Encoded.Length;
+            bytes += _held[count].Encoded.Count;
             if (bytes > PipelinePack.MaxBytes)
             {
                 break;
@@ -179,7 +190,7 @@ internal sealed class PipelinePacker
         _packed = count;
     }
 
-    private readonly record struct Held(ReadOnlyMemory<byte> Encoded, ulong Id, bool IsPackable)
+    private readonly record struct Held(ArraySegment<byte> Encoded, ulong Id, bool IsPackable)
     {
         public int Lane { get; init; }
 
@@ -188,18 +199,28 @@ internal sealed class PipelinePacker
 
         public bool IsSpread => Routes is not null;
 
-        public static Held Of(in Request request)
+        public static Held Of(in Request request, IRouteMap? routes)
         {
-            var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
-            request.Write(encoded);
-            return new Held(encoded.WrittenMemory, request.Id, PackRules.CanPack(request));
+            // Only batches are pooled. A pipeline holds more small requests than the pool keeps arrays.
+            int size = request.EncodedBytes;
+            var encoded = new ArraySegment<byte>(routes is null ? new byte[size] : BufferPool.Rent(size), 0, size);
+            request.Write(new FixedBuffer(encoded));
+            return new Held(encoded, request.Id, PackRules.CanPack(request)) { Routes = routes };
+        }
+
+        public void Release()
+        {
+            if (IsSpread)
+            {
+                BufferPool.Return(Encoded.Array!);
+            }
         }
 
         public bool NeedsPlan() => Routes is not null && PackRules.NeedsPlan(Decode(), Routes);
 
         public Request Decode()
         {
-            _ = Request.TryRead(Encoded.Span, out Request request, out _);
+            _ = Request.TryRead(Encoded.AsSpan(), out Request request, out _);
             return request;
         }
     }

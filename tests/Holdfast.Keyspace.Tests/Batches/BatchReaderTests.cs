@@ -59,6 +59,16 @@ public sealed class BatchReaderTests : IDisposable
     }
 
     [Fact]
+    public void A_key_has_changed_if_it_is_past_its_deadline_although_the_revision_is_the_same()
+    {
+        Apply(Command.Delete(Slot, "absent"u8), stampMs: 2_000);
+
+        Assert.Equal(_since, _keyspace.Revision);
+        Assert.True(HasChanged("expiring"u8));
+        Assert.False(HasChanged("present"u8));
+    }
+
+    [Fact]
     public void A_key_has_changed_if_all_keys_were_flushed()
     {
         Apply(Command.Flush());
@@ -103,6 +113,40 @@ public sealed class BatchReaderTests : IDisposable
         IEnumerable<long?> idleSeconds = keys.Select(key =>
             _keyspace.TryGet(key.Slot, Encoding.ASCII.GetBytes(key.Key), out _) ? _keyspace.Uses.OfFound(UseMeasure.IdleTime) : null);
         Assert.Equal([100, .. keys[1..].Select(static _ => (long?)0)], idleSeconds);
+    }
+
+    [Fact]
+    public void MGET_in_an_unchanged_partition_looks_up_each_key_once()
+    {
+        Command read = MGet([.. Enumerable.Range(0, 100).Select(static i => (i % 2 == 0 ? "present" : "absent", Slot))]);
+        long before = _keyspace.Table.Hashes.Lookups;
+
+        BatchReader.Read(_keyspace, read, nowMs: 1_000, new ArrayBufferWriter<byte>());
+        Assert.False(BatchReader.HasChanged(_keyspace, read, _since));
+
+        // The result of an operation also describes its first key.
+        Assert.Equal(101, _keyspace.Table.Hashes.Lookups - before);
+    }
+
+    [Fact]
+    public void A_long_MGET_returns_each_value_in_its_place_and_no_expired_one()
+    {
+        string[] names = ["present", "absent", "expiring"];
+        Apply(Command.Put(Slot, "other"u8, "1"u8), stampMs: 2_000);
+        var output = new ArrayBufferWriter<byte>();
+
+        BatchReader.Read(_keyspace, MGet([.. Enumerable.Range(0, 600).Select(i => (names[i % 3], Slot))]), nowMs: 2_000, output);
+
+        Assert.True(BatchResults.TryOpen(output.WrittenSpan, out BatchResults items));
+        Assert.True(items.TryReadNext(out StoredItem item));
+        List<ResultKind> kinds = [];
+        for (var reader = new ResultReader(item.Payload); reader.TryRead(out ResultNode node);)
+        {
+            kinds.Add(node.Kind);
+        }
+
+        IEnumerable<ResultKind> values = Enumerable.Range(0, 600).Select(static i => i % 3 == 0 ? ResultKind.Bytes : ResultKind.Null);
+        Assert.Equal([ResultKind.Array, .. values], kinds);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
@@ -451,11 +452,12 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 {
                     keys.Add(read.Slot.GetValueOrDefault(), Request.KeyOf(read.Bytes));
                 }
-                else if (read.Operation == Operation.ReadBatch)
+                else if (read.Operation == Operation.ReadBatch
+                    && Request.TryRead(read.Decode().Value, out Request first, out _) == OperationStatus.Done
+                    && (first.Operation != Operation.Query || CallBody.KeyCountOf(first.Value) == 1))
                 {
-                    // A part of a transaction across partitions often has only one key.
-                    ReadOnlySpan<byte> first = Request.KeyOf(read.Decode().Value);
-                    keys.Add(SlotHash.Of(first, PartitionBy), first);
+                    // A part of a transaction across partitions often has only one key. A call on several keys prefetches them itself.
+                    keys.Add(SlotHash.Of(first.Key, PartitionBy), first.Key);
                 }
             }
 

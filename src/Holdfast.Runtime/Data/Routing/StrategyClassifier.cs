@@ -12,10 +12,11 @@ internal static class StrategyClassifier
     /// <summary>The strategy of a batch; null if the batch is invalid.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="table">The partitions.</param>
-    /// <param name="reads">For <see cref="RequestStrategy.Read"/>, the batch split by partition.</param>
-    public static RequestStrategy? Classify(in Request batch, RoutingTable table, out SpreadBatch? reads)
+    /// <param name="reads">Splits a batch that only reads.</param>
+    /// <param name="read">For <see cref="RequestStrategy.Read"/>, the batch split by partition.</param>
+    public static RequestStrategy? Classify(in Request batch, RoutingTable table, ReadOnlyTransactions reads, out SpreadRead? read)
     {
-        reads = null;
+        read = null;
         if (table.Ranges is not { } ranges
             || RequestCheck.Refuse(batch, ranges, table.PartitionBy, table.MaxValueBytes, out bool isSpread) is not null)
         {
@@ -25,8 +26,8 @@ internal static class StrategyClassifier
         if (isSpread && BatchCheck.OnlyReads(batch))
         {
             // Splitting fails for data flow, so the keys need not be hashed once more to look for it.
-            reads = SpreadBatch.TrySplit(batch, ranges.PartitionOf(SlotHash.Of(batch.Key, table.PartitionBy)), ranges, table.PartitionBy);
-            return reads is null ? RequestStrategy.Computed : RequestStrategy.Read;
+            read = reads.TrySplit(batch, ranges);
+            return read is null ? RequestStrategy.Computed : RequestStrategy.Read;
         }
 
         return !isSpread ? RequestStrategy.Direct

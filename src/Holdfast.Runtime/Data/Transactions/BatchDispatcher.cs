@@ -48,7 +48,7 @@ internal sealed class BatchDispatcher(
         }
 
         if (batch.Operation == Operation.ReadBatch || (isDispatched && !session.IsCounted)
-            || StrategyClassifier.Classify(batch, table, out SpreadBatch? parts) is not { } strategy)
+            || StrategyClassifier.Classify(batch, table, reads, out SpreadRead? parts) is not { } strategy)
         {
             return false;
         }
@@ -73,7 +73,7 @@ internal sealed class BatchDispatcher(
                 route(PendingRequest.Of(session, read, deadlineMicros));
                 return true;
             case RequestStrategy.Read:
-                reads.Begin(PendingRequest.Keep(session, encoded, batch, deadlineMicros), parts!, home);
+                reads.Begin(PendingRequest.Keep(session, encoded, batch, deadlineMicros), parts!);
                 return true;
             case RequestStrategy.Computed when BatchCheck.OnlyReads(batch) && !BatchPlan.CanPlan(batch.Value)
                 && new ComputedBatch(options, encoded, session.Reply) is { Keys.Count: <= Limits.MaxCopiedKeys } job:

@@ -9,28 +9,12 @@ internal sealed class ItemJoin(ReadOnlyMemory<byte>[] items)
     private readonly ResultBuffer _joined = new();
     private int _next;
 
-    /// <summary>The length of the payload.</summary>
-    public long Bytes { get; } = items.Sum(static item => (long)item.Length);
-
-    /// <summary>Copies the whole payload to a buffer of the caller, instead of <see cref="Step"/> and <see cref="Finish"/>.</summary>
-    public void CopyTo(PooledBuffer output)
-    {
-        Span<byte> rest = output.GetSpan(checked((int)Bytes));
-        foreach (ReadOnlyMemory<byte> item in items)
-        {
-            item.Span.CopyTo(rest);
-            rest = rest[item.Length..];
-        }
-
-        output.Advance((int)Bytes);
-    }
-
     /// <summary>Copies at most so many more bytes. True once all are copied.</summary>
     public bool Step(int maxBytes)
     {
         if (_joined.Capacity == 0)
         {
-            _joined.GetSpan(checked((int)Bytes));
+            _joined.GetSpan(items.Sum(static item => item.Length));
         }
 
         while (_next < items.Length && maxBytes > 0)

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
@@ -21,7 +22,11 @@ internal sealed class ReadOnlyTransactions : IReplySink
     /// <summary>A longer reply is put together over several turns.</summary>
     private const int JoinedBytesPerTurn = 8 << 20;
 
-    private readonly Dictionary<ulong, (Reading Reading, int Part)> _inFlight = [];
+    private const int MaxSpare = 128;
+
+    private readonly Dictionary<ulong, (SpreadRead Read, int Part)> _inFlight = [];
+    private readonly Stack<SpreadRead> _spare = new();
+    private readonly PooledBuffer _operations = new(leastBytes: 4096, keptBytes: 64 << 10);
     private readonly ArrayBufferWriter<byte> _requests = new();
     private readonly PooledBuffer _payload = new(leastBytes: 4096, keptBytes: 64 << 10);
     private readonly EngineOptions _options;
@@ -32,7 +37,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
     private ulong _lastNumber;
 
     // Only one at a time, because the budget counts a reply only once it is complete.
-    private (Reading Reading, ItemJoin Join)? _joining;
+    private (SpreadRead Read, ItemJoin Join)? _joining;
 
     public ReadOnlyTransactions(
         EngineOptions options, RoutingTable table, IRequestRouter router, Func<long> nowMicros, Action<PendingRequest> routeToLog)
@@ -53,27 +58,34 @@ internal sealed class ReadOnlyTransactions : IReplySink
     public static Request RequestFor(PartitionId partition, ReadOnlySpan<byte> operations, RequestFlags flags) =>
         new() { Operation = Operation.ReadBatch, Partition = partition, Value = operations, Flags = flags & RequestFlags.Sequential };
 
-    /// <summary>Starts one. The batch was validated.</summary>
-    public void Begin(in PendingRequest request, SpreadBatch batch, PartitionId home)
+    /// <summary>Splits a valid batch by partition; null if one of its operations has keys in several.</summary>
+    public SpreadRead? TrySplit(in Request batch, SlotRanges ranges)
     {
-        var reading = new Reading(request, batch, home);
-        for (int i = 0; i < batch.Parts.Count; i++)
+        SpreadRead read = _spare.TryPop(out SpreadRead? spare) ? spare : new SpreadRead(Session.Buffers);
+        return read.TrySplit(batch, ranges, _table.PartitionBy) ? read : null;
+    }
+
+    /// <summary>Starts a batch that <see cref="TrySplit"/> has split.</summary>
+    public void Begin(in PendingRequest request, SpreadRead read)
+    {
+        read.Request = request;
+        foreach (ref SpreadRead.Part part in read.Parts)
         {
             // What a replica has applied is committed. Without one, the first pass only finds out the revision.
-            reading.Since[i] = _table.LocalReplica(batch.Parts[i].Partition) is { IsSound: true } own ? own.Machine.State.Revision : null;
+            part.Since = _table.LocalReplica(part.Partition) is { IsSound: true } own ? own.Machine.State.Revision : null;
         }
 
         Count++;
-        SendPass(reading);
+        SendPass(read);
     }
 
     /// <summary>Copies a slice of a large reply, and sends it if it is complete.</summary>
     public void BeginTurn()
     {
-        if (_joining is var (reading, join) && join.Step(JoinedBytesPerTurn))
+        if (_joining is var (read, join) && join.Step(JoinedBytesPerTurn))
         {
             _joining = null;
-            Answer(reading, new Reply { Number = -1, Payload = join.Finish().Span });
+            Answer(read, new Reply { Number = -1, Payload = join.Finish().Span });
         }
     }
 
@@ -82,30 +94,35 @@ internal sealed class ReadOnlyTransactions : IReplySink
     {
         for (; Reply.TryRead(replies, out Reply reply, out int consumed) == OperationStatus.Done; replies = replies[consumed..])
         {
-            if (_inFlight.Remove(reply.Id, out (Reading Reading, int Part) sent) && !sent.Reading.IsOver)
+            if (_inFlight.Remove(reply.Id, out (SpreadRead Read, int Part) sent) && !sent.Read.IsOver)
             {
-                Take(sent.Reading, sent.Part, reply);
+                Take(sent.Read, sent.Part, reply);
             }
         }
     }
 
-    private void SendPass(Reading reading)
+    private void SendPass(SpreadRead read)
     {
-        RequestFlags flags = reading.Batch.IsSequential ? RequestFlags.Sequential : RequestFlags.None;
-        reading.BeginPass();
-        for (int i = 0; i < reading.Since.Length; i++)
+        PendingRequest pending = read.Request;
+        pending.Decode(out Request batch);
+        long nowMicros = _nowMicros();
+        read.BeginPass();
+        for (int i = 0; i < read.Parts.Length; i++)
         {
-            if (i != reading.Kept && reading.Batch.Parts[i] is { Indexes.Count: > 0 } part)
+            ref readonly SpreadRead.Part part = ref read.Parts[i];
+            if (i != read.Kept && part.HasOperations)
             {
-                Request read = RequestFor(part.Partition, part.Operations.Join(), flags);
-                read.Id = ++_lastNumber;
-                long deadlineMicros = _table.Deadlines.Extend(reading.Request.DeadlineMicros, part.Partition);
-                read.TimeoutMs = (uint)Math.Max(1, (deadlineMicros - _nowMicros()) / 1_000);
-                read.Flags |= reading.Since[i] is null ? RequestFlags.None : RequestFlags.IfRevision;
-                read.Revision = reading.Since[i].GetValueOrDefault();
-                read.Write(_requests);
-                reading.Outstanding++;
-                _inFlight.Add(read.Id, (reading, i));
+                read.WriteOperations(part, batch.Value, _operations);
+                Request request = RequestFor(part.Partition, _operations.Written, batch.Flags);
+                request.Id = ++_lastNumber;
+                long deadlineMicros = _table.Deadlines.Extend(pending.DeadlineMicros, part.Partition);
+                request.TimeoutMs = (uint)Math.Max(1, (deadlineMicros - nowMicros) / 1_000);
+                request.Flags |= part.Since is null ? RequestFlags.None : RequestFlags.IfRevision;
+                request.Revision = part.Since.GetValueOrDefault();
+                request.Write(_requests);
+                _operations.Clear();
+                read.Outstanding++;
+                _inFlight.Add(request.Id, (read, i));
             }
         }
 
@@ -113,143 +130,114 @@ internal sealed class ReadOnlyTransactions : IReplySink
         _requests.ResetWrittenCount();
     }
 
-    private void Take(Reading reading, int index, Reply reply)
+    private void Take(SpreadRead read, int index, in Reply reply)
     {
-        SpreadBatch.Part part = reading.Batch.Parts[index];
+        ref SpreadRead.Part part = ref read.Parts[index];
         if (reply.Fault != FaultCode.None)
         {
             // A failed check is a linearizable read of its own. For other faults the log's way knows how to wait and retry.
-            reply.Number = part.IndexInBatch(reply.Number);
             if (reply.Fault.Row().IsResult)
             {
-                Answer(reading, reply);
+                Answer(read, reply with { Number = read.IndexInBatch(part, reply.Number) });
             }
             else
             {
-                GiveUp(reading);
+                GiveUp(read);
             }
 
             return;
         }
 
-        if (reading.Batch.WouldExceed(_options.ResultLimit, part, reply.Payload.Length))
+        if (read.WouldExceed(_options.ResultLimit, part, reply.Payload.Length))
         {
-            Answer(reading, TransactionReplies.OverBudget(_options.ResultLimit));
+            Answer(read, TransactionReplies.OverBudget(_options.ResultLimit));
             return;
         }
 
-        part.KeepItems(reply.Payload, Session.Buffers);
-        if (reading.Since[index] is null || (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
+        read.KeepItems(ref part, reply.Payload);
+        if (part.Since is null || (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
         {
-            reading.Changed.Add(index);
+            read.Changed.Add(index);
         }
 
-        reading.Since[index] = reply.Revision;
-        if (--reading.Outstanding > 0)
+        part.Since = reply.Revision;
+        if (--read.Outstanding > 0)
         {
             return;
         }
 
-        if (reading.Changed.Count == 0 || _options.Bugs.SkipsReadValidation)
+        if (read.Changed.Count == 0 || _options.Bugs.SkipsReadValidation)
         {
-            AnswerItems(reading, reading.Batch.BeginMerge(id: default));
+            AnswerItems(read);
         }
-        else if (reading.Passes < MaxPasses)
+        else if (read.Passes < MaxPasses)
         {
-            SendPass(reading);
+            SendPass(read);
         }
         else
         {
-            GiveUp(reading);
+            GiveUp(read);
         }
     }
 
-    private void AnswerItems(Reading reading, ItemJoin items)
+    private void AnswerItems(SpreadRead read)
     {
         // A proxy replies only to its own clients, which no older node has to understand.
-        if (items.Bytes > _options.MaxReplyBytesAt(_table.Node?.FeatureLevel ?? FeatureLevels.Newest))
+        if (read.ItemBytes > _options.MaxReplyBytesAt(_table.Node?.FeatureLevel ?? FeatureLevels.Newest))
         {
-            Answer(reading, TransactionReplies.ReplyTooLong);
+            Answer(read, TransactionReplies.ReplyTooLong);
         }
-        else if (items.Bytes <= JoinedBytesPerTurn)
+        else if (read.ItemBytes <= JoinedBytesPerTurn)
         {
-            items.CopyTo(_payload);
-            Answer(reading, new Reply { Number = -1, Payload = _payload.Written });
+            read.JoinItems(_payload);
+            Answer(read, new Reply { Number = -1, Payload = _payload.Written });
             _payload.Clear();
         }
         else if (_joining is null)
         {
-            _joining = (reading, items);
+            _joining = (read, read.BeginJoin());
         }
         else
         {
-            Answer(reading, new Reply { Number = -1, Payload = items.Finish().Span });
+            Answer(read, new Reply { Number = -1, Payload = read.BeginJoin().Finish().Span });
         }
     }
 
-    private void Answer(Reading reading, Reply reply)
+    private void Answer(SpreadRead read, Reply reply)
     {
+        (reply.ServedBy, reply.Partition) = (_options.Self, read.Parts[0].Partition);
+        PendingRequest request = End(read);
+
         // One that goes to the log is counted there, and scripts are counted by their runner.
-        _counts.AddSpanning(reading.Request.Session.IsOfCluster ? 0 : 1);
-        End(reading);
-        (reply.Id, reply.ServedBy, reply.Partition) = (reading.Request.Id, _options.Self, reading.Home);
-        reading.Request.Session.Reply(reply);
-        reading.Request.Release();
+        _counts.AddSpanning(request.Session.IsOfCluster ? 0 : 1);
+        reply.Id = request.Id;
+        request.Session.Reply(reply);
+        request.Release();
     }
 
-    private void GiveUp(Reading reading)
+    private void GiveUp(SpreadRead read)
     {
-        End(reading);
-        IEnumerable<PartitionId> partitions = reading.Batch.Parts.Select(static part => part.Partition);
-        if (_table.Deadlines.Extend(reading.Request.DeadlineMicros, partitions) - _nowMicros() >= 1_000)
+        long deadlineMicros = _table.Deadlines.Extend(read.Request.DeadlineMicros, read.Partitions);
+        PendingRequest request = End(read);
+        if (deadlineMicros - _nowMicros() >= 1_000)
         {
-            _routeToLog(reading.Request);
+            _routeToLog(request);
             return;
         }
 
-        reading.Request.Session.RefuseLate(_options.Self, reading.Request.Id, Operation.Batch, mayBeApplied: false);
-        reading.Request.Release();
+        request.Session.RefuseLate(_options.Self, request.Id, Operation.Batch, mayBeApplied: false);
+        request.Release();
     }
 
-    private void End(Reading reading)
+    private PendingRequest End(SpreadRead read)
     {
-        reading.IsOver = true;
         Count--;
-        for (int i = 0; i < reading.Since.Length; i++)
+        PendingRequest request = read.End();
+        if (read.IsReusable && _spare.Count < MaxSpare)
         {
-            reading.Batch.Parts[i].ReleaseItems(Session.Buffers);
+            _spare.Push(read);
         }
-    }
 
-    private sealed class Reading(PendingRequest request, SpreadBatch batch, PartitionId home)
-    {
-        public PendingRequest Request => request;
-
-        public SpreadBatch Batch => batch;
-
-        public PartitionId Home => home;
-
-        /// <summary>For each part, a committed revision of its partition; null if none is known.</summary>
-        public Revision?[] Since { get; } = new Revision?[batch.Parts.Count];
-
-        public int Passes { get; private set; }
-
-        /// <summary>The part that this pass doesn't read again; -1 if it reads all.</summary>
-        public int Kept { get; private set; } = -1;
-
-        public int Outstanding { get; set; }
-
-        /// <summary>The parts whose keys may have changed since their revision in <see cref="Since"/>, as far as this pass knows.</summary>
-        public List<int> Changed { get; } = [];
-
-        public bool IsOver { get; set; }
-
-        public void BeginPass()
-        {
-            // A part can be kept only if it was read in the same pass that found all the others unchanged.
-            Kept = Kept < 0 && Changed is [var only] && batch.Parts.Count(static part => part.Indexes.Count > 0) > 1 ? only : -1;
-            Changed.Clear();
-            Passes++;
-        }
+        return request;
     }
 }

@@ -6,7 +6,6 @@ using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Redis;
-using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 
 namespace Holdfast.Runtime.Data.Transactions;
@@ -209,10 +208,7 @@ internal sealed class SpreadBatch
 
     /// <summary>The items of all operations, in their order, once each part has its own.</summary>
     /// <param name="id">The transaction, which names the moment if one was asked for.</param>
-    public ReadOnlyMemory<byte> Merge(TransactionId id) => BeginMerge(id).Finish();
-
-    /// <summary>The same, for a caller that copies the items in slices.</summary>
-    public ItemJoin BeginMerge(TransactionId id)
+    public ReadOnlyMemory<byte> Merge(TransactionId id)
     {
         var items = new ReadOnlyMemory<byte>[_count];
         if (Cuts)
@@ -230,7 +226,7 @@ internal sealed class SpreadBatch
         }
 
         _parts.ForEach(part => Place(part, part.Items, items));
-        return Join(items);
+        return Join(items).Finish();
     }
 
     /// <summary>The items of all operations, in their order, from a kept result. False if that belongs to another request.</summary>
@@ -347,8 +343,6 @@ internal sealed class SpreadBatch
     /// <summary>The operations of one partition.</summary>
     internal sealed class Part(PartitionId partition)
     {
-        private byte[]? _rented;
-
         /// <summary>The partition.</summary>
         public PartitionId Partition => partition;
 
@@ -394,30 +388,5 @@ internal sealed class SpreadBatch
         /// <summary>Sets <see cref="Items"/> from a reply's payload. A shared one needs no copy.</summary>
         public void KeepItems(ReadOnlySpan<byte> items) =>
             Items = items.Length < LargeCopies.MinBytes ? items.ToArray() : SharedArrays.Keep(items).AsMemory();
-
-        /// <summary>The same, in a pooled array unless the payload is large. It is valid until <see cref="ReleaseItems"/>.</summary>
-        public void KeepItems(ReadOnlySpan<byte> items, RequestBuffers buffers)
-        {
-            ReleaseItems(buffers);
-            if (items.Length >= LargeCopies.MinBytes)
-            {
-                KeepItems(items);
-                return;
-            }
-
-            _rented = buffers.Rent(items.Length);
-            items.CopyTo(_rented);
-            Items = _rented.AsMemory(0, items.Length);
-        }
-
-        /// <summary>Returns the pooled array of its items, if there is one.</summary>
-        public void ReleaseItems(RequestBuffers buffers)
-        {
-            if (_rented is not null)
-            {
-                buffers.Return(_rented);
-                (_rented, Items) = (null, default);
-            }
-        }
     }
 }
