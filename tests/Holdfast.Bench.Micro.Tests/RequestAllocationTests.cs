@@ -49,6 +49,6 @@ public sealed class RequestAllocationTests
         client.SetEach();
 
         // Each key is in another partition, so this is a part's share of the command's reply object. The smallest object has 24 bytes.
-        AllocationBudget.Require(0, client.MGet, MemoryClient.Keys);
+        AllocationBudget.Require(48, client.MGet, MemoryClient.Keys);
     }
 }
