@@ -56,7 +56,8 @@ public sealed class LeaderPolicy
         bool gains = spans || (countsWrites && !isSaturated && IsSubstantial(writes, WriteRate));
 
         _secondsAgainst = gains == state.IsGathered ? 0 : _secondsAgainst + 1;
-        _secondsSaturated = state.IsGathered && countsWrites && isSaturated && !spans ? _secondsSaturated + 1 : 0;
+        bool spansEnoughToGather = traffic.Spanning >= Math.Max(SpanningRate, traffic.Total * GatherShare);
+        _secondsSaturated = state.IsGathered && countsWrites && isSaturated && !spansEnoughToGather ? _secondsSaturated + 1 : 0;
         _secondsCalm = 2 * traffic.Total < state.SaturatedRate ? _secondsCalm + 1 : 0;
         if (_secondsSaturated >= SaturatedAfterSeconds)
         {

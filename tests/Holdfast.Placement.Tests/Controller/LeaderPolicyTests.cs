@@ -91,6 +91,15 @@ public sealed class LeaderPolicyTests
         ChangesAfter(Saturating, seconds: 60, _state with { IsGathered = false });
     }
 
+    [Fact]
+    public void Too_few_requests_across_partitions_to_gather_leaders_do_not_keep_them_on_a_saturated_node()
+    {
+        _state = Gathered;
+        TrafficSample mostlyWrites = Saturating with { Spanning = 600 };
+        ChangesAfter(mostlyWrites, seconds: 10, new LeaderState(IsGathered: false, SaturatedRate: 30_000));
+        Stays(mostlyWrites);
+    }
+
     private void Stays(TrafficSample traffic, int seconds = 3_600)
     {
         for (int second = 0; second < seconds; second++)
