@@ -111,7 +111,7 @@ internal sealed class Router : IRequestRouter
 
     /// <summary>Whether sessions have replies that <see cref="Deliver"/> has not given out, or reads that wait for the next turn alone.</summary>
     public bool HasUndelivered => _withReplies.Count > 0 || Postponed.WaitForTurn || _replicaReads.HasReplies || Scripts.HasWork
-        || Scripts.Lane.HasWork || Pacers.HasWork || _spreadReads.HasWork;
+        || Scripts.IsPostponed || Scripts.Lane.HasWork || Pacers.HasWork || _spreadReads.HasWork;
 
     /// <inheritdoc/>
     public PostponedReads Postponed { get; }
@@ -214,7 +214,7 @@ internal sealed class Router : IRequestRouter
         _toDeliver = TurnBytes;
         Postponed.BeginTurn();
         Pacers.Resume();
-        Scripts.Lane.BeginTurn();
+        Scripts.BeginTurn();
         _spreadReads.BeginTurn();
         if (_writes.HasWritesBehindReads)
         {

@@ -34,6 +34,7 @@ internal sealed class ScriptRunner : IDisposable
     private readonly List<ScriptRound> _rounds = [];
     private Action<ScriptCall>? _resumeStalled;
     private bool _hasNewCalls;
+    private bool _mayPostpone;
 
     /// <summary>A runner without calls.</summary>
     /// <param name="services">What its parts share.</param>
@@ -64,11 +65,21 @@ internal sealed class ScriptRunner : IDisposable
     /// <summary>Whether <see cref="Run"/> has something to do that waits for no input.</summary>
     public bool HasWork => _hasNewCalls || _services.Requests.HasUnsent || Reservations.HasReleased || _services.Callbacks.Count > 0;
 
+    /// <summary>Whether waiting calls start their rounds only in the next turn of the engine.</summary>
+    public bool IsPostponed { get; private set; }
+
     /// <summary>Admits the slices of long scripts.</summary>
     public LongScriptLane Lane => _services.Lane;
 
     /// <summary>The engine's time.</summary>
     public void SetTime(long nowMicros) => _services.NowMicros = nowMicros;
+
+    /// <summary>A turn of the engine begins. Rounds are never postponed in two turns in a row.</summary>
+    public void BeginTurn()
+    {
+        (_mayPostpone, IsPostponed) = (!IsPostponed, false);
+        Lane.BeginTurn();
+    }
 
     /// <summary>Takes a call. One of this engine's clients goes to a leader of its keys, if there is one.</summary>
     public void Begin(ScriptCall call)
@@ -144,7 +155,9 @@ internal sealed class ScriptRunner : IDisposable
             hasProgressed |= Advance(_rounds[i]);
         }
 
-        for (int i = 0; i < _waiting.Count; i++)
+        // The replies of a finished round are sent first, so that their clients work while the next round runs.
+        IsPostponed |= _mayPostpone && _rounds.Exists(static round => round.IsDone) && _waiting.Exists(static line => line.Calls.Count > 0);
+        for (int i = 0; i < _waiting.Count && !IsPostponed; i++)
         {
             while (_waiting[i] is { Calls.Count: > 0, Round: null or { HoldsLine: false } } line)
             {

@@ -43,6 +43,22 @@ public sealed class LeaderScriptTests : IDisposable
     }
 
     [Fact]
+    public void The_replies_of_a_round_are_sent_before_the_next_round_runs()
+    {
+        Start();
+        uint leader = LeaderOf("a");
+        _cluster[leader].TakesOneTurn = true;
+        Begin(leader, "!a +a");
+        _cluster.Until(() => Runs == 1);
+        CountingScript second = Begin(leader, "!a +a");
+
+        _cluster.Until(() => _sink.Replies.Count == 1);
+        Assert.Equal(1, Runs);
+        AllAnswered();
+        Assert.Equal(2, second.Result);
+    }
+
+    [Fact]
     public void A_script_does_not_see_the_copies_of_an_earlier_round()
     {
         Start();
