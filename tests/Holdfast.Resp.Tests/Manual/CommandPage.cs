@@ -31,8 +31,6 @@ internal static class CommandPage
 
         | Difference | redis-py | ioredis |
         | --- | --- | --- |
-        | Not rerun since `nopass` is supported | `test_acl_log` (3), `test_client_kill_filter_by_user` | `SETUSER and DELUSER` (3) |
-        | Not rerun since selectors and `nopass` are supported | `test_acl_getuser_setuser` (3) | |
         | The slow log has names in lower case, adds timings, and omits commands that the node handles locally | `test_slowlog_get` (3) | |
         | `READONLY` works on the main port, but a standalone Redis refuses it | `test_readonly_invalid_cluster_state` (3) | |
         | There is no `REPLICAOF` | `test_replicaof` | |
