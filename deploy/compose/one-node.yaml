@@ -33,7 +33,7 @@ services:
       - data:/data
       - ${HOLDFAST_TLS_DIR:-no-tls}:/tls:ro
     healthcheck:
-      test: [CMD, holdfast, health, --ready]
+      test: [CMD, holdfast, health, --serving]
       interval: 5s
       timeout: 6s
       start_period: 5m

@@ -20,7 +20,7 @@ x-node: &node
     default:
       aliases: [holdfast]
   healthcheck:
-    test: [CMD, holdfast, health, --ready]
+    test: [CMD, holdfast, health, --serving]
     interval: 5s
     timeout: 6s
     start_period: 5m

@@ -17,6 +17,11 @@ internal sealed class HealthCommand : Command
         Description = "Also check that the node is ready to serve requests",
     };
 
+    private static readonly Option<bool> Serving = new("--serving")
+    {
+        Description = "Like --ready, but also succeed if memory or disk is full, or if some partitions are lost",
+    };
+
     private readonly CliHost _host;
 
     public HealthCommand(CliHost host)
@@ -29,6 +34,7 @@ internal sealed class HealthCommand : Command
         }
 
         Options.Add(Ready);
+        Options.Add(Serving);
         SetAction(InvokeAsync);
     }
 
@@ -56,11 +62,13 @@ internal sealed class HealthCommand : Command
         using HttpClient http = NodeHttp.Open(options);
         using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         late.CancelAfter(options.Timeout);
-        string state = flags.GetValue(Ready) ? "ready" : "live";
+        (string state, string probe) = flags.GetValue(Ready) ? ("ready", "ready")
+            : flags.GetValue(Serving) ? ("serving", "ready?writes=false&partial=true")
+            : ("live", "live");
         string why;
         try
         {
-            using HttpResponseMessage answer = await http.GetAsync(new Uri($"http://{node}/health/{state}"), late.Token);
+            using HttpResponseMessage answer = await http.GetAsync(new Uri($"http://{node}/health/{probe}"), late.Token);
             if (answer.IsSuccessStatusCode)
             {
                 await _host.Out.WriteLineAsync($"{node} is {state}");
