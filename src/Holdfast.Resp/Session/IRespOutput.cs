@@ -42,4 +42,9 @@ public interface IRespOutput
     void Post(Action work)
     {
     }
+
+    /// <summary>Runs work on this session's thread after a delay.</summary>
+    void PostAfter(int delayMs, Action work)
+    {
+    }
 }

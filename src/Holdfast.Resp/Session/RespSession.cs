@@ -138,7 +138,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     }
 
     // The next command is dispatched again when its wait has ended.
-    private bool WaitsToDispatch => Access.IsCheckingPassword || _flushWait is { IsWaiting: true } || HugeCopy is { IsWaiting: true };
+    private bool WaitsToDispatch => Access.IsLoginWaiting || _flushWait is { IsWaiting: true } || HugeCopy is { IsWaiting: true };
 
     // A call buffers all its replies until the last one is ready.
     private long MaxUnsentBytes => Context.IsCall ? Options.MaxUnsentBytes : _unread.Allowance;
@@ -339,7 +339,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
 
         HasKeysOverPartitions = spec is not null && SpansPartitions(spec, command);
         if (((HasKeysOverPartitions || InTransaction) && WaitsForBackup(spec))
-            || WaitsForReplies(spec, command) || Access.BeginsPasswordCheck(spec, command))
+            || WaitsForReplies(spec, command) || Access.DelaysLogin(spec, command))
         {
             _waitsForPending = true;
             return false;

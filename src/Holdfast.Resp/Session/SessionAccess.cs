@@ -15,6 +15,8 @@ namespace Holdfast.Resp;
 /// <summary>A session's login. Checks each command against the user's current permissions and rate limits.</summary>
 internal sealed class SessionAccess
 {
+    private const int UsersPollMs = 20;
+
     // These change the state of a connection, or don't reply exactly once, so a call can't use them.
     private static readonly FrozenSet<string> ConnectionOnlyCommands = new[]
     {
@@ -31,6 +33,7 @@ internal sealed class SessionAccess
     private CommandRights _rights = CommandRights.Of(User.Open);
     private UserMeter _connectionMeter = UserMeter.Unlimited;
     private bool _isCallCounted;
+    private long? _usersDeadlineMs;
 
     /// <summary>Starts with the login of a call, or else with the one that a new connection gets.</summary>
     public SessionAccess(SessionContext context, ReplyQueue replies, Caller caller, Login? login)
@@ -54,8 +57,8 @@ internal sealed class SessionAccess
     /// <summary>Whether the login is still valid and no user has changed since it was checked.</summary>
     public bool IsCurrent => _control.IsCurrent(Login);
 
-    /// <summary>Whether the next command is a login that waits for a slow password check.</summary>
-    public bool IsCheckingPassword { get; private set; }
+    /// <summary>Whether the next command is a login that waits for the node's users or for a slow password check.</summary>
+    public bool IsLoginWaiting { get; private set; }
 
     /// <summary>The patterns of the keys that the user may read.</summary>
     public IReadOnlyList<byte[]> ReadablePatterns =>
@@ -70,9 +73,9 @@ internal sealed class SessionAccess
     /// <inheritdoc cref="CommandRights.AllowsOnAllKeys"/>
     public bool MayRunOnAllKeys(CommandSpec spec, byte[]? written = null) => Login.IsUnchecked || _rights.AllowsOnAllKeys(spec, written);
 
-    /// <summary>If a command logs in with an unchecked short password, starts the check. The command is dispatched again later.</summary>
-    public bool BeginsPasswordCheck(CommandSpec? spec, in RespCommand command) =>
-        spec is not null && (spec.Traits & CommandTraits.NoAuth) != CommandTraits.None && TryBeginPasswordCheck(spec, command);
+    /// <summary>Whether a command is a login that can't be decided yet. If so, it is dispatched again later.</summary>
+    public bool DelaysLogin(CommandSpec? spec, in RespCommand command) =>
+        spec is not null && (spec.Traits & CommandTraits.NoAuth) != CommandTraits.None && TryDelayLogin(spec, command);
 
     /// <summary>Logs in with a secret, or returns false with the error reply.</summary>
     public bool TryLogIn(string? name, ReadOnlySpan<byte> secret, out string error)
@@ -150,7 +153,7 @@ internal sealed class SessionAccess
     private static bool IsAllowedInCall(CommandSpec spec, bool inTransaction) =>
         !ConnectionOnlyCommands.Contains(spec.FullName) && (inTransaction || spec is not { MayBlock: true, Keys.StreamsFrom: 0 });
 
-    private bool TryBeginPasswordCheck(CommandSpec spec, in RespCommand command)
+    private bool TryDelayLogin(CommandSpec spec, in RespCommand command)
     {
         int at = spec.Name == "auth" && command.Count is 2 or 3 ? command.Count - 1 : 0;
         for (int i = 2; spec.Name == "hello" && at == 0 && i + 2 < command.Count; i += 2)
@@ -159,14 +162,29 @@ internal sealed class SessionAccess
         }
 
         string? name = at > 1 ? Encoding.UTF8.GetString(command[at - 1]) : null;
-        IsCheckingPassword = at > 0 && !_context.IsCall
-            && _control.TryBeginPasswordCheck(name, command[at], () => _context.Output.Post(EndPasswordCheck));
-        return IsCheckingPassword;
+        IsLoginWaiting = at > 0 && !_context.IsCall
+            && (TryWaitForUsers() || _control.TryBeginPasswordCheck(name, command[at], () => _context.Output.Post(EndLoginWait)));
+        return IsLoginWaiting;
     }
 
-    private void EndPasswordCheck()
+    // Redis accepts AUTH while it loads, so clients don't retry a failed one.
+    private bool TryWaitForUsers()
     {
-        IsCheckingPassword = false;
+        uint timeoutMs = _context.Options.RequestTimeoutMs;
+        _usersDeadlineMs ??= _context.NowMs + (timeoutMs == 0 ? Limits.DefaultTimeoutMs : timeoutMs);
+        if (!_control.Users.IsProvisional || _context.NowMs >= _usersDeadlineMs)
+        {
+            _usersDeadlineMs = null;
+            return false;
+        }
+
+        _context.Output.PostAfter(UsersPollMs, EndLoginWait);
+        return true;
+    }
+
+    private void EndLoginWait()
+    {
+        IsLoginWaiting = false;
         if (!_context.IsDisposed)
         {
             _context.Output.Changed();

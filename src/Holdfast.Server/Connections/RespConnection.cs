@@ -192,6 +192,10 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     /// <inheritdoc/>
     public void Post(Action work) => Connection.Post(new LoopWork(work));
 
+    /// <inheritdoc/>
+    public void PostAfter(int delayMs, Action work) =>
+        Connection.Loop.Schedule(Connection.Loop.NowMicros + (delayMs * 1000L), new LoopWork(() => Post(work)));
+
     private void Settle()
     {
         Connection.ExpectsMoreOutput = Session.ExpectsMoreReplies;

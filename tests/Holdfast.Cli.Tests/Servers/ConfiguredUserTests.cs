@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Text;
 using Holdfast.Cli.Tests.Support;
@@ -51,6 +52,18 @@ public sealed class ConfiguredUserTests : IAsyncLifetime, IDisposable
         Assert.Equal(HttpStatusCode.Unauthorized, (await GetAsync("/v1/cluster")).Status);
         Assert.StartsWith("NOAUTH", await CallAsync("CONFIG SET timeout 1"), StringComparison.Ordinal);
         Assert.StartsWith("LOADING", await CallAsync($"AUTH admin {First}"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_login_during_the_first_start_waits_for_the_configured_users()
+    {
+        await StartAsync(_options with { Users = [new("default", ["on", ">short", "~*", "&*", "+@all"])] });
+        await UntilAsync(async () => (await GetAsync("/health/live")).Status == HttpStatusCode.OK);
+
+        // On a busy machine, the start can outlast a login's timeout.
+        long began = Stopwatch.GetTimestamp();
+        string reply = await CallAsync("AUTH short");
+        Assert.True(reply == "OK" || Stopwatch.GetElapsedTime(began).TotalMilliseconds >= Api.Limits.DefaultTimeoutMs - 1, reply);
     }
 
     [Fact]

@@ -69,18 +69,33 @@ public sealed class AclCommandTests : IDisposable
     [Theory]
     [InlineData(true, "-NOAUTH", "-NOAUTH")]
     [InlineData(false, "+PONG", "-LOADING")]
-    public void Until_the_users_are_known_a_client_can_change_nothing_and_a_login_is_retried(bool isLocked, string ping, string refusal)
+    public void Until_the_users_are_known_a_client_can_change_nothing_and_a_login_times_out(bool isLocked, string ping, string refusal)
     {
         _users.Replace(isLocked ? Holdfast.Access.UserDirectory.Locked : Holdfast.Access.UserDirectory.StatusOnly);
         Assert.StartsWith(ping, _client.Call("PING"), StringComparison.Ordinal);
         Assert.All(
             ["ACL SETUSER eve on +@all", "CONFIG SET timeout 1", "CLIENT LIST", "SUBSCRIBE a", "PUBLISH a b", "MONITOR", "GET a"],
             (string command) => Assert.StartsWith(refusal, _client.Call(command.Split(' ')), StringComparison.Ordinal));
-        Assert.StartsWith("-LOADING", _client.Call("AUTH", FakeUsers.SecretOf("default")), StringComparison.Ordinal);
+        Assert.Empty(_client.Call("AUTH", FakeUsers.SecretOf("default")));
+        Assert.Empty(_client.Wait(Limits.DefaultTimeoutMs - 1));
+        Assert.StartsWith("-LOADING", _client.Wait(1), StringComparison.Ordinal);
 
         _users.Set(FakeUsers.Named("default", "on +@all"));
         Assert.StartsWith("-NOAUTH", _client.Call("PING"), StringComparison.Ordinal);
         Assert.Equal("+OK\r\n", _client.Call("AUTH", FakeUsers.SecretOf("default")));
+    }
+
+    [Theory]
+    [InlineData("AUTH")]
+    [InlineData("HELLO 3 AUTH default")]
+    public void A_login_and_the_commands_behind_it_wait_until_the_users_are_known(string login)
+    {
+        _users.Replace(Holdfast.Access.UserDirectory.Locked);
+        Assert.Empty(_client.Send(FakeConnection.Encode([.. login.Split(' '), FakeUsers.SecretOf("default")]) + "PING\r\n"));
+        Assert.Empty(_client.Wait(100));
+
+        _users.Set(FakeUsers.Named("default", "on +@all"));
+        Assert.EndsWith("\r\n+PONG\r\n", _client.Wait(100), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -12,6 +12,7 @@ public sealed class FakeConnection : IRespOutput, IDisposable
 {
     private readonly FakeNode _node;
     private readonly List<byte> _input = [];
+    private readonly Queue<Action> _delayed = new();
     private ArrayBufferWriter<byte> _output = new();
 
     public FakeConnection(FakeNode node, RespOptions options, Caller caller)
@@ -59,6 +60,20 @@ public sealed class FakeConnection : IRespOutput, IDisposable
         {
             Posted.Enqueue(work);
         }
+    }
+
+    public void PostAfter(int delayMs, Action work) => _delayed.Enqueue(work);
+
+    /// <summary>Lets time pass, runs the delayed work, and returns what was written.</summary>
+    public string Wait(long ms)
+    {
+        _node.Clock.MonotonicMs += ms;
+        while (_delayed.TryDequeue(out Action? work))
+        {
+            work();
+        }
+
+        return Send("");
     }
 
     public void Changed() => Changes++;
