@@ -34,6 +34,9 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "syscall")]
     internal static partial nint EpollWaitPrecisely(nint number, int epoll, byte* events, int maxEvents, TimeSpec* timeout, void* mask, nint maskBytes);
 
+    [LibraryImport(Library, EntryPoint = "poll")]
+    internal static partial int Poll(PollRequest* requests, nuint count, int timeoutMillis);
+
     [LibraryImport(Library, EntryPoint = "eventfd", SetLastError = true)]
     internal static partial int EventFd(uint initial, int flags);
 
@@ -93,6 +96,15 @@ internal static unsafe partial class Libc
     /// calls into the runtime even when they succeed.
     /// </summary>
     internal static int ImmediateError => Marshal.GetLastSystemError();
+
+    /// <summary><c>struct pollfd</c>.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    internal struct PollRequest
+    {
+        internal int Fd;
+        internal short Events;
+        internal short ReturnedEvents;
+    }
 
     /// <summary><c>struct rlimit</c>.</summary>
     [StructLayout(LayoutKind.Sequential)]

@@ -25,6 +25,11 @@ internal interface IPollSource
 
     /// <summary>The loop has stopped: close the descriptor.</summary>
     void OnLoopStopped();
+
+    /// <summary>The loop has resumed after a stall.</summary>
+    void OnStalled()
+    {
+    }
 }
 
 /// <summary>The place of a source in its poller.</summary>
@@ -127,6 +132,14 @@ internal sealed unsafe class Poller : IDisposable
         for (int slot = 0; slot < _usedSlots; slot++)
         {
             _sources[slot]?.OnLoopStopped();
+        }
+    }
+
+    internal void ReportStall()
+    {
+        for (int slot = 0; slot < _usedSlots; slot++)
+        {
+            _sources[slot]?.OnStalled();
         }
     }
 

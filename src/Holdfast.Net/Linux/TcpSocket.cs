@@ -159,6 +159,13 @@ internal static unsafe class TcpSocket
         return Libc.GetOption(fd, IpProtoTcp, TcpInfo, info, &length) == 0 && length == Wanted ? info[Field] : 0;
     }
 
+    /// <summary>Whether the other side has closed, shut down or reset the connection, even if input is still unread.</summary>
+    internal static bool IsClosedByRemote(int fd)
+    {
+        var request = new Libc.PollRequest { Fd = fd, Events = (short)PollEvents.PeerClosed };
+        return Libc.Poll(&request, 1, 0) > 0;
+    }
+
     internal static int ConnectError(int fd)
     {
         int errno = 0;

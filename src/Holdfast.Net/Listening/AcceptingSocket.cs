@@ -46,10 +46,7 @@ internal sealed class AcceptingSocket(PortListener listener, EventLoop loop, int
         if (!_isClosed && _registration is not null)
         {
             TcpSocket.ConnectNoMore(fd);
-            while (TryAccept(out int errno) || !(errno == Errno.Again || Errno.IsExhaustion(errno)))
-            {
-                // On to the next.
-            }
+            AcceptAll(dropsAbandoned: false);
         }
 
         Close();
@@ -59,7 +56,7 @@ internal sealed class AcceptingSocket(PortListener listener, EventLoop loop, int
     {
         for (int i = 0; i < MaxAcceptsPerIteration && !_isClosed; i++)
         {
-            if (TryAccept(out int errno))
+            if (TryAccept(dropsAbandoned: false, out int errno))
             {
                 continue;
             }
@@ -84,6 +81,8 @@ internal sealed class AcceptingSocket(PortListener listener, EventLoop loop, int
 
     void IPollSource.OnLoopStopped() => listener.CloseOnLoop();
 
+    void IPollSource.OnStalled() => AcceptAll(dropsAbandoned: true);
+
     /// <summary>Time to try again after there had been no descriptor left.</summary>
     void ILoopWork.Execute()
     {
@@ -93,11 +92,23 @@ internal sealed class AcceptingSocket(PortListener listener, EventLoop loop, int
         }
     }
 
-    private bool TryAccept(out int errno)
+    private void AcceptAll(bool dropsAbandoned)
+    {
+        while (TryAccept(dropsAbandoned, out int errno) || !(errno == Errno.Again || Errno.IsExhaustion(errno)))
+        {
+            // On to the next.
+        }
+    }
+
+    private bool TryAccept(bool dropsAbandoned, out int errno)
     {
         int accepted = TcpSocket.Accept(fd, out IPEndPoint? remote);
         errno = Math.Max(-accepted, 0);
-        if (accepted >= 0)
+        if (accepted >= 0 && dropsAbandoned && listener.IsAbandoned(accepted))
+        {
+            TcpSocket.Close(accepted);
+        }
+        else if (accepted >= 0)
         {
             listener.Accepted(accepted, remote);
         }

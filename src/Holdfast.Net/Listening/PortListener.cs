@@ -94,6 +94,10 @@ public sealed class PortListener : IDisposable
         }
     }
 
+    /// <summary>Whether a client, not another node, has sent something on a new connection and then closed it.</summary>
+    internal bool IsAbandoned(int fd) => TcpSocket.IsClosedByRemote(fd)
+        && TcpSocket.PeekAt(fd, _sniffBuffer) is > 0 and var peeked && ProtocolSniffer.Sniff(SniffBuffer[..peeked]) != Protocol.Peer;
+
     /// <summary>Something came, though not enough to tell the protocol.</summary>
     internal void Began(SniffingConnection connection)
     {
@@ -124,7 +128,7 @@ public sealed class PortListener : IDisposable
         }
         else if (_options.Handlers(protocol) is { } handler)
         {
-            _loop.Adopt(connection.Fd, connection.Remote, handler, GoneOf(protocol));
+            _loop.Adopt(connection.Fd, connection.Remote, handler, GoneOf(protocol)).IsClient = protocol != Protocol.Peer;
         }
         else
         {
@@ -158,6 +162,7 @@ public sealed class PortListener : IDisposable
         }
 
         connection.OnGone = GoneOf(protocol);
+        connection.IsClient = protocol != Protocol.Peer;
         return connection.Become(handler, data);
     }
 

@@ -72,6 +72,14 @@ internal sealed class SniffingConnection : IPollSource
 
     void IPollSource.OnLoopStopped() => End();
 
+    void IPollSource.OnStalled()
+    {
+        if (_listener.IsAbandoned(Fd))
+        {
+            End();
+        }
+    }
+
     /// <summary>Leaves the descriptor to someone else.</summary>
     internal void Release()
     {

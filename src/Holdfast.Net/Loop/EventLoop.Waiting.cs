@@ -5,6 +5,21 @@ namespace Holdfast.Net.Loop;
 /// <summary>How the loop waits for what comes next: asleep, and before that, while little is under way, awake.</summary>
 public sealed partial class EventLoop
 {
+    // When the loop last checked for a stall or, if it has slept since, when it was due to wake up.
+    private long _awakeMicros = long.MaxValue;
+
+    private bool HasStalled(long nowMicros) => nowMicros - _awakeMicros > Options.StallMicros;
+
+    private void CheckForStall(long nowMicros)
+    {
+        if (HasStalled(nowMicros))
+        {
+            Poller.ReportStall();
+        }
+
+        _awakeMicros = nowMicros;
+    }
+
     private int Wait()
     {
         if (HasWork || !_posted.IsEmpty)
@@ -61,13 +76,15 @@ public sealed partial class EventLoop
 
     private int Sleep(long dueMicros, out bool slept)
     {
-        long timeout = dueMicros == long.MaxValue ? Poller.Forever : Math.Max(dueMicros - ReadClock(), 0);
-        slept = timeout > 0 && _posted.TrySleep();
+        long now = ReadClock();
+        long timeout = dueMicros == long.MaxValue ? Poller.Forever : Math.Max(dueMicros - now, 0);
+        slept = timeout > 0 && !HasStalled(now) && _posted.TrySleep();
         if (!slept)
         {
             return Poller.Wait(0);
         }
 
+        _awakeMicros = dueMicros;
         int ready = Poller.Wait(timeout);
         _posted.Awake();
         return ready;

@@ -194,9 +194,11 @@ public sealed partial class EventLoop : IDisposable
             // What comes counts from when it came.
             NowMicros = ReadClock();
             _task?.Begin(NowMicros);
+            CheckForStall(NowMicros);
             for (int i = 0; i < ready; i++)
             {
                 Poller.Dispatch(i);
+                CheckForStall(ReadClock());
             }
 
             ready = ready > 1 && ++round < MaxRounds ? Poller.Wait(0) : 0;

@@ -32,4 +32,10 @@ public sealed record EventLoopOptions
 
     /// <summary>How long a closing connection may take to send its last output and see the other side's end, in microseconds.</summary>
     public long CloseTimeoutMicros { get; init; } = 5_000_000;
+
+    /// <summary>
+    /// After a stall of more than this many microseconds, the unread input of clients that have closed their connections is dropped. They
+    /// have probably retried it elsewhere. Sleep counts only from the time at which the task or a timer was due.
+    /// </summary>
+    public long StallMicros { get; init; } = 3_000_000;
 }

@@ -114,6 +114,9 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
     /// <summary>What the handshake of TLS found out; null in clear text.</summary>
     internal TlsFacts? Facts => _channel?.Facts;
 
+    /// <summary>Whether a client, not another node, has opened it.</summary>
+    internal bool IsClient { get; set; }
+
     /// <summary>Runs when it has closed.</summary>
     internal Action? OnGone { get; set; }
 
@@ -211,6 +214,16 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
     void ILoopWork.Execute() => End(CloseReason.Requested);
 
     void IPollSource.OnLoopStopped() => End(CloseReason.LoopStopped);
+
+    void IPollSource.OnStalled()
+    {
+        // A client whose close was seen before the stall did not give up because of it.
+        if (IsClient && IsOpen && !_isInputEnded && !IsReset && TcpSocket.IsClosedByRemote(_fd)
+            && (_input.Length > 0 || _channel is { HasInput: true } || TcpSocket.PeekAt(_fd, Loop.SharedInput.Span[..1]) > 0))
+        {
+            End(CloseReason.Reset);
+        }
+    }
 
     void IPollSource.OnReady(PollEvents events)
     {
