@@ -51,6 +51,9 @@ public static class FeatureLevels
     /// <summary>The first level at which a transaction on a space has a work limit, and a leader may free history by size.</summary>
     public const uint BoundedSpaces = 18;
 
+    /// <summary>The first level at which a prepared transaction refuses writes to the keys of spaces also when it commits.</summary>
+    public const uint GuardedCommits = 18;
+
     /// <summary>The first level at which a limit that stops one operation of a batch aborts the whole batch.</summary>
     public const uint AtomicLimits = 18;
 

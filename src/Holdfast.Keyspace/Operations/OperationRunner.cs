@@ -16,6 +16,9 @@ internal sealed class OperationRunner(
     /// <inheritdoc cref="KeyspaceState.TakesReservedKeys"/>
     public bool TakesReservedKeys { get; set; }
 
+    // A sequential batch commits even if its trial had a write refused. Logs of earlier levels have applied that write.
+    private bool SkipsSpaceGuard => TakesReservedKeys || (IsPrepared && store.FeatureLevel < FeatureLevels.GuardedCommits);
+
     public void Apply(in Command command, ref ApplyResult result)
     {
         if (!store.IsValidKey(command.Key))
@@ -24,7 +27,7 @@ internal sealed class OperationRunner(
             return;
         }
 
-        if (SpaceGuard.Refuses(store, command) && !IsPrepared && !TakesReservedKeys)
+        if (SpaceGuard.Refuses(store, command) && !SkipsSpaceGuard)
         {
             result.Status = ApplyStatus.InvalidArgument;
             result.Payload = StoredErrors.ReservedKey;

@@ -58,6 +58,30 @@ public sealed class SpaceIsolationTests : IDisposable
         Assert.Equal(before, State.Revision);
     }
 
+    [Theory]
+    [InlineData(CommandKind.Finish, TransactionFlags.Commits)]
+    [InlineData(CommandKind.Decide, TransactionFlags.HomePrepared)]
+    public void A_write_that_a_prepare_has_refused_is_left_out_of_the_commit(CommandKind kind, TransactionFlags flags)
+    {
+        Apply(Command.Level(FeatureLevels.GuardedCommits));
+
+        PrepareAndCommit(State, kind, flags, Key, Unused, Bytes("new"));
+
+        Assert.False(State.TryGet(default, Key, out _));
+        Assert.False(State.TryGet(default, Unused, out _));
+        Assert.True(State.TryGet(default, "new"u8, out _));
+    }
+
+    [Fact]
+    public void A_commit_at_an_earlier_level_still_applies_the_write_that_its_prepare_has_refused()
+    {
+        using var old = new SpaceKeyspace(level: FeatureLevels.GuardedCommits - 1);
+
+        PrepareAndCommit(old.State, CommandKind.Finish, TransactionFlags.Commits, Unused);
+
+        Assert.True(old.State.TryGet(default, Unused, out _));
+    }
+
     [Fact]
     public void Every_read_gives_for_a_space_what_it_gives_for_an_absent_key()
     {
@@ -156,6 +180,30 @@ public sealed class SpaceIsolationTests : IDisposable
         old.State.Apply(Command.Rename(default, Unused, default, Plain), ref result);
         Assert.True(old.State.TryGet(default, Plain, out _));
         old.Run(Txn(Put("a")));
+    }
+
+    private static void PrepareAndCommit(KeyspaceState state, CommandKind kind, TransactionFlags flags, params byte[][] keys)
+    {
+        var batch = new StoredBatch(BatchMode.Sequential);
+        foreach (byte[] key in keys)
+        {
+            batch.Add(Command.Put(default, key, "1"u8));
+        }
+
+        var puts = new ArrayBufferWriter<byte>();
+        CommandCodec.Encode(batch.ToCommand(), puts);
+        Step(CommandKind.Prepare, TransactionFlags.None, puts.WrittenSpan);
+        Step(kind, flags, default);
+
+        void Step(CommandKind step, TransactionFlags stepFlags, ReadOnlySpan<byte> operations)
+        {
+            var body = new ArrayBufferWriter<byte>();
+            new TransactionBody { Id = new TransactionId(1, 1), EndMs = state.TimeMs + 10_000, Flags = stepFlags, Operations = operations }
+                .Write(body);
+            ApplyResult result = default;
+            state.Apply(Command.Step(step, body.WrittenSpan), ref result);
+            Assert.Equal(ApplyStatus.Applied, result.Status);
+        }
     }
 
     private ApplyStatus Apply(in Command command)
