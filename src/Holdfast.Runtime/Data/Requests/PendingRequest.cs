@@ -41,6 +41,9 @@ internal readonly struct PendingRequest
     /// <summary>The slot of its key. Reads in a leader's queue have it, so that it is computed only once.</summary>
     public Slot? Slot { get; init; }
 
+    /// <summary>If this is only the placeholder of a dropped write, what that write waits for. A placeholder is never executed.</summary>
+    public AwaitedMemory Awaits { get; init; }
+
     /// <summary>The encoded request.</summary>
     public Span<byte> Bytes => _bytes.AsSpan(_offset, _length);
 
@@ -97,4 +100,16 @@ internal readonly struct PendingRequest
             Session.Buffers.Return(_bytes);
         }
     }
+}
+
+/// <summary>The memory that a leader lacks for a forwarded write.</summary>
+internal enum AwaitedMemory : byte
+{
+    None,
+
+    /// <summary>That of writes which are proposed in pieces.</summary>
+    Pieces,
+
+    /// <summary>That of scripts, and of transactions across partitions.</summary>
+    Coordination,
 }

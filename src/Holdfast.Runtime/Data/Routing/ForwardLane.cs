@@ -150,8 +150,10 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
             return null;
         }
 
+        // If the leader sends back the plain write before it, it must send back this one too.
+        ulong inherited = request.EarlierWrite is { Kind: ForwardKind.Plain, IsInFlight: true } earlier ? earlier.Follows : 0;
         (ulong session, ulong sequence) = request.Predecessor;
-        return session == Session.Id && Session.IsOpen(sequence) ? sequence : 0;
+        return request.Follows = session == Session.Id && Session.IsOpen(sequence) ? sequence : inherited;
     }
 
     /// <summary>Notes a write in the lane's session that directly follows a read of its client.</summary>

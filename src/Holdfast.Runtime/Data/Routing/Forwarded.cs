@@ -53,6 +53,9 @@ internal sealed class Forwarded
     /// <summary>The number of the last write in the node's session that its client had sent before it.</summary>
     public (ulong Session, ulong Sequence) Predecessor { get; set; }
 
+    /// <summary>The number that a plain write's last attempt named as the one before it; zero for none.</summary>
+    public ulong Follows { get; set; }
+
     /// <summary>Whether it counts in <see cref="ForwardLane.InFlight"/>.</summary>
     public bool IsAwaited { get; set; }
 
@@ -129,7 +132,7 @@ internal sealed class Forwarded
     public void Clear()
     {
         Request = default;
-        (Kind, IsLargeStep, Predecessor, LastRetryInOrder) = (default, false, default, null);
+        (Kind, IsLargeStep, Predecessor, Follows, LastRetryInOrder) = (default, false, default, 0, null);
         (Order, AttemptId, Retry, SentMicros, AppliedMicros, Frame, Session, Sequence) = (0, 0, 0, 0, null, 0, 0, 0);
         (MayBeApplied, IsOvertaken, ParkedReply, Line, Earlier, Later) = (false, false, null, null, null, null);
     }

@@ -35,4 +35,7 @@ internal struct ForwarderOrder
         _session = number.Session;
         _term = term;
     }
+
+    /// <summary>A write that was taken is sent back, so those after it must wait for its retry.</summary>
+    public void RewindTo(in SessionNumber number) => _next = _session == number.Session ? Math.Min(_next, number.Sequence) : _next;
 }

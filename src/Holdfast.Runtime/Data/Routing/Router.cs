@@ -46,6 +46,7 @@ internal sealed class Router : IRequestRouter
     private readonly Deferrals _deferrals;
     private readonly ReadPath _reads;
     private readonly WritePath _writes;
+    private readonly MemoryWaits _memoryWaits;
     private readonly WriteProposer _proposer;
     private Action<PendingRequest>? _routeAgain;
     private SessionOpener? _sessionOpener;
@@ -81,7 +82,8 @@ internal sealed class Router : IRequestRouter
             _options, _table, Counts, _spreadReads, Scripts, partition => _otherEngines?.Owns(partition) ?? true, Again);
         _proposer = new WriteProposer(setup, _replyRoom, _publisher, Postponed);
         _reads = new ReadPath(_options, _table, locks);
-        _writes = new WritePath(setup, _deferrals, locks, _proposer, Transactions, Scripts);
+        _memoryWaits = new MemoryWaits(setup, _deferrals, _proposer, Transactions, Scripts);
+        _writes = new WritePath(setup, _deferrals, locks, _memoryWaits, _proposer, Transactions, Scripts);
     }
 
     /// <inheritdoc/>
@@ -317,6 +319,12 @@ internal sealed class Router : IRequestRouter
     /// <summary>Routes a request again that another node, or a former leader here, did not carry out, or that waited.</summary>
     private void Again(PendingRequest pending)
     {
+        if (pending.Awaits != AwaitedMemory.None)
+        {
+            _memoryWaits.Resume(pending, _nowMicros);
+            return;
+        }
+
         RouteOne(pending.Session, pending.Bytes, pending.Decode(), pending.DeadlineMicros);
         pending.Release();
     }

@@ -240,6 +240,51 @@ public sealed class LargeWriteTests : IDisposable
     }
 
     [Fact]
+    public void A_forwarded_write_that_waits_for_memory_delays_only_its_own_connection()
+    {
+        Form(static options => options with { Budget = new BufferBudget(32 << 10) }, partitions: 1);
+        _client.Put(Distant, "opens the session", Follower);
+        BatchSink huge = _client.Begin(Follower, Fakes.Requests.Put(1, Neighbor, new string('v', 15 * Large.Length)));
+        _cluster.Until(() => StateAt(Leader).Pieces.Bytes > 0);
+        var waiting = new RecordingSink { IsPipelined = true };
+        _cluster[Follower].Engine.Open(waiting)
+            .Submit([.. Fakes.Requests.Put(1, Key, Large), .. Append(2), .. Fakes.Requests.Get(3, Key)]);
+        _cluster.Steps(10);
+
+        _client.Put(Distant, "small", Follower);
+
+        Assert.Equal("small", _client.Get(Follower, Distant));
+        Assert.Null(huge.Reply);
+        Assert.Empty(waiting.Replies);
+        _cluster.Until(() => waiting.Replies.Count == 3);
+        Assert.Equal(Large + "!", waiting.Find(3)!.Payload);
+        Assert.Equal(FaultCode.None, huge.Reply?.Fault);
+    }
+
+    [Fact]
+    public void Writes_with_tokens_keep_their_order_when_another_connections_write_is_sent_back()
+    {
+        Form(static options => options with { Budget = new BufferBudget(32 << 10) }, partitions: 1);
+        _client.Put(Distant, "opens the session", Follower);
+        _client.Begin(Follower, Fakes.Requests.Put(1, Neighbor, new string('v', 15 * Large.Length)));
+        _cluster.Until(() => StateAt(Leader).Pieces.Bytes > 0);
+        BatchSink waiting = _client.Begin(Follower, Fakes.Requests.Put(1, Key, Large));
+        var sink = new RecordingSink();
+        IRequestSession connection = _cluster[Follower].Engine.Open(sink);
+        byte[] PutOnce(ulong id, string key) => Fakes.Requests.Encode(
+            new Request { Id = id, Operation = Operation.Put, Key = Bytes(key), Value = Bytes($"{id}"), Token = Bytes($"token{id}") });
+
+        // The second write waits for the key of the huge one, and the third is sent after the reply to the first.
+        connection.Submit([.. Fakes.Requests.Put(1, Distant, "first"), .. PutOnce(2, Neighbor)]);
+        _cluster.Until(() => sink.Replies.Count == 1);
+        connection.Submit(PutOnce(3, Distant));
+
+        _cluster.Until(() => sink.Replies.Count == 3 && waiting.Reply is not null);
+        Assert.All(sink.Replies, reply => Assert.True(reply.IsDone, $"{reply}"));
+        Assert.Equal(("2", "3"), (_client.Get(Follower, Neighbor), _client.Get(Follower, Distant)));
+    }
+
+    [Fact]
     public void A_write_in_pieces_does_not_wait_for_a_much_larger_one()
     {
         Form();

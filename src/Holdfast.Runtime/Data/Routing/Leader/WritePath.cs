@@ -15,7 +15,13 @@ namespace Holdfast.Runtime.Data.Routing.Leader;
 /// lists the stages. Each returns null to pass the write on.
 /// </summary>
 internal sealed class WritePath(
-    RequestPathSetup setup, Deferrals deferrals, LockWaits locks, WriteProposer proposer, Coordinator transactions, ScriptRunner scripts)
+    RequestPathSetup setup,
+    Deferrals deferrals,
+    LockWaits locks,
+    MemoryWaits memory,
+    WriteProposer proposer,
+    Coordinator transactions,
+    ScriptRunner scripts)
 {
     private readonly EngineOptions _options = setup.Options;
 
@@ -63,14 +69,19 @@ internal sealed class WritePath(
 
     private Disposition RunStages(in LeaderRequest write, long nowMicros)
     {
+        if (memory.Counts(write.Request) && WaitForMemory(write, nowMicros) is { } disposition)
+        {
+            return disposition;
+        }
+
         if (write.IsSpread)
         {
-            return WaitForMemory(write) ?? Admit(write) ?? BeginTransaction(write, nowMicros);
+            return Admit(write) ?? BeginTransaction(write, nowMicros);
         }
 
         if (write.Request.Operation == Operation.Script)
         {
-            return KeepClientOrder(write) ?? WaitForMemory(write) ?? StartScript(write);
+            return KeepClientOrder(write) ?? StartScript(write);
         }
 
         return KeepClientOrder(write)
@@ -87,20 +98,16 @@ internal sealed class WritePath(
 
     private Disposition? KeepClientOrder(in LeaderRequest write) => locks.TryQueueBehindClient(write) ? Disposition.Taken : null;
 
-    /// <summary>
-    /// All nodes can forward their transactions and scripts to the same leader, which copies each several times before it reaches the
-    /// log. So the budgets of the senders don't bound the leader's memory.
-    /// </summary>
-    private Disposition? WaitForMemory(in LeaderRequest write)
+    private Disposition? WaitForMemory(in LeaderRequest write, long nowMicros)
     {
-        if (!write.Request.IsInOrder || write.Request.Value.Length <= _options.Budget.Requests.UncountedBytes
-            || transactions.ForwardedBytes + scripts.CountForwardedBytes() < _options.Budget.Requests.LimitBytes / 2)
+        AwaitedMemory missing = memory.FindMissing(write);
+        if (missing == AwaitedMemory.None)
         {
             return null;
         }
 
         _options.Budget.Requests.CountWait();
-        return Defer(write);
+        return memory.TryQueuePlaceholder(write, missing, nowMicros) ? Disposition.Taken : Defer(write);
     }
 
     private Disposition? DeclineGuardedPop(in LeaderRequest write)
@@ -191,7 +198,6 @@ internal sealed class WritePath(
 
     private Disposition? ProposePieces(in LeaderRequest write, long nowMicros) => !proposer.NeedsPieces(write) ? null
         : proposer.IsApplied(write) ? Propose(write, nowMicros, isApplied: true)
-        : proposer.LacksRoomForPieces(write) ? Defer(write)
         : proposer.TryQueueForPieces(write) ? Disposition.Taken
         : null;
 

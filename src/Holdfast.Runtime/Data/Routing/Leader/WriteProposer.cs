@@ -77,15 +77,6 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     /// <summary>Whether a write is being proposed in pieces already.</summary>
     public bool HasPieces(in LeaderRequest write) => NeedsPieces(write) && write.Replica.LongWork.Large.Has(write.Key);
 
-    /// <summary>
-    /// Whether a forwarded write must wait at its sender, because this engine holds too many large writes. The senders' budgets don't
-    /// bound their sum. Writes that never wait for this room don't count, or a stream of them would starve the others.
-    /// </summary>
-    public bool LacksRoomForPieces(in LeaderRequest write) =>
-        write.Request.IsInOrder && !HasPieces(write)
-        && setup.Table.LocalReplicas.Sum(static replica => replica.LongWork.Large.ForwardedBytes)
-        >= setup.Options.Budget.Requests.LimitBytes / setup.Options.Engines;
-
     /// <summary>Whether a write is too large for one log entry.</summary>
     public bool NeedsPieces(in LeaderRequest write) => write.Request.Value.Length > _smallBytes
         && (write.Request.Value.Length > setup.Options.MaxEntryBytes || StepRequest.IsLarge(write.Request))
