@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers;
 
 namespace Holdfast.Runtime.Data.Routing;
@@ -326,6 +327,11 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
             return ForwardVerdict.Again;
         }
 
+        if (forwarded.Refusal is not null && IsResult(reply))
+        {
+            return JudgeFence(forwarded, reply);
+        }
+
         if (IsResult(reply))
         {
             // Also a fault: had an earlier attempt been applied, its result would have been repeated.
@@ -346,6 +352,12 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
             return ForwardVerdict.AgainAtOnce;
         }
 
+        if (forwarded is { MayBeApplied: true, RefusedRetry: null } && reply.Fault != FaultCode.SessionExpired)
+        {
+            (forwarded.RefusedRetry, forwarded.Refusal) = (forwarded.Retry, Replies.Encode(reply).ToArray());
+            return ForwardVerdict.AgainAtOnce;
+        }
+
         Close(forwarded, wasApplied: false);
         if (forwarded.MayBeApplied)
         {
@@ -353,6 +365,21 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         }
 
         return (reply.Flags & ReplyFlags.NotKept) != ReplyFlags.None ? SendPlainly(forwarded, reply, nowMicros) : ForwardVerdict.Answer;
+    }
+
+    private ForwardVerdict JudgeFence(Forwarded write, in Reply reply)
+    {
+        if (reply.Fault == FaultCode.ConditionFailed)
+        {
+            // This is the result of a fence, or of an attempt that changed nothing either.
+            Close(write, wasApplied: true);
+            return ForwardVerdict.AnswerRefusal;
+        }
+
+        // A retry gets the stored result in the write's own format. That doesn't show its order with writes applied since the refusal.
+        write.Refusal = null;
+        write.IsOvertaken |= write.LastRetryInOrder is not null || write.Line?.RetryOfFreshWrite >= write.RefusedRetry;
+        return ForwardVerdict.AgainAtOnce;
     }
 
     private ForwardVerdict SendPlainly(Forwarded forwarded, in Reply reply, long nowMicros)
@@ -373,6 +400,9 @@ internal enum ForwardVerdict
 {
     /// <summary>It is the answer.</summary>
     Answer,
+
+    /// <summary>No attempt has changed anything or ever will, so <see cref="Forwarded.Refusal"/> is the answer.</summary>
+    AnswerRefusal,
 
     /// <summary>Whether the write was applied can't be told any more.</summary>
     AnswerUnknown,

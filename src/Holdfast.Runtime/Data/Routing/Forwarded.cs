@@ -62,6 +62,12 @@ internal sealed class Forwarded
     /// <summary>Whether it is a write one of whose attempts may have been applied, or may still be.</summary>
     public bool MayBeApplied { get; set; }
 
+    /// <summary>The <see cref="Retry"/> that was refused although an earlier attempt may have been applied.</summary>
+    public int? RefusedRetry { get; set; }
+
+    /// <summary>That encoded refusal, while a <see cref="WriteFence"/> is sent in the write's place.</summary>
+    public byte[]? Refusal { get; set; }
+
     /// <summary>Whether a later write of its client may have taken effect before it.</summary>
     public bool IsOvertaken { get; set; }
 
@@ -133,6 +139,7 @@ internal sealed class Forwarded
     {
         Request = default;
         (Kind, IsLargeStep, Predecessor, Follows, LastRetryInOrder) = (default, false, default, 0, null);
+        (RefusedRetry, Refusal) = (null, null);
         (Order, AttemptId, Retry, SentMicros, AppliedMicros, Frame, Session, Sequence) = (0, 0, 0, 0, null, 0, 0, 0);
         (MayBeApplied, IsOvertaken, ParkedReply, Line, Earlier, Later) = (false, false, null, null, null, null);
     }

@@ -147,7 +147,7 @@ internal sealed partial class Forwarder
             {
                 AnswerLate(forwarded, wasSent: false);
             }
-            else if (Guard.IsOvertaken(forwarded))
+            else if (forwarded.Refusal is null && Guard.IsOvertaken(forwarded))
             {
                 FailOvertaken(forwarded);
             }

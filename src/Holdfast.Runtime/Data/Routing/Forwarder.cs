@@ -263,7 +263,7 @@ internal sealed partial class Forwarder(
             return;
         }
 
-        if (forwarded.Line is not null && ForwardLane.IsResult(reply) && !Guard.Accepts(forwarded, reply, _nowMicros))
+        if (forwarded is { Line: not null, Refusal: null } && ForwardLane.IsResult(reply) && !Guard.Accepts(forwarded, reply, _nowMicros))
         {
             return;
         }
@@ -273,6 +273,10 @@ internal sealed partial class Forwarder(
         {
             case ForwardVerdict.Answer:
                 Answer(forwarded, ref reply);
+                break;
+            case ForwardVerdict.AnswerRefusal:
+                Reply.TryRead(forwarded.Refusal, out Reply refusal, out _);
+                Answer(forwarded, ref refusal);
                 break;
             case ForwardVerdict.AnswerUnknown:
                 AnswerUnknown(forwarded, "the reply to an earlier attempt was lost; the write may have been applied");
@@ -416,6 +420,14 @@ internal sealed partial class Forwarder(
         }
 
         ulong? follows = forwarded.Lane.NumberToFollow(forwarded);
+        if (forwarded.Refusal is not null)
+        {
+            Request fence = WriteFence.For(request.Operation, session, table.KeyIn(forwarded.Lane.Partition));
+            (fence.Id, fence.TimeoutMs, fence.Follows) = (number, timeoutMs, follows);
+            fence.Write(output);
+            return default;
+        }
+
         if (_limitsReplies && ReplyLimits.Of(options, request) is > 0 and int limit)
         {
             Request write = request.Decode();

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Placement;
@@ -15,6 +17,7 @@ internal sealed class RoutingTable(GroupSet groups)
     private const int MaxRedirects = 2;
 
     private readonly HashSet<PartitionId> _redirected = [];
+    private readonly Dictionary<PartitionId, byte[]> _someKeys = [];
     private Direction[] _directions = [];
     private Func<int> _maxValueBytes = static () => 0;
     private int _knownMaxValueBytes;
@@ -49,8 +52,21 @@ internal sealed class RoutingTable(GroupSet groups)
     {
         (_maxValueBytes, _knownMaxValueBytes) = (maxValueBytes, 0);
         PartitionBy = partitionBy;
+        _someKeys.Clear();
         _directions = [.. Enumerable.Range(0, partitions).Select(_ => new Direction())];
         Ranges = new SlotRanges(partitions);
+    }
+
+    /// <summary>Some key of a partition, for a batch that has none of its own there.</summary>
+    public byte[] KeyIn(PartitionId partition)
+    {
+        for (int i = 0; !_someKeys.ContainsKey(partition); i++)
+        {
+            byte[] key = Encoding.ASCII.GetBytes(i.ToString(CultureInfo.InvariantCulture));
+            _someKeys.TryAdd(Ranges!.PartitionOf(SlotHash.Of(key, PartitionBy)), key);
+        }
+
+        return _someKeys[partition];
     }
 
     /// <summary>A map says which nodes hold a partition. Who is said to lead it is remembered while that node does.</summary>

@@ -1,7 +1,4 @@
-using System.Globalization;
-using System.Text;
 using Holdfast.Api;
-using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
@@ -25,7 +22,7 @@ internal sealed class SessionOpener(Router router, RoutingTable table) : IReplyS
             || (EarlyRuns.MayBeLong(write, replica: null) && !GuardedPop.IsGuarded(write));
         if (mayBeLong && lane.TryOpenSession())
         {
-            byte[] key = KeyIn(lane.Partition);
+            byte[] key = table.KeyIn(lane.Partition);
             BatchBuilder batch = new();
             batch.Add(new Request { Operation = Operation.Measure, Key = key });
             Request opening = batch.ToRequest(key);
@@ -42,8 +39,4 @@ internal sealed class SessionOpener(Router router, RoutingTable table) : IReplyS
     public void OnReplies(ReadOnlySpan<byte> replies)
     {
     }
-
-    private byte[] KeyIn(PartitionId partition) => Enumerable.Range(0, int.MaxValue)
-        .Select(static number => Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture)))
-        .First(key => table.Ranges!.PartitionOf(SlotHash.Of(key, table.PartitionBy)) == partition);
 }

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
@@ -31,8 +29,6 @@ internal sealed class BatchDispatcher(
     Predicate<PartitionId> isOfEngine,
     Action<PendingRequest> route)
 {
-    private readonly Dictionary<PartitionId, byte[]> _homeKeys = [];
-
     /// <summary>Takes a batch or refuses an internal request; false if it is to be routed as it is.</summary>
     public bool TryTake(EngineSession session, ReadOnlySpan<byte> encoded, in Request batch, uint level, long deadlineMicros)
     {
@@ -113,8 +109,9 @@ internal sealed class BatchDispatcher(
             return false;
         }
 
+        // A batch's own key only names its home, and is neither read nor locked.
         Request moved = batch;
-        moved.Key = KeyIn(shared, table.Ranges!);
+        moved.Key = table.KeyIn(shared);
         route(PendingRequest.Of(session, moved, deadlineMicros));
         return true;
     }
@@ -134,17 +131,5 @@ internal sealed class BatchDispatcher(
         }
 
         return home;
-    }
-
-    /// <summary>Some key of a partition. A batch's own key only names its home, and is neither read nor locked.</summary>
-    private byte[] KeyIn(PartitionId partition, SlotRanges ranges)
-    {
-        for (int i = 0; !_homeKeys.ContainsKey(partition); i++)
-        {
-            byte[] key = Encoding.ASCII.GetBytes(i.ToString(CultureInfo.InvariantCulture));
-            _homeKeys.TryAdd(ranges.PartitionOf(SlotHash.Of(key, table.PartitionBy)), key);
-        }
-
-        return _homeKeys[partition];
     }
 }

@@ -79,15 +79,35 @@ public class ForwardLaneTests
     }
 
     [Theory]
-    [InlineData(FaultCode.SessionExpired)]
-    [InlineData(FaultCode.DiskFull)]
-    [InlineData(FaultCode.Overloaded)]
-    public void A_retry_that_is_refused_before_it_is_applied_leaves_the_outcome_unknown(FaultCode fault)
+    [InlineData(FaultCode.ConditionFailed, true)]
+    [InlineData(FaultCode.DiskFull, false)]
+    [InlineData(FaultCode.SessionExpired, false)]
+    public void A_refused_retry_has_a_known_outcome_only_if_its_fence_is_logged(FaultCode replyToFence, bool isKnown)
+    {
+        Forwarded write = Fenced();
+        Assert.Equal(isKnown ? ForwardVerdict.AnswerRefusal : ForwardVerdict.AnswerUnknown, Judge(write, replyToFence));
+        Assert.Equal(_lane.Session.Last + 1, _lane.Session.LowestOpen);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_write_whose_fence_finds_a_result_is_retried_unless_a_later_write_was_answered(bool isLaterAnswered)
+    {
+        Forwarded write = Fenced();
+        write.LastRetryInOrder = isLaterAnswered ? write.Retry : null;
+        Assert.Equal(ForwardVerdict.AgainAtOnce, Judge(write, FaultCode.None, ReplyFlags.Repeated));
+        Assert.Null(write.Refusal);
+        Assert.Equal(isLaterAnswered, write.IsOvertaken);
+    }
+
+    [Fact]
+    public void A_retry_in_an_expired_session_leaves_the_outcome_unknown()
     {
         Begin();
         Forwarded write = Sent();
         write.MayBeApplied = true;
-        Assert.Equal(ForwardVerdict.AnswerUnknown, Judge(write, fault));
+        Assert.Equal(ForwardVerdict.AnswerUnknown, Judge(write, FaultCode.SessionExpired));
         Assert.Equal(_lane.Session.Last + 1, _lane.Session.LowestOpen);
     }
 
@@ -222,6 +242,16 @@ public class ForwardLaneTests
     {
         Forwarded first = Sent();
         Judge(first, FaultCode.None);
+    }
+
+    private Forwarded Fenced()
+    {
+        Begin();
+        Forwarded write = Sent();
+        write.MayBeApplied = true;
+        Assert.Equal(ForwardVerdict.AgainAtOnce, Judge(write, FaultCode.Overloaded));
+        Assert.NotNull(write.Refusal);
+        return write;
     }
 
     private Forwarded Sent()

@@ -149,11 +149,15 @@ internal sealed class WritePath(
             ?? setup.Admission.Refuse(replica, write.Request, out mayWait, wasAdmitted);
 
         // The first copy of a retry may be what has filled the memory, and its client must learn that it was applied.
-        if (fault is not { } refusal || (refusal.Code == FaultCode.MemoryFull && replica.Machine.IsRetry(write.Request)))
+        bool canLog = !setup.Admission.IsLogHeld;
+        if (fault is not { } refusal || (canLog && refusal.Code is FaultCode.MemoryFull or FaultCode.DiskFull or FaultCode.Overloaded
+            && replica.Machine.IsRetry(write.Request)))
         {
             return null;
         }
 
+        // A new leader recognizes a retry only after it has applied its predecessor's entries.
+        mayWait |= canLog && write.Request.IsInOrder && replica.AppliedTerm != replica.Raft.Term;
         return mayWait && (!session.IsForwarder || write.Request.IsInOrder || MustWaitHere(write))
             ? Defer(write)
             : Refuse(write, refusal.Code, refusal.Detail, refusal.RetryAfterMs);

@@ -36,9 +36,12 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             ? !(write.Replica.Pace.IsFull && write.Request.IsInOrder && IsPaced(write))
             : !(write.Replica.Pace.IsFull && IsPaced(write)) && IsBelowLocalLimits(write.Replica);
 
-    /// <summary>Whether a write waits for a replica's copy. A transaction's last steps don't, or its keys would stay locked.</summary>
+    /// <summary>
+    /// Whether a write waits for a replica's copy. A transaction's last steps don't, or its keys would stay locked. A fence doesn't, or
+    /// the outcome of its write would stay unknown.
+    /// </summary>
     public static bool IsPaced(in LeaderRequest write) =>
-        write.Request.Operation is not (Operation.Decide or Operation.Finish or Operation.Resolve);
+        write.Request.Operation is not (Operation.Decide or Operation.Finish or Operation.Resolve) && !WriteFence.Is(write.Request);
 
     /// <summary>
     /// Whether a long write is a retry that needs only its stored result. If it were replicated or computed again, each copy could take
