@@ -13,6 +13,7 @@ public sealed partial class LoopConnection
 
     private InputBuffer _input;
     private int _awaited;
+    private int _deliveringBytes;
     private long _receivedBytes;
     private long _movedBytes;
     private bool _isDelivering;
@@ -30,6 +31,10 @@ public sealed partial class LoopConnection
 
     /// <summary>When input last arrived after <see cref="Close"/>, in the loop's time; zero if none has.</summary>
     public long DiscardedMicros { get; private set; }
+
+    /// <summary>Whether unconsumed input has arrived, apart from what is being delivered. It may cost a system call.</summary>
+    public bool HasMoreInput => _state == State.Open
+        && (_input.Length > _deliveringBytes || _channel is { HasInput: true } || TcpSocket.PeekAt(_fd, stackalloc byte[1]) > 0);
 
     /// <summary>Gives the handler what it left, after a pause or after high output has drained.</summary>
     internal void Redeliver()
@@ -244,7 +249,7 @@ public sealed partial class LoopConnection
     private int Deliver(ReadOnlySpan<byte> data)
     {
         _awaited = 0;
-        _isDelivering = true;
+        (_isDelivering, _deliveringBytes) = (true, data.Length);
         try
         {
             int consumed = _handler.OnData(this, data);
@@ -259,7 +264,7 @@ public sealed partial class LoopConnection
         }
         finally
         {
-            _isDelivering = false;
+            (_isDelivering, _deliveringBytes) = (false, 0);
         }
     }
 

@@ -363,6 +363,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         else
         {
             Client.LastCommand = spec.FullName;
+            RecordEffect(spec);
             Server.Statistics.Begin(spec);
             Server.MonitorFeed.Record(this, spec, given);
             Execute(spec, command, given);

@@ -10,6 +10,9 @@ internal interface IClientConnection
     /// <summary>When it last sent a request or got a reply.</summary>
     long ActiveMicros { get; }
 
+    /// <summary>Whether the client might repeat a write unless it gets all replies of its pipeline. Set by <see cref="Drain"/>.</summary>
+    bool IsInPipeline { get; }
+
     /// <summary>Closes the connection once that leaves its client in no doubt about any request. Called until it is closed.</summary>
     void Drain(long stoppingSinceMicros, long nowMicros);
 }

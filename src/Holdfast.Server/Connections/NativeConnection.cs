@@ -63,6 +63,9 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
     public long ActiveMicros => Math.Max(_requestMicros, _replyMicros);
 
     /// <inheritdoc/>
+    public bool IsInPipeline => false;
+
+    /// <inheritdoc/>
     public LoopConnection Connection => _connection ?? throw new InvalidOperationException("the connection is not open yet");
 
     /// <inheritdoc/>

@@ -19,14 +19,20 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     /// <summary>At a stop, a client that sends nothing for this long has sent its whole pipeline.</summary>
     private const long QuietMicros = 50_000;
 
-    /// <summary>How long a stopping node waits for a client to be quiet. After that, the end of the received input will do.</summary>
-    private const long MaxBusyMicros = 1_000_000;
+    /// <summary>How long a stopping node serves a client that is never quiet.</summary>
+    private const long MaxBusyMicros = 2_000_000;
 
-    /// <summary>How long a stopping node waits for the rest of a command or transaction.</summary>
-    private const long MaxIncompleteMicros = 1_500_000;
+    /// <summary>How long it then holds back all replies. A longer silence could make a client time out and resend its pipeline.</summary>
+    private const long HoldMicros = 500_000;
 
     /// <summary>How long a stopping node waits for the commands that it has started.</summary>
     private const long MaxInFlightMicros = 3_000_000;
+
+    /// <summary>How much longer it serves, and waits for, a pipeline that must not be resent.</summary>
+    private const long PipelineExtraMicros = 4_000_000;
+
+    /// <summary>Clients write a long pipeline in pieces of at least this size.</summary>
+    private const int PipelinePieceBytes = 4096;
 
     private ClientLoop _here = loops[0];
     private LoopConnection? _connection;
@@ -34,8 +40,15 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     private bool _paused;
     private bool _inputEnded;
     private bool _wasBlocked;
-    private bool _hasUnconsumedInput;
+
+    // Whether the client has sent more than the session has consumed, and how much it has consumed since it last caught up.
+    private bool _hasMoreInput;
+    private long _pieceBytes;
+
+    // The steps of a stop.
+    private bool _holdsAllReplies;
     private bool _refusesInput;
+    private bool _skipsInput;
 
     /// <inheritdoc/>
     public int InputLimit => options.MaxCommandBytes + (1024 * 1024);
@@ -63,12 +76,15 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     public long ActiveMicros { get; private set; }
 
     /// <inheritdoc/>
+    public bool IsInPipeline { get; private set; }
+
+    /// <inheritdoc/>
     public LoopConnection Connection => _connection ?? throw new InvalidOperationException("the connection is not open yet");
 
     private RespSession Session => _session ?? throw new InvalidOperationException("the connection is not open yet");
 
-    // Whether a close now would cut a pipeline or a transaction in two. Commands behind a blocked one might wait forever.
-    private bool IsIncomplete => !Session.IsBlocked && (_hasUnconsumedInput || Session.HasOpenTransaction || !Session.HasRoom);
+    // Whether a close now would cut a pipeline or a transaction in two. A blocked pipeline can be resent if it has had no effect.
+    private bool IsIncomplete => (IsInPipeline || !Session.IsBlocked) && (_hasMoreInput || Session.HasOpenTransaction || !Session.HasRoom);
 
     /// <inheritdoc/>
     public void OnOpen(LoopConnection connection)
@@ -106,9 +122,14 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     {
         ActiveMicros = connection.Loop.NowMicros;
         _refusesInput |= _here.Clients.IsNodeDrained;
-        int consumed = _refusesInput ? 0 : Session.Consume(data);
-        _hasUnconsumedInput = consumed < data.Length;
-        if (_hasUnconsumedInput)
+        EndPipelineIfReplied();
+        int consumed = _skipsInput ? Session.Skip(data) : _refusesInput ? 0 : Session.Consume(data);
+        _pieceBytes = (_hasMoreInput ? _pieceBytes : 0) + consumed;
+
+        // A read can end between two commands of a long pipeline. A short request is not worth the system call to find that out.
+        _hasMoreInput = consumed < data.Length
+            || ((_hasMoreInput || data.Length >= PipelinePieceBytes) && Session.PipelineHasEffect && connection.HasMoreInput);
+        if (consumed < data.Length)
         {
             connection.Await(Session.NeededBytes);
         }
@@ -128,8 +149,11 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     /// <inheritdoc/>
     public void OnDrained(LoopConnection connection)
     {
-        Session.OnDrained();
-        Settle();
+        if (!_skipsInput)
+        {
+            Session.OnDrained();
+            Settle();
+        }
     }
 
     /// <inheritdoc/>
@@ -151,21 +175,54 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     /// <inheritdoc/>
     /// <remarks>
     /// Redis clients reconnect and retry after a close, but pass an error to the application. So commands are served until the close, and
-    /// each one that has started gets its reply. Some clients retry a whole pipeline, so the close falls between pipelines if it can.
+    /// each one that has started gets its reply. Some clients resend a whole pipeline, so one that has had an effect gets all its replies
+    /// (docs/adr/0079).
     /// </remarks>
     public void Drain(long stoppingSinceMicros, long nowMicros)
     {
-        long elapsedMicros = nowMicros - stoppingSinceMicros;
-        bool isQuiet = Session.IsIdle && nowMicros - ActiveMicros >= QuietMicros;
-        _refusesInput |= IsIncomplete ? elapsedMicros >= MaxIncompleteMicros : isQuiet || elapsedMicros >= MaxBusyMicros;
-        if (_refusesInput && (Session.IsIdle || Session.NeedsReader || elapsedMicros >= MaxInFlightMicros))
+        EndPipelineIfReplied();
+        _hasMoreInput = Connection.HasMoreInput;
+        if (_skipsInput)
         {
-            Session.Stop();
-            Connection.Close();
+            // A client that streams is never quiet. It gets no errors, and resends the skipped commands when the process has exited.
+            if (!_hasMoreInput && nowMicros - ActiveMicros >= QuietMicros && Session.TryRejectSkipped())
+            {
+                Connection.IsOutputHeld = true;
+                Connection.Close();
+            }
+
+            return;
+        }
+
+        IsInPipeline = Session.FollowsEffect || (Session.PipelineHasEffect && _hasMoreInput);
+        if (IsInPipeline)
+        {
+            Session.Unblock(withError: false);
+        }
+
+        long elapsedMicros = nowMicros - stoppingSinceMicros;
+        long extraMicros = IsInPipeline ? PipelineExtraMicros : 0;
+        bool isLate = elapsedMicros >= MaxBusyMicros;
+        bool isOutOfTime = elapsedMicros >= MaxBusyMicros + extraMicros;
+        bool isQuiet = Session.IsIdle && nowMicros - ActiveMicros >= QuietMicros;
+        bool isStreaming = isLate && _pieceBytes < PipelinePieceBytes;
+        _refusesInput |= isOutOfTime || (IsIncomplete ? isLate && isQuiet && !_hasMoreInput : isQuiet || isStreaming);
+
+        // Callers that share a connection can keep the session busy forever. Without replies they stop sending.
+        _holdsAllReplies = isLate && !_refusesInput && elapsedMicros < MaxBusyMicros + HoldMicros;
+        bool isFinished = Session.IsIdle || Session.NeedsReader || elapsedMicros >= MaxInFlightMicros + extraMicros;
+        if (!_refusesInput || !isFinished || Session.NextEngine is not null)
+        {
+            Settle();
+        }
+        else if (IsInPipeline && isOutOfTime)
+        {
+            BeginSkipping();
         }
         else
         {
-            Settle();
+            Session.Stop();
+            Connection.Close();
         }
     }
 
@@ -196,12 +253,40 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     public void PostAfter(int delayMs, Action work) =>
         Connection.Loop.Schedule(Connection.Loop.NowMicros + (delayMs * 1000L), new LoopWork(() => Post(work)));
 
+    // Comes before each look at new input, which begins another pipeline if it may have arrived after the last reply.
+    private void EndPipelineIfReplied()
+    {
+        if (!_hasMoreInput)
+        {
+            Session.EndPipelineIfReplied();
+        }
+    }
+
+    private void BeginSkipping()
+    {
+        _skipsInput = true;
+        Session.Stop();
+        ActiveMicros = Connection.Loop.NowMicros;
+        (Connection.IsOutputHeld, Connection.ExpectsMoreOutput) = (false, false);
+        Connection.CountRequests(default);
+
+        // Delivers the unconsumed input again, even if the connection was not paused.
+        Connection.Pause();
+        Connection.Resume();
+    }
+
     private void Settle()
     {
+        if (_skipsInput)
+        {
+            return;
+        }
+
         Connection.ExpectsMoreOutput = Session.ExpectsMoreReplies;
 
         // A client that waits for its last replies sends nothing more, so a stopping node finds it quiet and can close right behind them.
-        Connection.IsOutputHeld = _here.Clients.IsStopping && Session.IsIdle && !IsIncomplete;
+        Connection.IsOutputHeld = _here.Clients.IsStopping
+            && ((Session.IsIdle && !IsIncomplete) || (_holdsAllReplies && Session.HasRoom));
         Connection.CountRequests(new RequestMemory(Session.PendingRequestBytes, Session.QueuedRequestBytes, Session.AwaitsServer));
         if (Session.CloseAfterFlush || (_inputEnded && Session.IsIdle) || (Connection.IsReset && Session.NeedsReader))
         {
@@ -239,6 +324,8 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
         }
         else
         {
+            // What arrived during the pause was sent before the replies, so it belongs to their pipeline.
+            _hasMoreInput = _hasMoreInput || (Session.PipelineHasEffect && Connection.HasMoreInput);
             Connection.Resume();
         }
     }

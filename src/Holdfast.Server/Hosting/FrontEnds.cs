@@ -35,6 +35,9 @@ internal sealed class FrontEnds : IAsyncDisposable
 {
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(3.5);
 
+    /// <summary>Docker kills a container ten seconds after SIGTERM.</summary>
+    private static readonly TimeSpan PipelineStopTimeout = TimeSpan.FromSeconds(8);
+
     /// <summary>A busy HTTP client sends another request within this time, and the response closes its connection.</summary>
     private static readonly TimeSpan HttpTold = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StopPoll = TimeSpan.FromMilliseconds(20);
@@ -259,12 +262,13 @@ internal sealed class FrontEnds : IAsyncDisposable
 
     /// <summary>
     /// Closes the ports, transfers leadership, and drains the clients (docs/adr/0079). Gives up after 3.5 seconds, so that the process
-    /// exits within five.
+    /// exits within five. Only a Redis pipeline that has had an effect gets longer.
     /// </summary>
     /// <param name="hasFailed">Whether the engine can't go on.</param>
     public async Task StopAsync(Func<bool> hasFailed)
     {
         using var patience = new CancellationTokenSource(StopPatience);
+        using var pipelineTimeout = new CancellationTokenSource(PipelineStopTimeout);
         CloseListeners();
 
         // HTTP responses close their connections from now on. Watches end, since they would last as long as their clients stay.
@@ -275,8 +279,8 @@ internal sealed class FrontEnds : IAsyncDisposable
         await UntilAsync(stopping, () => hasFailed() || IsHttpTold(), patience.Token);
 
         // In parallel, so that a Redis client that doesn't read can't use up the time of the HTTP requests in flight.
-        await Task.WhenAll(
-            UntilAsync(stopping, () => hasFailed() || _undrained.TrySeal(), patience.Token), _app.StopAsync(patience.Token));
+        bool IsDrained() => _undrained.TrySeal() || (patience.IsCancellationRequested && !_undrained.HasPipeline);
+        await Task.WhenAll(UntilAsync(stopping, () => hasFailed() || IsDrained(), pipelineTimeout.Token), _app.StopAsync(patience.Token));
         await UntilAsync(stopping, () => hasFailed() || Array.TrueForAll(stopping, static one => one.IsQuiet), patience.Token);
     }
 

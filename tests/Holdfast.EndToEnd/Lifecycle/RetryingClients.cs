@@ -49,7 +49,12 @@ internal static class RetryingClients
                     pipe.incr(key)
                 return pipe.execute()
 
+            # Nothing is ever pushed, so most stops find this pipeline blocked.
+            def blocked(key):
+                return r.pipeline(False).incr(key).blpop(f'{key}/jobs', 0.3).execute()[:1]
+
             steps = {
+                'blocked': blocked,
                 'single': lambda key: [r.incr(key)],
                 'pipeline': lambda key: pipeline(key, False),
                 'multi': lambda key: pipeline(key, True),
@@ -116,7 +121,11 @@ internal static class RetryingClients
 
     /// <summary>The counters that are written through a port.</summary>
     public static string[] KeysOf(int port) =>
-        [.. Kinds.SelectMany(kind => (string[])[$"py/{port}/{kind}", $"io/{port}/{kind}", $"se/{port}/{kind}"]), $"io/{port}/queue"];
+    [
+        .. Kinds.SelectMany(kind => (string[])[$"py/{port}/{kind}", $"io/{port}/{kind}", $"se/{port}/{kind}"]),
+        $"py/{port}/blocked",
+        $"io/{port}/queue",
+    ];
 
     public static Task<string[]> RunRedisPyAsync(int[] ports, CancellationToken stop) =>
         RunAsync(RedisPy.Python, ["-c", RedisPyScript, RedisPyFiles!, .. ports.Select(port => $"{port}")], folder: null, stop);

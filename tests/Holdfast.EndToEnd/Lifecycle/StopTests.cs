@@ -147,9 +147,51 @@ public sealed class StopTests(ITestOutputHelper output)
         await client.SendAsync($"NG\r\n{scripts}");
         string received = await client.ReadToEndAsync();
 
-        // After a second, which only a busy machine needs, the node may close earlier.
-        Assert.True(received == $"+PONG\r\n{replies}" || watch.Elapsed >= TimeSpan.FromSeconds(1), received);
+        // After two seconds, which only a busy machine needs, the node may close earlier.
+        Assert.True(received == $"+PONG\r\n{replies}" || watch.Elapsed >= TimeSpan.FromSeconds(2), received);
         Assert.Equal(0, await cluster[0].ExitAsync());
+    }
+
+    [Fact]
+    public async Task A_stopping_node_replies_to_every_command_of_a_pipeline_that_has_had_an_effect()
+    {
+        const string NotStarted = "-ERR the node stopped before the command started\r\n";
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);
+        using RawConnection blocked = await OpenAsync("INCR a\r\nBLPOP queue 0\r\nXREAD BLOCK 0 STREAMS log $\r\nGET a\r\n");
+        using RawConnection worker = await OpenAsync("INCR b\r\n");
+        await worker.SendAsync("PING\r\nBLPOP queue 0\r\nINCR b\r\n");
+        await worker.ReadUntilAsync("+PONG\r\n");
+        using RawConnection watching = await OpenAsync("INCR e\r\nWATCH e\r\n", "+OK\r\n");
+        using RawConnection slow = await OpenAsync("INCR c\r\nGET");
+        using RawConnection unfinished = await RawConnection.OpenAsync(cluster.PortOf(0));
+        await unfinished.SendAsync("PING\r\nGET");
+        await unfinished.ReadUntilAsync("+PONG\r\n");
+
+        // The pause outlasts the stop, so this pipeline runs out of time.
+        using RawConnection endless = await OpenAsync("INCR d\r\nCLIENT PAUSE 600000 WRITE\r\nINCR d\r\nGET d\r\n", "+OK\r\n");
+        await cluster[0].SignalAsync("TERM");
+
+        Assert.Equal("*-1\r\n*-1\r\n$1\r\n1\r\n", await blocked.ReadToEndAsync());
+        Assert.Equal("", await worker.ReadToEndAsync());
+
+        // WATCH has kept the connection open, so this command begins a pipeline during the stop.
+        await watching.SendAsync("BLPOP queue 0\r\n");
+        Assert.Equal("", await watching.ReadToEndAsync());
+
+        // A pipeline without an effect has used up its time.
+        Assert.Equal("", await unfinished.ReadToEndAsync());
+        await slow.SendAsync(" c\r\n");
+        Assert.Contains(await slow.ReadToEndAsync(), (string[])["$1\r\n1\r\n", NotStarted]);
+        Assert.Equal(NotStarted + NotStarted, await endless.ReadToEndAsync());
+        Assert.Equal(0, await cluster[0].ExitAsync());
+
+        async Task<RawConnection> OpenAsync(string commands, string lastReply = ":1\r\n")
+        {
+            RawConnection connection = await RawConnection.OpenAsync(cluster.PortOf(0));
+            await connection.SendAsync(commands);
+            await connection.ReadUntilAsync(lastReply);
+            return connection;
+        }
     }
 
     [Fact]

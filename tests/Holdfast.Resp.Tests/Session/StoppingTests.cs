@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Session;
@@ -29,6 +30,64 @@ public sealed class StoppingTests
         client.Session.Stop();
         Assert.Matches(
             "^-[^\r]* before the command completed\r\n:2\r\n-ERR the node stopped before the command started\r\n:3\r\n$", client.Take());
+    }
+
+    [Theory]
+    [InlineData("INCR a\r\n", true)]
+    [InlineData("INCR a\r\nGET a\r\n", true)]
+    [InlineData("PUBLISH news 1\r\n", true)]
+    [InlineData("MULTI\r\nINCR a\r\nEXEC\r\n", true)]
+    [InlineData("PING\r\nSELECT 0\r\nGET a\r\n", false)]
+    [InlineData("", false)]
+    public void A_blocked_pipeline_has_an_effect_only_by_its_earlier_commands(string earlier, bool hasEffect)
+    {
+        var node = new FakeNode();
+        using FakeConnection client = node.Connect();
+        client.Send($"{earlier}BLPOP queue 0\r\nINCR b\r\n");
+        client.Session.EndPipelineIfReplied();
+        Assert.True(client.Session.IsBlocked);
+        Assert.Equal((hasEffect, hasEffect), (client.Session.PipelineHasEffect, client.Session.FollowsEffect));
+    }
+
+    [Fact]
+    public void A_pipeline_lasts_until_its_replies_have_been_sent()
+    {
+        var node = new FakeNode();
+        using FakeConnection client = node.Connect();
+        client.CountsOutput = true;
+        client.Feed("INCR a\r\n");
+        client.Session.EndPipelineIfReplied();
+        Assert.True(client.Session.PipelineHasEffect);
+
+        node.Gate.DeliverAll();
+        client.Session.EndPipelineIfReplied();
+        Assert.True(client.Session.PipelineHasEffect);
+
+        client.Take();
+        client.Session.EndPipelineIfReplied();
+        Assert.False(client.Session.PipelineHasEffect);
+    }
+
+    [Fact]
+    public void Each_command_that_a_stopped_session_skips_gets_one_error_as_the_client_reads()
+    {
+        const int Commands = 30_000;
+        const string Error = "-ERR the node stopped before the command started\r\n";
+        var node = new FakeNode();
+        using FakeConnection client = node.Connect();
+        client.CountsOutput = true;
+        client.Session.Stop();
+        byte[] input = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat("*2\r\n$4\r\nINCR\r\n$1\r\na\r\n\r\n", Commands)));
+        int consumed = client.Session.Skip(input.AsSpan(0, 30));
+        Assert.Equal(input.Length - consumed, client.Session.Skip(input.AsSpan(consumed)));
+        Assert.Equal("", client.Take());
+
+        Assert.False(client.Session.TryRejectSkipped());
+        string errors = client.Take();
+        Assert.True(client.Session.TryRejectSkipped());
+        Assert.Equal(string.Concat(Enumerable.Repeat(Error, Commands)), errors + client.Take());
+        using FakeConnection other = node.Connect();
+        Assert.Equal(":0\r\n", other.Call("EXISTS", "a"));
     }
 
     [Fact]
