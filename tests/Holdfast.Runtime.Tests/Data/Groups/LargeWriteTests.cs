@@ -271,17 +271,17 @@ public sealed class LargeWriteTests : IDisposable
         BatchSink waiting = _client.Begin(Follower, Fakes.Requests.Put(1, Key, Large));
         var sink = new RecordingSink();
         IRequestSession connection = _cluster[Follower].Engine.Open(sink);
-        byte[] PutOnce(ulong id, string key) => Fakes.Requests.Encode(
-            new Request { Id = id, Operation = Operation.Put, Key = Bytes(key), Value = Bytes($"{id}"), Token = Bytes($"token{id}") });
+        byte[] PutOnce(ulong id, string value) => Fakes.Requests.Encode(
+            new Request { Id = id, Operation = Operation.Put, Key = Bytes(Distant), Value = Bytes(value), Token = Bytes($"token{id}") });
 
-        // The second write waits for the key of the huge one, and the third is sent after the reply to the first.
-        connection.Submit([.. Fakes.Requests.Put(1, Distant, "first"), .. PutOnce(2, Neighbor)]);
+        // The second write outlasts the huge one, and the third is sent after the reply to the first.
+        connection.Submit([.. Fakes.Requests.Put(1, Distant, "first"), .. PutOnce(2, new string('w', 16 * Large.Length))]);
         _cluster.Until(() => sink.Replies.Count == 1);
-        connection.Submit(PutOnce(3, Distant));
+        connection.Submit(PutOnce(3, "last"));
 
         _cluster.Until(() => sink.Replies.Count == 3 && waiting.Reply is not null);
         Assert.All(sink.Replies, reply => Assert.True(reply.IsDone, $"{reply}"));
-        Assert.Equal(("2", "3"), (_client.Get(Follower, Neighbor), _client.Get(Follower, Distant)));
+        Assert.Equal("last", _client.Get(Follower, Distant));
     }
 
     [Fact]
