@@ -203,11 +203,12 @@ internal sealed class SnapshotReceiver(
     }
 
     /// <summary>
-    /// One that is being completed takes effect. Where the disk lacks room, one comes in after the other: several would all fill it, fail,
-    /// and begin again. And one that found too little begins when there is more.
+    /// A reception that is being completed is not replaced. While a snapshot waited, the replica may have caught up and stored a newer one.
+    /// On a nearly full disk only one runs, or all would fail and restart. One that ran out of space starts when there is more.
     /// </summary>
     private bool MayBegin(Replica replica, SnapshotMeta meta, Incoming? current) =>
         current is not { IsFinishing: true, IsStored: false }
+        && !(store.Newest(replica.StoredAs)?.Id.Index >= meta.Id.Index)
         && (!_lacks.TryGetValue(replica.Group, out Lack? lack) || lack.Of != meta.Id || !IsLacking(lack))
         && (!space.IsLow || _incoming.All(other => other.Key == replica.Group || other.Value.IsStored));
 
