@@ -40,7 +40,7 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     public bool StopsWrites { get; private set; }
 
     /// <summary>Whether writes have been stopped for so long that they are refused instead of queued.</summary>
-    public bool RefusesWrites => StopsWrites && clock.Micros - _stoppedMicros >= MaxQueuingMicros;
+    public bool RefusesWrites => StopsWrites && clock.Micros - _stoppedMicros >= clock.Timing.Extend(MaxQueuingMicros, roundTrips: 20);
 
     /// <summary>Outrun replicas whose copies advance need the log after this entry. Null if there is none.</summary>
     public LogIndex? KeepsLogAfter { get; private set; }

@@ -27,12 +27,13 @@ internal sealed class LargeWrites(PartitionReplica replica)
     private readonly PooledBuffer _entry = new(leastBytes: 64, keptBytes: 64);
     private Term _term;
     private uint _lastNumber;
+    private long _maxUncommittedPieces;
     private bool _isRefused;
     private bool _isTurnOfShortest;
 
     /// <summary>Whether <see cref="RunSlice"/> has something to do.</summary>
     public bool NeedsSlices => _writes.Count > 0 && !_isRefused && !replica.Pace.StopsWrites && IsLeading && Next is not null
-        && (_recentPieces.Count < MaxUncommittedPieces || _recentPieces.Peek() <= replica.Raft.Commit);
+        && (_recentPieces.Count < _maxUncommittedPieces || _recentPieces.Peek() <= replica.Raft.Commit);
 
     /// <summary>The size of the commands that it holds for the sessions of other nodes.</summary>
     public long ForwardedBytes => _writes.Sum(static write => write.IsInOrder ? write.ExpectedBytes : 0L);
@@ -58,11 +59,14 @@ internal sealed class LargeWrites(PartitionReplica replica)
         Find(key) is { } write && (write.NeedsSlices || replica.LongWork.Early.MustWaitInPlace(key.Session, key.Id, write.Command));
 
     /// <summary>Starts to prepare the memory for a command of about this size.</summary>
-    public void Add(WriteKey key, int commandBytes, int pieceBytes, bool isInOrder)
+    public void Add(WriteKey key, int commandBytes, EngineOptions options, bool isInOrder)
     {
         Update();
         _term = replica.Raft.Term;
-        _writes.Add(new Write(key, ++_lastNumber, commandBytes, pieceBytes) { IsInOrder = isInOrder });
+
+        // The leader's own clients may use only half of the room in the log, so pieces must not keep that half full.
+        _maxUncommittedPieces = Math.Clamp(((options.Raft.MaxUncommittedBytes / 2) - 1) / options.PieceBytes, 1, MaxUncommittedPieces);
+        _writes.Add(new Write(key, ++_lastNumber, commandBytes, options.PieceBytes) { IsInOrder = isInOrder });
         replica.LongWork.Scheduler.Add(replica.LongWork);
     }
 
@@ -120,7 +124,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
         groups.MarkDirty(replica);
         _isTurnOfShortest = !_isTurnOfShortest;
         _recentPieces.Enqueue(entry.Index);
-        if (_recentPieces.Count > MaxUncommittedPieces)
+        if (_recentPieces.Count > _maxUncommittedPieces)
         {
             _recentPieces.Dequeue();
         }

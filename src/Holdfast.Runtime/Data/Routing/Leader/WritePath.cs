@@ -215,6 +215,9 @@ internal sealed class WritePath(
         // A retry would propose all pieces again, which may be what has used up the room.
         ProposeResult.TooMuchUncommitted when proposer.HasPieces(write) => WaitForRoom(write),
 
+        // These steps free locks. Their retries would rarely find room between pieces and the writes that wait here.
+        ProposeResult.TooMuchUncommitted when write.Request.Operation is Operation.Finish or Operation.Resolve => WaitForRoom(write),
+
         // A step's coordinator retries it. For any other write, its client's later requests could overtake a retry.
         ProposeResult.TooMuchUncommitted when write.Session.IsForwarder && !write.Request.IsInOrder && !MustWaitHere(write) =>
             Refuse(write, FaultCode.Overloaded, "the partition has too many writes in flight; retry later", 50),

@@ -92,7 +92,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         LargeWrites large = replica.LongWork.Large;
         if (!large.Has(write.Key))
         {
-            large.Add(write.Key, write.Encoded.Length + CommandSlackBytes, setup.Options.PieceBytes, write.Request.IsInOrder);
+            large.Add(write.Key, write.Encoded.Length + CommandSlackBytes, setup.Options, write.Request.IsInOrder);
         }
         else if (large.BufferToFill(write.Key) is { } buffer)
         {
