@@ -240,6 +240,25 @@ public sealed class LargeWriteTests : IDisposable
     }
 
     [Fact]
+    public void A_stream_of_large_writes_from_one_node_does_not_starve_that_of_another()
+    {
+        Form(static options => options with { Budget = new BufferBudget(32 << 10) }, partitions: 1);
+        int started = 0;
+        BatchSink BeginNext() => _client.Begin(Follower, Fakes.Requests.Put(1, $"stream{started++}", Large));
+        BatchSink next = BeginNext();
+        _cluster.Until(() => StateAt(Leader).Pieces.Bytes > 0);
+
+        BatchSink other = _client.Begin((Leader + 2) % 3, Fakes.Requests.Put(1, Key, Large));
+        _cluster.Until(() =>
+        {
+            next = next.Reply is null ? next : BeginNext();
+            return other.Reply is not null || started > 3;
+        });
+
+        Assert.Equal(FaultCode.None, other.Reply?.Fault);
+    }
+
+    [Fact]
     public void A_forwarded_write_that_waits_for_memory_delays_only_its_own_connection()
     {
         Form(static options => options with { Budget = new BufferBudget(32 << 10) }, partitions: 1);

@@ -18,25 +18,35 @@ internal sealed class MemoryWaits(
     // A write that times out at its own node is known not to be applied. One that times out in flight is not.
     private const long ReturnBeforeDeadlineMicros = 500_000;
 
-    private readonly EngineOptions _options = setup.Options;
-    private (long AtMicros, bool ForPieces, bool ForCoordination) _lastRoom = (long.MinValue, false, false);
+    /// <summary>How long room is reserved for a write that was sent back. Its node may have failed, or given up.</summary>
+    private const long ReservationMicros = 3_000_000;
 
-    // Writes that never wait for this room don't count, or a stream of them would starve the others.
-    private bool HasRoomForPieces => setup.Table.LocalReplicas.Sum(static replica => replica.LongWork.Large.ForwardedBytes)
-        < _options.Budget.Requests.LimitBytes / _options.Engines;
+    private readonly EngineOptions _options = setup.Options;
+    private readonly Room _forPieces = new(
+        setup.Options.Budget.Requests.LimitBytes / setup.Options.Engines,
+
+        // Writes that never wait for this room don't count, or a stream of them would starve the others.
+        () => setup.Table.LocalReplicas.Sum(static replica => replica.LongWork.Large.ForwardedBytes));
 
     // A leader copies a transaction or script several times before it reaches the log.
-    private bool HasRoomForCoordination =>
-        transactions.ForwardedBytes + scripts.CountForwardedBytes() < _options.Budget.Requests.LimitBytes / 2;
+    private readonly Room _forCoordination = new(
+        setup.Options.Budget.Requests.LimitBytes / 2, () => transactions.ForwardedBytes + scripts.CountForwardedBytes());
 
     /// <summary>Whether a write is so large that it may have to wait.</summary>
     public bool Counts(in Request write) => write.IsInOrder && write.Value.Length > _options.Budget.Requests.UncountedBytes;
 
     /// <summary>The memory that a write needs and can't get now.</summary>
-    public AwaitedMemory FindMissing(in LeaderRequest write) => write.IsSpread || write.Request.Operation == Operation.Script
-        ? HasRoomForCoordination ? AwaitedMemory.None : AwaitedMemory.Coordination
-        : !proposer.NeedsPieces(write) || proposer.HasPieces(write) || HasRoomForPieces || proposer.IsApplied(write) ? AwaitedMemory.None
-        : AwaitedMemory.Pieces;
+    public AwaitedMemory FindMissing(in LeaderRequest write, long nowMicros)
+    {
+        if (write.IsSpread || write.Request.Operation == Operation.Script)
+        {
+            return _forCoordination.Admits(write.Request.Session, nowMicros) ? AwaitedMemory.None : AwaitedMemory.Coordination;
+        }
+
+        bool mayGoOn = !proposer.NeedsPieces(write) || proposer.HasPieces(write) || _forPieces.Admits(write.Request.Session, nowMicros)
+            || proposer.IsApplied(write);
+        return mayGoOn ? AwaitedMemory.None : AwaitedMemory.Pieces;
+    }
 
     /// <summary>Queues a placeholder. False if the write has to be sent back at once.</summary>
     public bool TryQueuePlaceholder(in LeaderRequest write, AwaitedMemory missing, long nowMicros)
@@ -59,6 +69,7 @@ internal sealed class MemoryWaits(
             Session = request.Session,
             IsInOrder = true,
             Follows = request.Follows,
+            Argument = WriteProposer.CommandBytesOf(write),
         };
         write.Replica.Locks.WaitForRoom(PendingRequest.Of(write.Session, header, write.DeadlineMicros) with { Awaits = missing }, client);
         return true;
@@ -68,10 +79,11 @@ internal sealed class MemoryWaits(
     public void Resume(in PendingRequest placeholder, long nowMicros)
     {
         Request header = placeholder.Decode();
+        Room room = placeholder.Awaits == AwaitedMemory.Pieces ? _forPieces : _forCoordination;
         ref ForwarderOrder order = ref placeholder.Session.OrderOf(header.Partition, setup.Table.Ranges!.Partitions);
         if (setup.Table.LocalReplica(header.Partition) is { Serves: true, HasLeftovers: false } replica
-            && order.IsTurnOf(header, replica.Raft.Term) && !HasRoomFor(placeholder.Awaits, nowMicros)
-            && !IsNearDeadline(placeholder.DeadlineMicros, header.Partition, nowMicros))
+            && order.IsTurnOf(header, replica.Raft.Term) && !IsNearDeadline(placeholder.DeadlineMicros, header.Partition, nowMicros)
+            && !room.TryReserve(header.Session, header.Argument, nowMicros))
         {
             replica.Locks.WaitForRoom(placeholder, ClientKey.Of(placeholder.Session, header));
             return;
@@ -85,14 +97,44 @@ internal sealed class MemoryWaits(
     private bool IsNearDeadline(long deadlineMicros, PartitionId partition, long nowMicros) =>
         setup.Table.Deadlines.Extend(deadlineMicros, partition) - nowMicros < ReturnBeforeDeadlineMicros;
 
-    // Thousands of placeholders can wait, and each sum visits all open transactions.
-    private bool HasRoomFor(AwaitedMemory memory, long nowMicros)
+    /// <summary>One limit. Room is reserved for a write that is sent back, or writes that arrive meanwhile could starve it.</summary>
+    private sealed class Room(long limitBytes, Func<long> countUsedBytes)
     {
-        if (_lastRoom.AtMicros != nowMicros)
+        private readonly Dictionary<(ulong Session, ulong Sequence), (long Bytes, long UntilMicros)> _reserved = [];
+        private (long Micros, long Bytes) _lastCount = (long.MinValue, 0);
+
+        public bool Admits(in SessionNumber write, long nowMicros) =>
+            _reserved.Remove((write.Session, write.Sequence)) || Count(nowMicros) < limitBytes;
+
+        public bool TryReserve(in SessionNumber write, long bytes, long nowMicros)
         {
-            _lastRoom = (nowMicros, HasRoomForPieces, HasRoomForCoordination);
+            // Thousands of placeholders can wait, and each count visits all open transactions.
+            if ((_lastCount.Micros == nowMicros ? _lastCount.Bytes : Count(nowMicros)) >= limitBytes)
+            {
+                return false;
+            }
+
+            _reserved[(write.Session, write.Sequence)] = (bytes, nowMicros + ReservationMicros);
+            _lastCount.Bytes += bytes;
+            return true;
         }
 
-        return memory == AwaitedMemory.Pieces ? _lastRoom.ForPieces : _lastRoom.ForCoordination;
+        private long Count(long nowMicros)
+        {
+            _lastCount = (nowMicros, countUsedBytes());
+            foreach (((ulong, ulong) write, (long bytes, long untilMicros)) in _reserved)
+            {
+                if (untilMicros <= nowMicros)
+                {
+                    _reserved.Remove(write);
+                }
+                else
+                {
+                    _lastCount.Bytes += bytes;
+                }
+            }
+
+            return _lastCount.Bytes;
+        }
     }
 }

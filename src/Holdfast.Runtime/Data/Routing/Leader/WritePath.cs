@@ -100,7 +100,7 @@ internal sealed class WritePath(
 
     private Disposition? WaitForMemory(in LeaderRequest write, long nowMicros)
     {
-        AwaitedMemory missing = memory.FindMissing(write);
+        AwaitedMemory missing = memory.FindMissing(write, nowMicros);
         if (missing == AwaitedMemory.None)
         {
             return null;

@@ -77,6 +77,9 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         return waits;
     }
 
+    /// <summary>An upper bound for the size of a write's command in the log.</summary>
+    public static int CommandBytesOf(in LeaderRequest write) => write.Encoded.Length + CommandSlackBytes;
+
     /// <summary>Whether a write is being proposed in pieces already.</summary>
     public bool HasPieces(in LeaderRequest write) => NeedsPieces(write) && write.Replica.LongWork.Large.Has(write.Key);
 
@@ -92,7 +95,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         LargeWrites large = replica.LongWork.Large;
         if (!large.Has(write.Key))
         {
-            large.Add(write.Key, write.Encoded.Length + CommandSlackBytes, setup.Options, write.Request.IsInOrder);
+            large.Add(write.Key, CommandBytesOf(write), setup.Options, write.Request.IsInOrder);
         }
         else if (large.BufferToFill(write.Key) is { } buffer)
         {
