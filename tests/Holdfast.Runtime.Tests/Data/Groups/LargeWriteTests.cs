@@ -259,6 +259,24 @@ public sealed class LargeWriteTests : IDisposable
     }
 
     [Fact]
+    public void Pieces_leave_room_in_a_small_log_for_the_leaders_own_clients()
+    {
+        Form(static options => options with { PieceBytes = 800, Raft = options.Raft with { MaxUncommittedBytes = 4_096 } }, partitions: 1);
+        BatchSink huge = _client.Begin(Leader, Fakes.Requests.Put(1, Neighbor, new string('v', 15 * Large.Length)));
+        _cluster.Until(() => StateAt(Leader).Pieces.Bytes > 0);
+        _cluster.Network.Loses = static (_, lane, _) => lane == TransportLane.Entries;
+        _cluster.Steps(20);
+        PartitionReplica leader = Replicas.Single(static replica => replica.IsLeader);
+        LogIndex lastPiece = leader.Raft.LastIndex;
+
+        _client.Begin(Leader, Fakes.Requests.Put(1, Key, "small"));
+        _cluster.Steps(20);
+
+        Assert.Equal(lastPiece.Next, leader.Raft.LastIndex);
+        Assert.Null(huge.Reply);
+    }
+
+    [Fact]
     public void A_forwarded_write_that_waits_for_memory_delays_only_its_own_connection()
     {
         Form(static options => options with { Budget = new BufferBudget(32 << 10) }, partitions: 1);

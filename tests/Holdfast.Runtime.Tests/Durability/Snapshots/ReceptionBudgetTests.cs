@@ -1,6 +1,8 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Durability.Snapshots;
@@ -57,6 +59,36 @@ public sealed class ReceptionBudgetTests : IDisposable
         Assert.Null(Engine.BuildView().WaitingFor);
     }
 
+    [Fact]
+    public void A_waiting_snapshot_is_dropped_if_the_replica_has_stored_a_newer_one_meanwhile()
+    {
+        PutAll('a');
+        _cluster.Until(() => CountCaughtUp() == Partitions);
+        Replica[] followers = [.. Engine.Replicas.Where(static replica => !replica.Group.IsSystem && !replica.IsLeader).Take(2)];
+        (Replica first, Replica waiting) = (followers[0], followers[1]);
+        SendFirstChunk(first, first.Raft.LastIndex + 1_000);
+        LogIndex offered = waiting.Raft.LastIndex.Next;
+        SendFirstChunk(waiting, offered);
+        PutAll('b', keys: 40, bytes: 1);
+        _cluster.Until(() => waiting.StateIndex >= offered);
+        Engine.ForceSnapshot(waiting);
+        _cluster.Until(() => waiting.SnapshotIndex >= offered);
+        Assert.Equal([first.Group], Engine.ReceivingGroups);
+
+        // The first reception gets no further chunk, and loses its turn.
+        _cluster.Steps(6_000);
+
+        Assert.DoesNotContain(waiting.Group, Engine.ReceivingGroups);
+    }
+
+    private void SendFirstChunk(Replica replica, LogIndex index)
+    {
+        RaftNode raft = replica.Raft;
+        var meta = new SnapshotMeta(new EntryId(raft.Term, index), raft.Configuration);
+        raft.Step(Message.SnapshotChunk(raft.Leader!.Value, raft.Id, raft.Term, meta, offset: 0, data: default, last: false));
+        _cluster.Steps(100);
+    }
+
     private int CountCaughtUp() => Engine.Replicas.Count(replica => !replica.Group.IsSystem && _cluster.Nodes.All(
         node => node.Engine.Replicas.Single(other => other.Group == replica.Group).StateIndex <= replica.StateIndex));
 
@@ -71,16 +103,16 @@ public sealed class ReceptionBudgetTests : IDisposable
         _cluster.Start(Follower, _cluster.Options(Follower, nodes: 3, Partitions) with { Budget = new BufferBudget(budgetBytes) }).Load();
     }
 
-    private void PutAll(char letter)
+    private void PutAll(char letter, int keys = Keys, int bytes = 10_000)
     {
         var sink = new RecordingSink();
         using IRequestSession session = _cluster[0].Engine.Open(sink);
-        for (int i = 0; i < Keys; i++)
+        for (int i = 0; i < keys; i++)
         {
-            session.Submit(Requests.Put((ulong)i, $"key{i}", new string(letter, 10_000), timeoutMs: 60_000));
+            session.Submit(Requests.Put((ulong)i, $"key{i}", new string(letter, bytes), timeoutMs: 60_000));
         }
 
-        _cluster.Until(() => sink.Replies.Count == Keys);
+        _cluster.Until(() => sink.Replies.Count == keys);
         Assert.All(sink.Replies, static reply => Assert.True(reply.IsDone, $"{reply}"));
     }
 }
