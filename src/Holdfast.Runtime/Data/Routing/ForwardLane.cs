@@ -376,9 +376,10 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
             return ForwardVerdict.AnswerRefusal;
         }
 
-        // A retry gets the stored result in the write's own format. That doesn't show its order with writes applied since the refusal.
+        // A retry gets the stored result in the write's own format. But a late copy may have been applied after later writes.
         write.Refusal = null;
-        write.IsOvertaken |= write.LastRetryInOrder is not null || write.Line?.RetryOfFreshWrite >= write.RefusedRetry;
+        write.IsOvertaken |= write.LastRetryInOrder is not null || write.Line?.RetryOfFreshWrite >= write.RefusedRetry
+            || write.Line?.IsLastInSession(write) == false;
         return ForwardVerdict.AgainAtOnce;
     }
 

@@ -87,7 +87,8 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
             if (earlier.ParkedReply is { } parked && isFirstWrite)
             {
                 Reply.TryRead(parked, out Reply reply, out _);
-                Unpark(earlier, reply, effect is WriteEffect.None or WriteEffect.Applied || IsOlder(earlier, reply, revision));
+                bool isBeforeWrite = effect is WriteEffect.None or WriteEffect.Applied || IsOlder(earlier, reply, revision);
+                Unpark(earlier, reply, isBeforeWrite && !earlier.IsOvertaken);
             }
             else if (effect != WriteEffect.None && !options.Bugs.RetriesOvertakenReads && !options.Bugs.RetriesReadsBehindOtherClients)
             {
@@ -238,7 +239,8 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
     // The entry was proposed after these reads arrived and is committed, so the state just before it is a linearizable result.
     private void AnswerReadsBefore(PartitionReplica replica, SessionNumber applied)
     {
-        if (requests.LaneOf(replica.Group.Partition).FindWriteAfterRead(applied) is not { Earlier.IsWrite: false } write
+        // The fence of a refused write has that write's number, but can come after later writes in the log.
+        if (requests.LaneOf(replica.Group.Partition).FindWriteAfterRead(applied) is not { Earlier.IsWrite: false, RefusedRetry: null } write
             || replica.Machine.State.HasResult(write.Session, write.Sequence)
             || (write.EarlierWrite is { } before && !replica.Machine.State.HasResult(before.Session, before.Sequence)))
         {

@@ -62,6 +62,23 @@ public sealed class RefusedRetryTests : IDisposable
     }
 
     [Fact]
+    public void A_read_before_a_refused_write_does_not_see_the_write_after_that()
+    {
+        Fill();
+        LoseReplies();
+        _session.Submit(Fakes.Requests.Get(++_id, "small"));
+        _session.Submit(Fakes.Requests.Put(++_id, "other", "refused"));
+        _session.Submit(Fakes.Requests.Encode(new Request { Id = ++_id, Operation = Operation.Delete, Key = "small"u8 }));
+        _cluster.Steps(20);
+        Reconnect();
+        UntilAnswered();
+
+        Assert.True(_sink.Find(1) is { Payload: "v" } or { Outcome: Outcome.NotApplied }, $"{_sink.Find(1)}");
+        AssertRefused(_sink.Find(2)!);
+        Assert.Equal(1, _sink.Find(3)!.Number);
+    }
+
+    [Fact]
     public void A_late_copy_of_a_refused_write_is_not_applied()
     {
         Fill();
