@@ -205,7 +205,10 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
         bool isLate = elapsedMicros >= MaxBusyMicros;
         bool isOutOfTime = elapsedMicros >= MaxBusyMicros + extraMicros;
         bool isQuiet = Session.IsIdle && nowMicros - ActiveMicros >= QuietMicros;
-        bool isStreaming = isLate && _pieceBytes < PipelinePieceBytes;
+
+        // A stream of large commands shows only by outlasting a pipeline's time. It is closed just before its commands would get errors.
+        bool isStreaming = isLate
+            && (_pieceBytes < PipelinePieceBytes || elapsedMicros >= MaxBusyMicros + PipelineExtraMicros - HoldMicros);
         _refusesInput |= isOutOfTime || (IsIncomplete ? isLate && isQuiet && !_hasMoreInput : isQuiet || isStreaming);
 
         // Callers that share a connection can keep the session busy forever. Without replies they stop sending.

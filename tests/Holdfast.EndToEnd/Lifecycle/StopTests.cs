@@ -195,6 +195,30 @@ public sealed class StopTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_stopping_node_closes_a_stream_of_large_writes_without_errors()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);
+        using RawConnection producer = await RawConnection.OpenAsync(cluster.PortOf(0));
+        string push = $"RPUSH jobs {new string('j', 5_000)}\r\n";
+        await producer.SendAsync(push);
+        await producer.ReadUntilAsync(":1\r\n");
+        Task<string> replies = producer.ReadToEndAsync();
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
+
+        Task signal = cluster[0].SignalAsync("TERM");
+        var watch = Stopwatch.StartNew();
+        while (!replies.IsCompleted && watch.Elapsed < TimeSpan.FromSeconds(7) && await producer.SendAsync(push))
+        {
+            await pace.WaitForNextTickAsync();
+        }
+
+        await signal;
+        string[] lengths = (await replies).Split("\r\n", StringSplitOptions.RemoveEmptyEntries);
+        Assert.Equal(Enumerable.Range(2, lengths.Length).Select(static length => $":{length}"), lengths);
+        Assert.Equal(0, await cluster[0].ExitAsync());
+    }
+
+    [Fact]
     public async Task A_stopping_node_ends_HTTP_while_it_still_waits_for_a_stalled_subscriber()
     {
         const int Messages = 12;
