@@ -39,8 +39,11 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     /// <summary>Whether the log for an outrun replica has exceeded its limit, so that no write may start until it has caught up.</summary>
     public bool StopsWrites { get; private set; }
 
-    /// <summary>Whether writes have been stopped for so long that they are refused instead of queued.</summary>
-    public bool RefusesWrites => StopsWrites && clock.Micros - _stoppedMicros >= clock.Timing.Extend(MaxQueuingMicros, roundTrips: 20);
+    /// <summary>Whether writes have been stopped for so long that they must leave the queue that they share with reads.</summary>
+    public bool HasStoppedLong => StopsWrites && clock.Micros - _stoppedMicros >= MaxQueuingMicros;
+
+    /// <summary>When the outrun replicas will have caught up at their present speed.</summary>
+    public long ExpectedEndMicros { get; private set; }
 
     /// <summary>Outrun replicas whose copies advance need the log after this entry. Null if there is none.</summary>
     public LogIndex? KeepsLogAfter { get; private set; }
@@ -62,7 +65,7 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
         bool wasStopped = StopsWrites;
         _stoppedMicros = wasStopped ? _stoppedMicros : clock.Micros;
         HasAdvancingCopy = HasAdvancingVoter = StopsWrites = false;
-        KeepsLogAfter = null;
+        (KeepsLogAfter, ExpectedEndMicros) = (null, 0);
         if (!replica.IsLeader || (replica.Raft.Configuration.Learners.Count == 0 && !servesVoters))
         {
             End();
@@ -92,6 +95,7 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
                 if (follower.IsOutrun)
                 {
                     KeepLogFor(step!.Value, replica.Raft, wasStopped);
+                    ExpectedEndMicros = Math.Max(ExpectedEndMicros, clock.Micros + speed.EstimateMicrosLeft(step.Value));
                 }
             }
 

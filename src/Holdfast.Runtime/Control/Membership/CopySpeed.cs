@@ -91,6 +91,9 @@ internal sealed class CopySpeed
         return Math.Max(rate, Share * maxLogBytes / LongestSeconds);
     }
 
+    /// <summary>How long an advancing copy will still take.</summary>
+    public long EstimateMicrosLeft(in CopyStep step) => (long)(1e6 * (SecondsLeft(step) + LeastSeconds));
+
     private bool HasStalled(long nowMicros) => nowMicros - _movedMicros > _stallMicros;
 
     private double SecondsLeft(in CopyStep step) => _bytesPerSecond == 0 ? 0 : step.LeftBytes / _bytesPerSecond;

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Routing.Leader;
 
@@ -31,6 +32,13 @@ internal ref struct LeaderRequest(EngineSession session)
 
     /// <summary>Identifies it among the replica's <see cref="LargeWrites"/>.</summary>
     public readonly WriteKey Key => new(Session, Request.Id, DeadlineMicros);
+
+    /// <summary>
+    /// Whether it can wait at the replica without claiming its keys. Later writes of an unknown client could overtake it there.
+    /// Transactions, scripts and their commits are ordered by their own node.
+    /// </summary>
+    public readonly bool KeepsOrderAtReplica => ClientKey.Of(Session, Request) is not null
+        || IsSpread || Request.Operation == Operation.Script || RequestAges.Of(Request) is not null;
 
     /// <summary>Copies the request, so that it can wait.</summary>
     public readonly PendingRequest Keep() => PendingRequest.Keep(Session, Encoded, Request, DeadlineMicros);

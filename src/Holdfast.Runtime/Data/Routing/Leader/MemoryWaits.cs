@@ -51,16 +51,12 @@ internal sealed class MemoryWaits(
     /// <summary>Queues a placeholder. False if the write has to be sent back at once.</summary>
     public bool TryQueuePlaceholder(in LeaderRequest write, AwaitedMemory missing, long nowMicros)
     {
-        ref readonly Request request = ref write.Request;
-        ClientKey? client = ClientKey.Of(write.Session, request);
-
-        // Later writes of an unknown client could overtake the placeholder. Transactions, scripts and commits are ordered by their node.
-        bool keepsOrder = client is not null || missing == AwaitedMemory.Coordination || RequestAges.Of(request) is not null;
-        if (!keepsOrder || IsNearDeadline(write.DeadlineMicros, write.Partition, nowMicros))
+        if (!write.KeepsOrderAtReplica || IsNearDeadline(write.DeadlineMicros, write.Partition, nowMicros))
         {
             return false;
         }
 
+        ref readonly Request request = ref write.Request;
         Request header = new()
         {
             Id = request.Id,
@@ -71,7 +67,8 @@ internal sealed class MemoryWaits(
             Follows = request.Follows,
             Argument = WriteProposer.CommandBytesOf(write),
         };
-        write.Replica.Locks.WaitForRoom(PendingRequest.Of(write.Session, header, write.DeadlineMicros) with { Awaits = missing }, client);
+        PendingRequest placeholder = PendingRequest.Of(write.Session, header, write.DeadlineMicros) with { Awaits = missing };
+        write.Replica.Locks.WaitForRoom(placeholder, ClientKey.Of(write.Session, request));
         return true;
     }
 

@@ -172,10 +172,19 @@ internal sealed class WritePath(
             : null;
     }
 
-    private Disposition WaitForCopy(in LeaderRequest write) =>
-        write.Replica.Pace.RefusesWrites && !write.Replica.Machine.IsRetry(write.Request)
-            ? Refuse(write, FaultCode.Overloaded, "the partition takes no writes until one of its replicas has caught up; retry later", 100)
-            : OnNotProposed(write, ProposeResult.TooMuchUncommitted);
+    /// <summary>A write waits at the replica, where it delays no other client, if that can help. A step would hold locks.</summary>
+    private Disposition WaitForCopy(in LeaderRequest write)
+    {
+        const string Detail = "the partition takes no writes until one of its replicas has caught up; retry later";
+        if (!write.Replica.Pace.HasStoppedLong || write.Replica.Machine.IsRetry(write.Request))
+        {
+            return OnNotProposed(write, ProposeResult.TooMuchUncommitted);
+        }
+
+        return write.Replica.Pace.ExpectedEndMicros < write.DeadlineMicros && !write.Request.Row().IsStep && write.KeepsOrderAtReplica
+            ? WaitForRoom(write)
+            : Refuse(write, FaultCode.Overloaded, Detail, 100);
+    }
 
     private Disposition? WaitForKeys(in LeaderRequest write, long nowMicros)
     {
