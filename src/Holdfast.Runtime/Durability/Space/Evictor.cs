@@ -151,6 +151,9 @@ internal sealed class Evictor(NodeId self, GroupSet groups, MemoryBudget memory)
         long used = memory.UsedBytes;
         long headroom = HeadroomOf(memory.MaxBytes);
         bool isNews = Math.Abs(used - _toldBytes) > headroom && Math.Max(used, _toldBytes) > memory.MaxBytes - (memory.MaxBytes / FarParts);
+
+        // Leaders believe a surplus after two reports (see MemoryBudget). Those must arrive before the writes that wait here are refused.
+        isNews |= used >= memory.MaxBytes && IsPatient && _nowMicros - _hopeMicros >= PatienceMicros / 4;
         _toldBytes = isNews ? used : _toldBytes;
         return isNews;
     }
