@@ -94,6 +94,30 @@ public sealed class OutrunLearnerTests : IDisposable
         Assert.Equal(ValueBytes, replies.Replies[1].Payload.Length);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_write_waits_for_a_copy_that_ends_before_its_deadline_and_other_clients_read_meanwhile(bool isForwarded)
+    {
+        uint node = isForwarded ? _target : Leader.Raft.Id.Node.Value;
+        StartMove(writerNode: node);
+        WriteUntil(() => Leader.Pace.StopsWrites);
+        _cluster[_target].StepsPerDiskWork = 20;
+        (RecordingSink write, RecordingSink read) = (new(), new());
+        using IRequestSession writer = _cluster[node].Engine.Open(write);
+        using IRequestSession reader = _cluster[node].Engine.Open(read);
+
+        writer.Submit(Requests.Put(1, "key1", "new", timeoutMs: 60_000));
+        reader.Submit(Requests.Get(1, "key2"));
+
+        WriteUntil(() => read.Replies.Count == 1);
+        Assert.True(read.Replies[0].IsDone && Leader.Pace.StopsWrites, $"{read.Replies[0]}");
+        Assert.Empty(write.Replies);
+        _cluster[_target].StepsPerDiskWork = 1;
+        WriteUntil(() => write.Replies.Count == 1);
+        Assert.True(write.Replies[0].IsDone, $"{write.Replies[0]}");
+    }
+
     [Fact]
     public void Writes_resume_if_the_copy_stalls()
     {
