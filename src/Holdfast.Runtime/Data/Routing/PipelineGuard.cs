@@ -255,26 +255,44 @@ internal sealed class PipelineGuard(EngineOptions options, RoutingTable table, I
             _reads.Add(read);
         }
 
-        for (int i = _reads.Count - 1; i >= 0; i--)
+        // The replica answers all of them or none. A result from the leader may be older, so it must not follow one from here.
+        _reads.Reverse();
+        if (TryRunAll(replica, _reads) is not { } replies)
         {
-            Request request = _reads[i].Request.Decode();
+            return;
+        }
+
+        for (int i = 0; i < _reads.Count; i++)
+        {
+            _results.Add(write, _reads[i], replies[i]);
+            requests.Drop(_reads[i]);
+        }
+    }
+
+    /// <summary>The encoded replies; null if a read needs a locked key, or is so long that the leader has to run it in slices.</summary>
+    private static ReadOnlyMemory<byte>[]? TryRunAll(PartitionReplica replica, List<Forwarded> reads)
+    {
+        var replies = new ReadOnlyMemory<byte>[reads.Count];
+        for (int i = 0; i < reads.Count; i++)
+        {
+            Request request = reads[i].Request.Decode();
             if (!replica.Machine.IsReadable(request))
             {
-                return;
+                return null;
             }
 
-            Incidents incidents = _reads[i].Request.Session.Incidents;
+            Incidents incidents = reads[i].Request.Session.Incidents;
             Reply reply = GuardedRead.Run(replica.Machine, request, replica.SlotOf(request), incidents, out ISlicedRead? rest);
             if (rest is not null)
             {
-                // A long read is left to the leader, which runs it in slices.
                 rest.Dispose();
-                return;
+                return null;
             }
 
-            _results.Add(write, _reads[i], reply);
-            requests.Drop(_reads[i]);
+            replies[i] = Replies.Encode(reply with { Id = reads[i].Request.Id });
         }
+
+        return replies;
     }
 }
 

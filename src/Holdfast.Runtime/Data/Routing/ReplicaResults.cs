@@ -13,7 +13,7 @@ internal sealed class ReplicaResults
     private readonly Dictionary<Forwarded, Result> _byWrite = [];
 
     /// <summary>Keeps the reply to a read until <see cref="Release"/> is called for a later write.</summary>
-    public void Add(Forwarded write, Forwarded read, in Reply reply)
+    public void Add(Forwarded write, Forwarded read, ReadOnlyMemory<byte> encodedReply)
     {
         if (!_byWrite.TryGetValue(write, out Result? result))
         {
@@ -21,7 +21,7 @@ internal sealed class ReplicaResults
         }
 
         result.DeadlineMicros = Math.Min(result.DeadlineMicros, read.Request.DeadlineMicros);
-        result.Encoded.Add((read.Request.Operation, read.SentMicros, Replies.Encode(reply with { Id = read.Request.Id })));
+        result.Encoded.Add((read.Request.Operation, read.SentMicros, encodedReply));
     }
 
     /// <summary>Sends the replies that wait for a write, if any.</summary>
