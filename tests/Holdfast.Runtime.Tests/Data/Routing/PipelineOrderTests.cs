@@ -69,6 +69,40 @@ public sealed class PipelineOrderTests : IDisposable
     }
 
     [Fact]
+    public void A_read_is_not_answered_by_the_replica_if_the_next_read_keeps_an_older_result()
+    {
+        (uint leaderId, uint followerId) = (Leader, Follower);
+        (TestNode leader, TestNode follower) = (_cluster[leaderId], _cluster[followerId]);
+        (IRequestSession session, IRequestSession other) = (Open(follower), leader.Engine.Open(_sink));
+        List<byte[]> late = [];
+        _cluster.Network.Loses = (from, lane, frame) =>
+        {
+            bool isReply = from == leader && lane == TransportLane.Requests && frame.AsSpan().IndexOf("old value"u8) >= 0;
+            late.AddRange(isReply ? [frame] : []);
+            return isReply;
+        };
+        Put(other, OtherKey, "old value");
+        Put(other, Key, "old value");
+        UntilAnswered();
+        (ulong first, ulong second) = (Get(session, OtherKey), Get(session, Key));
+        _cluster.Until(() => late.Count > 0);
+        Put(other, Key, "new");
+        ulong last = Put(other, OtherKey, "new");
+        _cluster.Until(() => _sink.Find(last) is not null);
+        LockKey();
+        _cluster.Network.Loses = (from, lane, _) => from == leader && lane == TransportLane.Requests;
+        string third = KeyIn(0, skip: 2);
+        Put(session, third, "written");
+        _cluster.Until(() => ValueAt(followerId, third) == "written");
+
+        late.ForEach(frame => follower.Receive(frame, _cluster.NowMs * 1_000));
+        Interrupt(leaderId, dies: false);
+        _cluster.Until(() => _sink.Find(first) is not null && _sink.Find(second) is not null);
+
+        Assert.NotEqual(("new", "old value"), (_sink.Find(first)!.Payload, _sink.Find(second)!.Payload));
+    }
+
+    [Fact]
     public void A_lost_read_that_a_write_with_a_token_has_overtaken_is_not_answered_before_the_next_write()
     {
         uint leader = Leader;
