@@ -24,6 +24,10 @@ internal sealed class ReadOnlyTransactions : IReplySink
 
     private const int MaxSpare = 128;
 
+    /// <summary>How long a revision from a leader is used. It must not outlive a forced recovery, which can set revisions back.</summary>
+    private const long KnownRevisionMicros = 1_000_000;
+
+    private readonly Dictionary<PartitionId, (Revision Revision, long UntilMicros)> _knownRevisions = [];
     private readonly Dictionary<ulong, (SpreadRead Read, int Part)> _inFlight = [];
     private readonly Stack<SpreadRead> _spare = new();
     private readonly PooledBuffer _operations = new(leastBytes: 4096, keptBytes: 64 << 10);
@@ -71,8 +75,10 @@ internal sealed class ReadOnlyTransactions : IReplySink
         read.Request = request;
         foreach (ref SpreadRead.Part part in read.Parts)
         {
-            // What a replica has applied is committed. Without one, the first pass only finds out the revision.
-            part.Since = _table.LocalReplica(part.Partition) is { IsSound: true } own ? own.Machine.State.Revision : null;
+            // Any committed revision will do. Without one, the first pass only finds it out.
+            part.Since = _table.LocalReplica(part.Partition) is { IsSound: true } own ? own.Machine.State.Revision
+                : _knownRevisions.TryGetValue(part.Partition, out var known) && _nowMicros() < known.UntilMicros ? known.Revision
+                : null;
         }
 
         Count++;
@@ -161,6 +167,11 @@ internal sealed class ReadOnlyTransactions : IReplySink
         }
 
         part.Since = reply.Revision;
+        if (_table.LocalReplica(part.Partition) is null)
+        {
+            _knownRevisions[part.Partition] = (reply.Revision, _nowMicros() + KnownRevisionMicros);
+        }
+
         if (--read.Outstanding > 0)
         {
             return;

@@ -92,6 +92,39 @@ public sealed class ReadOnlyTransactionTests : IDisposable
     }
 
     [Fact]
+    public void A_node_without_replicas_reads_each_key_once_while_it_knows_recent_revisions()
+    {
+        Client.Put(A, "counted value");
+        TestProxy proxy = _scene.Cluster.StartProxy("proxy:1", join: 0);
+        _scene.Cluster.Until(() => proxy.WaitingFor is null);
+        _scene.Cluster.Steps(1_100);
+        int reads = 0;
+        _scene.Cluster.Network.Loses = (_, lane, frame) =>
+        {
+            reads += lane == TransportLane.Requests && frame.AsSpan().IndexOf("counted value"u8) >= 0 ? 1 : 0;
+            return false;
+        };
+
+        Assert.Equal((2, 1), (CountReads(), CountReads()));
+        _scene.Cluster.Steps(1_100);
+        Assert.Equal(2, CountReads());
+
+        int CountReads()
+        {
+            var batch = new BatchBuilder();
+            batch.Add(new Request { Operation = Operation.Get, Key = Encoding.UTF8.GetBytes(A) });
+            batch.Add(new Request { Operation = Operation.Get, Key = Encoding.UTF8.GetBytes(B) });
+            var sink = new RecordingSink();
+            using IRequestSession session = proxy.Engine.Open(sink);
+            reads = 0;
+            session.Submit(Fakes.Requests.Encode(batch.ToRequest(Encoding.UTF8.GetBytes(A))));
+            _scene.Cluster.Until(() => sink.Replies.Count == 1);
+            Assert.True(sink.Replies[0].IsDone, $"{sink.Replies[0]}");
+            return reads;
+        }
+    }
+
+    [Fact]
     public void A_failed_check_is_answered_with_its_index_and_without_an_entry()
     {
         Client.Put(B, "b");
