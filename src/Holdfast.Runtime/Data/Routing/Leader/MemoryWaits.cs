@@ -43,9 +43,9 @@ internal sealed class MemoryWaits(
             return _forCoordination.Admits(write.Request.Session, nowMicros) ? AwaitedMemory.None : AwaitedMemory.Coordination;
         }
 
-        bool mayGoOn = !proposer.NeedsPieces(write) || proposer.HasPieces(write) || _forPieces.Admits(write.Request.Session, nowMicros)
+        bool isAdmitted = !proposer.NeedsPieces(write) || proposer.HasPieces(write) || _forPieces.Admits(write.Request.Session, nowMicros)
             || proposer.IsApplied(write);
-        return mayGoOn ? AwaitedMemory.None : AwaitedMemory.Pieces;
+        return isAdmitted ? AwaitedMemory.None : AwaitedMemory.Pieces;
     }
 
     /// <summary>Queues a placeholder. False if the write has to be sent back at once.</summary>
