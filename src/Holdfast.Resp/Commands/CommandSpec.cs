@@ -1,5 +1,6 @@
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Transactions;
 

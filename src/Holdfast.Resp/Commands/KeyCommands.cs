@@ -52,7 +52,7 @@ internal static class KeyCommands
         {
             Number = session.NextNumber,
             Moment = session.Moment,
-            Added = session.AddedKeys(pattern: null),
+            Added = session.Moment?.AddedNames(session, pattern: null) ?? [],
         };
         if (partitions.Count == 0 || !search.TryStart(session))
         {
@@ -74,7 +74,7 @@ internal static class KeyCommands
         {
             Number = session.NextNumber,
             Moment = session.Moment,
-            Added = session.AddedKeys(query.Pattern),
+            Added = session.Moment?.AddedNames(session, query.Pattern) ?? [],
         };
         if (partitions.Count == 0)
         {
@@ -159,7 +159,7 @@ internal static class KeyCommands
             Cursors = cursors,
             From = cursor,
             Moment = session.Moment,
-            Added = type is null or KeyType.String ? session.AddedKeys(pattern) : [],
+            Added = type is null or KeyType.String ? session.Moment?.AddedNames(session, pattern) ?? [] : [],
         };
         if (first < 0)
         {

@@ -10,6 +10,7 @@ namespace Holdfast.Resp.Legacy;
 /// SWAPDB below <see cref="FeatureLevels.Listings"/>: the keys of both databases are listed, then all get their new names as one change.
 /// A key that is created in between stays where it is.
 /// </summary>
+/// <remarks>Delete it once clusters below level 18 can no longer be upgraded.</remarks>
 /// <param name="plan">Collects the keys.</param>
 /// <param name="partitions">How many partitions there are.</param>
 /// <param name="transaction">The batch of the transaction that contains the command. The renames are added to it instead of sent.</param>

@@ -6,6 +6,7 @@ using Holdfast.Resp.Protocol;
 namespace Holdfast.Resp.Legacy;
 
 /// <summary>Below <see cref="FeatureLevels.Listings"/>, KEYS runs after the commit, so its limits are checked before.</summary>
+/// <remarks>Delete it once clusters below level 18 can no longer be upgraded.</remarks>
 internal static class KeysTrial
 {
     /// <summary>The <see cref="CommandTrial"/> of KEYS.</summary>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.Pending;
 
 namespace Holdfast.Resp.Legacy;
 
@@ -9,6 +10,7 @@ namespace Holdfast.Resp.Legacy;
 /// Below <see cref="FeatureLevels.Listings"/>, the commands of a transaction that read all keys run after its commit. They read a snapshot
 /// from before the transaction, and this class corrects that by the results of the operations up to their position.
 /// </summary>
+/// <remarks>Delete it once clusters below level 18 can no longer be upgraded.</remarks>
 internal sealed class Moment
 {
     // By their bytes, one to a character: whether they were there before the transaction, and are now.
@@ -56,14 +58,28 @@ internal sealed class Moment
     /// <summary>By what the partitions know it; none before the first answer was read.</summary>
     public TransactionId Id { get; private set; }
 
-    /// <summary>Whether the transaction has deleted all keys: those that are there now are <see cref="Added"/>.</summary>
+    /// <summary>Whether the transaction has deleted all keys: those that are there now are <see cref="AddedNames"/>.</summary>
     public bool IsEmptied { get; private set; }
 
     /// <summary>How many keys more there are than at <see cref="Id"/>.</summary>
     public long Difference { get; private set; }
 
-    /// <summary>The keys that are there now and weren't at <see cref="Id"/>.</summary>
-    public IEnumerable<byte[]> Added => _touched.Where(key => key.Value is { Was: false, Is: true }).Select(key => Encoding.Latin1.GetBytes(key.Key));
+    /// <summary>The names of the keys that were added since <see cref="Id"/>, if they match and the user may read them.</summary>
+    public IReadOnlyList<byte[]> AddedNames(RespSession session, byte[]? pattern) =>
+    [
+        .. _touched.Where(static key => key.Value is { Was: false, Is: true })
+            .Select(static key => KeyDatabase.NameOf(Encoding.Latin1.GetBytes(key.Key)).ToArray())
+            .Where(name => (pattern is null || GlobPattern.Matches(pattern, name)) && session.MayRead(name)),
+    ];
+
+    /// <summary>Lets the partitions drop the snapshot.</summary>
+    public void Release(RequestSender requests, int partitions)
+    {
+        for (uint p = 0; p < partitions; p++)
+        {
+            requests.Append(new Request { Operation = Operation.EndCut, Partition = new(p), Cut = Id, Id = RequestId.Unheard });
+        }
+    }
 
     /// <summary>Whether a key that was there at <see cref="Id"/> still is.</summary>
     public bool Has(ReadOnlySpan<byte> key)

@@ -18,8 +18,8 @@ internal interface ICommandHost
     /// <summary>Calls a command's <see cref="CommandSpec.OnQueued"/>, if it has one.</summary>
     void OnQueued(CommandSpec spec, in RespCommand command);
 
-    /// <summary>Starts the trials of an EXEC. Its batch or scripts are sent after them.</summary>
-    void StartTrials(TransactionReply reply);
+    /// <summary>Starts an EXEC that runs on a draft, or whose batch is deferred.</summary>
+    void StartTransaction(TransactionReply reply);
 
     /// <summary>Executes an authorized command as if the client had just sent it.</summary>
     void Execute(CommandSpec spec, in RespCommand command);

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Legacy;
@@ -86,14 +85,6 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
         }
     }
 
-    /// <summary>The keys that the transaction added before the current command, if they match and the user may read them.</summary>
-    internal IReadOnlyList<byte[]> AddedKeys(byte[]? pattern) => Moment is null ? [] :
-    [
-        .. Moment.Added
-            .Select(key => KeyDatabase.NameOf(key).ToArray())
-            .Where(name => (pattern is null || GlobPattern.Matches(pattern, name)) && MayRead(name)),
-    ];
-
     /// <summary>Turns tracking on, unless it already is.</summary>
     internal TrackingClient StartTracking() =>
         Tracking ??= new TrackingClient(Context, Access, Replies, new InvalidationSender(Context, Access, Pushes, this), this);
@@ -141,7 +132,7 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     void ICommandHost.OnQueued(CommandSpec spec, in RespCommand command) => spec.OnQueued?.Invoke(this, command);
 
     /// <inheritdoc/>
-    void ICommandHost.StartTrials(TransactionReply reply) => reply.SendNext(this);
+    void ICommandHost.StartTransaction(TransactionReply reply) => reply.Start(this);
 
     /// <inheritdoc/>
     void ICommandHost.Execute(CommandSpec spec, in RespCommand command) => Execute(spec, command, command);

@@ -248,15 +248,10 @@ internal sealed class TransactionExecutor(
     /// <summary>Lets the partitions drop the snapshot that they keep for the transaction, if there is one.</summary>
     public void ReleaseSnapshot()
     {
-        if (Snapshot is not { Id.IsNone: false } snapshot)
+        if (Snapshot is { Id.IsNone: false } snapshot)
         {
-            return;
-        }
-
-        _incomplete!.Moment = null;
-        for (uint p = 0; p < context.Server.Gate.PartitionCount; p++)
-        {
-            requests.Append(new Request { Operation = Operation.EndCut, Partition = new(p), Cut = snapshot.Id, Id = RequestId.Unheard });
+            _incomplete!.Moment = null;
+            snapshot.Release(requests, context.Server.Gate.PartitionCount);
         }
     }
 
@@ -347,13 +342,13 @@ internal sealed class TransactionExecutor(
             HasMessages = !batch.Messages.IsEmpty,
             Outstanding = 1,
         };
-        bool hasTrials = queue is { IsWrite: true, Trials: not null } or { Swaps: not null };
-        replies.Add(reply, exclusive: _hasSelect || hasTrials);
+        bool isDeferred = DeferredBatch.IsNeeded(queue);
+        replies.Add(reply, exclusive: _hasSelect || isDeferred);
         batch.Id = RequestId.Of(reply.Number, 0);
-        if (hasTrials)
+        if (isDeferred)
         {
-            reply.Defer(batch);
-            host.StartTrials(reply);
+            reply.Deferred = new DeferredBatch(queue, reply, batch);
+            host.StartTransaction(reply);
         }
         else
         {
@@ -396,7 +391,7 @@ internal sealed class TransactionExecutor(
         }
 
         replies.Add(reply, exclusive: true);
-        host.StartTrials(reply);
+        host.StartTransaction(reply);
         ApplyQueuedDatabase();
     }
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
@@ -14,12 +13,6 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
 {
     private HeldReply _items;
     private bool _checkFailed;
-    private GatheredReply? _trial;
-    private ArrayBufferWriter<byte>? _batch;
-
-    // The operations of the deferred batch, with the renames of the swaps that have started.
-    private BatchBuilder? _withRenames;
-    private int _startedSwaps;
 
     /// <summary>Its run, if it has scripts or a SWAPDB. Older clusters may use a <see cref="DatabaseSwap"/> instead.</summary>
     public TransactionRun? Run { get; init; }
@@ -30,33 +23,21 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     /// <summary>Whether its batch carries the queued messages, so that the reply ends with their receivers.</summary>
     public bool HasMessages { get; init; }
 
-    /// <summary>Keeps the batch until the trials of the transaction's commands have succeeded.</summary>
-    public void Defer(in Request batch) => batch.Write(_batch = new ArrayBufferWriter<byte>(batch.EncodedBytes));
+    /// <summary>Its batch, if an older cluster needs other requests before it.</summary>
+    public DeferredBatch? Deferred { get; set; }
 
-    /// <summary>Starts the next trial or SWAPDB listing, or sends the deferred batch or the run after the last one.</summary>
-    public void SendNext(RespSession session)
+    private bool IsSent => Deferred is not { IsInStep: true };
+
+    /// <summary>Starts the <see cref="Run"/> or the <see cref="Deferred"/> batch.</summary>
+    public void Start(RespSession session)
     {
-        _trial = null;
-        while (_trial is null && queue.Trials is { } trials && trials.TryDequeue(out KeptCommand? next))
-        {
-            _trial = next.Spec.Trial!(session, next.Command, Number);
-        }
-
-        while (_trial is null && Run is null && _startedSwaps < queue.Swaps?.Count)
-        {
-            _trial = StartSwap(session, queue.Swaps[_startedSwaps++]);
-        }
-
-        Outstanding = _trial?.Outstanding ?? 1;
-        if (_trial is null && Run is not null)
+        if (Run is not null)
         {
             session.Scripts.Run(Number, Run, RunKeys);
         }
-        else if (_trial is null)
+        else
         {
-            _ = Request.TryRead(_batch!.WrittenSpan, out Request batch, out _);
-            batch.Value = _withRenames is null ? batch.Value : _withRenames.ToRequest(batch.Key).Value;
-            session.Send(batch, mayBeStale: false);
+            Deferred!.SendNext(session);
         }
     }
 
@@ -77,20 +58,25 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
         {
             executor.OnAborted(databaseBefore);
         }
-        else if (Run is not null && IsWrite && _trial is null)
+        else if (Run is not null && IsWrite)
         {
             executor.OnUnknownWrites(Number);
         }
 
-        return FaultText.OfTransaction(reply, IsWrite && _trial is null);
+        return FaultText.OfTransaction(reply, IsWrite && IsSent);
     }
 
     /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
-        if (_trial is not null)
+        if (!IsSent)
         {
-            ContinueTrial(_trial, session, part, reply);
+            if (!Failed && Deferred!.ContinueStep(session, part, reply) is { } error)
+            {
+                executor.OnAborted(databaseBefore);
+                Fail(error);
+            }
+
             return false;
         }
 
@@ -136,45 +122,6 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
         else
         {
             queue.Write(writer, _items.Bytes);
-        }
-    }
-
-    private DatabaseSwap? StartSwap(RespSession session, (int One, int Other) databases)
-    {
-        if (_withRenames is null)
-        {
-            _withRenames = new BatchBuilder();
-            _ = Request.TryRead(_batch!.WrittenSpan, out Request batch, out _);
-            ReadOnlySpan<byte> rest = batch.Value;
-            for (; Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; rest = rest[used..])
-            {
-                _withRenames.Add(operation);
-            }
-        }
-
-        var plan = new SwapPlan(databases.One, databases.Other);
-        var swap = new DatabaseSwap(plan, session.Server.Gate.PartitionCount, _withRenames) { Number = Number };
-        swap.Start(session);
-        return swap.Outstanding > 0 ? swap : null;
-    }
-
-    private void ContinueTrial(GatheredReply trial, RespSession session, int part, in Reply reply)
-    {
-        if (Failed)
-        {
-            return;
-        }
-
-        trial.OnReply(session, part, reply);
-        Outstanding = trial.Outstanding;
-        if (trial.Failed)
-        {
-            executor.OnAborted(databaseBefore);
-            Fail([.. trial.Error, .. FaultText.TransactionAborted]);
-        }
-        else if (Outstanding == 0)
-        {
-            SendNext(session);
         }
     }
 }
