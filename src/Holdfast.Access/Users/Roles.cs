@@ -5,20 +5,12 @@ namespace Holdfast.Access;
 /// <summary>Names for rules that many users have. A user keeps the rules and not the name, so what it may do stays as it was made.</summary>
 public static class Roles
 {
-    // What clients send before and between the commands that they are for.
-    private static readonly string[] Common = ["+@connection", "+@transaction", "+info", "+time", "+cluster", "+acl|whoami", "-@admin"];
+    /// <summary>What clients send before and between the commands that they are for.</summary>
+    internal static readonly string[] Common = ["+@connection", "+@transaction", "+info", "+time", "+cluster", "+acl|whoami", "-@admin"];
 
     private static readonly Dictionary<string, string[]> Words = Of(
         reader: ["+@read", "+@pubsub", "-publish", "-spublish", "+eval_ro", "+evalsha_ro", "+fcall_ro", "+function|list", "+script", "-script|flush", .. Common],
         writer: ["+@read", "+@write", "+@pubsub", "+@scripting", .. Common]);
-
-    /// <summary>What roles were before there were functions, scripts, and channels: users who were made then have these.</summary>
-    private static readonly Dictionary<string, string[]>[] FormerWords =
-    [
-        Of(reader: ["+@read", "+@pubsub", "-publish", "-spublish", "+eval_ro", "+evalsha_ro", "+script", "-script|flush", .. Common], writer: ["+@read", "+@write", "+@pubsub", "+@scripting", .. Common]),
-        Of(reader: ["+@read", "+@pubsub", "-publish", "-spublish", .. Common], writer: ["+@read", "+@write", "+@pubsub", .. Common]),
-        Of(reader: ["+@read", .. Common], writer: ["+@read", "+@write", .. Common]),
-    ];
 
     /// <summary>The names.</summary>
     public static IReadOnlyCollection<string> Names => Words.Keys;
@@ -33,12 +25,12 @@ public static class Roles
         prefixes = prefixes is [""] ? [] : prefixes;
         User bare = user with { IsOn = true, NeedsNoSecret = false, TakesCertificate = false };
         bool Has(IReadOnlyList<string>? words) => words is not null && UserWords.Apply(new User(user.Name), words).User is { } made && made.HasRightsOf(bare);
-        return Names.FirstOrDefault(role => Has(Find(role, prefixes)) || FormerWords.Any(words => Has(Find(words, role, prefixes)))) is { } name
-            ? (name, prefixes)
-            : null;
+        bool HadFormerly(string role) => FormerRoles.Words.Any(words => Has(Find(words, role, prefixes)));
+        return Names.FirstOrDefault(role => Has(Find(role, prefixes)) || HadFormerly(role)) is { } name ? (name, prefixes) : null;
     }
 
-    private static Dictionary<string, string[]> Of(string[] reader, string[] writer) => new(StringComparer.OrdinalIgnoreCase)
+    /// <summary>The rules of each role, by its name.</summary>
+    internal static Dictionary<string, string[]> Of(string[] reader, string[] writer) => new(StringComparer.OrdinalIgnoreCase)
     {
         ["reader"] = reader,
         ["writer"] = writer,

@@ -41,8 +41,8 @@ internal static class GeoFunctions
         }
         else
         {
-            call.Result.Number(GeoPoint.FormatDegrees(point.Longitude));
-            call.Result.Number(GeoPoint.FormatDegrees(point.Latitude));
+            call.Result.Number(DegreesText.Format(point.Longitude));
+            call.Result.Number(DegreesText.Format(point.Latitude));
         }
     }
 

@@ -16,7 +16,6 @@ internal readonly record struct GeoPoint(double Longitude, double Latitude)
     public const double EarthRadius = 6372797.560856;
 
     private const double Radian = Math.PI / 180;
-    private const int Decimals = 17;
 
     /// <summary>Whether it is on the map.</summary>
     public bool IsOnMap => Longitude is >= -MaxLongitude and <= MaxLongitude && Latitude is >= -MaxLatitude and <= MaxLatitude;
@@ -63,21 +62,5 @@ internal readonly record struct GeoPoint(double Longitude, double Latitude)
     {
         long parts = (long)Math.Round(distance * 10_000);
         return Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{parts / 10_000}.{parts % 10_000:D4}"));
-    }
-
-    /// <summary>A coordinate with up to 17 decimals, as results hold it below feature level 18.</summary>
-    public static byte[] FormatDegrees(double degrees)
-    {
-        ulong bits = BitConverter.DoubleToUInt64Bits(Math.Abs(degrees));
-        int shift = 1075 - Math.Max((int)(bits >> 52), 1);
-        UInt128 factor = 100_000_000_000_000_000;
-        UInt128 exact = ((bits & ((1UL << 52) - 1)) | (bits >> 52 == 0 ? 0 : 1UL << 52)) * factor;
-        UInt128 rounded = shift < 128 ? exact >> shift : 0;
-        UInt128 rest = shift < 128 ? exact - (rounded << shift) : 0;
-        UInt128 half = shift < 128 ? UInt128.One << (shift - 1) : UInt128.MaxValue;
-        rounded += rest > half || (rest == half && UInt128.IsOddInteger(rounded)) ? UInt128.One : 0;
-        string decimals = ((ulong)(rounded % factor)).ToString(CultureInfo.InvariantCulture).PadLeft(Decimals, '0').TrimEnd('0');
-        string sign = degrees < 0 && rounded > 0 ? "-" : "";
-        return Encoding.ASCII.GetBytes($"{sign}{(ulong)(rounded / factor)}{(decimals.Length == 0 ? "" : ".")}{decimals}");
     }
 }

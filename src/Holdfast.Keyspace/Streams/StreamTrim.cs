@@ -13,13 +13,6 @@ internal struct StreamTrim
     // The default of LIMIT is this many runs, or one run of the maximum length if the setting is zero.
     private const int DefaultRuns = 100;
 
-    // Below FeatureLevels.AtomicLimits, one call removes no more than this.
-    private const int MostEntries = 50_000;
-    private const int MostBytes = 16 << 20;
-
-    // Below that level, one call with DELREF or ACKED looks up no more entries in groups than this.
-    private const int MaxLookups = 50_000;
-
     private ReferencePolicy? _policy;
     private long? _maxLength;
     private StreamId? _minId;
@@ -55,7 +48,7 @@ internal struct StreamTrim
     /// <summary>Removes entries, and gives how many.</summary>
     /// <param name="stream">The stream.</param>
     /// <param name="settings">The size of a run.</param>
-    /// <param name="isBounded">Whether it stops at the bounds of one call.</param>
+    /// <param name="isBounded">Whether it stops at the <see cref="TrimBounds"/>.</param>
     /// <param name="hasMore">Whether another call would go on where the bound of one call stopped this one.</param>
     public readonly long Apply(StreamEdit stream, in StreamSettings settings, bool isBounded, out bool hasMore)
     {
@@ -83,7 +76,7 @@ internal struct StreamTrim
         long seen = 0;
         long bytes = 0;
         (long count, long bytesOfRuns) = (0, 0);
-        (long maxSeen, long maxBytes) = isBounded ? (Math.Min(wanted, MostEntries), MostBytes) : (wanted, long.MaxValue);
+        (long maxSeen, long maxBytes) = isBounded ? (Math.Min(wanted, TrimBounds.MaxEntries), TrimBounds.MaxBytes) : (wanted, long.MaxValue);
         for (ItemCursor entries = stream.Items.From(0); seen < maxSeen && bytes < maxBytes && entries.MoveNext();)
         {
             stream.Meter.Add(1);
@@ -117,10 +110,10 @@ internal struct StreamTrim
         var references = new GroupReferences(stream);
         StreamId last = policy == ReferencePolicy.Acknowledged ? references.LastReadByAll : StreamId.Max;
         candidates = Math.Min(candidates, stream.View.Entries(StreamId.Zero, last).Count);
-        long maxSeen = isBounded ? Math.Min(candidates, 1 + (MaxLookups / (1 + references.LookupsPerEntry))) : candidates;
+        long maxSeen = isBounded ? Math.Min(candidates, TrimBounds.MaxExamined(references.LookupsPerEntry)) : candidates;
         List<StreamId> scattered = [];
         (long seen, long leading, long bytes) = (0, 0, 0);
-        for (; seen < maxSeen && leading + scattered.Count < wanted && !(isBounded && bytes >= MostBytes); seen++)
+        for (; seen < maxSeen && leading + scattered.Count < wanted && !(isBounded && bytes >= TrimBounds.MaxBytes); seen++)
         {
             stream.Meter.Add(WorkMeter.TreeSteps);
 

@@ -1,10 +1,10 @@
 using Google.Protobuf;
-using Holdfast.Access;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Users;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Legacy;
 using Holdfast.Runtime.Data.Replication;
 using Holdfast.Runtime.Peers;
 using Holdfast.Wire.Control;
@@ -63,8 +63,7 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
     /// </summary>
     public void Receive(SystemCommand command, bool isFromProxy, bool isFromOlderProxy)
     {
-        // Such a proxy can't read short passwords, so its copy of the user lacks them.
-        if (isFromOlderProxy && command.User?.User is { } changed && HasShortPassword(changed.Name))
+        if (isFromOlderProxy && OlderProxies.WouldDropPassword(command, groups.System?.State))
         {
             return;
         }
@@ -78,7 +77,4 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
             Propose(command);
         }
     }
-
-    private bool HasShortPassword(string name) => groups.System?.State.Users?.Users.Any(user =>
-        user.Name == name && user.Secrets.Any(static secret => PasswordHash.Read(secret.Hash) is not null)) == true;
 }

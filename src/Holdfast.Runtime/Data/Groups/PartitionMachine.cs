@@ -8,6 +8,7 @@ using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Data.Legacy;
 using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Groups;
@@ -166,17 +167,7 @@ internal sealed partial class PartitionMachine(
 
         if (items.Length > Limits.MaxReplyBytesAt(State.FeatureLevel))
         {
-            // Only below FeatureLevels.AtomicLimits: values became longer since the batch was proposed.
-            return new Reply
-            {
-                Fault = FaultCode.ValueTooLarge,
-                Outcome = Outcome.Done,
-                Flags = ReplyFlags.AsWhole,
-                Revision = revision,
-                ServedBy = self,
-                Partition = partition,
-                Payload = LimitErrors.AppliedReplyTooLong.Span,
-            };
+            return ReplySizeEstimate.AppliedReplyTooLong with { Revision = revision, ServedBy = self, Partition = partition };
         }
 
         return new Reply

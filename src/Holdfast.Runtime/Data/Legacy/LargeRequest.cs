@@ -7,6 +7,7 @@ using Holdfast.Runtime.Data.Transactions;
 namespace Holdfast.Runtime.Data.Legacy;
 
 /// <summary>Finds the writes that need <see cref="FeatureLevels.LargeRequests"/>, because they exceed the limits of older nodes.</summary>
+/// <remarks>Delete it once clusters below level 18 can no longer be upgraded.</remarks>
 internal static class LargeRequest
 {
     /// <summary>Whether a request that was checked before is one of them.</summary>

@@ -9,6 +9,7 @@ using Holdfast.Runtime.Data.Transactions;
 namespace Holdfast.Runtime.Data.Legacy;
 
 /// <summary>Whether a write may stand in a log that older versions read, too.</summary>
+/// <remarks>Delete the check for a level once clusters below that level can no longer be upgraded.</remarks>
 internal static class LevelCheck
 {
     /// <summary>Why a write that was checked before is refused at a partition's feature level; null when it is not.</summary>

@@ -8,6 +8,7 @@ namespace Holdfast.Runtime.Data.Legacy;
 /// Recognizes the arguments that released functions accept only from a later feature level on. Below that level, the function would
 /// report a syntax error, which doesn't tell the user to upgrade.
 /// </summary>
+/// <remarks>Delete it once clusters below level 18 can no longer be upgraded.</remarks>
 internal static class NewerOptions
 {
     /// <summary>The level that a call's arguments need; zero if they need none.</summary>

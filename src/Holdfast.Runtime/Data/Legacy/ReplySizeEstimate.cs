@@ -10,8 +10,18 @@ using Holdfast.Runtime.Data.Transactions;
 namespace Holdfast.Runtime.Data.Legacy;
 
 /// <summary>Below <see cref="FeatureLevels.AtomicLimits"/>, applying a batch doesn't check its reply's size, so the leader does.</summary>
+/// <remarks>Delete it once clusters below level 18 can no longer be upgraded.</remarks>
 internal static class ReplySizeEstimate
 {
+    /// <summary>The reply to a batch that was applied although its values had become too long since the leader's check.</summary>
+    public static Reply AppliedReplyTooLong => new()
+    {
+        Fault = FaultCode.ValueTooLarge,
+        Outcome = Outcome.Done,
+        Flags = ReplyFlags.AsWhole,
+        Payload = LimitErrors.AppliedReplyTooLong.Span,
+    };
+
     /// <summary>Whether the current values that a batch or a step returns exceed one reply.</summary>
     public static bool IsTooLarge(PartitionMachine machine, in Request write) =>
         machine.State.FeatureLevel < FeatureLevels.AtomicLimits && write.Operation switch

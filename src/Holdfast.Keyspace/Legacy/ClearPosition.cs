@@ -3,6 +3,7 @@ using Holdfast.Api;
 namespace Holdfast.Keyspace;
 
 /// <summary>Where the deletion of a range continues.</summary>
+/// <remarks>Delete it once clients of 0.2.0 or earlier are no longer supported.</remarks>
 internal static class ClearPosition
 {
     /// <summary>
