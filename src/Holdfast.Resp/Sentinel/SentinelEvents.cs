@@ -45,7 +45,7 @@ internal static class SentinelEvents
     {
         (SentinelInstance old, SentinelInstance master) = (before.Master, after.Master);
         bool isSwitch = old.Address != master.Address;
-        bool hasFailed = isSwitch && IsSilent(after, old.Node);
+        bool hasFailed = isSwitch && after.IsSilent(old.Node);
         if (isSwitch ? hasFailed && !old.IsDown : old.IsDown != master.IsDown)
         {
             yield return (old.IsDown ? Up : Down, Describe(old, name));
@@ -81,10 +81,6 @@ internal static class SentinelEvents
             }
         }
     }
-
-    // An election usually ends before the old leader is reported as down. One that has handed over is not silent.
-    private static bool IsSilent(SentinelView view, RedisNode node) =>
-        view.Nodes.Find(node.View.Id)?.View is { } now && (now.State == NodeState.Down || now.LastSeenMs > view.DownAfterMs / 2);
 
     private static SentinelInstance? Find(SentinelInstance[] instances, SentinelInstance wanted) =>
         Array.Find(instances, instance => instance.Role == wanted.Role && instance.Node.View.Id == wanted.Node.View.Id);

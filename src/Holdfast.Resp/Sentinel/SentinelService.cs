@@ -19,6 +19,7 @@ public sealed class SentinelService
     private readonly HashSet<Subscriptions> _subscribers = [];
     private ImmutableHashSet<string> _requestedNames = [];
     private volatile RedisNode _lastMaster;
+    private volatile RedisNode? _failedMaster;
     private SentinelInstance? _guess;
     private SentinelView? _announced;
 
@@ -51,7 +52,7 @@ public sealed class SentinelService
             return;
         }
 
-        var after = SentinelView.Of(_server.Nodes, _lastMaster);
+        SentinelView after = BuildView();
         SentinelInstance? guess = null;
         if (after.HasQuorum)
         {
@@ -83,7 +84,7 @@ public sealed class SentinelService
     /// <summary>The cluster as a client is to see it. Thread-safe.</summary>
     internal SentinelView Describe()
     {
-        var view = SentinelView.Of(_server.Nodes, _lastMaster);
+        SentinelView view = BuildView();
         _lastMaster = view.MasterNode;
         if (!view.HasQuorum)
         {
@@ -109,7 +110,7 @@ public sealed class SentinelService
         if (subscriber.SentinelNames > 0)
         {
             _subscribers.Add(subscriber);
-            _announced ??= SentinelView.Of(_server.Nodes, _lastMaster);
+            _announced ??= BuildView();
         }
         else if (_subscribers.Remove(subscriber) && _subscribers.Count == 0)
         {
@@ -138,5 +139,13 @@ public sealed class SentinelService
         {
             subscriber.OnSentinelEvent(channel, text);
         }
+    }
+
+    private SentinelView BuildView()
+    {
+        RedisNode last = _lastMaster;
+        var view = SentinelView.Of(_server.Nodes, last);
+        RedisNode? former = view.HasQuorum && view.MasterNode.View.Id != last.View.Id ? last : _failedMaster;
+        return view with { FailedMaster = _failedMaster = former is not null && view.IsSilent(former) ? former : null };
     }
 }

@@ -14,6 +14,9 @@ internal sealed record SentinelView(RedisNodes Nodes, RedisNode MasterNode, bool
     /// <summary>Whether this node knows the nodes of its cluster. Until then, the master is only a placeholder.</summary>
     public bool HasJoined => Nodes.All.Count > 0;
 
+    /// <summary>A master that was replaced because it is silent. It is down at once, or clients would connect to it as a replica.</summary>
+    public RedisNode? FailedMaster { get; init; }
+
     /// <summary>The master, at its main port.</summary>
     public SentinelInstance Master => new(SentinelInstance.Master, MasterNode, MasterNode.ClientPort, !HasQuorum);
 
@@ -23,7 +26,7 @@ internal sealed record SentinelView(RedisNodes Nodes, RedisNode MasterNode, bool
         .. from node in Nodes.All
            where node.View.Id != MasterNode.View.Id
            let port = node.View.ReplicaPort > 0 ? node.View.ReplicaPort : node.ClientPort
-           select new SentinelInstance(SentinelInstance.Replica, node, port, IsCutOff || IsDown(node)),
+           select new SentinelInstance(SentinelInstance.Replica, node, port, IsCutOff || IsDown(node) || HasFailed(node)),
     ];
 
     /// <summary>The number of nodes that elect a new master.</summary>
@@ -62,9 +65,15 @@ internal sealed record SentinelView(RedisNodes Nodes, RedisNode MasterNode, bool
         .. from node in Nodes.All
            let port = onSentinelPort ? node.View.SentinelPort : node.ClientPort
            where node != Nodes.Self && port > 0
-           select new SentinelInstance(SentinelInstance.Sentinel, node, port, IsDown(node)),
+           select new SentinelInstance(SentinelInstance.Sentinel, node, port, IsDown(node) || HasFailed(node)),
     ];
+
+    /// <summary>Whether a former master has stopped answering. An election usually ends before the cluster reports it as down.</summary>
+    public bool IsSilent(RedisNode node) =>
+        Nodes.Find(node.View.Id)?.View is { } now && (now.State == NodeState.Down || now.LastSeenMs > DownAfterMs / 2);
 
     // A node's ports are unknown until its first report, which also has its version.
     private static bool IsDown(RedisNode node) => node.View is { State: NodeState.Down or NodeState.Joining } or { Version: null };
+
+    private bool HasFailed(RedisNode node) => node.View.Id == FailedMaster?.View.Id;
 }

@@ -174,6 +174,27 @@ public sealed class SentinelTests
     }
 
     [Fact]
+    public void A_silent_master_is_not_offered_as_a_replica_until_it_answers_again()
+    {
+        using FakeConnection client = _node.Connect(SentinelPort);
+        using FakeConnection subscriber = _node.Connect(SentinelPort);
+        client.Call("SENTINEL", "MASTERS");
+        subscriber.Call("SUBSCRIBE", "-sdown");
+
+        // The election has ended, but the cluster doesn't report the node as down yet.
+        Elect(leader: 2);
+        _cluster.Current = _cluster.Current with
+        {
+            Nodes = [.. _cluster.Current.Nodes.Select(node => node with { LastSeenMs = node.Id == 2 ? 0 : 400 })],
+        };
+        _node.Server.Sentinel.Poll();
+
+        string replicas = Words(client.Call("SENTINEL", "REPLICAS", "mymaster"));
+        Assert.Matches(@"port 36000 runid \w+ flags slave .*port 36001 runid \w+ flags s_down,", replicas);
+        Assert.Contains("-sdown slave db1:36001 db1 36001 @ mymaster db2 8002", EventsAfter(subscriber, leader: 2));
+    }
+
+    [Fact]
     public void A_master_is_down_only_while_there_is_no_leader_and_not_when_it_hands_over()
     {
         using FakeConnection subscriber = _node.Connect(SentinelPort);
