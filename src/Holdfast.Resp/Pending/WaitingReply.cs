@@ -25,6 +25,9 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     /// <summary>Whether it waits, so that its client may leave without losing anything.</summary>
     public bool IsWaiting { get; private set; }
 
+    /// <summary>Whether it ends by itself if nothing arrives.</summary>
+    public bool HasTimeout => _untilMicros != long.MaxValue;
+
     /// <summary>The keys that it waits for, each once. They never change, so any thread may read them.</summary>
     public IReadOnlyList<byte[]> Keys => keys;
 

@@ -22,6 +22,17 @@ public sealed partial class RespSession
     /// <summary>Whether the latest command follows one in its pipeline that may have had an effect.</summary>
     public bool FollowsEffect { get; private set; }
 
+    /// <summary>Whether the client is blocked in a command for which a null is not a possible reply.</summary>
+    public bool IsBlockedWithoutTimeout => Replies.Blocked is { HasTimeout: false };
+
+    /// <summary>How the client retries, by its name in CLIENT SETINFO. Frameworks append their own name in parentheses.</summary>
+    public RetryUnit RetryUnit => Client.LibraryName.Split('(')[0] switch
+    {
+        "ioredis" or "SE.Redis" => RetryUnit.Command,
+        "redis-py" or "go-redis" => RetryUnit.Pipeline,
+        _ => RetryUnit.Unknown,
+    };
+
     private static ReadOnlySpan<byte> NotStarted => "ERR the node stopped before the command started"u8;
 
     /// <summary>Ends the current pipeline if all its replies have been sent. The host calls this only if no input was waiting.</summary>

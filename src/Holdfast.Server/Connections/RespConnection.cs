@@ -16,13 +16,13 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     : IConnectionHandler, IRespOutput, IClientConnection
 #pragma warning restore CA1001
 {
-    /// <summary>At a stop, a client that sends nothing for this long has sent its whole pipeline.</summary>
+    /// <summary>At a stop, a client that sends nothing for this long has sent its whole pipeline, unless that is a long one.</summary>
     private const long QuietMicros = 50_000;
 
     /// <summary>How long a stopping node serves a client that is never quiet.</summary>
     private const long MaxBusyMicros = 2_000_000;
 
-    /// <summary>How long it then holds back all replies. A longer silence could make a client time out and resend its pipeline.</summary>
+    /// <summary>The longest that it holds back replies. A longer silence could make a client time out and resend its pipeline.</summary>
     private const long HoldMicros = 500_000;
 
     /// <summary>How long a stopping node waits for the commands that it has started.</summary>
@@ -44,6 +44,9 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     // Whether the client has sent more than the session has consumed, and how much it has consumed since it last caught up.
     private bool _hasMoreInput;
     private long _pieceBytes;
+
+    // Whether the last input may be only the first pieces of a pipeline that has written.
+    private bool _isLongPipeline;
 
     // The steps of a stop.
     private bool _holdsAllReplies;
@@ -125,6 +128,7 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
         EndPipelineIfReplied();
         int consumed = _skipsInput ? Session.Skip(data) : _refusesInput ? 0 : Session.Consume(data);
         _pieceBytes = (_hasMoreInput ? _pieceBytes : 0) + consumed;
+        _isLongPipeline = _pieceBytes >= PipelinePieceBytes && Session.FollowsEffect;
 
         // A read can end between two commands of a long pipeline. A short request is not worth the system call to find that out.
         _hasMoreInput = consumed < data.Length
@@ -194,7 +198,10 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
             return;
         }
 
-        IsInPipeline = Session.FollowsEffect || (Session.PipelineHasEffect && _hasMoreInput);
+        // Even a library that resends single commands needs the time to finish: ioredis fails the rest of a pipeline that is cut.
+        RetryUnit retries = Session.RetryUnit;
+        IsInPipeline = (Session.FollowsEffect || (Session.PipelineHasEffect && _hasMoreInput))
+            && !(retries == RetryUnit.Command && Session.IsBlockedWithoutTimeout);
         if (IsInPipeline)
         {
             Session.Unblock(withError: false);
@@ -204,10 +211,11 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
         long extraMicros = IsInPipeline ? PipelineExtraMicros : 0;
         bool isLate = elapsedMicros >= MaxBusyMicros;
         bool isOutOfTime = elapsedMicros >= MaxBusyMicros + extraMicros;
-        bool isQuiet = Session.IsIdle && nowMicros - ActiveMicros >= QuietMicros;
+        long quietMicros = _isLongPipeline && retries != RetryUnit.Command ? HoldMicros : QuietMicros;
+        bool isQuiet = Session.IsIdle && nowMicros - ActiveMicros >= quietMicros;
 
         // A stream of large commands shows only by outlasting a pipeline's time. It is closed just before its commands would get errors.
-        bool isStreaming = isLate
+        bool isStreaming = isLate && retries != RetryUnit.Pipeline
             && (_pieceBytes < PipelinePieceBytes || elapsedMicros >= MaxBusyMicros + PipelineExtraMicros - HoldMicros);
         _refusesInput |= isOutOfTime || (IsIncomplete ? isLate && isQuiet && !_hasMoreInput : isQuiet || isStreaming);
 
@@ -218,7 +226,7 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
         {
             Settle();
         }
-        else if (IsInPipeline && isOutOfTime)
+        else if (IsInPipeline && isOutOfTime && retries != RetryUnit.Command)
         {
             BeginSkipping();
         }

@@ -195,6 +195,84 @@ public sealed class StopTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_library_that_resends_single_commands_gets_a_close_instead_of_an_error_or_an_impossible_null()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);
+        using RawConnection waiting = await OpenAsync("INCR a\r\nBLPOP queue 0\r\n", ":1\r\n");
+        using RawConnection polling = await OpenAsync("INCR b\r\nBLPOP queue 600\r\n", ":1\r\n");
+        using RawConnection paused = await OpenAsync("INCR c\r\nCLIENT PAUSE 600000 WRITE\r\nINCR c\r\n", ":1\r\n+OK\r\n");
+        await cluster[0].SignalAsync("TERM");
+
+        Assert.Equal("", await waiting.ReadToEndAsync());
+        Assert.Equal("*-1\r\n", await polling.ReadToEndAsync());
+        Assert.Equal("", await paused.ReadToEndAsync());
+        Assert.Equal(0, await cluster[0].ExitAsync());
+
+        async Task<RawConnection> OpenAsync(string commands, string lastReply)
+        {
+            RawConnection connection = await RawConnection.OpenAsync(cluster.PortOf(0));
+            await connection.SendAsync($"CLIENT SETINFO LIB-NAME ioredis\r\n{commands}");
+            await connection.ReadUntilAsync(lastReply);
+            return connection;
+        }
+    }
+
+    [Fact]
+    public async Task A_client_that_stalls_in_a_long_pipeline_outlasts_the_other_quiet_clients()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);
+        using RawConnection pipeline = await RawConnection.OpenAsync(cluster.PortOf(0));
+        using RawConnection other = await RawConnection.OpenAsync(cluster.PortOf(0));
+        string value = new('v', 5_000);
+        var watch = Stopwatch.StartNew();
+        await pipeline.SendAsync($"SET b {value}\r\nINCR c\r\n");
+        await pipeline.ReadUntilAsync(":1\r\n");
+        await other.SendAsync($"SET a {value}\r\n");
+        await other.ReadUntilAsync("+OK\r\n");
+        await cluster[0].SignalAsync("TERM");
+
+        Assert.Equal("", await other.ReadToEndAsync());
+        await pipeline.SendAsync("INCR c\r\n");
+
+        // After half a second, which only a busy machine needs, the node may close earlier.
+        Assert.True(await pipeline.ReadToEndAsync() == ":2\r\n" || watch.Elapsed >= TimeSpan.FromMilliseconds(500));
+        Assert.Equal(0, await cluster[0].ExitAsync());
+    }
+
+    [Fact]
+    public async Task A_stopping_node_does_not_take_the_slow_pipeline_of_a_known_library_for_a_stream()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);
+        using RawConnection pipeline = await RawConnection.OpenAsync(cluster.PortOf(0));
+        await pipeline.SendAsync("CLIENT SETINFO LIB-NAME redis-py\r\nINCR a\r\nGET");
+        await pipeline.ReadUntilAsync(":1\r\n");
+        using RawConnection unfinished = await RawConnection.OpenAsync(cluster.PortOf(0));
+        await unfinished.SendAsync("PING\r\nGET");
+        await unfinished.ReadUntilAsync("+PONG\r\n");
+        var stopping = Stopwatch.StartNew();
+        await cluster[0].SignalAsync("TERM");
+
+        // From this close on, a small piece of another library would count as a stream, and be the last one to run.
+        await unfinished.ReadToEndAsync();
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(5));
+        var watch = Stopwatch.StartNew();
+        TimeSpan longestGap = TimeSpan.Zero;
+        foreach (string piece in Enumerable.Repeat("PING\r\n", 20).Prepend(" a\r\n"))
+        {
+            await pipeline.SendAsync(piece);
+            longestGap = watch.Elapsed > longestGap ? watch.Elapsed : longestGap;
+            watch.Restart();
+            await pace.WaitForNextTickAsync();
+        }
+
+        // On a busy machine, the client can look quiet, or run out of time.
+        string replies = await pipeline.ReadToEndAsync();
+        bool wasBusy = longestGap >= TimeSpan.FromMilliseconds(25) || stopping.Elapsed >= TimeSpan.FromSeconds(6);
+        Assert.True(replies.AsSpan().Count('+') == 20 || wasBusy, replies);
+        Assert.Equal(0, await cluster[0].ExitAsync());
+    }
+
+    [Fact]
     public async Task A_stopping_node_closes_a_stream_of_large_writes_without_errors()
     {
         await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);

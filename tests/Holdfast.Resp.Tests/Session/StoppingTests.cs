@@ -49,6 +49,20 @@ public sealed class StoppingTests
         Assert.Equal((hasEffect, hasEffect), (client.Session.PipelineHasEffect, client.Session.FollowsEffect));
     }
 
+    [Theory]
+    [InlineData("ioredis", RetryUnit.Command)]
+    [InlineData("ioredis(bullmq_v5)", RetryUnit.Command)]
+    [InlineData("SE.Redis", RetryUnit.Command)]
+    [InlineData("redis-py(django-redis_v6)", RetryUnit.Pipeline)]
+    [InlineData("go-redis(,go1.22)", RetryUnit.Pipeline)]
+    [InlineData("other(ioredis)", RetryUnit.Unknown)]
+    public void The_library_name_says_how_a_client_retries(string library, RetryUnit expected)
+    {
+        using FakeConnection client = new FakeNode().Connect();
+        client.Call("CLIENT", "SETINFO", "LIB-NAME", library);
+        Assert.Equal(expected, client.Session.RetryUnit);
+    }
+
     [Fact]
     public void A_pipeline_lasts_until_its_replies_have_been_sent()
     {
