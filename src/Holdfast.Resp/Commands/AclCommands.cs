@@ -15,6 +15,10 @@ internal static class AclCommands
     private const int MaxPasswordBits = 4096;
     private const int DefaultLogLength = 10;
 
+    private const string NoFile = "ERR This Redis instance is not configured to use an ACL file. You may want to specify users via the "
+        + "ACL SETUSER command and then issue a CONFIG REWRITE (assuming you have a Redis configuration file set) in order to store users "
+        + "in the Redis configuration.";
+
     /// <summary>ACL WHOAMI.</summary>
     public static void WhoAmI(RespSession session, in RespCommand command) => session.Writer.Bulk(session.Client.UserName);
 
@@ -24,9 +28,28 @@ internal static class AclCommands
     /// <summary>ACL LIST.</summary>
     public static void List(RespSession session, in RespCommand command) => WriteAll(session.Writer, session.Server.Access.Users.All.Select(Describe));
 
-    /// <summary>ACL LOAD and SAVE: the cluster keeps its users by itself.</summary>
-    public static void NoFile(RespSession session, in RespCommand command) => session.Writer.Error(
-        "ERR This Redis instance is not configured to use an ACL file. You may want to specify users via the ACL SETUSER command and then issue a CONFIG REWRITE (assuming you have a Redis configuration file set) in order to store users in the Redis configuration."u8);
+    /// <summary>ACL LOAD. One node's file must not replace the users of the whole cluster.</summary>
+    public static void Load(RespSession session, in RespCommand command) => session.Writer.Error(
+        session.Server.Identity.AclFileUsers is null
+            ? NoFile
+            : "ERR the ACL file is only read at startup; restart the node to apply its edited lines, or use ACL SETUSER");
+
+    /// <summary>ACL SAVE. The cluster has stored every change already, but a restart recreates the file's deleted users.</summary>
+    public static void Save(RespSession session, in RespCommand command)
+    {
+        if (session.Server.Identity.AclFileUsers is not { } names)
+        {
+            session.Writer.Error(NoFile);
+        }
+        else if (names.FirstOrDefault(name => session.Server.Access.Users.Find(name) is null) is { } deleted)
+        {
+            session.Writer.Error($"ERR the ACL file is never written; remove user '{deleted}' from it, or a restart recreates the user");
+        }
+        else
+        {
+            session.Writer.Ok();
+        }
+    }
 
     /// <summary>ACL GETUSER username.</summary>
     public static void GetUser(RespSession session, in RespCommand command)

@@ -49,6 +49,9 @@ public sealed record RespIdentity
     /// <summary>The commands after <see cref="RenamedCommands"/>.</summary>
     internal CommandCatalog Commands { get; private init; } = CommandCatalog.Standard;
 
+    /// <summary>The names of the users in the file of the directive <c>aclfile</c>; null if there is no file.</summary>
+    public IReadOnlyList<string>? AclFileUsers { get; init; }
+
     /// <summary>Starts a graceful stop of the process, and returns immediately. Thread-safe.</summary>
     public Action RequestStop { get; init; } = static () => { };
 

@@ -112,6 +112,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             LegacyEventNames = options.LegacyEventNames,
             MasterNames = options.SentinelMasterNames,
             RenamedCommands = options.RenamedCommands,
+            AclFileUsers = options.AclFileUsers,
             RequestStop = options.RequestStop,
             SyncsWrites = options is not ServerOptions { Fsync: false },
             ClientIdBase = Random.Shared.NextInt64(RespIdentity.MaxClientIdBase),

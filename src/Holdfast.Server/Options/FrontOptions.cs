@@ -130,6 +130,9 @@ public record FrontOptions
     /// <summary>The users that a Redis configuration defines.</summary>
     public IReadOnlyList<ConfiguredUser> Users { get; init; } = [];
 
+    /// <summary>The names of the users that come from an ACL file; null if there is no file.</summary>
+    public IReadOnlyList<string>? AclFileUsers { get; init; }
+
     /// <summary>The master name in Redis Sentinel's own examples, which most applications keep.</summary>
     public static IReadOnlyList<string> DefaultMasterNames { get; } = ["mymaster"];
 }

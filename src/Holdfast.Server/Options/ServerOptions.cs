@@ -1,6 +1,7 @@
 using System.Collections.ObjectModel;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Storage;
 
 namespace Holdfast.Server;
 
@@ -30,6 +31,12 @@ public sealed record ServerOptions : FrontOptions
 
     /// <summary>The number of replicas of a partition, odd.</summary>
     public int Replicas { get; init; } = 3;
+
+    /// <summary>How many replicas besides the leader a Redis configuration requires for a write.</summary>
+    public int MinReplicasToWrite { get; init; }
+
+    /// <summary>Whether the node is about to form a new cluster, so that its settings decide the cluster's.</summary>
+    internal bool CreatesCluster => !Joins && !File.Exists(Path.Combine(Data, ManifestStore.FileName));
 
     /// <summary>What of a key decides its partition.</summary>
     public PartitionBy PartitionBy { get; init; }

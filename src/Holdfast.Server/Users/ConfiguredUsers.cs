@@ -28,7 +28,7 @@ internal sealed class ConfiguredUsers
     private readonly FirstAdministrator? _admin;
     private readonly UserConfigurationCheck _check;
     private readonly bool _mayHaveUsers;
-    private UserDirectory? _checked;
+    private (UserDirectory? Users, int Replicas) _checked;
     private volatile bool _isPending;
     private bool _waitsForUpgrade;
 
@@ -66,10 +66,11 @@ internal sealed class ConfiguredUsers
     /// <summary>Logs and shows what the node ignores of its configuration. Call it periodically, after <see cref="ApplyAsync"/>.</summary>
     public void ReportProblems()
     {
-        if (_engine.Users is var users && users != _checked)
+        (UserDirectory users, int replicas) = (_engine.Users, _engine.View.Latest is { Id: not null } view ? view.Replicas : 0);
+        if ((users, replicas) != _checked)
         {
-            _checked = users;
-            HostProblem[] problems = [.. _check.FindProblems(users)];
+            _checked = (users, replicas);
+            HostProblem[] problems = [.. _check.FindProblems(users), .. MinReplicasCheck.FindProblems(_options, replicas)];
             foreach (HostProblem problem in problems.Except(_engine.HostProblems))
             {
                 _log.ConfigurationWarning($"this {(_files is null ? "proxy" : "node")} {problem.What}: {problem.Remedy}");

@@ -1,6 +1,5 @@
 using Holdfast.Access;
 using Holdfast.Runtime;
-using Holdfast.Storage;
 
 namespace Holdfast.Server.Users;
 
@@ -12,9 +11,7 @@ internal sealed class UserConfigurationCheck(IReadOnlyList<ConfiguredUser> users
 
     /// <summary>Why a node must not create a cluster with its configured users; null if it may, or if its cluster exists.</summary>
     public static string? RefuseNewCluster(ServerOptions options) =>
-        options.Joins || File.Exists(Path.Combine(options.Data, ManifestStore.FileName))
-            ? null
-            : FindMistypedRules(options.Users).FirstOrDefault();
+        options.CreatesCluster ? FindMistypedRules(options.Users).FirstOrDefault() : null;
 
     /// <summary>Compares the configuration with the stored users.</summary>
     public IEnumerable<HostProblem> FindProblems(UserDirectory stored)

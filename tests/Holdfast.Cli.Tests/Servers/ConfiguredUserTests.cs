@@ -108,6 +108,23 @@ public sealed class ConfiguredUserTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task ACL_SAVE_succeeds_unless_a_restart_would_recreate_a_user_of_the_file()
+    {
+        await ServeAsync(_options with { Users = [new("shop", ["on", ">" + First, "+@all"])], AclFileUsers = ["shop"] });
+        Assert.Equal("OK", await CallAsync("ACL SETUSER shop -flushall", "ACL SAVE"));
+        Assert.Contains("only read at startup", await CallAsync("ACL LOAD"), StringComparison.Ordinal);
+        Assert.Contains("remove user 'shop'", await CallAsync("ACL DELUSER shop", "ACL SAVE"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_minimum_of_replicas_that_an_existing_cluster_lacks_is_a_problem()
+    {
+        await ServeAsync(_options with { AdminSecret = First, MinReplicasToWrite = 1 });
+        await UntilStatusShowsAsync("setting-ignored", "ignores min-replicas-to-write 1");
+        Assert.Null(MinReplicasCheck.RefuseNewCluster(_options with { MinReplicasToWrite = 1 }));
+    }
+
+    [Fact]
     public async Task A_user_that_needs_an_upgrade_does_not_keep_the_node_unready_and_is_stored_afterwards()
     {
         ServerOptions options = _options with

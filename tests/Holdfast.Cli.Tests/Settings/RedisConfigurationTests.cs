@@ -186,9 +186,12 @@ public sealed class RedisConfigurationTests : IDisposable
     [InlineData("rename-command GET a\nrename-command FLUSHAL hunter2", "redis.conf:2: rename-command: no such command")]
     [InlineData("rename-command GET hunter2\nrename-command SET hunter2", "a command with the new name already exists")]
     [InlineData("rename-command FLUSHALL", "expected a command and its new name")]
-    [InlineData("aclfile users.acl", "ACL files are not supported")]
+    [InlineData("aclfile /nowhere/users.acl", "can't read the Redis configuration /nowhere/users.acl")]
     [InlineData("replicaof db 6379", "can't be a replica")]
-    [InlineData("min-replicas-to-write 1", "is always a majority")]
+    [InlineData("min-replicas-to-write 1", "redis.conf:1: min-replicas-to-write: the cluster keeps only one copy")]
+    [InlineData("min-replicas-to-write 1", "keeps only one copy", "--peers", "a:1")]
+    [InlineData("min-slaves-to-write 2", "at least 5 nodes with --replicas 5", "--peers", "a:1,b:1,c:1,d:1")]
+    [InlineData("min-replicas-to-write -1", "expected a whole number")]
     [InlineData("tls-protocols TLSv1.3", "always accepts TLS 1.2")]
     [InlineData("port 0\nunixsocket s", "always needs a TCP port")]
     [InlineData("\nrequirepas hunter2", "redis.conf:2: unknown directive")]
@@ -232,6 +235,45 @@ public sealed class RedisConfigurationTests : IDisposable
     {
         Assert.Empty((await StartAsync("user default on nopass sanitize-payload ~* &* alldbs +@all")).Users);
         Assert.Single((await StartAsync("user ada on alldbs -@all (~a resetchannels alldbs -@all +get)")).Users);
+    }
+
+    [Theory]
+    [InlineData("user default off\nuser ada on >a\"b ~* +@all\n")]
+    [InlineData("\uFEFFuser default off\r\n\r\n# The shop\r\n  user ada  on >a\"b ~* +@all ")]
+    public async Task An_ACL_file_defines_users_and_has_no_quoting(string text)
+    {
+        string folder = Path.GetDirectoryName(_directory.Write("users.acl", text))!;
+        ServerOptions server = await StartAsync($"aclfile users.acl\ndir {folder}");
+
+        Assert.Equal(["default", "ada"], server.AclFileUsers!);
+        Assert.Equal(["reset", "on", ">a\"b", "~*", "+@all"], server.Users[1].Rules);
+        Assert.Equal([IPAddress.IPv6Any], server.Bind);
+        Assert.DoesNotContain(server.Warnings, warning => warning.Contains("no effect", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("requirepass hunter2", "users.acl:3: a line of an ACL file must start with 'user'")]
+    [InlineData("user", "users.acl:3: user: expected a name")]
+    [InlineData("user bob >hunter2 onn", "users.acl:3: user: ")]
+    [InlineData("user ada on >hunter2", "users.acl:3: user: the user is defined twice")]
+    public async Task A_bad_line_of_an_ACL_file_stops_the_start_with_its_place(string line, string error)
+    {
+        Assert.Equal(2, await _cli.RunAsync("redis-server", "--aclfile", _directory.Write("users.acl", $"user ada off\r\n\r\n{line}")));
+        Assert.Contains(error, _cli.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", _cli.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("min-replicas-max-lag 5\nmin-replicas-to-write 1", 1, "--peers", "a:1,b:1")]
+    [InlineData("min-slaves-to-write 2\nmin-slaves-max-lag 5", 2, "--peers", "a:1,b:1,c:1,d:1", "--replicas", "5")]
+    [InlineData("min-replicas-to-write 2", 2, "--join", "a:1")]
+    [InlineData("min-replicas-to-write 1\nmin-slaves-to-write 0", 0)]
+    [InlineData("min-replicas-to-write 1\nmin-replicas-max-lag 0", 0)]
+    public async Task A_minimum_of_replicas_is_accepted_unless_a_new_cluster_falls_short(string text, int wanted, params string[] flags)
+    {
+        ServerOptions server = await StartAsync($"bind 127.0.0.1\n{text}", flags);
+        Assert.Equal(wanted, server.MinReplicasToWrite);
+        Assert.Empty(server.Warnings);
     }
 
     private async Task<ServerOptions> StartAsync(string text, params string[] flags)

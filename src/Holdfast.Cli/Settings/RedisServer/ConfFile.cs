@@ -7,7 +7,7 @@ using Holdfast.Transfer.Input;
 
 namespace Holdfast.Cli.Settings.RedisServer;
 
-/// <summary>Reads a redis.conf, with the quoting rules of Redis.</summary>
+/// <summary>Reads a redis.conf or an ACL file, with the quoting rules of Redis.</summary>
 internal static partial class ConfFile
 {
     private const int MaxIncludeDepth = 16;
@@ -16,17 +16,24 @@ internal static partial class ConfFile
     /// <exception cref="UsageException">A file can't be read, or has a malformed line.</exception>
     public static async Task ReadAsync(string path, List<Directive> directives, int depth, CancellationToken cancellationToken)
     {
-        string[] lines = (await ReadTextAsync(path, cancellationToken)).Replace("\r\n", "\n", StringComparison.Ordinal).Split('\n', '\r');
-        for (int i = 0; i < lines.Length; i++)
+        foreach ((string line, string place) in await ReadLinesAsync(path, cancellationToken))
         {
-            string line = lines[i].Trim(' ', '\t', '\uFEFF');
-            string place = string.Create(CultureInfo.InvariantCulture, $"{path}:{i + 1}");
-            if (!line.StartsWith('#') && Split(line, place) is [var name, .. var words])
+            if (Split(line, place) is [var name, .. var words])
             {
                 await AddAsync(new Directive(name.ToLowerInvariant(), words, place), directives, depth, cancellationToken);
             }
         }
     }
+
+    /// <summary>Reads the <c>user</c> lines of an ACL file. As in Redis, it has no quoting: a quote is part of its word.</summary>
+    /// <exception cref="UsageException">The file can't be read, or has another kind of line.</exception>
+    public static async Task<List<Directive>> ReadAclAsync(string path, CancellationToken cancellationToken) =>
+    [
+        .. from line in await ReadLinesAsync(path, cancellationToken)
+           select RequireText([.. line.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries)], line.Place) is ["user", .. var words]
+               ? new Directive("user", words, line.Place)
+               : throw new UsageException($"{line.Place}: a line of an ACL file must start with 'user' and a name"),
+    ];
 
     /// <summary>Appends a directive to a list. For <c>include</c>, appends the directives of the files that it names.</summary>
     public static async Task AddAsync(Directive directive, List<Directive> directives, int depth, CancellationToken cancellationToken)
@@ -77,9 +84,22 @@ internal static partial class ConfFile
             at += word.Length;
         }
 
-        return words.Exists(word => word.Contains('\uFFFD', StringComparison.Ordinal))
+        return RequireText(words, place);
+    }
+
+    private static string[] RequireText(List<string> words, string place) =>
+        words.Exists(word => word.Contains('\uFFFD', StringComparison.Ordinal))
             ? throw new UsageException($"{place}: the line is not UTF-8 text; save the file as UTF-8")
             : [.. words];
+
+    // Leaves out blank lines and comments.
+    private static async Task<IEnumerable<(string Text, string Place)>> ReadLinesAsync(string path, CancellationToken cancellationToken)
+    {
+        string[] lines = (await ReadTextAsync(path, cancellationToken)).Replace("\r\n", "\n", StringComparison.Ordinal).Split('\n', '\r');
+        return from line in lines.Index()
+               let text = line.Item.Trim(' ', '\t', '\uFEFF')
+               where text is not ("" or ['#', ..])
+               select (text, string.Create(CultureInfo.InvariantCulture, $"{path}:{line.Index + 1}"));
     }
 
     // \xHH is a byte, so the escapes are replaced in the UTF-8 form, which Latin-1 maps to one character per byte.

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Holdfast.Cli.Hosting;
 
 namespace Holdfast.Cli.Settings.RedisServer;
@@ -20,6 +21,12 @@ internal sealed record Directive(string Name, IReadOnlyList<string> Words, strin
     public string OneOf(params string[] words) =>
         Array.Find(words, word => word.Equals(Value(), StringComparison.OrdinalIgnoreCase))
         ?? throw Error($"expected {string.Join(" or ", words)}");
+
+    /// <summary>Its only argument, which must be a whole number.</summary>
+    /// <exception cref="UsageException">It is something else.</exception>
+    public int Number() => int.TryParse(Value(), NumberStyles.None, CultureInfo.InvariantCulture, out int number)
+        ? number
+        : throw Error("expected a whole number, 0 or more");
 
     /// <summary>Whether its argument is <c>yes</c> rather than <c>no</c>.</summary>
     public bool IsYes() => OneOf("yes", "no") == "yes";

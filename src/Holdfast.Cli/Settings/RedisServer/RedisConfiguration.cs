@@ -45,12 +45,27 @@ internal sealed class RedisConfiguration
             await ConfFile.AddAsync(flag, directives, depth: 0, cancellationToken);
         }
 
-        return new RedisConfiguration(directives, sources).Translate(file is not null, asRedis || file is not null);
+        var configuration = new RedisConfiguration(directives, sources);
+        configuration.RefuseUnsupported();
+        IReadOnlyList<string>? aclFileUsers = await configuration.AddAclFileAsync(cancellationToken);
+        return configuration.Translate(file is not null, asRedis || file is not null) with { AclFileUsers = aclFileUsers };
+    }
+
+    /// <summary>Returns the names of the file's users; null if there is no file.</summary>
+    private async Task<IReadOnlyList<string>?> AddAclFileAsync(CancellationToken cancellationToken)
+    {
+        if (Use("aclfile")?.Value() is not { Length: > 0 } path)
+        {
+            return null;
+        }
+
+        List<Directive> users = await ConfFile.ReadAclAsync(Path.Combine(Find("dir")?.Value() ?? "", path), cancellationToken);
+        _directives.AddRange(users);
+        return [.. users.SelectMany(static user => user.Words.Take(1))];
     }
 
     private ServerOptions Translate(bool hasFile, bool hasRedisDefaults)
     {
-        RefuseUnsupported();
         TranslateSettings();
         Directive? tlsPort = TranslateNetwork(hasFile, hasRedisDefaults);
         ServerOptions options = AddUsers(ServerSettings.Server(_sources), hasRedisDefaults);
@@ -62,6 +77,7 @@ internal sealed class RedisConfiguration
         _used.Add(CommandRenames.Name);
         options = CommandRenames.Apply(options, _directives, _warnings);
         CheckDurability(options);
+        options = AddMinReplicas(options);
         SecurityChecks.RefuseUnsafe(options, hasRedisDefaults);
         WarnOfIgnored(options.Fsync);
         return _warnings.Count == 0 ? options : options with { Warnings = _warnings };
@@ -289,6 +305,19 @@ internal sealed class RedisConfiguration
         }
     }
 
+    // A write is on a majority before it is acknowledged, which satisfies any limit on the lag. As in Redis, a lag of 0 turns both off.
+    private ServerOptions AddMinReplicas(ServerOptions options)
+    {
+        bool isOff = UseEither("min-replicas-max-lag", "min-slaves-max-lag")?.Number() == 0;
+        if (UseEither("min-replicas-to-write", "min-slaves-to-write") is not { } directive || directive.Number() == 0 || isOff)
+        {
+            return options;
+        }
+
+        options = options with { MinReplicasToWrite = directive.Number() };
+        return MinReplicasCheck.RefuseNewCluster(options) is { } problem ? throw directive.Error(problem) : options;
+    }
+
     private void WarnOfIgnored(bool syncsWrites)
     {
         IEnumerable<string> overridden =
@@ -311,6 +340,12 @@ internal sealed class RedisConfiguration
     {
         _used.Add(name);
         return Find(name);
+    }
+
+    private Directive? UseEither(string name, string olderName)
+    {
+        _used.UnionWith([name, olderName]);
+        return _directives.FindLast(directive => directive.Name == name || directive.Name == olderName);
     }
 
     private void Set(string setting, Directive? directive, Func<Directive, string>? convert = null)

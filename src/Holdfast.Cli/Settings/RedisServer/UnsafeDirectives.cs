@@ -8,13 +8,9 @@ internal static class UnsafeDirectives
     {
         ("sentinel", _) => "Holdfast needs no separate sentinels; start the nodes with --sentinel-port",
         (_, "") => null,
-        ("aclfile", _) => "ACL files are not supported; to apply the file's 'user' lines, load it with 'include' instead",
         ("replicaof" or "slaveof", not "no one") =>
             "a Holdfast node can't be a replica of Redis, and ignoring this directive would leave the node open to writes; "
             + "copy the data with 'holdfast migrate', or add a node with --join",
-        ("min-replicas-to-write" or "min-slaves-to-write", not "0") =>
-            "the number of replicas that a write needs is always a majority, and can't be configured; "
-            + "remove the directive, and run three nodes",
         ("tls-key-file-pass", _) => "encrypted keys are not supported; decrypt the key with 'openssl pkey'",
         ("tls-ca-cert-dir", _) => "a directory of CAs is not supported; combine the certificates into one file, and use tls-ca-cert-file",
         ("tls-ciphers" or "tls-ciphersuites", _) => "ciphers can't be chosen here; set them in the system's OpenSSL configuration",
