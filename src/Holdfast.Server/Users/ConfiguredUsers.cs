@@ -60,6 +60,9 @@ internal sealed class ConfiguredUsers
 
     private bool IsUpgrading => _engine.View.Current.FeatureLevel?.Active < FeatureLevels.Newest;
 
+    // A new cluster is briefly at a lower level too, but nothing holds it there.
+    private bool HasOlderNode => _engine.View.Current.FeatureLevel?.HeldBackBy.Any(hold => hold.Supports < FeatureLevels.Newest) == true;
+
     /// <summary>A salt for the slow hash of a password.</summary>
     public static byte[] NewSalt() => RandomNumberGenerator.GetBytes(PasswordHash.SaltBytes);
 
@@ -191,7 +194,8 @@ internal sealed class ConfiguredUsers
             }
 
             // A rollout waits for this node to be ready. Only the default user's rules can be what keeps the cluster closed.
-            if (fault.Code == FaultCode.BadRequest && user.Name != User.DefaultName && IsUpgrading)
+            if (fault.Code == FaultCode.BadRequest && user.Name != User.DefaultName && IsUpgrading
+                && (HasOlderNode || failures >= FailuresBeforeLogging))
             {
                 _log.ConfiguredUserPostponed(user.Name, fault.Detail);
                 return false;
