@@ -1,7 +1,6 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Sentinel;
 
