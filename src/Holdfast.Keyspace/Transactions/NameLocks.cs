@@ -25,7 +25,7 @@ public sealed class NameLocks
     public NameLocks() => _byName = _names.GetAlternateLookup<ReadOnlySpan<byte>>();
 
     /// <summary>Locks with a callback that holds the names of a transaction from <see cref="Defer"/>.</summary>
-    internal NameLocks(Action<TransactionId> holdDeferred)
+    public NameLocks(Action<TransactionId> holdDeferred)
         : this() => _holdDeferred = holdDeferred;
 
     /// <summary>Whether nobody holds anything.</summary>
@@ -37,6 +37,23 @@ public sealed class NameLocks
     /// <summary>Whether somebody is among those who hold something.</summary>
     public bool IsHolder(TransactionId id) => _holders.ContainsKey(id);
 
+    /// <summary>Whether there is a holder that a query with these exceptions could find. If not, no name has to be looked up.</summary>
+    public bool HasHolderBesides(TransactionId except, IReadOnlySet<TransactionId>? gone)
+    {
+        foreach (TransactionId id in _holders.Keys)
+        {
+            if (id != except && gone?.Contains(id) != true)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a holder can't conflict with another: none has ever held one of its names too, and none holds a range.</summary>
+    public bool IsAlone(TransactionId id) => !HoldsRange() && _holders.TryGetValue(id, out Holder? holder) && !holder.HasSharedName;
+
     /// <summary>Adds a name to what somebody holds.</summary>
     public void Hold(TransactionId id, TransactionAge age, ReadOnlySpan<byte> name, bool isWritten)
     {
@@ -45,7 +62,14 @@ public sealed class NameLocks
         int held = IndexOf(claims.All, id);
         if (held < 0)
         {
-            HolderOf(id, age).Names.Add(owned);
+            Holder holder = HolderOf(id, age);
+            holder.Names.Add(owned);
+            holder.HasSharedName |= !claims.All.IsEmpty;
+            if (claims.All is [var only])
+            {
+                _holders[only.Holder].HasSharedName = true;
+            }
+
             claims.Add(new Claim(id, age, isWritten));
         }
         else if (isWritten)
@@ -65,7 +89,7 @@ public sealed class NameLocks
     /// Adds a holder whose names are requested only when a query depends on them. It must not write a range. Most transactions end
     /// before any such query, above all at followers.
     /// </summary>
-    internal void Defer(TransactionId id, TransactionAge age)
+    public void Defer(TransactionId id, TransactionAge age)
     {
         HolderOf(id, age);
         _deferred.Add(id);
@@ -361,6 +385,8 @@ public sealed class NameLocks
 
         /// <summary>The age of its oldest claim.</summary>
         public TransactionAge Oldest { get; set; }
+
+        public bool HasSharedName { get; set; }
     }
 
     private readonly record struct Claim(TransactionId Holder, TransactionAge Age, bool IsWritten)

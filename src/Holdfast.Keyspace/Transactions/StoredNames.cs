@@ -34,6 +34,10 @@ public static class StoredNames
         Visit(prepared, ref holder);
     }
 
+    /// <summary>Whether a step's locks suit <see cref="NameLocks.Defer"/>: it has operations, and they name all that it locks.</summary>
+    public static bool MayDefer(in TransactionBody prepared) =>
+        !(prepared.IsAboutAll || prepared.LocksOnlyDatabase || prepared.Operations.IsEmpty);
+
     /// <summary>Gives the names in an entry of the log. Entries that name no keys, such as a flush, give none.</summary>
     public static void VisitEntry<TVisitor>(ReadOnlySpan<byte> entry, ref TVisitor visitor)
         where TVisitor : INameVisitor

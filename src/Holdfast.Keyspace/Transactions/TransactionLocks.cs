@@ -54,13 +54,13 @@ internal sealed class TransactionLocks
     /// <summary>Locks the names of a prepared transaction. Its note must stay until <see cref="Unlock"/>.</summary>
     public void Lock(in TransactionBody body)
     {
-        if (body.IsAboutAll || body.LocksOnlyDatabase || body.Operations.IsEmpty)
+        if (StoredNames.MayDefer(body))
         {
-            StoredNames.Hold(Names, body);
+            Names.Defer(body.Id, body.Age);
         }
         else
         {
-            Names.Defer(body.Id, body.Age);
+            StoredNames.Hold(Names, body);
         }
     }
 

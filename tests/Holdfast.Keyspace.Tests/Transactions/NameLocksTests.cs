@@ -20,6 +20,22 @@ public sealed class NameLocksTests
         Assert.Equal(40, YoungestThatPasses("c"u8, "d"u8, writes: false));
     }
 
+    [Fact]
+    public void A_holder_is_alone_until_another_holds_one_of_its_names_or_a_range()
+    {
+        TransactionId[] ids = [new(1, 0), new(2, 0), new(3, 0), new(4, 0)];
+        _locks.Hold(ids[0], Age(10), "a"u8, isWritten: false);
+        _locks.Hold(ids[0], Age(10), "a"u8, isWritten: true);
+        _locks.Hold(ids[1], Age(20), "b"u8, isWritten: true);
+        Assert.Equal([true, true, false, false], ids.Select(_locks.IsAlone));
+
+        _locks.Hold(ids[2], Age(5), "a"u8, isWritten: true);
+        Assert.Equal([false, true, false, false], ids.Select(_locks.IsAlone));
+
+        _locks.HoldRange(ids[3], Age(1), "b"u8, "c"u8, isWritten: true);
+        Assert.DoesNotContain(ids, _locks.IsAlone);
+    }
+
     private static TransactionAge Age(int ms) => new((ulong)ms, 0);
 
     private int YoungestThatPasses(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool writes)

@@ -42,7 +42,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
 {
     private const long PatienceMicros = 20_000;
 
-    private readonly NameLocks _proposed = new();
+    private readonly ProposedLocks _proposed = new();
     private readonly NameLocks _waitedFor = new();
     private readonly List<Waiter> _waiters = [];
 
@@ -84,13 +84,13 @@ internal sealed class PartitionLocks(PartitionReplica replica)
                 BeginTerm();
             }
 
-            return _waiters.Count + _replaced.Count == 0 && _unknownUntil is null && _proposed.IsEmpty
+            return _waiters.Count + _replaced.Count == 0 && _unknownUntil is null && _proposed.Names.IsEmpty
                 && replica.Machine.State.Locks.IsEmpty;
         }
     }
 
     /// <summary>Whether a transaction holds locks here, or its prepare is in the log.</summary>
-    public bool HasPrepared => !IsIdle && !(_unknownUntil is null && _proposed.IsEmpty && replica.Machine.State.Locks.IsEmpty);
+    public bool HasPrepared => !IsIdle && !(_unknownUntil is null && _proposed.Names.IsEmpty && State.IsEmpty);
 
     /// <summary>Whether a transaction waits that is to give way soon.</summary>
     public bool HasImpatient => _patience.Count > 0;
@@ -119,8 +119,13 @@ internal sealed class PartitionLocks(PartitionReplica replica)
             return GiveWay(body.Id);
         }
 
-        var search = new Search(this, body.Id, request.Operation.IsWrite() ? _ending : null);
-        RequestNames.Visit(request, ref search);
+        HashSet<TransactionId>? gone = request.Operation.IsWrite() ? _ending : null;
+        var search = new Search(this, body.Id, gone);
+        if (!_waitedFor.IsEmpty || _proposed.Names.HasHolderBesides(body.Id, gone) || State.HasHolderBesides(body.Id, gone))
+        {
+            RequestNames.Visit(request, ref search);
+        }
+
         if (!isStep)
         {
             return !isReserved && search.Holder is null && search.Waiter is null ? LockVerdict.Passes : LockVerdict.Waits;
@@ -206,9 +211,9 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         }
         else if (kind == CommandKind.Prepare || (kind == CommandKind.Decide && body.Is(TransactionFlags.Flushes)))
         {
-            StoredNames.Hold(_proposed, body);
+            _proposed.Hold(command, body);
         }
-        else if (kind == CommandKind.Finish && !_proposed.WritesRange(body.Id) && !replica.Machine.State.Locks.WritesRange(body.Id))
+        else if (kind == CommandKind.Finish && !_proposed.Names.WritesRange(body.Id) && !State.WritesRange(body.Id))
         {
             _ending.Add(body.Id);
             HasFreed = _waiters.Count > 0;
@@ -369,14 +374,14 @@ internal sealed class PartitionLocks(PartitionReplica replica)
 
         public void Visit(ReadOnlySpan<byte> name, bool isWritten)
         {
-            Holder = Older(Holder, locks._proposed.OldestInTheWay(name, isWritten, self, gone));
+            Holder = Older(Holder, locks._proposed.Names.OldestInTheWay(name, isWritten, self, gone));
             Holder = Older(Holder, locks.State.OldestInTheWay(name, isWritten, self, gone));
             Waiter = Older(Waiter, locks._waitedFor.OldestInTheWay(name, isWritten));
         }
 
         public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten)
         {
-            Holder = Older(Holder, locks._proposed.OldestInTheWay(start, end, isWritten, self, gone));
+            Holder = Older(Holder, locks._proposed.Names.OldestInTheWay(start, end, isWritten, self, gone));
             Holder = Older(Holder, locks.State.OldestInTheWay(start, end, isWritten, self, gone));
             Waiter = Older(Waiter, locks._waitedFor.OldestInTheWay(start, end, isWritten));
         }

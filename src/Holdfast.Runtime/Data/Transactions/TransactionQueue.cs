@@ -189,7 +189,7 @@ internal sealed class TransactionQueue
 
     private bool IsBlocked(Transaction transaction, RoundDraft? draft)
     {
-        if (!_names.HasOlderHolder(transaction.Age))
+        if (!_names.HasOlderHolder(transaction.Age) || _names.IsAlone(transaction.Ticket))
         {
             return false;
         }
