@@ -7,7 +7,12 @@ namespace Holdfast.Api;
 /// <summary>Gathers the operations of a batch: requests as <see cref="Request.Write"/> encodes them, one after the other. One thread.</summary>
 public sealed class BatchBuilder
 {
-    private readonly ArrayBufferWriter<byte> _operations = new();
+    private readonly ArrayBufferWriter<byte> _operations;
+
+    /// <summary>An empty batch.</summary>
+    public BatchBuilder() => _operations = new();
+
+    internal BatchBuilder(int expectedBytes) => _operations = new(expectedBytes);
 
     /// <summary>How many operations it has.</summary>
     public int Count { get; private set; }

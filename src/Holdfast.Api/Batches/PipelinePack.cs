@@ -7,7 +7,8 @@ namespace Holdfast.Api;
 /// batches in two ways. Watchers see its requests as separate changes. And it is refused, not applied, where it would reach a limit that
 /// its requests don't reach one by one.
 /// </summary>
-public sealed class PipelinePack
+/// <param name="expectedBytes">The encoded size of its requests. It grows if they need more.</param>
+public sealed class PipelinePack(int expectedBytes = 256)
 {
     /// <summary>The most bytes of requests in a pack.</summary>
     public const int MaxBytes = 64 << 10;
@@ -15,7 +16,7 @@ public sealed class PipelinePack
     /// <summary>A pack's <see cref="Request.Argument"/>, which other batches don't use.</summary>
     private const long Mark = 0x6b636170;
 
-    private readonly BatchBuilder _batch = new();
+    private readonly BatchBuilder _batch = new(expectedBytes);
     private ulong _batches;
 
     /// <summary>

@@ -176,7 +176,7 @@ internal sealed class PipelinePacker
 
     private void WritePack(int count, IBufferWriter<byte> output)
     {
-        var pack = new PipelinePack();
+        var pack = new PipelinePack(_held.Take(count).Sum(static held => held.Encoded.Count));
         for (int i = 0; i < count; i++)
         {
             pack.Add(_held[i].Decode());

@@ -14,6 +14,7 @@ namespace Holdfast.Runtime.Data.Transactions;
 internal sealed class SpreadBatch
 {
     private const int MomentBytes = BatchItem.HeaderBytes + TransactionId.Size;
+    private const int MinPartBytes = 64;
 
     private readonly List<Part> _parts = [];
     private readonly List<int> _cuts = [];
@@ -21,6 +22,7 @@ internal sealed class SpreadBatch
     // By the index that the parts know them by.
     private Dictionary<int, ListingMerge>? _listings;
     private int _count;
+    private int _leastPartBytes = MinPartBytes;
     private List<int>? _flushIndexes;
 
     private SpreadBatch()
@@ -72,6 +74,9 @@ internal sealed class SpreadBatch
     public static SpreadBatch? TrySplit(in Request batch, PartitionId home, SlotRanges ranges, PartitionBy partitionBy)
     {
         var spread = new SpreadBatch { IsSequential = (batch.Flags & RequestFlags.Sequential) != RequestFlags.None };
+
+        // Most parts stay below one and a half times an even share, and then never have to grow.
+        spread._leastPartBytes = Math.Clamp(batch.Value.Length / ranges.Partitions * 3 / 2, MinPartBytes, ChunkedBuffer.ChunkBytes);
         spread.PartOf(home);
         ReadOnlySpan<byte> rest = batch.Value;
         bool isShared = SharedArrays.TryFind(rest, out ArraySegment<byte> shared);
@@ -155,7 +160,7 @@ internal sealed class SpreadBatch
             }
         }
 
-        _parts.Add(new Part(partition));
+        _parts.Add(new Part(partition, _leastPartBytes));
         return _parts[^1];
     }
 
@@ -341,13 +346,13 @@ internal sealed class SpreadBatch
     }
 
     /// <summary>The operations of one partition.</summary>
-    internal sealed class Part(PartitionId partition)
+    internal sealed class Part(PartitionId partition, int leastBytes)
     {
         /// <summary>The partition.</summary>
         public PartitionId Partition => partition;
 
         /// <summary>The operations, in chunks of whole requests. Those of a huge batch stay within it.</summary>
-        public ChunkedBuffer Operations { get; } = new(leastBytes: 64);
+        public ChunkedBuffer Operations { get; } = new(leastBytes);
 
         /// <summary>Where they stand in the batch.</summary>
         public List<int> Indexes { get; } = [];
@@ -361,8 +366,14 @@ internal sealed class SpreadBatch
         /// <summary>The index in the whole batch of one of its operations; -1 if it has no such operation.</summary>
         public int IndexInBatch(long index) => index >= 0 && index < Indexes.Count ? Indexes[(int)index] : -1;
 
-        /// <summary>Adds the operations of a merged round's member, which keeps their indexes itself.</summary>
-        public void Append(Part member) => Operations.WriteWhole(member.Operations.Join());
+        /// <summary>Adds the operations of a merged round's member without a copy. The member keeps their indexes itself.</summary>
+        public void Append(Part member)
+        {
+            for (int i = 0; i < member.Operations.Count; i++)
+            {
+                Operations.Keep(member.Operations[i]);
+            }
+        }
 
         /// <summary>Adds operations that never change without a copy, and returns their number.</summary>
         public int Adopt(ReadOnlyMemory<byte> operations, int firstIndex)
