@@ -63,9 +63,15 @@ internal sealed class BatchRunner(
             store.BeginUndoable();
         }
 
+        if (use == BatchUse.Trial)
+        {
+            store.LastUses.Begin(batch.Value);
+        }
+
         int failedAt = step.Members.IsEmpty
             ? Run(batch, use, step.OtherResultBytes, keepsItems: output is not null, ref result)
             : RunMembers(batch, step, use, keepsItems: output is not null, ref result);
+        store.LastUses.End();
         bool fits = use != BatchUse.Kept || sessions.HasRoom(Results.Size);
         if (mayBeUndone && failedAt < 0 && fits && use != BatchUse.Trial)
         {
@@ -160,7 +166,7 @@ internal sealed class BatchRunner(
     {
         Begin(use, Math.Min(MaxRoundBytes, store.MaxWorkBytes), step.OtherResultBytes);
 
-        // A follower runs a commit only for its writes.
+        // A replica that reports no results runs a commit only for its writes.
         bool skipsReads = !keepsItems && use == BatchUse.Prepared;
         var operations = new BatchOperations(batch.Value);
         int index = 0;
@@ -206,7 +212,9 @@ internal sealed class BatchRunner(
         Results.Reset();
     }
 
-    private static bool IsRead(in Command operation) => operation.Kind is CommandKind.Get or CommandKind.Measure or CommandKind.Check;
+    private bool IsRead(in Command operation) => operation.Kind is CommandKind.Get or CommandKind.Measure or CommandKind.Check
+        || (operation.Kind == CommandKind.Call && !CallBody.FunctionOf(operation.Value).Row().IsWrite
+            && !store.History.Causes.AwaitsOperations);
 
     public static bool IsCheck(in Command operation) => operation.Kind == CommandKind.Check
         || (operation.Kind == CommandKind.Call && CallBody.FunctionOf(operation.Value) == Function.Fence);

@@ -106,6 +106,11 @@ internal sealed class CollectionWriter(RecordStore store)
             _clock.NextRevision();
             record = store.Table.Fields.Update(target.Place, record, edit.FieldTimes);
         }
+        else if (store.LastUses.IsLast && !edit.IsLarge)
+        {
+            store.Omit(target);
+            return;
+        }
         else
         {
             record = Place(target, edit);

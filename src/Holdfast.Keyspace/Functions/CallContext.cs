@@ -229,6 +229,9 @@ internal ref struct CallContext
     public readonly bool TryOpen<TEdit>(in CallKey key, KeyType type, out TEdit edit)
         where TEdit : CollectionEdit, new() => _scope.TryOpen(key, type, out edit);
 
+    /// <inheritdoc cref="CallScope.TryOmit"/>
+    public readonly bool TryOmit(CollectionEdit edit) => _scope.TryOmit(edit);
+
     /// <summary>An empty collection that no key has: it goes when the function ends.</summary>
     public readonly TEdit NewUnkept<TEdit>(KeyType type)
         where TEdit : CollectionEdit, new() => _scope.OpenEmpty<TEdit>(default, type, isKept: false);

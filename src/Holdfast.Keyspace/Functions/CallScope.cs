@@ -166,6 +166,21 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
         return edit;
     }
 
+    /// <summary>
+    /// Skips an edit that can no longer fail, if a trial needs neither the change nor the result. False if the caller must make it.
+    /// </summary>
+    public bool TryOmit(CollectionEdit edit)
+    {
+        if (store.LastUses is not { IsLast: true, IgnoresResult: true })
+        {
+            return false;
+        }
+
+        edit.IsKept = false;
+        store.Omit(store.Locate(edit.Slot, edit.Key));
+        return true;
+    }
+
     /// <summary>Called before the first change of a large collection, so that its other readers don't see the change.</summary>
     public void BeginEdit(CollectionEdit edit)
     {

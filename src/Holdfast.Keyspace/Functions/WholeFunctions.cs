@@ -64,6 +64,11 @@ internal static class WholeFunctions
             return call.Refuse(StoredErrors.EditMismatch);
         }
 
+        if (call.TryOmit(edit))
+        {
+            return ApplyStatus.Applied;
+        }
+
         EditReplay.Apply(log, edit);
         if (deadline.Length > 0)
         {

@@ -33,6 +33,9 @@ internal sealed class CauseRecorder(ChangeHistory history)
     /// <summary>Whether the next change has listed causes, which <see cref="TakeListed"/> returns.</summary>
     public bool HasListed => _listed.WrittenCount > 0;
 
+    /// <summary>Whether <see cref="Describe"/> has announced operations that have yet to end. Calls count even if they only read.</summary>
+    public bool AwaitsOperations => _describedOperations > 0;
+
     /// <summary>Called before an operation changes anything.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void BeginOperation(in Command command) => _declared =

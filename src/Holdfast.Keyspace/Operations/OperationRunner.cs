@@ -34,6 +34,7 @@ internal sealed class OperationRunner(
             return;
         }
 
+        store.LastUses.Note(command);
         bool hasSeveralKeys = command.Kind == CommandKind.Call && CallBody.KeyCountOf(command.Value) > 1;
         ReadOnlySpan<Record> found = hasSeveralKeys ? uses.FindKeys(command.Value, command.Slots) : default;
         KeyTarget target = store.LocateVisible(command.Slot, command.Key);
@@ -293,13 +294,29 @@ internal sealed class OperationRunner(
 
     private void Store(scoped in KeyTarget target, scoped ReadOnlySpan<byte> value, ulong deadlineMs, bool showOld, ref ApplyResult result)
     {
-        store.Put(target, value, deadlineMs, showOld);
+        if (store.LastUses.IsLast)
+        {
+            store.Omit(target);
+        }
+        else
+        {
+            store.Put(target, value, deadlineMs, showOld);
+        }
+
         (result.Created, result.DeadlineMs, result.Length) = (target.Record.IsNone, deadlineMs, value.Length);
     }
 
     private void Remove(scoped in KeyTarget target, bool showOld, ref ApplyResult result)
     {
-        store.Delete(target, showOld);
+        if (store.LastUses.IsLast)
+        {
+            store.Omit(target);
+        }
+        else
+        {
+            store.Delete(target, showOld);
+        }
+
         (result.Deleted, result.DeadlineMs) = (1, 0);
     }
 }

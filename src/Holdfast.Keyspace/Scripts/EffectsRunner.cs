@@ -104,7 +104,9 @@ public sealed class EffectsRunner
 
             ApplyResult result = default;
             _store.FreeShown();
+            _store.LastUses.IgnoresResult = true;
             _runner.Apply(operation, ref result);
+            _store.LastUses.IgnoresResult = false;
             if (result.Status == ApplyStatus.NotFound && operation.Kind == CommandKind.Copy)
             {
                 // An earlier script of the round gave the source a deadline, and that has passed.

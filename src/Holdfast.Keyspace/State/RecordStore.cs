@@ -43,6 +43,8 @@ internal sealed class RecordStore
 
     public BatchUndo Undo { get; } = new();
 
+    public LastUses LastUses { get; } = new();
+
     public ElementHasher Elements { get; }
 
     public ExpiryCounter Expired { get; } = new();
@@ -190,6 +192,21 @@ internal sealed class RecordStore
     {
         Drop(target.Place, target.Record, showOld);
         History.AddRemoval(ChangeKind.Delete, Clock.NextRevision(), target.Key, Clock.TimeMs);
+    }
+
+    /// <summary>
+    /// Stands in for a change that nothing will see, because it is one of a trial's <see cref="LastUses"/>. It takes the same revisions and
+    /// events, so that the later operations give the same results.
+    /// </summary>
+    public void Omit(scoped in KeyTarget target)
+    {
+        Invariant.Require(Undo.IsActive, "only a trial omits changes");
+        if (!target.Stored.IsNone && target.Record.IsNone)
+        {
+            History.AddRemoval(ChangeKind.Expire, Clock.NextRevision(), key: [], Clock.TimeMs);
+        }
+
+        History.AddRemoval(ChangeKind.Put, Clock.NextRevision(), key: [], Clock.TimeMs);
     }
 
     /// <summary>Removes a stored record, as a change of a kind.</summary>
