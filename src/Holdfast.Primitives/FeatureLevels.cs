@@ -15,6 +15,9 @@ public static class FeatureLevels
     /// <summary>The first level at which a prepare locks its keys even if its trial fails, so that only the leader runs that.</summary>
     public const uint LocalTrials = 18;
 
+    /// <summary>The first level at which a coordinator may ask for a finish without results.</summary>
+    public const uint BareFinishes = 18;
+
     /// <summary>The first level at which a node can ask another whether it still has a forwarded request.</summary>
     public const uint Probes = 18;
 

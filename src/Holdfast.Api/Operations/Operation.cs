@@ -310,5 +310,6 @@ public enum RequestFlags : ushort
     /// Whoever sends the batch has no use for revisions. Where it has keys in several partitions, it is answered as soon as it is sure to take effect, and not only when
     /// it has done so everywhere; who reads then waits for that.
     /// </summary>
+    /// <remarks>On a finish: its reply needs no results, because those of the prepare lack only the revisions.</remarks>
     WithoutRevisions = 1 << 15,
 }

@@ -50,7 +50,7 @@ public static class OperationTable
         new("count-range", OperationPlace.Request, KeyUse.Range) { Command = "list", Access = KeyAccess.Read, Refuses = ~(RequestFlags.Stale | RequestFlags.AfterStart) },
         Step("prepare"),
         Step("decide"),
-        Step("finish"),
+        Step("finish") with { Refuses = ~RequestFlags.WithoutRevisions },
         Step("resolve"),
         new("cut", OperationPlace.Both, KeyUse.None) { Command = "list", Access = KeyAccess.Read, IsWrite = true, NeedsTime = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.WholeTransactions },
         new("end-cut", OperationPlace.Request, KeyUse.None) { Command = "list", Access = KeyAccess.Read, Refuses = ~RequestFlags.None },

@@ -81,13 +81,14 @@ internal sealed partial class PartitionMachine(
     }
 
     /// <summary>Applies a command; gives the reply for the kind of request that it came from.</summary>
-    public Reply Apply(ReadOnlySpan<byte> command, Operation operation, bool returnsOld)
+    public Reply Apply(ReadOnlySpan<byte> command, Operation operation, RequestFlags flags)
     {
         var result = default(ApplyResult);
         if (operation is Operation.Batch || operation.Row().IsStep)
         {
+            bool omitsResults = operation == Operation.Finish && (flags & RequestFlags.WithoutRevisions) != RequestFlags.None;
             _batchResults.ResetWrittenCount();
-            State.Apply(command, ref result, _batchResults);
+            State.Apply(command, ref result, omitsResults ? null : _batchResults);
             WasRepeated = result.Repeated;
             return operation == Operation.Decide ? ReplyOfDecision(result) : ReplyOfBatch(result);
         }
@@ -112,7 +113,7 @@ internal sealed partial class PartitionMachine(
             ServedBy = self,
             Partition = partition,
             RetryAfterMs = RetryAfterOf(fault),
-            Payload = PayloadOf(result, fault, operation, returnsOld),
+            Payload = PayloadOf(result, fault, operation, returnsOld: (flags & RequestFlags.ReturnOld) != RequestFlags.None),
         };
     }
 

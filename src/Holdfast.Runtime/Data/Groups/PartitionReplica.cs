@@ -249,7 +249,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>Applies a write that was proposed here. Returns whether it succeeded.</summary>
     private bool ApplyAndReply(in Entry entry, in PendingWrite write)
     {
-        Reply reply = Machine.Apply(entry.Data.Span, write.Operation, (write.Flags & RequestFlags.ReturnOld) != RequestFlags.None);
+        Reply reply = Machine.Apply(entry.Data.Span, write.Operation, write.Flags);
         reply.Id = write.Id;
         if (Machine.WasRepeated && write.Session.IsForwarder && !write.Operation.Row().IsStep)
         {

@@ -55,6 +55,7 @@ internal sealed partial class Coordinator
         if (!reply.Payload.IsEmpty)
         {
             part.KeepItems(reply.Payload);
+            transaction.Round?.Distribute(part, part.Items);
         }
 
         foreach (Transaction member in transaction.Round?.Finished(part) ?? [])

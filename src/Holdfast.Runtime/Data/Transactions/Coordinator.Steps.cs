@@ -468,6 +468,8 @@ internal sealed partial class Coordinator
         home.KeepItems(reply.Payload);
         transaction.Round?.Distribute(home, home.Items);
         transaction.Removed = Math.Max(0, reply.Number);
+        transaction.HasAllResults = transaction.Level >= FeatureLevels.BareFinishes
+            && transaction.Clients.All(static client => client.HasComputedReply || !client.NeedsRevisions);
         if (reply.Fault != FaultCode.None)
         {
             // It was done, but what it shows is too long for an answer.

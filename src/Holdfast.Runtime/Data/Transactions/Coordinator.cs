@@ -429,6 +429,7 @@ internal sealed partial class Coordinator : IReplySink
         ulong number = ++_lastNumber;
         _asked.Add(number, new Asked(operation, transaction, part, body.Id) { EndMs = body.EndMs });
         Request asked = operation == Operation.Decide ? transaction!.Request.Decode() : default;
+        asked.Flags = operation == Operation.Finish && transaction is { HasAllResults: true } ? RequestFlags.WithoutRevisions : default;
         asked.Argument = operation is Operation.Prepare or Operation.Decide ? transaction!.Claim.Argument : 0;
         asked.Messages = operation == Operation.Decide ? DecisionMessages.Of(transaction!) : default;
 

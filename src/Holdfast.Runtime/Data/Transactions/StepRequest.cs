@@ -46,7 +46,9 @@ internal static class StepRequest
     /// <param name="id">The number that its reply is to carry.</param>
     /// <param name="timeoutMs">How long to wait for it.</param>
     /// <param name="body">What it carries.</param>
-    /// <param name="asked">Gives a step its memory claim, and a decision its messages, reply limit, and session number or token.</param>
+    /// <param name="asked">
+    /// Gives a step its flags and memory claim, and a decision its messages, reply limit, and session number or token.
+    /// </param>
     /// <param name="output">Where it is written.</param>
     /// <param name="operations">Further <see cref="TransactionBody.Operations"/>, which are the end of a body.</param>
     public static void Write(
@@ -56,6 +58,7 @@ internal static class StepRequest
         var step = new Request
         {
             Operation = operation,
+            Flags = asked.Flags,
             Partition = partition,
             Id = id,
             TimeoutMs = timeoutMs,

@@ -147,8 +147,13 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// Whether the client is answered at the commit, and not when all partitions have applied it. A pack is not: its connection's next
     /// write could enter a partition's log before the pack's own writes, and watchers would see them out of order.
     /// </summary>
-    public bool IsAnsweredAtCommit => !IsPack
-        && (Request.Operation == Operation.Cut || (Request.Decode().Flags & RequestFlags.WithoutRevisions) != RequestFlags.None);
+    public bool IsAnsweredAtCommit => !IsPack && (Request.Operation == Operation.Cut || !NeedsRevisions);
+
+    /// <summary>Whether its client wants the revisions that only the finishes can report.</summary>
+    public bool NeedsRevisions { get; } = (request.Decode().Flags & RequestFlags.WithoutRevisions) == RequestFlags.None;
+
+    /// <summary>Whether it has committed, and asks for finishes without results because those of the prepares suffice.</summary>
+    public bool HasAllResults { get; set; }
 
     /// <summary>Whether all partitions have prepared a round with it. Any earlier attempt of its request is then finished there.</summary>
     public bool WasPrepared { get; set; }

@@ -263,6 +263,27 @@ public sealed class MergedRoundTests(ITestOutputHelper output) : IDisposable
     }
 
     [Theory]
+    [InlineData(FeatureLevels.Newest, 1)]
+    [InlineData(FeatureLevels.BareFinishes - 1, 2)]
+    public void A_leader_runs_the_reads_of_a_pack_once(uint level, int runs)
+    {
+        using var scene = new SpreadScene(level: level);
+        Item[][] reads = [.. Enumerable.Repeat<Item[]>([new Item(Operation.Get, B)], 100)];
+        long StepsOf(byte[] pack, int partition)
+        {
+            long before = scene.LeaderOf(partition).Machine.State.Steps;
+            BatchReply reply = scene.Client.Exchange(1, pack);
+            Assert.Equal((FaultCode.None, 102), (reply.Fault, reply.Items.Count));
+            return scene.LeaderOf(partition).Machine.State.Steps - before;
+        }
+
+        // The home partition runs its operations only in the decision.
+        long once = StepsOf(Pack([Both(), .. reads.Select(_ => (Item[])[new Item(Operation.Get, A)])]), partition: 0);
+
+        Assert.Equal(runs, Math.Round(StepsOf(Pack([Both(), .. reads]), partition: 7) / (double)once));
+    }
+
+    [Theory]
     [InlineData(0, 0)]
     [InlineData(0, 1)]
     [InlineData(7, 0)]

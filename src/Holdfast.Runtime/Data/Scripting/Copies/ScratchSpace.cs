@@ -140,6 +140,6 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
 
         _command.Clear();
         _translator.Translate(request, slot, _machine.PartitionBy, nowMs, State, _command);
-        return _machine.Apply(_command.Written, request.Operation, (request.Flags & RequestFlags.ReturnOld) != RequestFlags.None);
+        return _machine.Apply(_command.Written, request.Operation, request.Flags);
     }
 }

@@ -135,7 +135,6 @@ internal sealed class MergedRound
             return [];
         }
 
-        Distribute(part, part.Items);
         _shares[part].ForEach(static share => share.Own.IsDone = true);
         return _shares[part].Select(share => Members[share.Member])
             .Where(static member => !member.IsAnswered && member.Others.All(static other => other.IsDone));
