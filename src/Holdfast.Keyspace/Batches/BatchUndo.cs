@@ -29,13 +29,16 @@ internal sealed unsafe class BatchUndo
     /// <summary>The long strings that were changed in place. They are reverted after the images are back.</summary>
     public InPlaceUndo InPlace { get; } = new();
 
+    public ExpiryTally Expired { get; private set; }
+
     public ReadOnlySpan<Image> Images => CollectionsMarshal.AsSpan(_images);
 
-    public void Begin(Revision revision, in HistoryMark mark)
+    public void Begin(Revision revision, in HistoryMark mark, ExpiryTally expired)
     {
         Invariant.Require(!IsActive && _images.Count == 0, "there is one batch at a time");
         Before = revision;
         Mark = mark;
+        Expired = expired;
         IsActive = true;
     }
 

@@ -279,7 +279,7 @@ internal sealed class RecordStore
     }
 
     /// <summary>Starts changes that end with <see cref="Commit"/> or <see cref="RollBack"/>.</summary>
-    public void BeginUndoable() => Undo.Begin(Clock.Revision, History.Mark());
+    public void BeginUndoable() => Undo.Begin(Clock.Revision, History.Mark(), Expired.Tally);
 
     /// <summary>Keeps the changes. The records that they replaced are freed, or passed to the cuts and the snapshot.</summary>
     public void Commit()
@@ -301,13 +301,14 @@ internal sealed class RecordStore
         Undo.End();
     }
 
-    /// <summary>Restores the records, the history and the revision.</summary>
+    /// <summary>Restores the records, the history, the revision and the counts of expiries.</summary>
     public void RollBack()
     {
         Marks.KeepAll();
         History.CutBack(Undo.Mark);
         Undo.Revert(Table, History.Chains);
         Clock.Revision = Undo.Before;
+        Expired.Tally = Undo.Expired;
         Undo.End();
     }
 

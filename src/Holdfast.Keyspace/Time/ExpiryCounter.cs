@@ -6,7 +6,7 @@ namespace Holdfast.Keyspace;
 public sealed class ExpiryCounter
 {
     /// <summary>The counts so far.</summary>
-    public ExpiryTally Tally { get; private set; }
+    public ExpiryTally Tally { get; internal set; }
 
     /// <summary>Whether the sweep is what removes them.</summary>
     internal bool IsSweeping { get; set; }

@@ -58,6 +58,8 @@ public sealed class LastUseTests : IDisposable
         }
 
         Assert.Superset(new HashSet<ApplyStatus> { ApplyStatus.Applied, ApplyStatus.WrongType, ApplyStatus.LimitExceeded }, seen);
+        Assert.NotEqual(default, _direct.Expired.Tally);
+        Assert.Equal(_direct.Expired.Tally, _tried.Expired.Tally);
     }
 
     [Fact]
