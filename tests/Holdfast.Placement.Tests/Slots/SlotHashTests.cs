@@ -31,6 +31,25 @@ public class SlotHashTests
         }
     }
 
+    [Fact]
+    public void The_slot_is_that_of_the_partition_key_wherever_the_braces_are()
+    {
+        var random = new Random(1);
+        byte[] rare = [(byte)'{', (byte)'}', (byte)'/', (byte)'z', 0, 0xFB];
+        for (int round = 0; round < 20_000; round++)
+        {
+            byte[] key = new byte[round % 41];
+            random.NextBytes(key);
+            for (int i = key.Length == 0 ? 0 : random.Next(6); i > 0; i--)
+            {
+                key[random.Next(key.Length)] = rare[random.Next(rare.Length)];
+            }
+
+            PartitionBy by = round % 4 == 0 ? PartitionBy.FirstLevel : PartitionBy.Key;
+            Assert.Equal(SlotHash.Crc16(SlotHash.PartitionKey(key, by)) % Slot.Count, SlotHash.Of(key, by).Value);
+        }
+    }
+
     [Theory]
     [InlineData("123456789", 12739)]
     [InlineData("foo", 12182)]
