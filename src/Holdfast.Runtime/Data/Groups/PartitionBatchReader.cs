@@ -1,7 +1,7 @@
-using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Legacy;
 
 namespace Holdfast.Runtime.Data.Groups;
 
@@ -21,12 +21,8 @@ internal sealed class PartitionBatchReader(PartitionMachine machine)
         List<int>? longQueries = machine.State.FeatureLevel >= FeatureLevels.LargerCalls ? _longQueries : null;
         Reply reply = machine.ReplyOfBatch(BatchReader.Read(machine.State, batch, nowMs, results, longQueries));
         reply.Id = request.Id;
-        if (reply is { Fault: FaultCode.ValueTooLarge, Outcome: Outcome.Done })
-        {
-            reply.Outcome = Outcome.NotApplied;
-            reply.Payload = Encoding.UTF8.GetBytes(LimitErrors.ReplyTooLong);
-        }
-        else if (reply.Fault == FaultCode.None && (request.Flags & RequestFlags.IfRevision) != RequestFlags.None
+        ReplySizeEstimate.RewriteForRead(ref reply);
+        if (reply.Fault == FaultCode.None && (request.Flags & RequestFlags.IfRevision) != RequestFlags.None
             && BatchReader.HasChanged(machine.State, batch, request.Revision))
         {
             reply.Flags |= ReplyFlags.More;

@@ -22,6 +22,16 @@ internal static class ReplySizeEstimate
         Payload = LimitErrors.AppliedReplyTooLong.Span,
     };
 
+    /// <summary>Turns <see cref="AppliedReplyTooLong"/> into the refusal that a read-only batch gets, because it applies nothing.</summary>
+    public static void RewriteForRead(ref Reply reply)
+    {
+        if (reply is { Fault: FaultCode.ValueTooLarge, Outcome: Outcome.Done })
+        {
+            reply.Outcome = Outcome.NotApplied;
+            reply.Payload = Encoding.UTF8.GetBytes(LimitErrors.ReplyTooLong);
+        }
+    }
+
     /// <summary>Whether the current values that a batch or a step returns exceed one reply.</summary>
     public static bool IsTooLarge(PartitionMachine machine, in Request write) =>
         machine.State.FeatureLevel < FeatureLevels.AtomicLimits && write.Operation switch
