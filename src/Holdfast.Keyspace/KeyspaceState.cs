@@ -50,7 +50,7 @@ public sealed class KeyspaceState : IDisposable
         var collections = new CollectionWriter(Store);
         Scope = new CallScope(Store, new RecordEditor(Store), collections);
         Lookahead = NewLookahead();
-        Calls = new CallRunner(Scope, collections, Lookahead);
+        Calls = new CallRunner(Scope, collections, Lookahead, Uses);
         _operations = new OperationRunner(Store, Scope.Editor, collections, Calls, Uses, Scope.Meter);
         _deleter = new BulkDeleter(Store, Scope.Meter, new PendingFlush(sessions, Locks));
         _expiry = new ExpirySweep(Store, Scope, sessions, _locks);

@@ -39,11 +39,7 @@ internal sealed class BatchRunner(
     /// The bytes of values that an operation shows or copies. Those of a call are known only afterwards, so the last one may exceed the
     /// budget.
     /// </summary>
-    public static long ValueBytesOf(RecordStore store, in Command operation)
-    {
-        bool counts = operation.Kind is CommandKind.Copy or CommandKind.Rename || operation.ReturnsOldValue;
-        return counts && store.TryGet(operation.Slot, operation.Key, out ValueView value) ? value.Value.Length : 0;
-    }
+    public static long ValueBytesOf(RecordStore store, in Command operation) => ValueBytesOf(LocateValue(store, operation));
 
     /// <summary>Lowers the budget of a batch that has a result limit, because some replica has little memory.</summary>
     public static long BudgetAt(long budget, int resultLimit) =>
@@ -219,6 +215,15 @@ internal sealed class BatchRunner(
     public static bool IsCheck(in Command operation) => operation.Kind == CommandKind.Check
         || (operation.Kind == CommandKind.Call && CallBody.FunctionOf(operation.Value) == Function.Fence);
 
+    // The key whose value an operation shows or copies; default if there is none.
+    private static KeyTarget LocateValue(RecordStore store, scoped in Command operation) =>
+        operation.Kind is CommandKind.Copy or CommandKind.Rename || operation.ReturnsOldValue
+            ? store.LocateVisible(operation.Slot, operation.Key)
+            : default;
+
+    private static long ValueBytesOf(in KeyTarget target) =>
+        target.Record is { IsNone: false, Type: KeyType.String } record ? record.Value.Length : 0;
+
     private static bool IsFailure(CommandKind kind, ApplyStatus status) => status switch
     {
         ApplyStatus.Applied => false,
@@ -320,7 +325,8 @@ internal sealed class BatchRunner(
             return;
         }
 
-        long cost = ValueBytesOf(store, operation);
+        KeyTarget located = LocateValue(store, operation);
+        long cost = ValueBytesOf(located);
         if (cost > _budget)
         {
             item.Status = ApplyStatus.BatchTooLarge;
@@ -338,7 +344,7 @@ internal sealed class BatchRunner(
         }
         else
         {
-            runner.Apply(operation, ref item);
+            runner.Apply(operation, ref item, located);
         }
 
         // Events without a change take a revision of the partition, but not of the key.

@@ -30,17 +30,15 @@ public sealed class KeyUses
     /// <summary>Whether the eviction policy tracks a measure.</summary>
     public bool Keeps(UseMeasure measure) => _uses.Keeps(measure);
 
-    /// <summary>
-    /// Notes a use of each key of a call, unless the call only inspects how the key is stored. Do this before the call runs: the keys are
-    /// prefetched in groups here, so its own lookups then hit the CPU cache.
-    /// </summary>
+    /// <summary>Notes a use of each key of a call, unless the call only inspects how the key is stored.</summary>
     /// <param name="body">A whole <see cref="CallBody"/>.</param>
     /// <param name="slots">The slots of its keys, each a u16.</param>
     public void NoteCall(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots) => FindKeys(body, slots);
 
     /// <summary>
-    /// As <see cref="NoteCall"/>. For a call such as MGET, it also returns the stored records of the first keys, so that the call needn't
-    /// look them up again. They are valid until the next change or call.
+    /// As <see cref="NoteCall"/>, for a call that is about to run: the keys are prefetched in groups, so its own lookups hit the CPU cache.
+    /// For a call such as MGET, it also returns the stored records of the first keys, so that the call needn't look them up again. They are
+    /// valid until the next change or call.
     /// </summary>
     internal ReadOnlySpan<Record> FindKeys(scoped ReadOnlySpan<byte> body, scoped ReadOnlySpan<byte> slots)
     {

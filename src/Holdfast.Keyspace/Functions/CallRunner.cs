@@ -14,9 +14,10 @@ public sealed class CallRunner
     private readonly CallScope _scope;
     private readonly CollectionWriter _collections;
     private readonly CommandLookahead _lookahead;
+    private readonly KeyUses _uses;
 
-    internal CallRunner(CallScope scope, CollectionWriter collections, CommandLookahead lookahead) =>
-        (_store, _scope, _collections, _lookahead) = (scope.Store, scope, collections, lookahead);
+    internal CallRunner(CallScope scope, CollectionWriter collections, CommandLookahead lookahead, KeyUses uses) =>
+        (_store, _scope, _collections, _lookahead, _uses) = (scope.Store, scope, collections, lookahead, uses);
 
     /// <summary>The work of the last call or count, mostly bytes read and copied. It limits batches, so replicas agree on it.</summary>
     public long Work => _scope.Frame.Work;
@@ -38,13 +39,15 @@ public sealed class CallRunner
     /// <param name="slots">The slots of its keys.</param>
     /// <param name="result">The result.</param>
     /// <param name="nowMs">The clock, for results that report ages: group time stands still without writes.</param>
-    public ApplyStatus Query(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, out ReadOnlySpan<byte> result, ulong nowMs = 0)
+    /// <param name="notesUses">Whether to do <see cref="KeyUses.NoteCall"/>, whose lookups the query then shares.</param>
+    public ApplyStatus Query(
+        ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, out ReadOnlySpan<byte> result, ulong nowMs = 0, bool notesUses = false)
     {
         Invariant.Require(!CallBody.FunctionOf(body).Row().IsWrite, "a query changes nothing");
         _scope.BeginQuery(nowMs);
         try
         {
-            ApplyStatus status = Run(Command.Call(body, slots), found: default);
+            ApplyStatus status = Run(Command.Call(body, slots), notesUses ? _uses.FindKeys(body, slots) : default);
             result = _scope.Frame.Result.WrittenSpan;
             return status;
         }
@@ -61,12 +64,13 @@ public sealed class CallRunner
         ulong nowMs,
         out ApplyStatus status,
         out ReadOnlySpan<byte> result,
-        long? maxSteps = null)
+        long? maxSteps = null,
+        bool notesUses = false)
     {
         try
         {
             _scope.Meter.Allow(maxSteps ?? 2L * _store.Options.SliceSteps);
-            status = Query(body, slots, out result, nowMs);
+            status = Query(body, slots, out result, nowMs, notesUses);
             return true;
         }
         catch (CallAbortedException)

@@ -19,7 +19,8 @@ internal sealed class OperationRunner(
     // A sequential batch commits even if its trial had a write refused. Logs of earlier levels have applied that write.
     private bool SkipsSpaceGuard => TakesReservedKeys || (IsPrepared && store.FeatureLevel < FeatureLevels.GuardedCommits);
 
-    public void Apply(in Command command, ref ApplyResult result)
+    /// <summary>Applies an operation. A caller that has just looked up its key passes that as <paramref name="located"/>.</summary>
+    public void Apply(in Command command, ref ApplyResult result, scoped in KeyTarget located = default)
     {
         if (!store.IsValidKey(command.Key))
         {
@@ -37,7 +38,7 @@ internal sealed class OperationRunner(
         store.LastUses.Note(command);
         bool hasSeveralKeys = command.Kind == CommandKind.Call && CallBody.KeyCountOf(command.Value) > 1;
         ReadOnlySpan<Record> found = hasSeveralKeys ? uses.FindKeys(command.Value, command.Slots) : default;
-        KeyTarget target = store.LocateVisible(command.Slot, command.Key);
+        KeyTarget target = located.Key.IsEmpty ? store.LocateVisible(command.Slot, command.Key) : located;
         if (IsUse(command))
         {
             // A check counts too: it is all that the leader sees of a key that a script has read at another replica.

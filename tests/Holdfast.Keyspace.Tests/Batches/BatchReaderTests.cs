@@ -129,6 +129,36 @@ public sealed class BatchReaderTests : IDisposable
     }
 
     [Fact]
+    public void GETs_in_a_batch_look_up_each_key_once()
+    {
+        var batch = new StoredBatch(BatchMode.Atomic);
+        batch.Add(Command.Get(Slot, "present"u8));
+        batch.Add(Command.Get(Slot, "absent"u8));
+        long before = _keyspace.Table.Hashes.Lookups;
+
+        BatchReader.Read(_keyspace, batch.ToCommand(), nowMs: 1_000, new ArrayBufferWriter<byte>());
+
+        Assert.Equal(2, _keyspace.Table.Hashes.Lookups - before);
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 100)]
+    public void MGET_outside_a_batch_looks_up_each_key_once_whether_or_not_it_notes_uses(bool notesUses, long idleSeconds)
+    {
+        Command batch = MGet([.. Enumerable.Range(0, 100).Select(static i => (i % 2 == 0 ? "present" : "absent", Slot))]);
+        new BatchOperations(batch.Value).Read(out Command query);
+        _arena.Uses.Seconds += 100;
+        long before = _keyspace.Table.Hashes.Lookups;
+
+        Assert.Equal(ApplyStatus.Applied, _keyspace.Calls.Query(query.Value, query.Slots, out _, nowMs: 1_000, notesUses));
+
+        Assert.Equal(100, _keyspace.Table.Hashes.Lookups - before);
+        Assert.True(_keyspace.TryGet(Slot, "present"u8, out _));
+        Assert.Equal(idleSeconds, _keyspace.Uses.OfFound(UseMeasure.IdleTime));
+    }
+
+    [Fact]
     public void A_long_MGET_returns_each_value_in_its_place_and_no_expired_one()
     {
         string[] names = ["present", "absent", "expiring"];

@@ -10,14 +10,15 @@ namespace Holdfast.Runtime.Data.Groups;
 internal static class GuardedRead
 {
     /// <summary>Answers a read. A long one continues as <paramref name="rest"/>, which completes the reply.</summary>
-    public static Reply Run(PartitionMachine machine, in Request request, Slot slot, Incidents incidents, out ISlicedRead? rest)
+    public static Reply Run(
+        PartitionMachine machine, in Request request, Slot slot, Incidents incidents, out ISlicedRead? rest, bool notesUses = false)
     {
         rest = null;
         try
         {
             return request.Operation switch
             {
-                Operation.Query => machine.BeginQuery(request, slot, out rest),
+                Operation.Query => machine.BeginQuery(request, slot, out rest, notesUses),
                 Operation.ReadBatch => machine.BeginBatch(request, out rest),
                 _ => machine.Read(request, slot),
             };

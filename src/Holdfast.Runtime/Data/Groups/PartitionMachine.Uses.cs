@@ -7,11 +7,10 @@ namespace Holdfast.Runtime.Data.Groups;
 /// <content>Which reads count as uses of their keys, and those that ask about uses.</content>
 internal sealed partial class PartitionMachine
 {
-    /// <summary>To be called before <see cref="Read"/>, because it also prefetches the keys of a query.</summary>
+    /// <summary>For a query that runs on a copy of its keys. One that runs here notes its uses itself.</summary>
     public void NoteUsesOfQuery(scoped in Request read)
     {
-        // A draft may fetch a key that it doesn't use. Its commit reports those that it has used.
-        if (read.Operation == Operation.Query && !KeyContent.IsFetch(read))
+        if (IsUse(read))
         {
             State.Uses.NoteCall(read.Value, _slots.Of(read.Value, PartitionBy));
         }
@@ -46,4 +45,7 @@ internal sealed partial class PartitionMachine
             reply.Payload = told is null ? UseMeasures.NotKept : UseMeasures.Told;
         }
     }
+
+    // A draft may fetch a key that it doesn't use. Its commit reports those that it has used.
+    private static bool IsUse(scoped in Request query) => !KeyContent.IsFetch(query);
 }

@@ -255,7 +255,8 @@ internal sealed partial class PartitionMachine(
     };
 
     /// <summary>Answers a read from the state as it is.</summary>
-    public Reply Read(scoped in Request request, Slot slot)
+    /// <remarks>With <paramref name="notesUses"/>, a query counts as a use of its keys. Other reads need <see cref="NoteUses"/>.</remarks>
+    public Reply Read(scoped in Request request, Slot slot, bool notesUses = false)
     {
         var reply = new Reply { Id = request.Id, ServedBy = self, Partition = partition };
         switch (request.Operation)
@@ -267,7 +268,7 @@ internal sealed partial class PartitionMachine(
                 ReadDeadline(request, slot, ref reply);
                 break;
             case Operation.Query:
-                Query(request, slot, ref reply);
+                Query(request, slot, notesUses, ref reply);
                 break;
             case Operation.Count:
                 Count(request, ref reply);
@@ -300,7 +301,7 @@ internal sealed partial class PartitionMachine(
     /// <summary>
     /// As <see cref="Read"/>, for a query. If it takes long it goes on as <paramref name="rest"/>, and the reply lacks its result.
     /// </summary>
-    public Reply BeginQuery(in Request request, Slot slot, out ISlicedRead? rest)
+    public Reply BeginQuery(in Request request, Slot slot, out ISlicedRead? rest, bool notesUses = false)
     {
         Reply reply;
         rest = null;
@@ -315,9 +316,9 @@ internal sealed partial class PartitionMachine(
 
         if (!CallRunner.GainsFromSlices(request.Value))
         {
-            reply = Read(request, slot);
+            reply = Read(request, slot, notesUses);
         }
-        else if (!TryQuery(request, slot, out reply))
+        else if (!TryQuery(request, slot, out reply, notesUses))
         {
             rest = new SlicedQuery(BeginLongQuery(request));
         }
@@ -339,11 +340,13 @@ internal sealed partial class PartitionMachine(
         State.Calls.BeginQuery(query.Value, _slots.Of(query.Value, PartitionBy), clock.UnixMs);
 
     /// <summary>As <see cref="Read"/>, for a query. False if it takes long: it is given up, and the reply lacks its result.</summary>
-    public bool TryQuery(scoped in Request request, Slot slot, out Reply reply)
+    public bool TryQuery(scoped in Request request, Slot slot, out Reply reply, bool notesUses = false)
     {
         reply = new Reply { Id = request.Id, ServedBy = self, Partition = partition };
         ReadOnlySpan<byte> keySlots = _slots.Of(request.Value, PartitionBy);
-        bool isDone = State.Calls.TryQuery(request.Value, keySlots, clock.UnixMs, out ApplyStatus status, out ReadOnlySpan<byte> result);
+        bool isDone = State.Calls.TryQuery(
+            request.Value, keySlots, clock.UnixMs, out ApplyStatus status, out ReadOnlySpan<byte> result,
+            notesUses: notesUses && IsUse(request));
         SetResult(status, result, ref reply);
         DescribeKey(request, slot, ref reply);
         ReleaseScratchOf(result);
@@ -434,10 +437,10 @@ internal sealed partial class PartitionMachine(
         }
     }
 
-    private void Query(in Request request, Slot slot, ref Reply reply)
+    private void Query(in Request request, Slot slot, bool notesUses, ref Reply reply)
     {
-        ApplyStatus status =
-            State.Calls.Query(request.Value, _slots.Of(request.Value, PartitionBy), out ReadOnlySpan<byte> result, clock.UnixMs);
+        ApplyStatus status = State.Calls.Query(
+            request.Value, _slots.Of(request.Value, PartitionBy), out ReadOnlySpan<byte> result, clock.UnixMs, notesUses && IsUse(request));
         SetResult(status, result, ref reply);
         DescribeKey(request, slot, ref reply);
         ReleaseScratchOf(result);

@@ -377,7 +377,6 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public void Answer(EngineSession session, in Request request, Slot slot)
     {
         ISlicedRead? rest = null;
-        Machine.NoteUsesOfQuery(request);
         Reply reply = request.Operation == Operation.ReadIndex
             ? new Reply
             {
@@ -387,7 +386,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 Number = (long)StateIndex.Value,
                 Revision = new Revision(Raft.TermAt(StateIndex).Value),
             }
-            : GuardedRead.Run(Machine, request, slot, session.Incidents, out rest);
+            : GuardedRead.Run(Machine, request, slot, session.Incidents, out rest, notesUses: true);
         Machine.NoteUses(request, ref reply);
         if (request.Operation == Operation.EndCut)
         {

@@ -557,14 +557,18 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         {
             long cost = machine.State.Cost;
             bool isDone = true;
-            machine.NoteUsesOfQuery(read);
-            if (read.Operation == Operation.Query && key.Elements > 0 && (Slices is not null || RestartsAtLongQuery))
+            if (read.Operation != Operation.Query || key.Elements <= 0 || (Slices is null && !RestartsAtLongQuery))
             {
-                isDone = (Slices is null || key.Copy != CopyKind.Content) && machine.TryQuery(read, key.Slot, out reply);
+                reply = machine.Read(read, key.Slot, notesUses: true);
+            }
+            else if (Slices is null || key.Copy != CopyKind.Content)
+            {
+                isDone = machine.TryQuery(read, key.Slot, out reply, notesUses: true);
             }
             else
             {
-                reply = machine.Read(read, key.Slot);
+                machine.NoteUsesOfQuery(read);
+                isDone = false;
             }
 
             machine.NoteUses(read, ref reply);
