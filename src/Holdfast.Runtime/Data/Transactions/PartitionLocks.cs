@@ -178,6 +178,10 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     public TransactionAge? AgeOf(EngineSession session, in Request request) =>
         RequestAges.Of(request) ?? (_ages.TryGetValue((session, request.Id), out TransactionAge first) ? first : null);
 
+    /// <summary>Whether a request is a prepare whose transaction has already been aborted here.</summary>
+    public bool IsAborted(in Request request) => request.Operation == Operation.Prepare
+        && replica.Machine.State.TryFind(StepRequest.BodyOf(request).Id, out TransactionNote note) && note.Kind == TransactionNoteKind.Over;
+
     /// <summary>Whether a request must wait because an earlier one of its client does.</summary>
     public bool IsBehindWaiter(EngineSession session, in Request request) =>
         _waitingClients.Count > 0 && ClientKey.Of(session, request) is { } client && _waitingClients.Contains(client);
@@ -254,7 +258,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         }
     }
 
-    /// <summary>Takes all that wait, in their order: some may go on now. Writes whose pieces are being proposed stay.</summary>
+    /// <summary>Takes all that wait, in their order: some may go on now. Writes whose pieces are still needed stay.</summary>
     public PendingRequest[] TakeFreed()
     {
         List<Waiter> staying = _waiters.FindAll(IsInPieces);
@@ -335,7 +339,8 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     }
 
     private bool IsInPieces(Waiter waiter) =>
-        replica.LongWork.Large.IsSending(new WriteKey(waiter.Request.Session, waiter.Request.Id, waiter.Request.DeadlineMicros));
+        replica.LongWork.Large.IsSending(new WriteKey(waiter.Request.Session, waiter.Request.Id, waiter.Request.DeadlineMicros))
+        && !IsAborted(waiter.Request.Decode());
 
     // What an earlier leader proposed may still come into effect: it is in the log that this one goes on from.
     private void BeginTerm()

@@ -424,6 +424,25 @@ public sealed class LargeWriteTests : IDisposable
     }
 
     [Fact]
+    public void The_remaining_pieces_of_an_aborted_prepare_are_not_proposed()
+    {
+        const int PieceBytes = 10;
+        Form(static options => options with { PieceBytes = PieceBytes });
+        int remote = Enumerable.Range(0, Partitions).First(partition => _cluster.LeaderOf(partition) != Leader);
+        PartitionReplica participant = Replicas.Single(replica => replica.IsLeader && replica.Group.Partition.Value == remote);
+        LogIndex before = participant.Raft.LastIndex;
+        BatchSink sink = _client.Add(Operation.Put, Key, "small").Add(Operation.Put, SpreadScene.KeyIn(remote), Large).Begin(Leader, Key);
+        _cluster.Until(() => participant.Machine.State.Pieces.Bytes > 0);
+
+        // The old coordinator aborts its attempt, and the new one starts another.
+        Assert.True(_cluster[Leader].Engine.TryTransfer(ReplicaAt(Leader), ReplicaAt(Follower).Raft.Id));
+
+        Assert.Equal(FaultCode.None, _client.Wait(sink).Fault);
+        Assert.InRange((double)(participant.Raft.LastIndex - before) * PieceBytes / Large.Length, 1, 1.5);
+        AssertSettled();
+    }
+
+    [Fact]
     public void Pieces_survive_a_snapshot_and_a_restart_between_them()
     {
         Form(static options => options with { PieceBytes = 1, SnapshotLogBytes = 1 });

@@ -193,6 +193,12 @@ internal sealed class WritePath(
             return Refuse(write, FaultCode.Overloaded, "the transaction is still in progress");
         }
 
+        // It would be rejected after its last piece, and block its keys until then.
+        if (proposer.NeedsPieces(write) && write.Replica.Locks.IsAborted(write.Request))
+        {
+            return Refuse(write, FaultCode.Overloaded, "the transaction has already ended");
+        }
+
         bool isFree = write.Replica.Locks.IsIdle && scripts.Reservations.IsEmpty;
         return !isFree && locks.TryQueueForLocks(write, nowMicros) ? Disposition.Taken : null;
     }
