@@ -48,6 +48,9 @@ public static class FeatureLevels
     /// <summary>The first level at which users other than the default one may have the rule <c>nopass</c>.</summary>
     public const uint NamedUsersWithoutSecrets = 18;
 
+    /// <summary>The first level at which several users may have the same secret.</summary>
+    public const uint SharedSecrets = 18;
+
     /// <summary>The first level at which keys may hold spaces, the keyspaces of the etcd API.</summary>
     public const uint Spaces = 17;
 

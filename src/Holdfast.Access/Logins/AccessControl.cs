@@ -86,7 +86,7 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
 
         SecretHash hash = SecretHash.Of(secret);
         (User User, Secret Secret)? found = FindSecret(directory, name, hash);
-        if (found is { } known && IsAsSaid(known.User, name) && known.User.IsOn && !known.Secret.HasEnded(clock.UnixMs))
+        if (found is { } known && known.User.IsOn && !known.Secret.HasEnded(clock.UnixMs))
         {
             hash = known.Secret.Hash;
             _uses[hash] = clock.UnixMs;
@@ -107,14 +107,19 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
 
         RefuseLogin(name ?? "?", caller, LoginKind.Secret, found is { Secret: var ended } && ended.HasEnded(clock.UnixMs)
             ? "the secret has expired"
+            : IsAmbiguous(name, secret) ? "several users have the secret"
             : "refused");
         return null;
     }
 
+    /// <summary>Whether a login is refused because it names no user, and several users have its secret.</summary>
+    public bool IsAmbiguous(string? name, ReadOnlySpan<byte> secret) =>
+        name is null && Users.HoldersOf(SecretHash.Of(secret)) is [{ Secret.SlowHash: null }, _, ..];
+
     /// <summary>Whether a login would be refused only because its password has not been compared with a slow hash yet.</summary>
     public bool NeedsPasswordCheck(string? name, ReadOnlySpan<byte> secret) =>
         Users is { HasShortPasswords: true } directory && directory.Find(name ?? User.DefaultName) is { IsOn: true } user
-        && SecretHash.Of(secret) is var hash && directory.Find(hash)?.User != user && _passwords.IsUndecided(user, hash);
+        && SecretHash.Of(secret) is var hash && user.FindSecret(hash) is null && _passwords.IsUndecided(user, hash);
 
     /// <summary>
     /// Starts the slow check that a login needs, and calls <paramref name="done"/> on another thread when the login can be decided.
@@ -230,7 +235,7 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
 
         bool holds = directory.Find(login.User.Name) is { IsOn: true } user && (login.EndsMs == 0 || clock.UnixMs < login.EndsMs)
             && (login.Kind == LoginKind.Secret
-                ? directory.Find(login.Secret)?.User == user || TakesAnySecret(directory, user, login.Caller)
+                ? user.FindSecret(login.Secret) is not null || TakesAnySecret(directory, user, login.Caller)
                 : user.TakesCertificate);
         return holds
             ? new Login(directory, directory.Find(login.User.Name)!, login.Caller, login.Kind)
@@ -274,7 +279,12 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
             return (user, secret);
         }
 
-        return directory.Find(hash) is { Secret.SlowHash: null } found ? found : null;
+        if (name is null)
+        {
+            return directory.HoldersOf(hash) is [{ Secret.SlowHash: null } only] ? only : null;
+        }
+
+        return directory.Find(name) is { } named && named.FindSecret(hash) is { SlowHash: null } own ? (named, own) : null;
     }
 
     // As in Redis's protected mode, other machines are kept out only while the default user needs no secret.
@@ -296,8 +306,6 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
         User? user = caller.CertificateNames.Select(directory.Find).FirstOrDefault(static user => user is { IsOn: true, TakesCertificate: true });
         return user is null ? null : Welcome(new Login(directory, user, caller, LoginKind.Certificate) { Meter = MeterOf(user) });
     }
-
-    private static bool IsAsSaid(User user, string? name) => name is null || user.Name == name;
 
     private sealed class StoppedClock : IAccessClock
     {

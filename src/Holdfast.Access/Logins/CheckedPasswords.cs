@@ -29,7 +29,7 @@ internal sealed class CheckedPasswords
             _rejected.Clear();
         }
 
-        foreach (SecretHash removed in _confirmed.Keys.Where(secret => users.Find(secret) is null))
+        foreach (SecretHash removed in _confirmed.Keys.Where(secret => users.HoldersOf(secret).Count == 0))
         {
             _confirmed.TryRemove(removed, out _);
         }

@@ -11,6 +11,15 @@ public sealed record Secret(string Name, SecretHash Hash, long MadeMs, long Ends
     /// <summary>The slow hash of a short password; null for a long secret. With it, <see cref="Hash"/> is only an identifier.</summary>
     public PasswordHash? SlowHash { get; private init; }
 
+    /// <summary>Whether another user had it first. Older versions allow one user per secret, so they must not see this one.</summary>
+    public bool IsCopy { get; init; }
+
+    /// <summary>Whether an ACL rule added it. Only then may users share it, as in Redis; others are made for use as tokens.</summary>
+    internal bool IsFromRule => Name == NameInRule;
+
+    /// <summary>The name that it gets from an ACL rule.</summary>
+    internal string NameInRule => (SlowHash is null ? "sha256-" : "short-") + Hash.ToString()[..12];
+
     /// <summary>The hash as it is stored and shown.</summary>
     public string HashText => SlowHash?.ToString() ?? Hash.ToString();
 

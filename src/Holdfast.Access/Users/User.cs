@@ -47,6 +47,9 @@ public sealed record User(string Name)
     /// <summary>Whether there is nothing to check: it may do everything.</summary>
     public bool MayDoAll => Permissions.AllowsAll;
 
+    /// <summary>Its secret with a hash; null if it has none.</summary>
+    public Secret? FindSecret(SecretHash hash) => Secrets.FirstOrDefault(secret => secret.Hash == hash);
+
     /// <summary>Whether it may do exactly what another one may, or did once.</summary>
     public bool HasRightsOf(User other) => ReferenceEquals(this, other) || Words.SequenceEqual(other.Words);
 

@@ -48,11 +48,16 @@ public static class UserChanges
             return (null, Bad($"a user can have at most {MaxSecrets} secrets, and their names must be unique"));
         }
 
-        if (after.Secrets.Any(secret => users.Find(secret.Hash) is { } owner && owner.User.Name != change.Name))
+        IEnumerable<Secret> OfOthers(Secret secret) =>
+            from holder in users.HoldersOf(secret.Hash) where holder.User.Name != change.Name select holder.Secret;
+        if (after.Secrets.Any(secret => OfOthers(secret).Any(other => !other.IsFromRule || !secret.IsFromRule)))
         {
             return (null, new Fault(FaultCode.AlreadyExists, Outcome.NotApplied,
-                "another user already has this secret; secrets must be unique"));
+                "another user already has this secret, and users can share only passwords that ACL rules have set"));
         }
+
+        Secret Mark(Secret secret) => secret with { IsCopy = OfOthers(secret).Any(static other => !other.IsCopy) };
+        after = after with { Secrets = [.. after.Secrets.Select(Mark)] };
 
         PasswordHash? password = change.Password switch
         {

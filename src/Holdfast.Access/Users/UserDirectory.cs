@@ -1,12 +1,10 @@
-using Holdfast.Primitives;
-
 namespace Holdfast.Access;
 
 /// <summary>All users of the cluster as a node knows them at a moment. Immutable.</summary>
 public sealed class UserDirectory
 {
     private readonly Dictionary<string, User> _users;
-    private readonly Dictionary<SecretHash, (User User, Secret Secret)> _secrets = [];
+    private readonly Dictionary<SecretHash, List<(User User, Secret Secret)>> _secrets = [];
 
     /// <summary>The users of a version. The default one is there in any case.</summary>
     public UserDirectory(ulong version, IEnumerable<User> users, SessionKeys sessionKeys)
@@ -20,8 +18,8 @@ public sealed class UserDirectory
         {
             foreach (Secret secret in user.Secrets)
             {
-                bool isOwn = _secrets.TryAdd(secret.Hash, (user, secret));
-                Invariant.Require(isOwn, "a secret is that of one user");
+                _secrets.TryAdd(secret.Hash, []);
+                _secrets[secret.Hash].Add((user, secret));
                 HasShortPasswords |= secret.SlowHash is not null;
             }
         }
@@ -64,9 +62,16 @@ public sealed class UserDirectory
     /// <summary>All users by name.</summary>
     public IEnumerable<User> All => _users.Values.OrderBy(user => user.Name, StringComparer.Ordinal);
 
+    /// <summary>For each secret that several users have, their names.</summary>
+    public IEnumerable<IEnumerable<string>> SharingUsers =>
+        from holders in _secrets.Values
+        where holders.Count > 1
+        select holders.Select(static holder => holder.User.Name).Order(StringComparer.Ordinal).AsEnumerable();
+
     /// <summary>The user of a name; null when there is none.</summary>
     public User? Find(string name) => _users.GetValueOrDefault(name);
 
-    /// <summary>The user of a secret, and the secret; null when it is nobody's.</summary>
-    public (User User, Secret Secret)? Find(in SecretHash hash) => _secrets.TryGetValue(hash, out (User, Secret) found) ? found : null;
+    /// <summary>The users that have a secret, each with its record of it.</summary>
+    public IReadOnlyList<(User User, Secret Secret)> HoldersOf(in SecretHash hash) =>
+        _secrets.TryGetValue(hash, out List<(User, Secret)>? holders) ? holders : Array.Empty<(User, Secret)>();
 }

@@ -142,6 +142,6 @@ public static class UserWords
     private static User With(User user, Secret added) => user.Secrets.Any(secret => secret.Hash == added.Hash) ? user : user with
     {
         NeedsNoSecret = false,
-        Secrets = [.. user.Secrets, added with { Name = (added.SlowHash is null ? "sha256-" : "short-") + added.Hash.ToString()[..12] }],
+        Secrets = [.. user.Secrets, added with { Name = added.NameInRule }],
     };
 }

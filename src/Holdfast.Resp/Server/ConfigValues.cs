@@ -15,6 +15,7 @@ internal static class ConfigValues
 {
     private static readonly (string Name, Func<RespServer, bool, string> Value)[] Own =
     [
+        ("aclfile", (server, _) => server.Identity.AclFile),
         ("appendfsync", (server, _) => server.Identity.SyncsWrites ? "always" : "no"),
         ("appendonly", (_, _) => "yes"),
         ("bind", (_, _) => ""),
@@ -33,6 +34,8 @@ internal static class ConfigValues
         ("maxmemory-clients", (_, _) => "0"),
         ("maxmemory-policy", (server, _) => server.Identity.MemorySettings.Policy.Name()),
         ("maxmemory-samples", (server, _) => Text(server.Identity.MemorySettings.Samples)),
+        ("min-replicas-to-write", (server, _) => Text(server.Identity.MinReplicasToWrite)),
+        ("min-slaves-to-write", (server, _) => Text(server.Identity.MinReplicasToWrite)),
         ("notify-keyspace-events", (server, _) => KeyEventLetters.Write(server.KeyEvents.Classes)),
         (SharedSettings.PipelineOrder, (server, _) => server.PipelineOrder.Value),
         ("port", (server, cluster) => Text(server.PortOf(cluster))),

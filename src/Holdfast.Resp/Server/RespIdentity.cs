@@ -49,6 +49,12 @@ public sealed record RespIdentity
     /// <summary>The commands after <see cref="RenamedCommands"/>.</summary>
     internal CommandCatalog Commands { get; private init; } = CommandCatalog.Standard;
 
+    /// <summary>The value of the directive <c>min-replicas-to-write</c>.</summary>
+    public int MinReplicasToWrite { get; init; }
+
+    /// <summary>The value of the directive <c>aclfile</c>.</summary>
+    public string AclFile { get; init; } = "";
+
     /// <summary>The names of the users in the file of the directive <c>aclfile</c>; null if there is no file.</summary>
     public IReadOnlyList<string>? AclFileUsers { get; init; }
 

@@ -44,8 +44,13 @@ internal sealed class Admission(IRequestGate gate, AccessControl access, Browser
         access.Users.SessionKeys.Current.IsEmpty && http.Request.Headers.Authorization.Count == 0;
 
     /// <summary>A browser would bring a session that is over with each call, and could not even ask as the default user.</summary>
-    private static Problem RefuseCredentials(HttpContext http)
+    private Problem RefuseCredentials(HttpContext http)
     {
+        if (Credentials.Of(http.Request).ReadSecret() is var (name, secret) && access.IsAmbiguous(name, secret))
+        {
+            return Problem.Of(FaultCode.LoginRequired, "Several users have this secret. Send the user name too, by Basic authentication.");
+        }
+
         if (http.Request.Headers.Authorization.Count > 0)
         {
             return Problem.Of(FaultCode.LoginRequired, "The user name or secret is wrong, or the user is disabled.");

@@ -126,7 +126,9 @@ internal sealed class NativeUser(
         if (access.LogIn(NameIn(request), request.Value, _caller) is not { } login)
         {
             Answer(request.Id, new Fault(FaultCode.LoginRequired, Outcome.NotApplied,
-                "invalid user name or secret, or the user is disabled"), output);
+                access.IsAmbiguous(NameIn(request), request.Value)
+                    ? "several users have this secret, so the login needs a user name"
+                    : "invalid user name or secret, or the user is disabled"), output);
         }
         else if (!Become(login))
         {

@@ -112,6 +112,8 @@ internal sealed class FrontEnds : IAsyncDisposable
             LegacyEventNames = options.LegacyEventNames,
             MasterNames = options.SentinelMasterNames,
             RenamedCommands = options.RenamedCommands,
+            AclFile = options.AclFile,
+            MinReplicasToWrite = (options as ServerOptions)?.MinReplicasToWrite ?? 0,
             AclFileUsers = options.AclFileUsers,
             RequestStop = options.RequestStop,
             SyncsWrites = options is not ServerOptions { Fsync: false },

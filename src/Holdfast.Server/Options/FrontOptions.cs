@@ -94,6 +94,9 @@ public record FrontOptions
     /// <summary>Starts a graceful stop of the process, for SHUTDOWN. Thread-safe.</summary>
     internal Action RequestStop { get; init; } = static () => { };
 
+    /// <summary>Logs why the node can't serve, and starts a stop that ends with exit status 1.</summary>
+    internal Action<string> FailStart { get; init; } = static _ => { };
+
     /// <summary>The CPU time that a running script may use.</summary>
     public TimeSpan ScriptCpuTime { get; init; } = ScriptLimits.Default.CpuTime;
 
@@ -129,6 +132,12 @@ public record FrontOptions
 
     /// <summary>The users that a Redis configuration defines.</summary>
     public IReadOnlyList<ConfiguredUser> Users { get; init; } = [];
+
+    /// <summary>The configuration's only user, if that is the default user as every cluster starts with it.</summary>
+    public ConfiguredUser? OpenDefaultUser { get; init; }
+
+    /// <summary>The value of the directive <c>aclfile</c>.</summary>
+    public string AclFile { get; init; } = "";
 
     /// <summary>The names of the users that come from an ACL file; null if there is no file.</summary>
     public IReadOnlyList<string>? AclFileUsers { get; init; }

@@ -59,7 +59,14 @@ public static class ServerProgram
         }
 
         using var stop = new ProcessStop(cancellationToken);
-        options = options with { RequestStop = stop.Request };
+        int? failedStatus = null;
+        void FailStart(string reason)
+        {
+            failedStatus = Fail(output, self.Value, reason);
+            stop.Request();
+        }
+
+        options = options with { RequestStop = stop.Request, FailStart = FailStart };
         NodeHost host;
         try
         {
@@ -87,7 +94,8 @@ public static class ServerProgram
         string directory = Path.GetFullPath(options.Data);
         await PrintAsync($"holdfast node {self} listens on {host.Address}{cluster}; data in {directory}");
         log.Started(directory, host.RecoveryReport);
-        return await RunMonitoredAsync(host, output, log, log.Stopping, stop.Token);
+        int status = await RunMonitoredAsync(host, output, log, log.Stopping, stop.Token);
+        return failedStatus ?? status;
     }
 
     /// <summary>Prints a line on standard output. If that is a full pipe, the process continues without waiting for it.</summary>

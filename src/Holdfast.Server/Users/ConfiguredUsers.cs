@@ -28,6 +28,9 @@ internal sealed class ConfiguredUsers
     private readonly FirstAdministrator? _admin;
     private readonly UserConfigurationCheck _check;
     private readonly bool _mayHaveUsers;
+    private readonly IReadOnlyList<ConfiguredUser> _users;
+    private readonly Dictionary<string, HostProblem> _refused = [];
+    private HashSet<string> _sharing = [];
     private (UserDirectory? Users, int Replicas) _checked;
     private volatile bool _isPending;
     private bool _waitsForUpgrade;
@@ -42,7 +45,10 @@ internal sealed class ConfiguredUsers
         _admin = options.AdminSecret is { } secret ? new FirstAdministrator(secret) : null;
         _check = new UserConfigurationCheck(options.Users, _admin);
         _mayHaveUsers = options.ProvesPeers;
-        _isPending = options.Users.Count > 0 || _admin is not null;
+
+        // The definition that every cluster starts with needs storing only where it replaces another.
+        _users = options.OpenDefaultUser is { } open && _mayHaveUsers && ReadRecord().ContainsKey(open.Name) ? [open] : options.Users;
+        _isPending = _users.Count > 0 || _admin is not null;
     }
 
     /// <summary>Whether the node must not serve clients yet.</summary>
@@ -73,7 +79,9 @@ internal sealed class ConfiguredUsers
         if ((users, replicas) != _checked)
         {
             _checked = (users, replicas);
-            HostProblem[] problems = [.. _check.FindProblems(users), .. MinReplicasCheck.FindProblems(_options, replicas)];
+            WarnOfSharedSecrets(users);
+            HostProblem[] problems =
+                [.. _refused.Values, .. _check.FindProblems(users), .. MinReplicasCheck.FindProblems(_options, replicas)];
             foreach (HostProblem problem in problems.Except(_engine.HostProblems))
             {
                 _log.ConfigurationWarning($"this {(_files is null ? "proxy" : "node")} {problem.What}: {problem.Remedy}");
@@ -83,7 +91,7 @@ internal sealed class ConfiguredUsers
         }
     }
 
-    /// <summary>Stores the users whose definitions are new to this node, and retries until that succeeds.</summary>
+    /// <summary>Stores the users whose definitions are new to this node, and retries until the cluster accepts or refuses each.</summary>
     public async Task ApplyAsync(IRequestGate gate, CancellationToken cancellation)
     {
         while (_isPending && gate.PartitionCount == 0)
@@ -95,7 +103,9 @@ internal sealed class ConfiguredUsers
         Dictionary<string, string> before = ReadRecord();
         List<string> record = [];
         _waitsForUpgrade = false;
-        foreach (ConfiguredUser user in _options.Users)
+        _refused.Clear();
+        _checked = default;
+        foreach (ConfiguredUser user in _users)
         {
             string definition = string.Join('\n', user.Rules);
             PasswordHash? applied = PasswordHash.Read(before.GetValueOrDefault(user.Name, ""));
@@ -105,7 +115,7 @@ internal sealed class ConfiguredUsers
                 // A new node may have an outdated configuration, which must not bring back a revoked password.
                 bool isDone = await TryStoreAsync(gate, user, onlyIfUnprotected: applied is null || isUnchanged, cancellation);
                 applied = isDone ? PasswordHash.Make(definition, NewSalt()) : applied;
-                _waitsForUpgrade |= !isDone;
+                _waitsForUpgrade |= !isDone && !_refused.ContainsKey(user.Name);
             }
 
             if (applied is not null)
@@ -133,6 +143,17 @@ internal sealed class ConfiguredUsers
     private static UserDirectory WhileStarting(UserDirectory users) => users.Default.IsProtected ? users : UserDirectory.StatusOnly;
 
     private static long NowMs() => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+
+    private void WarnOfSharedSecrets(UserDirectory users)
+    {
+        HashSet<string> sharing = [.. users.SharingUsers.Select(static names => string.Join(", ", names.Select(name => Deed.Quote(name))))];
+        foreach (string names in sharing.Except(_sharing))
+        {
+            _log.ConfigurationWarning($"the users {names} have the same secret, so it works only with a user name, not as a bearer token");
+        }
+
+        _sharing = sharing;
+    }
 
     private async Task SecureClusterAsync(IRequestGate gate, CancellationToken cancellation)
     {
@@ -166,7 +187,7 @@ internal sealed class ConfiguredUsers
 
     private bool IsProtected(ConfiguredUser user) => _engine.Users.Find(user.Name) is { IsProtected: true };
 
-    /// <summary>Returns false if the user has to wait until all nodes are upgraded.</summary>
+    /// <summary>Returns false if the user has to wait until all nodes are upgraded, or is refused.</summary>
     private async Task<bool> TryStoreAsync(IRequestGate gate, ConfiguredUser user, bool onlyIfUnprotected, CancellationToken cancellation)
     {
         List<string> rules = PasswordRules.Hash(_engine.Users.Find(user.Name) ?? new User(user.Name), user.Rules, NewSalt);
@@ -179,6 +200,7 @@ internal sealed class ConfiguredUsers
             KeepsUnknownCommands = true,
             OnlyIfUnprotected = onlyIfUnprotected,
         };
+        int refusals = 0;
         for (int failures = 1; ; failures++)
         {
             if (await UserQuestion.AskAsync(gate, change, NowMs()).WaitAsync(cancellation) is not { } fault)
@@ -201,8 +223,33 @@ internal sealed class ConfiguredUsers
                 return false;
             }
 
+            // The first refusals may come from an outdated copy of the users or of the feature level.
+            bool isRefused = fault.Code == FaultCode.AlreadyExists
+                || (fault.Code == FaultCode.BadRequest && _engine.View.Current.FeatureLevel?.Active >= FeatureLevels.Newest);
+            if (isRefused && ++refusals == FailuresBeforeLogging)
+            {
+                GiveUp(user, fault);
+                return false;
+            }
+
             await WaitToRetryAsync(change, fault, failures, cancellation);
         }
+    }
+
+    private void GiveUp(ConfiguredUser user, Fault fault)
+    {
+        string what = $"user {Deed.Quote(user.Name)} of {user.Source}";
+        if (user.Name == User.DefaultName)
+        {
+            // Serving without this definition could leave the cluster open.
+            _options.FailStart($"the cluster refuses {what}: {fault.Detail}");
+            throw new OperationCanceledException();
+        }
+
+        _refused[user.Name] = new HostProblem(
+            "setting-ignored",
+            $"ignores {what}, because the cluster refuses it ({fault.Detail})",
+            "correct the user, and restart the node");
     }
 
     private Dictionary<string, string> ReadRecord()

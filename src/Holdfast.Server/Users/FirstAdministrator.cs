@@ -16,7 +16,7 @@ internal sealed class FirstAdministrator(string secret)
     private volatile Restricted? _restricted;
 
     /// <summary>Whether the secret belongs to one of the stored users.</summary>
-    public bool IsStoredIn(UserDirectory users) => users.Find(_hash) is not null;
+    public bool IsStoredIn(UserDirectory users) => users.HoldersOf(_hash).Count > 0;
 
     /// <summary>The users that this node goes by: the stored ones, without anonymous access.</summary>
     public UserDirectory Restrict(UserDirectory stored)

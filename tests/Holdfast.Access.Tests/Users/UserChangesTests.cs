@@ -29,7 +29,7 @@ public sealed class UserChangesTests
     }
 
     [Fact]
-    public void A_secret_of_another_user_is_refused_since_a_login_could_not_tell_whose_it_is() =>
+    public void A_generated_secret_of_another_user_is_refused_so_that_it_keeps_working_as_a_token() =>
         Assert.Equal(FaultCode.AlreadyExists, Apply(new UserChange { Kind = UserChangeKind.Set, Name = "bob", Rules = ["#" + Hash] }).Fault?.Code);
 
     [Fact]

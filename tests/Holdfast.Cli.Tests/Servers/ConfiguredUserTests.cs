@@ -151,6 +151,48 @@ public sealed class ConfiguredUserTests : IAsyncLifetime, IDisposable
         await UntilAsync(async () => await CallAsync("AUTH shop any") == "OK");
     }
 
+    [Fact]
+    public async Task A_shared_password_works_with_a_user_name_and_is_refused_as_a_bearer_token()
+    {
+        ConfiguredUser[] users = [new("default", ["on", ">" + First, "~*", "&*", "+@all"]), new("ro", ["on", ">" + First, "+@all"])];
+        await ServeAsync(_options with { Users = users, MaxFeatureLevel = (int)FeatureLevels.SharedSecrets - 1 });
+        Assert.Contains("until all nodes", await CallAsync($"AUTH {First}", $"ACL SETUSER ada on >{First}"), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.OK, (await GetAsync("/v1/cluster", First)).Status);
+
+        await ServeAsync(_options with { Users = users });
+        await UntilAsync(async () => await CallAsync($"AUTH ro {First}", "ACL WHOAMI") == "ro");
+        Assert.Equal("default", await CallAsync($"AUTH {First}", "ACL WHOAMI"));
+        Assert.Equal("OK", await CallAsync($"AUTH {First}", $"ACL SETUSER ada on >{First}", $"AUTH ada {First}"));
+        Assert.Contains("Several users have this secret", (await GetAsync("/v1/cluster", First)).Body, StringComparison.Ordinal);
+
+        Assert.Equal("OK", await CallAsync($"AUTH {First}", "ACL DELUSER ro ada", "SET k v"));
+        Assert.Equal(HttpStatusCode.OK, (await GetAsync("/v1/cluster", First)).Status);
+    }
+
+    [Fact]
+    public async Task A_refused_user_is_a_problem_and_a_refused_default_user_stops_the_node()
+    {
+        await ServeAsync(_options with { AdminSecret = First });
+        await ServeAsync(_options with { Users = [new("default", ["on", ">" + Second]), new("shop", ["on", ">" + First])] });
+        await UntilStatusShowsAsync("setting-ignored", "shop", "another user already has this secret");
+
+        await StopAsync();
+        using var timeout = new CancellationTokenSource(ServedNode.Patience);
+        Assert.Equal(1, await ServerProgram.RunAsync(_options with { Users = [new("default", ["on", ">" + First])] }, timeout.Token));
+    }
+
+    [Fact]
+    public async Task Editing_the_default_user_to_nopass_removes_its_password_once()
+    {
+        ServerOptions open = _options with { OpenDefaultUser = new("default", ["reset", "on", "nopass", "~*", "&*", "+@all"]) };
+        await ServeAsync(_options with { Users = [new("default", ["reset", "on", ">" + First, "~*", "&*", "+@all"])] });
+        await ServeAsync(open);
+        Assert.Equal("OK", await CallAsync($"CONFIG SET requirepass {Second}"));
+
+        await ServeAsync(open);
+        Assert.StartsWith("NOAUTH", await CallAsync("SET k v"), StringComparison.Ordinal);
+    }
+
     private static async Task UntilAsync(Func<Task<bool>> condition)
     {
         using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(20));

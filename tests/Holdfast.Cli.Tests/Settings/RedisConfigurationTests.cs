@@ -233,7 +233,10 @@ public sealed class RedisConfigurationTests : IDisposable
     [Fact]
     public async Task User_lines_may_have_selectors_and_the_rule_alldbs()
     {
-        Assert.Empty((await StartAsync("user default on nopass sanitize-payload ~* &* alldbs +@all")).Users);
+        ServerOptions open = await StartAsync("user default on nopass sanitize-payload ~* &* alldbs +@all");
+        Assert.Empty(open.Users);
+        Assert.NotNull(open.OpenDefaultUser);
+        Assert.Equal(Path.Combine(open.Data, "cluster-secret"), open.ClusterSecretFile);
         Assert.Single((await StartAsync("user ada on alldbs -@all (~a resetchannels alldbs -@all +get)")).Users);
     }
 
@@ -246,6 +249,7 @@ public sealed class RedisConfigurationTests : IDisposable
         ServerOptions server = await StartAsync($"aclfile users.acl\ndir {folder}");
 
         Assert.Equal(["default", "ada"], server.AclFileUsers!);
+        Assert.Equal("users.acl", server.AclFile);
         Assert.Equal(["reset", "on", ">a\"b", "~*", "+@all"], server.Users[1].Rules);
         Assert.Equal([IPAddress.IPv6Any], server.Bind);
         Assert.DoesNotContain(server.Warnings, warning => warning.Contains("no effect", StringComparison.Ordinal));

@@ -105,6 +105,8 @@ public sealed class ServerCommandTests : IDisposable
     {
         Assert.Equal("*4\r\n$10\r\nappendonly\r\n$3\r\nyes\r\n$4\r\nsave\r\n$0\r\n\r\n", _client.Call("CONFIG", "GET", "save", "appendonly"));
         Assert.Equal("*2\r\n$18\r\nproto-max-bulk-len\r\n$8\r\n67108864\r\n", _client.Call("CONFIG", "GET", "PROTO-*"));
+        Assert.Equal("*2\r\n$7\r\naclfile\r\n$0\r\n\r\n", _client.Call("CONFIG", "GET", "aclfile"));
+        Assert.Equal("*2\r\n$21\r\nmin-replicas-to-write\r\n$1\r\n0\r\n", _client.Call("CONFIG", "GET", "min-replicas-to-write"));
         Assert.Equal("*0\r\n", _client.Call("CONFIG", "GET", "nothing"));
         _client.Call("HELLO", "3");
         Assert.Equal("%1\r\n$9\r\ndatabases\r\n$2\r\n16\r\n", _client.Call("CONFIG", "GET", "databases"));

@@ -48,7 +48,11 @@ internal sealed class RedisConfiguration
         var configuration = new RedisConfiguration(directives, sources);
         configuration.RefuseUnsupported();
         IReadOnlyList<string>? aclFileUsers = await configuration.AddAclFileAsync(cancellationToken);
-        return configuration.Translate(file is not null, asRedis || file is not null) with { AclFileUsers = aclFileUsers };
+        return configuration.Translate(file is not null, asRedis || file is not null) with
+        {
+            AclFile = configuration.Find("aclfile")?.Value() ?? "",
+            AclFileUsers = aclFileUsers,
+        };
     }
 
     /// <summary>Returns the names of the file's users; null if there is no file.</summary>
@@ -215,6 +219,11 @@ internal sealed class RedisConfiguration
     private ServerOptions AddUsers(ServerOptions options, bool hasRedisDefaults)
     {
         List<ConfiguredUser> users = ReadUsers();
+        if (IsOnlyOpenDefault(users))
+        {
+            options = options with { OpenDefaultUser = users[0] };
+            users = [];
+        }
 
         // A joining node can't be reached at a wildcard address unless it advertises another.
         if (!ServerSettings.HasBind(_sources) && options is not { Joins: true, Advertise: null })
@@ -238,9 +247,12 @@ internal sealed class RedisConfiguration
         }
 
         // Users need a cluster secret. A node on its own keeps one with its data, and needs it for as long as it has those users.
+        // A new one gets it in any case, for users that are added later. An existing one may have been joined by nodes without it.
         string ownSecret = Path.Combine(options.Data, "cluster-secret");
         bool needsSecret = options is { ClusterSecretFile: null, Tls.PeerCertificate: null };
-        bool usesOwn = needsSecret && (File.Exists(ownSecret) || (users.Count > 0 && options.Peers.Count == 0));
+        bool mayGetUsers = hasRedisDefaults && options is { CreatesCluster: true, AdminSecret: null, ClusterSecretOptional: false }
+            && options is not { OpenAddress: not null, Insecure: false };
+        bool usesOwn = needsSecret && (File.Exists(ownSecret) || ((users.Count > 0 || mayGetUsers) && options.Peers.Count == 0));
         return options with { Users = users, ClusterSecretFile = usesOwn ? ownSecret : options.ClusterSecretFile };
     }
 
@@ -276,11 +288,15 @@ internal sealed class RedisConfiguration
             users.Add(ofLine with { Rules = [.. rules, "resetpass", ">" + password] });
         }
 
-        // CONFIG REWRITE in Redis writes a line for the default user even if it is unchanged. That line alone needs no cluster secret.
+        return users;
+    }
+
+    // CONFIG REWRITE in Redis writes a line for the default user even if it is unchanged. That line alone needs no cluster secret.
+    private static bool IsOnlyOpenDefault(List<ConfiguredUser> users)
+    {
         string[] open = ["reset", "on", "nopass", "sanitize-payload", "~*", "&*", "allchannels", "alldbs", "+@all"];
-        bool isUnchanged = users is [{ Name: DefaultUser, Rules: var only }] && only.All(open.Contains)
+        return users is [{ Name: DefaultUser, Rules: var only }] && only.All(open.Contains)
             && only.Intersect(["on", "nopass", "~*", "+@all"]).Count() == 4 && only.Intersect(["&*", "allchannels"]).Any();
-        return isUnchanged ? [] : users;
     }
 
     private void CheckDurability(ServerOptions options)

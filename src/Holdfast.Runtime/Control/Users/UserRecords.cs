@@ -9,6 +9,9 @@ namespace Holdfast.Runtime.Control.Users;
 /// <summary>The users as group 0 has them on record, and back.</summary>
 internal static class UserRecords
 {
+    // Proxies don't hold the feature level back. An older one skips a hash that it can't read, but would fail on a repeated one.
+    private const string CopyPrefix = "copy:";
+
     /// <summary>The users of a state of group 0; those of an open cluster while it has none.</summary>
     public static UserDirectory Read(UserState? state) => state is null
         ? UserDirectory.Open
@@ -21,9 +24,13 @@ internal static class UserRecords
     public static bool OpensNamedUser(UserUpdate update) =>
         update.User is { Name: not User.DefaultName } user && user.Rules.Contains("nopass");
 
+    /// <summary>Whether a change gives a user a secret that another user has.</summary>
+    public static bool SharesSecret(UserUpdate update) => update.User?.Secrets.Any(IsCopy) == true;
+
     /// <summary>The feature level that a change needs.</summary>
     public static uint LevelOf(UserUpdate update) =>
         update.User?.Rules.Any(static rule => rule.StartsWith('(')) == true ? FeatureLevels.Selectors
+        : SharesSecret(update) ? FeatureLevels.SharedSecrets
         : OpensNamedUser(update) ? FeatureLevels.NamedUsersWithoutSecrets
         : update.User?.Secrets.Any(secret => PasswordHash.Read(secret.Hash) is not null) == true ? FeatureLevels.SharedSettings
         : update.RotatedMs > 0 ? FeatureLevels.SessionKeyRotation
@@ -38,7 +45,11 @@ internal static class UserRecords
         {
             user.Secrets.Select(secret => new UserSecret
             {
-                Name = secret.Name, Hash = secret.HashText, MadeMs = secret.MadeMs, EndsMs = secret.EndsMs, UsedMs = secret.UsedMs,
+                Name = secret.Name,
+                Hash = (secret.IsCopy ? CopyPrefix : "") + secret.HashText,
+                MadeMs = secret.MadeMs,
+                EndsMs = secret.EndsMs,
+                UsedMs = secret.UsedMs,
             }),
         },
         Password = user.Password?.ToString() ?? "",
@@ -97,6 +108,12 @@ internal static class UserRecords
         };
     }
 
-    private static Secret? ReadSecret(UserSecret secret) =>
-        Secret.Read(secret.Name, secret.Hash, secret.MadeMs, secret.EndsMs, secret.UsedMs);
+    private static bool IsCopy(UserSecret secret) => secret.Hash.StartsWith(CopyPrefix, StringComparison.Ordinal);
+
+    private static Secret? ReadSecret(UserSecret secret)
+    {
+        string hash = IsCopy(secret) ? secret.Hash[CopyPrefix.Length..] : secret.Hash;
+        Secret? read = Secret.Read(secret.Name, hash, secret.MadeMs, secret.EndsMs, secret.UsedMs);
+        return read is null ? null : read with { IsCopy = IsCopy(secret) };
+    }
 }

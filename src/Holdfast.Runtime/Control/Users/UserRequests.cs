@@ -49,6 +49,7 @@ internal sealed class UserRequests(EngineOptions options, SystemRecords records,
         if (UserRecords.LevelOf(update) is var level && FeatureLevel < level)
         {
             string feature = UserRecords.OpensNamedUser(update) ? "'nopass' for a user other than 'default'"
+                : UserRecords.SharesSecret(update) ? "a password that another user has too"
                 : level == FeatureLevels.Selectors ? "selectors"
                 : "passwords of fewer than 32 characters";
             return (null, BadRequest($"{feature} can't be stored until all nodes are upgraded"));
