@@ -9,7 +9,7 @@ namespace Holdfast.Runtime.Control.Users;
 /// <summary>The users as group 0 has them on record, and back.</summary>
 internal static class UserRecords
 {
-    // Proxies don't hold the feature level back. An older one skips a hash that it can't read, but would fail on a repeated one.
+    // Marks the records that need a higher feature level. An older version skips a hash that it can't read.
     private const string CopyPrefix = "copy:";
 
     /// <summary>The users of a state of group 0; those of an open cluster while it has none.</summary>
