@@ -36,7 +36,7 @@ public sealed record ServerOptions : FrontOptions
     public int MinReplicasToWrite { get; init; }
 
     /// <summary>Whether the node is about to form a new cluster, so that its settings decide the cluster's.</summary>
-    public bool CreatesCluster => !Joins && !File.Exists(Path.Combine(Data, ManifestStore.FileName));
+    internal bool CreatesCluster => !Joins && !File.Exists(Path.Combine(Data, ManifestStore.FileName));
 
     /// <summary>What of a key decides its partition.</summary>
     public PartitionBy PartitionBy { get; init; }

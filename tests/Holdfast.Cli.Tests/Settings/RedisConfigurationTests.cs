@@ -236,7 +236,7 @@ public sealed class RedisConfigurationTests : IDisposable
         ServerOptions open = await StartAsync("user default on nopass sanitize-payload ~* &* alldbs +@all");
         Assert.Empty(open.Users);
         Assert.NotNull(open.OpenDefaultUser);
-        Assert.Equal(Path.Combine(open.Data, "cluster-secret"), open.ClusterSecretFile);
+        Assert.Null(open.ClusterSecretFile);
         Assert.Single((await StartAsync("user ada on alldbs -@all (~a resetchannels alldbs -@all +get)")).Users);
     }
 

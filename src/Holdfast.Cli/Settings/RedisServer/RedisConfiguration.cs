@@ -247,12 +247,10 @@ internal sealed class RedisConfiguration
         }
 
         // Users need a cluster secret. A node on its own keeps one with its data, and needs it for as long as it has those users.
-        // A new one gets it in any case, for users that are added later. An existing one may have been joined by nodes without it.
+        // Without users it gets none, so that nodes can join it without one.
         string ownSecret = Path.Combine(options.Data, "cluster-secret");
         bool needsSecret = options is { ClusterSecretFile: null, Tls.PeerCertificate: null };
-        bool mayGetUsers = hasRedisDefaults && options is { CreatesCluster: true, AdminSecret: null, ClusterSecretOptional: false }
-            && options is not { OpenAddress: not null, Insecure: false };
-        bool usesOwn = needsSecret && (File.Exists(ownSecret) || ((users.Count > 0 || mayGetUsers) && options.Peers.Count == 0));
+        bool usesOwn = needsSecret && (File.Exists(ownSecret) || (users.Count > 0 && options.Peers.Count == 0));
         return options with { Users = users, ClusterSecretFile = usesOwn ? ownSecret : options.ClusterSecretFile };
     }
 
