@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Holdfast.Primitives;
 
 namespace Holdfast.Workbench.Processes;
 
@@ -17,7 +18,7 @@ public sealed record ProcessCommand(string Program, IReadOnlyList<string> Argume
     /// <summary>The same command with more arguments.</summary>
     public ProcessCommand Append(params IEnumerable<string> arguments) => this with { Arguments = [.. Arguments, .. arguments] };
 
-    /// <summary>Redirects all three streams, and drops the environment variables that would configure a server.</summary>
+    /// <summary>Redirects all three streams, and drops the environment variables that would configure a server, except the back end.</summary>
     public ProcessStartInfo StartInfo()
     {
         var start = new ProcessStartInfo(Program, Arguments)
@@ -40,6 +41,6 @@ public sealed record ProcessCommand(string Program, IReadOnlyList<string> Argume
     public override string ToString() => $"{Program} {string.Join(' ', Arguments)}";
 
     // The end-to-end tests also start etcd.
-    private static bool IsServerSetting(string variable) =>
-        variable.StartsWith("HOLDFAST_", StringComparison.Ordinal) || variable.StartsWith("ETCD_", StringComparison.Ordinal);
+    private static bool IsServerSetting(string variable) => variable != Backend.Variable
+        && (variable.StartsWith("HOLDFAST_", StringComparison.Ordinal) || variable.StartsWith("ETCD_", StringComparison.Ordinal));
 }
