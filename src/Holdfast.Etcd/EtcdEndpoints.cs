@@ -12,7 +12,8 @@ namespace Holdfast.Etcd;
 
 /// <summary>The etcd v3 API as HTTP middleware. It creates nothing before its first request. Thread-safe.</summary>
 /// <param name="ports">The space that each additional port serves. All other ports serve the default space.</param>
-public sealed class EtcdEndpoints(IReadOnlyDictionary<int, SpaceName> ports)
+/// <param name="scratchDirectory">Where the temporary files of snapshots go.</param>
+public sealed class EtcdEndpoints(IReadOnlyDictionary<int, SpaceName> ports, string scratchDirectory)
 {
     private readonly Lock _lock = new();
     private volatile EtcdFrontEnd? _frontEnd;
@@ -53,6 +54,7 @@ public sealed class EtcdEndpoints(IReadOnlyDictionary<int, SpaceName> ports)
                 services.GetRequiredService<AccessControl>(),
                 services.GetRequiredService<TokenLogins>(),
                 services.GetRequiredService<RequestCounts>().Incidents,
+                new SnapshotService(scratchDirectory),
                 services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         }
     }

@@ -38,6 +38,8 @@ internal static class EtcdMethods
         new UnaryMethod<EmptyRequest, StatusResponse>(Maintenance, "Status", ClusterService.ShowStatusAsync, "maintenance/status"),
         new UnaryMethod<AlarmRequest, AlarmResponse>(Maintenance, "Alarm", ClusterService.AlarmAsync, "maintenance/alarm"),
         new UnaryMethod<EmptyRequest, HeaderResponse>(Maintenance, "Defragment", ClusterService.DefragmentAsync, "maintenance/defragment"),
+        new StreamMethod<EmptyRequest, SnapshotResponse>(
+            Maintenance, "Snapshot", static stream => stream.Call.Node.Snapshots.SaveAsync(stream), "maintenance/snapshot"),
 
         new UnaryMethod<AuthenticateRequest, AuthenticateResponse>(Auth, "Authenticate", AuthService.AuthenticateAsync, "auth/authenticate")
         {

@@ -16,6 +16,7 @@ internal sealed record NodeServices(
     AccessControl Access,
     TokenLogins Logins,
     Incidents Incidents,
+    SnapshotService Snapshots,
     CancellationToken Stopping)
 {
     /// <summary>Whether the node knows its cluster, and so its users and partitions.</summary>

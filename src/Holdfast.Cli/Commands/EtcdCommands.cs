@@ -30,6 +30,19 @@ internal abstract class EtcdCommand(CliHost host, string name, string descriptio
     protected static SpaceName Parse(string name) =>
         SpaceName.TryParse(name, out SpaceName? space) ? space : throw new UsageException(SpaceName.Rule);
 
+    protected static void ConfirmDeletion(Invocation call, SpaceName space)
+    {
+        if (!call.Flags.GetValue(Yes))
+        {
+            ITerminal terminal = call.Host.Terminal
+                ?? throw new UsageException($"this would delete all keys of the etcd keyspace '{space}': add --yes to confirm");
+            if (!terminal.Confirm($"Delete all keys of the etcd keyspace '{space}'?"))
+            {
+                throw new CommandFailedException("nothing was removed");
+            }
+        }
+    }
+
     protected abstract Task RunAsync(Invocation call, KeyspaceApi keyspaces, CancellationToken cancellationToken);
 
     protected sealed override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
@@ -98,16 +111,7 @@ internal sealed class EtcdRemoveCommand : EtcdCommand
     protected override async Task RunAsync(Invocation call, KeyspaceApi keyspaces, CancellationToken cancellationToken)
     {
         SpaceName space = Parse(call.Flags.GetRequiredValue(Keyspace));
-        if (!call.Flags.GetValue(Yes))
-        {
-            ITerminal terminal = call.Host.Terminal
-                ?? throw new UsageException($"this would delete all keys of the etcd keyspace '{space}': add --yes to confirm");
-            if (!terminal.Confirm($"Delete all keys of the etcd keyspace '{space}'?"))
-            {
-                throw new CommandFailedException("nothing was removed");
-            }
-        }
-
+        ConfirmDeletion(call, space);
         await keyspaces.RemoveAsync(space, cancellationToken);
         call.Say($"removed the etcd keyspace '{space}'");
     }

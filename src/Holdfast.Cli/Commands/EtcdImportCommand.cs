@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.IO.Pipelines;
 using System.Net;
+using System.Text;
 using System.Text.Json;
 using Holdfast.Api;
 using Holdfast.Cli.Hosting;
@@ -28,15 +29,21 @@ internal sealed class EtcdImportCommand : EtcdCommand
 
     private static readonly Option<string> From = new("--from")
     {
-        Description = "The URL of a running etcd, or a file with the output of 'etcdctl get \"\" --prefix -w json' (- for standard input)",
+        Description = "The URL of a running etcd, a snapshot file, or a file with the output of 'etcdctl get \"\" --prefix -w json' "
+            + "(- for standard input)",
         HelpName = "source",
         Required = true,
     };
 
     private static readonly Option<string?> Target = new("--keyspace")
     {
-        Description = "The etcd keyspace to import into, which must be empty [default: default]",
+        Description = "The etcd keyspace to import into [default: default]",
         HelpName = "name",
+    };
+
+    private static readonly Option<bool> Replace = new("--replace")
+    {
+        Description = "Replace the keyspace's keys and leases once the import is complete. Otherwise it must be empty.",
     };
 
     private static readonly Option<string?> SourceUser = new("--source-user")
@@ -46,13 +53,13 @@ internal sealed class EtcdImportCommand : EtcdCommand
     };
 
     private static readonly Option<TimeSpan?> LeaseTtl =
-        Switches.Time("--lease-ttl", "TTL of the leases in a file, which doesn't contain their TTLs [default: 1m]");
+        Switches.Time("--lease-ttl", "TTL of the leases in a JSON file, which doesn't contain their TTLs [default: 1m]");
 
     public EtcdImportCommand(CliHost host)
-        : base(host, "import", "Copy the keys and leases of an etcd into an empty etcd keyspace, with their revisions")
+        : base(host, "import", "Copy the keys and leases of an etcd into an etcd keyspace, with their revisions")
     {
         IEnumerable<Option> tls = ClientTls.OfSource.Select(static setting => setting.CreateFlag());
-        foreach (Option option in (Option[])[From, Target, SourceUser, LeaseTtl, .. tls, Switches.Json])
+        foreach (Option option in (Option[])[From, Target, Replace, Yes, SourceUser, LeaseTtl, .. tls, Switches.Json])
         {
             Options.Add(option);
         }
@@ -62,6 +69,11 @@ internal sealed class EtcdImportCommand : EtcdCommand
     {
         SpaceName space = Parse(call.Flags.GetValue(Target) ?? SpaceName.Default.ToString());
         string from = call.Flags.GetRequiredValue(From);
+        if (call.Flags.GetValue(Replace))
+        {
+            ConfirmDeletion(call, space);
+        }
+
         try
         {
             Print(call, await (from.Contains("://", StringComparison.Ordinal)
@@ -70,7 +82,16 @@ internal sealed class EtcdImportCommand : EtcdCommand
         }
         catch (BadLineException bad)
         {
-            throw new CommandFailedException($"{from} is not a complete JSON response of etcd: {bad.Message}; nothing was imported");
+            throw new CommandFailedException(
+                $"{from} is not a snapshot, and not a complete JSON response of etcd: {bad.Message}; nothing was imported");
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new CommandFailedException($"{from} is not a snapshot or a JSON response of etcd; nothing was imported");
+        }
+        catch (InvalidDataException)
+        {
+            throw new CommandFailedException($"{from} is a damaged or truncated gzip file; nothing was imported");
         }
     }
 
@@ -78,9 +99,36 @@ internal sealed class EtcdImportCommand : EtcdCommand
         Invocation call, KeyspaceApi keyspaces, SpaceName space, string path, CancellationToken cancellationToken)
     {
         await using FileStream? file = path is "-" ? null : InputFile.Open(path);
-        PipeReader text = await TextInput.OpenAsync(file ?? call.Host.Input, declared: null, cancellationToken);
+        Stream input = file ?? call.Host.Input;
+        (PipeReader content, byte[] start) = await TextInput.UnpackAsync(input, cancellationToken);
+        if (await EtcdSnapshotSource.IsSnapshotAsync(content, cancellationToken))
+        {
+            await using Stream seekable = await EtcdSnapshotSource.MakeSeekableAsync(input, content, cancellationToken);
+            var snapshot = EtcdSnapshotSource.Open(path is "-" ? "standard input" : path, seekable, cancellationToken);
+            ImportReport report = await ImportAsync(call, keyspaces, space, snapshot, cancellationToken);
+            foreach (string warning in snapshot.Warnings)
+            {
+                await call.Host.Error.WriteLineAsync($"warning: {warning}");
+            }
+
+            return report;
+        }
+
+        PipeReader text = await OpenTextAsync(path, content, start, cancellationToken);
         long seconds = (long)(call.Flags.GetValue(LeaseTtl) ?? DefaultLeaseTtl).TotalSeconds;
         return await ImportAsync(call, keyspaces, space, new EtcdDump(text, seconds), cancellationToken);
+    }
+
+    private static async Task<PipeReader> OpenTextAsync(string path, PipeReader content, byte[] start, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TextInput.OpenAsync(content, start, declared: null, cancellationToken);
+        }
+        catch (FormatException foreign)
+        {
+            throw new CommandFailedException($"{path} is not a snapshot or a JSON response of etcd: {foreign.Message}");
+        }
     }
 
     private static async Task<ImportReport> FromServerAsync(
@@ -127,7 +175,7 @@ internal sealed class EtcdImportCommand : EtcdCommand
             IEnumerable<ImportedLeaseBody> granted = leases.Select(static lease => new ImportedLeaseBody(lease.Id, lease.Seconds));
             IEnumerable<ImportedKeyBody> items = keys.Select(static item =>
                 new ImportedKeyBody(item.Key, item.Value, item.CreateRevision, item.ModRevision, item.Version, item.Lease));
-            var part = new ImportPartBody(state?.Id, [.. granted], [.. items], revision);
+            var part = new ImportPartBody(state?.Id, [.. granted], [.. items], revision, call.Flags.GetValue(Replace));
             state = await keyspaces.ImportAsync(space, part, cancellationToken);
         }
 
@@ -154,7 +202,7 @@ internal sealed class EtcdImportCommand : EtcdCommand
         {
             call.Host.Error.WriteLine(
                 $"warning: etcd changed during the import, and its writes after revision {report.SourceRevision} are missing. "
-                + $"To include them, stop its clients, run 'holdfast etcd remove {report.Keyspace}', and import again");
+                + "To include them, stop its clients, and import again with --replace");
         }
     }
 }

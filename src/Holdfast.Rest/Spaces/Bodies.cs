@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Holdfast.Rest.Spaces;
 
 /// <summary>The response of <c>GET /v1/etcd</c>.</summary>
@@ -15,8 +17,10 @@ public sealed record KeyspaceRevisionBody(long Revision);
 /// <param name="Leases">The leases that earlier parts didn't have.</param>
 /// <param name="Keys">The keys.</param>
 /// <param name="Revision">In the last part only: the revision at which the source was read.</param>
+/// <param name="Replace">Whether a keyspace that has keys or leases is replaced. Older nodes refuse this field.</param>
 public sealed record ImportPartBody(
-    string? Id = null, IReadOnlyList<ImportedLeaseBody>? Leases = null, IReadOnlyList<ImportedKeyBody>? Keys = null, long? Revision = null);
+    string? Id = null, IReadOnlyList<ImportedLeaseBody>? Leases = null, IReadOnlyList<ImportedKeyBody>? Keys = null, long? Revision = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Replace = false);
 
 /// <summary>A lease, with the TTL in seconds that it was granted with.</summary>
 public sealed record ImportedLeaseBody(long Id, long Ttl);

@@ -62,8 +62,8 @@ internal sealed class KeyspaceCalls(IClusterViewSource cluster, GateCallPool cal
     private static async ValueTask<Problem?> ImportAsync(RestCall call, SpaceGate gate, SpaceDraft draft, ImportPartBody part)
     {
         Problem NotEmpty() => Problem.Of(
-            FaultCode.AlreadyExists, $"The etcd keyspace '{draft.Space}' is not empty. Remove it first, or import into another keyspace.");
-        if (part.Id is null && await gate.SendAsync(SpaceCalls.Size(draft.Space)) is var (unread, size)
+            FaultCode.AlreadyExists, $"The etcd keyspace '{draft.Space}' is not empty. Use --replace, or import into another keyspace.");
+        if (part is { Id: null, Replace: false } && await gate.SendAsync(SpaceCalls.Size(draft.Space)) is var (unread, size)
             && (unread is not null || size.Result.IsInUse))
         {
             return unread ?? NotEmpty();
@@ -77,7 +77,7 @@ internal sealed class KeyspaceCalls(IClusterViewSource cluster, GateCallPool cal
                 new SpaceKeyValue(item.Key, item.Value, item.CreateRevision, item.ModRevision, item.Version, item.Lease))));
         if (failure is null && part.Revision is { } revision)
         {
-            (failure, reply) = await gate.SendAsync(SpaceAdminCalls.Publish(draft, replaces: false, revision));
+            (failure, reply) = await gate.SendAsync(SpaceAdminCalls.Publish(draft, part.Replace, revision));
         }
 
         if (failure is not null)

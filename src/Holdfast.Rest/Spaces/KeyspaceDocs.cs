@@ -18,10 +18,11 @@ internal static class KeyspaceDocs
     public static readonly CallDoc Bump = Change("Raises the revision of an etcd keyspace by a billion, and compacts its history");
 
     /// <summary><c>POST /v1/etcd/{keyspace}/import</c>.</summary>
-    public static readonly CallDoc Import = Change("Imports keys and leases into an empty etcd keyspace") with
+    public static readonly CallDoc Import = Change("Imports keys and leases into an etcd keyspace") with
     {
         Details = "An import has any number of parts. The first part has no `id`, and the others have the `id` from its response. "
-            + "The last part has the `revision` of the source. Clients see nothing until then.",
+            + "The last part has the `revision` of the source. Clients see nothing until then. "
+            + "The keyspace must be empty, unless the first and the last part have `replace`.",
         Body = [ContentDoc.Json(Shape.Read(RestJson.Default.ImportPartBody))],
         Answers = [AnswerDoc.Json(200, "The part was stored", Shape.Written(RestJson.Default.ImportStateBody))],
     };

@@ -156,7 +156,7 @@ internal sealed class FrontEnds : IAsyncDisposable
 
         engine.NodeService = new BackupBroadcasts(deletions, resp.NodeService);
         var calls = new RespCalls(_respOptions.ForCalls(), resp, address.ToString(), work => loop.Post(new LoopWork(work)));
-        var etcd = new EtcdEndpoints(options.EtcdPorts);
+        var etcd = new EtcdEndpoints(options.EtcdPorts, files?.Directory ?? Path.GetTempPath());
         var restOptions = new RestOptions
         {
             AllowedHosts = [.. options.AllowedHosts, address.Host],

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text.Json.Nodes;
 using Holdfast.Api;
 using Holdfast.Cli.Tests.Support;
@@ -47,6 +48,34 @@ public sealed class EtcdCommandTests(ServedNode node) : IClassFixture<ServedNode
         CliRun cli = await ImportAsync(1, "bad", Dump.Replace(part, replacement, StringComparison.Ordinal));
         Assert.Contains(cause, cli.Error, StringComparison.Ordinal);
         await RunAsync(1, ["etcd", "remove", "bad", "--yes"]);
+    }
+
+    [Fact]
+    public async Task A_snapshot_replaces_a_keyspace_only_on_request_and_only_if_it_is_whole()
+    {
+        await using Stream packed = typeof(EtcdCommandTests).Assembly.GetManifestResourceStream("etcd-3.5.16.bin")!;
+        string[] import = ["etcd", "import", "--from", "-", "--keyspace", "saved"];
+        CliRun cli = await RunAsync(0, import, new CliRun { InputStream = packed });
+        Assert.Equal(
+            "imported 202 keys and 2 leases as of revision 306; the etcd keyspace 'saved' continues at revision 307\n", cli.Output);
+        Assert.Contains("etcd's 1 user and 1 role were not imported", cli.Error, StringComparison.Ordinal);
+
+        await using var gzip = new GZipStream(
+            typeof(EtcdCommandTests).Assembly.GetManifestResourceStream("etcd-3.5.16.bin")!, CompressionMode.Decompress);
+        using var unpacked = new MemoryStream();
+        await gzip.CopyToAsync(unpacked);
+        byte[] snapshot = unpacked.ToArray();
+        async Task<string> ErrorAsync(int status, byte[] file, params string[] flags) =>
+            (await RunAsync(status, [.. import, .. flags], new CliRun { InputStream = new MemoryStream(file) })).Error;
+        string[] replace = ["--replace", "--yes"];
+
+        Assert.Contains("is not empty", await ErrorAsync(1, snapshot), StringComparison.Ordinal);
+        Assert.Contains("add --yes", await ErrorAsync(2, snapshot, "--replace"), StringComparison.Ordinal);
+        Assert.Contains("it is truncated", await ErrorAsync(1, snapshot[..20_000], replace), StringComparison.Ordinal);
+        Assert.Contains("does not match", await ErrorAsync(1, [.. snapshot[..^1], (byte)~snapshot[^1]], replace), StringComparison.Ordinal);
+        Assert.Contains("is not a snapshot", await ErrorAsync(1, "BZh91AY"u8.ToArray(), replace), StringComparison.Ordinal);
+        Assert.Contains("has no checksum", await ErrorAsync(0, snapshot[..^32], replace), StringComparison.Ordinal);
+        Assert.Contains("revision 2000000307", (await RunAsync(0, ["etcd", "bump", "saved"])).Output, StringComparison.Ordinal);
     }
 
     [Fact]

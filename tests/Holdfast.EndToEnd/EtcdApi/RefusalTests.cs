@@ -57,7 +57,6 @@ public sealed class RefusalTests(EtcdNode node)
     [Theory]
     [InlineData("Auth/UserAdd", "auth/user/add", "'holdfast user'")]
     [InlineData("Cluster/MemberRemove", "cluster/member/remove", "'holdfast node'")]
-    [InlineData("Maintenance/Snapshot", "maintenance/snapshot", "'holdfast backup'")]
     public async Task An_unimplemented_method_names_the_command_to_use(string method, string route, string command)
     {
         using GrpcCall call = node.Call(method, Proto.Of());

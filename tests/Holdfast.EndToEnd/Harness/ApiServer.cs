@@ -12,12 +12,17 @@ internal sealed class ApiServer : IAsyncDisposable
     private readonly NodeProcess _process;
 
     public ApiServer(Cluster cluster)
+        : this(cluster.EtcdEndpoints())
+    {
+    }
+
+    public ApiServer(string etcdEndpoints)
     {
         int port = FreePorts.Take(1);
         File.WriteAllText(_folder["tokens"], $"{_token},admin,1,system:masters\n");
         _process = NodeProcess.Run(
         [
-            "kube-apiserver", $"--etcd-servers={cluster.EtcdEndpoints()}", $"--secure-port={port}", $"--cert-dir={_folder.Path}",
+            "kube-apiserver", $"--etcd-servers={etcdEndpoints}", $"--secure-port={port}", $"--cert-dir={_folder.Path}",
             "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--external-hostname=127.0.0.1",
             "--endpoint-reconciler-type=none", "--service-cluster-ip-range=127.77.0.0/24",
             $"--tls-cert-file={_certificates.NodeFile}", $"--tls-private-key-file={_certificates.NodeKeyFile}",

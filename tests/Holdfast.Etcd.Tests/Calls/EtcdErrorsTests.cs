@@ -47,7 +47,6 @@ public sealed class EtcdErrorsTests
     [InlineData("/etcdserverpb.Auth/UserAdd", "'holdfast user'")]
     [InlineData("auth/role/grant", "'holdfast user'")]
     [InlineData("/etcdserverpb.Cluster/MemberRemove", "'holdfast node'")]
-    [InlineData("/etcdserverpb.Maintenance/Snapshot", "'holdfast backup'")]
     [InlineData("/etcdserverpb.Maintenance/HashKV", "'holdfast status'")]
     [InlineData("/etcdserverpb.Maintenance/MoveLeader", "'holdfast node drain'")]
     [InlineData("maintenance/transfer-leadership", "'holdfast node drain'")]

@@ -487,6 +487,8 @@ export interface components {
             }[] | null;
             /** @default null */
             readonly revision?: number | null;
+            /** @default false */
+            readonly replace?: boolean;
         };
         readonly ImportState: {
             readonly id: string;
