@@ -57,6 +57,9 @@ public static class FeatureLevels
     /// <summary>The first level at which a transaction on a space has a work limit, and a leader may free history by size.</summary>
     public const uint BoundedSpaces = 18;
 
+    /// <summary>The first level at which a space has a lease clock and remembers compacted changes, and its replies name a term.</summary>
+    public const uint SpaceNotes = 18;
+
     /// <summary>The first level at which a prepared transaction refuses writes to the keys of spaces also when it commits.</summary>
     public const uint GuardedCommits = 18;
 

@@ -391,6 +391,7 @@ public enum Function : ushort
     [SpaceRead("space size")] SpaceSize = 309,
     [SpaceRead("space changes", ShowsValues = true)] SpaceChanges = 310,
     [SpaceWrite("space advance", Needs = WriteNeed.Nothing, NeedsTime = true)] SpaceAdvance = 311,
+    [SpaceRead("space unchanged", SpaceNotes)] SpaceUnchanged = 319,
 
     // Replacing a space as a whole (SpaceAdminCalls).
     [SpaceWrite("space load", NeedsTime = true)] SpaceLoad = 320,

@@ -87,7 +87,7 @@ internal class WriteAttribute(string name, uint level, int keys, int arguments) 
 /// scripts can't contain calls on spaces.
 /// </summary>
 [AttributeUsage(AttributeTargets.Field)]
-internal sealed class SpaceReadAttribute(string name) : ReadAttribute(name, FeatureLevels.Spaces, keys: 1, arguments: 1)
+internal sealed class SpaceReadAttribute(string name, uint level = FeatureLevels.Spaces) : ReadAttribute(name, level, keys: 1, arguments: 1)
 {
     public override OperationRow ToRow() => base.ToRow() with { IsAdmin = true, Place = OperationPlace.Request };
 }

@@ -13,6 +13,9 @@ public static class SpaceCalls
     public static bool IsOnSpace(this in Request request) =>
         request.Operation is Operation.Call or Operation.Query && CallBody.FunctionOf(request.Value).IsOnSpace();
 
+    /// <summary>The Raft term of the replica that answered a call on a space. It is zero below feature level 18.</summary>
+    public static ulong SpaceTerm(this in Reply reply) => reply.Fault == FaultCode.None ? reply.TimeToLiveMs : 0;
+
     /// <summary>Runs a transaction. It is a read if it has no writes, and is allowed at the memory limit if it has no puts.</summary>
     public static SpaceCall<SpaceTxnResult> Txn(SpaceName space, SpaceTxn txn) => Create(
         space,
@@ -87,6 +90,25 @@ public static class SpaceCalls
             output.Flag(withPrevious);
         },
         SpaceResultReader.Changes);
+
+    /// <summary>
+    /// Reads for each range the lowest revision from which a watcher may skip to <see cref="SpaceHeader.Compacted"/>: the range has no
+    /// event in between, and no client has compacted that history. The work is bounded, so the result may end after the first range.
+    /// </summary>
+    public static SpaceCall<IReadOnlyList<long>> Unchanged(SpaceName space, IReadOnlyList<SpaceKeys> ranges) => Create(
+        space,
+        Function.SpaceUnchanged,
+        output =>
+        {
+            foreach (SpaceKeys keys in ranges)
+            {
+                output.Flag(true);
+                output.Keys(keys);
+            }
+
+            output.Flag(false);
+        },
+        static input => input.List(static revision => revision.Number()));
 
     /// <summary>The revision that the body of a <see cref="Changes"/> call starts at; zero if the body is malformed.</summary>
     public static long FirstRevisionOf(ReadOnlySpan<byte> body)

@@ -192,6 +192,9 @@ public sealed class RaftNode
     /// </summary>
     public bool TransferLeadership(ReplicaId to) => (_replica.Role as Leader)?.TransferLeadership(to) ?? false;
 
+    /// <summary>Makes a leader send its new entries to all followers at once, and not only to those that a quorum needs.</summary>
+    public void SendToAll() => (_replica.Role as Leader)?.SendToAll();
+
     /// <summary>Until <see cref="AllowTransfer"/>, a transfer of leadership stops proposals, but starts no election.</summary>
     public void DelayTransfer() => _replica.IsTransferDelayed = true;
 

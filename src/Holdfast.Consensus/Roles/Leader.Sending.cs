@@ -45,7 +45,7 @@ internal sealed partial class Leader
     }
 
     /// <summary>Sends to all, once, whatever is there for them: a hand-over, or a follower that no one can count on, has to be seen to.</summary>
-    private void SendToAll()
+    public void SendToAll()
     {
         _sendsToAll = true;
         _hasWork = true;

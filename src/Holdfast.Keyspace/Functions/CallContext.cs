@@ -70,6 +70,9 @@ internal ref struct CallContext
     /// <summary>Whether the partition has reached <see cref="FeatureLevels.BoundedSpaces"/>.</summary>
     public readonly bool HasBoundedSpaces => _scope.Store.FeatureLevel >= FeatureLevels.BoundedSpaces;
 
+    /// <summary>Whether the level is at least <see cref="FeatureLevels.SpaceNotes"/>.</summary>
+    public readonly bool HasSpaceNotes => _scope.Store.FeatureLevel >= FeatureLevels.SpaceNotes;
+
     /// <summary>Whether the partition has reached <see cref="FeatureLevels.AtomicLimits"/>.</summary>
     public readonly bool HasAtomicLimits => _scope.Store.FeatureLevel >= FeatureLevels.AtomicLimits;
 

@@ -159,6 +159,8 @@ internal static class SpaceAdminFunctions
     {
         revision = Math.Min(revision, VersionId.MaxRevision);
         space.Compact(revision);
+        CompactedChanges.Forget(space);
+        space.RemoveNotes(space.View.AllOf(SpaceNote.LeaseClock));
         space.SetHead(space.View.Head with { MinRevision = revision, Restores = restores + 1 });
         ItemRange leases = space.View.AllOf(SpacePart.Lease);
         for (long index = leases.Start; index < leases.End; index++)

@@ -10,7 +10,7 @@ namespace Holdfast.Keyspace;
 /// that the leader decides is in the entry. The constants are part of what the log means, and never change.
 /// </summary>
 /// <param name="NowMs">The leader's time.</param>
-/// <param name="ServingSinceMs">Since when the leader has been able to renew leases without a break.</param>
+/// <param name="ServingSinceMs">Since when the leader has been able to renew leases without a break, for <see cref="LeaseGrace"/>.</param>
 /// <param name="HistoryMs">How long revisions stay readable; zero for ever.</param>
 /// <param name="IsMemoryShort">
 /// Whether to also free what the compacted revision replaced, as etcd always does. Its events then lack their previous values, but
@@ -18,9 +18,6 @@ namespace Holdfast.Keyspace;
 /// </param>
 public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long HistoryMs, bool IsMemoryShort)
 {
-    /// <summary>After a break, a lease lasts for its TTL or this long, whichever is less.</summary>
-    private const long MaxGraceMs = 10_000;
-
     /// <summary>No further lease is started after this many leases and keys.</summary>
     private const int MaxLeaseWork = 500;
 
@@ -109,12 +106,13 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
             return SpaceError.Malformed;
         }
 
-        for (long work = 0; work < MaxLeaseWork && advance.TryGetDue(space.View, rank: 0, out StoredLease lease); work++)
+        long pausedMs = space.View.HasLeases ? LeaseClock.Tick(call, space) : 0;
+        for (long work = 0; work < MaxLeaseWork && advance.TryGetDue(space.View, rank: 0, pausedMs, out StoredLease lease); work++)
         {
-            long graceEndMs = advance.ServingSinceMs + Math.Min(lease.Seconds * 1000, MaxGraceMs);
+            long graceEndMs = call.HasSpaceNotes ? 0 : LeaseGrace.EndMsOf(lease, advance.ServingSinceMs);
             if (call.Bugs.ProlongsLeasesForever)
             {
-                space.SetLease(lease.RenewedAt(advance.NowMs));
+                space.SetLease(lease.RenewedAt(advance.NowMs - pausedMs));
             }
             else if (graceEndMs > advance.NowMs && !call.Bugs.SkipsLeaseGrace)
             {
@@ -129,12 +127,12 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
         if (advance.CompactionDueMsOf(space.View) <= advance.NowMs
             && space.View.RevisionAt(advance.NowMs - advance.HistoryMs) is > 0 and var revision)
         {
-            space.Compact(revision);
+            Compact(call, space, revision);
         }
 
         if (advance.FreesBySize && advance.RevisionToFree(space.View) is var last && last > space.View.Head.Compacted)
         {
-            space.Compact(last);
+            Compact(call, space, last);
         }
 
         if (advance.SweepDueMsOf(space.View) <= advance.NowMs)
@@ -146,11 +144,22 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
         return SpaceError.None;
     }
 
+    private static void Compact(in CallContext call, SpaceEdit space, long revision)
+    {
+        if (call.HasSpaceNotes)
+        {
+            CompactedChanges.Keep(space);
+        }
+
+        space.Compact(revision);
+    }
+
     private static long EffortOf(SpaceView view, ReadOnlyMemory<byte> argument)
     {
         long work = 0;
         SpaceAdvance advance = Decode(argument) ?? default;
-        for (long rank = 0; work < MaxLeaseWork && advance.TryGetDue(view, rank, out StoredLease lease); rank++)
+        long pausedMs = LeaseClock.Of(view).PausedMs;
+        for (long rank = 0; work < MaxLeaseWork && advance.TryGetDue(view, rank, pausedMs, out StoredLease lease); rank++)
         {
             work += 1 + view.KeysOf(lease.Id).Count;
         }
@@ -173,12 +182,12 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
         return revision;
     }
 
-    private bool TryGetDue(SpaceView view, long rank, out StoredLease lease) =>
-        view.TryGetDue(rank, out lease) && lease.DeadlineMs <= NowMs;
+    private bool TryGetDue(SpaceView view, long rank, long pausedMs, out StoredLease lease) =>
+        view.TryGetDue(rank, out lease) && lease.DeadlineMs + pausedMs <= NowMs;
 
     // A sweep is never overdue, so that the leases of all spaces come first.
     private long DueMsOf(SpaceView view) => Math.Min(
-        view.TryGetDue(rank: 0, out StoredLease lease) ? lease.DeadlineMs : long.MaxValue,
+        view.TryGetDue(rank: 0, out StoredLease lease) ? lease.DeadlineMs + LeaseClock.Of(view).PausedMs : long.MaxValue,
         Math.Min(CompactionDueMsOf(view), FreesBySize ? NowMs : Math.Max(SweepDueMsOf(view), NowMs)));
 
     private long CompactionDueMsOf(SpaceView view) =>

@@ -38,7 +38,25 @@ internal sealed class SpaceEdit : CollectionEdit
     {
         Touch();
         BecomeLarge();
-        StoreAndLog(head.Write(stackalloc byte[SpaceHead.Size]));
+        ReadOnlySpan<byte> item = head.Write(stackalloc byte[SpaceHead.Size]);
+        StoreAt(0, replaces: Count > 0, item);
+        LogItem(item);
+    }
+
+    /// <summary>Adds a <see cref="SpaceNote"/>, or replaces the one that starts with the same bytes.</summary>
+    public void SetNote(scoped ReadOnlySpan<byte> note, int nameSize = SpaceNotes.NameSize)
+    {
+        Create();
+        Store(note, nameSize);
+    }
+
+    public void RemoveNotes(ItemRange notes)
+    {
+        for (long left = notes.Count; left > 0; left--)
+        {
+            Touch();
+            RemoveAt(notes.Start);
+        }
     }
 
     /// <summary>Makes the revisions below one unreadable. <see cref="Sweep"/> frees them.</summary>
@@ -132,6 +150,7 @@ internal sealed class SpaceEdit : CollectionEdit
         Create();
         SpaceHead head = View.Head;
         long index = View.IndexOf(head.Swept, out _);
+        bool keepsChanges = CompactedChanges.AreKept(View);
         while (index < Count && View.VersionAt(index) is var version && version.Id.IsBefore(end))
         {
             if (maxBytes <= 0 || version.TimeMs > throughMs)
@@ -141,7 +160,15 @@ internal sealed class SpaceEdit : CollectionEdit
             }
 
             bool freesItself = version.IsDeletion && version.Id.Revision < head.Compacted;
-            long freed = FreeReplacedBy(version);
+            if (keepsChanges && (freesItself || (version.Id.Revision >= head.Compacted && version.Puts != 1)))
+            {
+                // No version below the compacted revision will be left to show that the key changed there.
+                long before = Count;
+                CompactedChanges.Add(this, version.Key, version.Id.Revision);
+                index += Count - before;
+            }
+
+            long freed = FreeReplacedBy(keepsChanges ? View.VersionAt(index) : version);
             maxBytes -= VisitBytes + freed;
             index -= freed > 0 ? 2 : 0;
             if (freesItself)
@@ -159,7 +186,8 @@ internal sealed class SpaceEdit : CollectionEdit
     }
 
     /// <inheritdoc/>
-    public override bool IsItem(ReadOnlySpan<byte> item) => SpaceItems.HasLayout(item) && (item[0] == (byte)SpacePart.Head) == (Count == 0);
+    public override bool IsItem(ReadOnlySpan<byte> item) =>
+        SpaceItems.HasLayout(item) && (item[0] == (byte)SpacePart.Head && !SpaceNotes.IsNote(item)) == (Count == 0);
 
     /// <inheritdoc/>
     public override void Load(ReadOnlySpan<byte> item)

@@ -10,7 +10,7 @@ namespace Holdfast.Keyspace;
 /// </summary>
 internal enum SpacePart : byte
 {
-    /// <summary>A <see cref="SpaceHead"/>.</summary>
+    /// <summary>A <see cref="SpaceHead"/>, or a <see cref="SpaceNote"/>.</summary>
     Head = 0,
 
     /// <summary>A <see cref="StoredLease"/>.</summary>
@@ -75,7 +75,7 @@ internal readonly record struct SpaceHead(long MinRevision, long Compacted, long
         new SpaceItemWriter(buffer, SpacePart.Head).Add(MinRevision).Add(Compacted).Add(Restores).Add(Swept).Written;
 }
 
-/// <summary>A lease, with its TTL and its deadline in group time.</summary>
+/// <summary>A lease, with its TTL and its deadline by the <see cref="LeaseClock"/>.</summary>
 internal readonly record struct StoredLease(long Id, long Seconds, long DeadlineMs)
 {
     public const int Size = 1 + (3 * sizeof(long));
@@ -175,6 +175,9 @@ internal readonly unsafe struct SpaceEntry
 
     public long ModRevision => SpaceItems.Number(Fields, 0);
 
+    /// <summary>Of a <see cref="SpacePart.Past"/> item: the revision that replaced or deleted the version.</summary>
+    public long EndRevision => SpaceItems.Number(new ReadOnlySpan<byte>(_item, _length), _length - Size - VersionId.Size);
+
     public long CreateRevision => SpaceItems.Number(Fields, VersionId.Size);
 
     public long Puts => SpaceItems.Number(Fields, VersionId.Size + 8);
@@ -246,6 +249,7 @@ internal static class SpaceItems
     /// <summary>How many bytes of an item are its name in an <see cref="EditLog"/>.</summary>
     public static int NameSizeOf(ReadOnlySpan<byte> item) => (SpacePart)item[0] switch
     {
+        SpacePart.Head when SpaceNotes.IsNote(item) => SpaceNotes.NameSize,
         SpacePart.Lease => 1 + sizeof(long),
         SpacePart.Version => SpaceVersion.NameSize,
         _ => 1,
@@ -254,7 +258,7 @@ internal static class SpaceItems
     /// <summary>Whether bytes have the layout of an item.</summary>
     public static bool HasLayout(ReadOnlySpan<byte> item) => !item.IsEmpty && (SpacePart)item[0] switch
     {
-        SpacePart.Head => item.Length == SpaceHead.Size,
+        SpacePart.Head => SpaceNotes.IsNote(item) ? SpaceNotes.HasLayout(item) : item.Length == SpaceHead.Size,
         SpacePart.Lease => item.Length == StoredLease.Size,
         SpacePart.Due => item.Length == 1 + (2 * sizeof(long)),
         SpacePart.Leased => item.Length > 1 + sizeof(long) + 2,

@@ -11,6 +11,9 @@ internal static class SpaceKeyFunctions
     /// <summary>What an event counts for in a page, even if it is filtered out.</summary>
     private const int ScannedEventBytes = 32;
 
+    /// <summary><see cref="SpaceCalls.Unchanged"/> starts no further range after visiting this many items.</summary>
+    private const int MaxVisitedItems = 1_000_000;
+
     public static FunctionImplementation[] All { get; } =
     [
         SpaceFunction.Of(Function.SpaceRead, Txn(static txn => !txn.Has<SpacePut>() && !txn.Has<SpaceDelete>())),
@@ -19,6 +22,7 @@ internal static class SpaceKeyFunctions
         SpaceFunction.Of(Function.SpaceCompact, Compact),
         SpaceFunction.Of(Function.SpaceSize, Size),
         SpaceFunction.Of(Function.SpaceChanges, Changes),
+        SpaceFunction.Of(Function.SpaceUnchanged, Unchanged),
     ];
 
     private static SpaceFunction.Body Txn(Predicate<SpaceTxn> isAllowed) =>
@@ -36,6 +40,7 @@ internal static class SpaceKeyFunctions
         if (error == SpaceError.None)
         {
             space.Compact(revision);
+            CompactedChanges.Forget(space);
         }
 
         return error;
@@ -73,6 +78,27 @@ internal static class SpaceKeyFunctions
         output.Fields.Flag(false);
         output.Fields.Number(next.Revision);
         output.Fields.Number(next.Index);
+        return SpaceError.None;
+    }
+
+    private static SpaceError Unchanged(in CallContext call, SpaceEdit space, ReadOnlyMemory<byte> argument, SpaceOutput output)
+    {
+        var input = new SpaceDecoder(argument);
+        IReadOnlyList<SpaceKeys> ranges = input.List(static item => item.Keys());
+        if (!input.IsComplete || ranges.Count > SpaceLimits.MaxOperations || !ranges.All(static keys => keys.IsWithinLimits))
+        {
+            return SpaceError.Malformed;
+        }
+
+        long visited = 0;
+        for (int i = 0; i < ranges.Count && visited < MaxVisitedItems; i++)
+        {
+            output.Meter.Add(8 * WorkMeter.TreeSteps);
+            output.Fields.Flag(true);
+            output.Fields.Number(CompactedChanges.UnchangedFrom(space.View, ranges[i], output.Meter, ref visited));
+        }
+
+        output.Fields.Flag(false);
         return SpaceError.None;
     }
 

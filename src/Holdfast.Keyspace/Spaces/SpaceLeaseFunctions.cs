@@ -32,7 +32,7 @@ internal static class SpaceLeaseFunctions
             : SpaceError.None;
         if (error == SpaceError.None)
         {
-            space.SetLease(lease.RenewedAt((long)call.NowMs));
+            space.SetLease(lease.RenewedAt((long)call.NowMs - LeaseClock.Tick(call, space)));
             output.Fields.Number(lease.Id);
             output.Fields.Number(lease.Seconds);
         }
@@ -54,11 +54,12 @@ internal static class SpaceLeaseFunctions
             return SpaceError.Malformed;
         }
 
+        long pausedMs = space.View.HasLeases ? LeaseClock.Tick(call, space) : 0;
         foreach (long id in ids)
         {
             if (space.View.TryGetLease(id, out StoredLease lease) && !call.Bugs.IgnoresRenewals)
             {
-                space.SetLease(lease.RenewedAt((long)call.NowMs));
+                space.SetLease(lease.RenewedAt((long)call.NowMs - pausedMs));
             }
 
             output.Fields.Flag(true);
@@ -90,7 +91,8 @@ internal static class SpaceLeaseFunctions
         ItemRange keys = view.TryGetLease(id, out StoredLease lease) && withKeys ? view.KeysOf(id) : default;
         output.Fields.Number(id);
         output.Fields.Number(lease.Seconds);
-        output.Fields.Number(Math.Max(0, lease.DeadlineMs - (long)call.NowMs) / 1000);
+        long nowMs = (long)call.NowMs - LeaseClock.Of(view).PausedMsAt((long)call.NowMs);
+        output.Fields.Number(Math.Max(0, lease.DeadlineMs - nowMs) / 1000);
         Span<byte> buffer = stackalloc byte[SpaceLimits.MaxKeyBytes];
         for (long index = keys.Start; index < keys.End && !output.IsTooLarge; index++)
         {

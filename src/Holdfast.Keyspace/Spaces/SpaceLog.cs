@@ -102,7 +102,7 @@ internal static class SpaceLog
 
     private static bool IsValidItem(ReadOnlySpan<byte> item) => SpaceItems.HasLayout(item) && (SpacePart)item[0] switch
     {
-        SpacePart.Head => SpaceHead.Read(item).IsValid,
+        SpacePart.Head => !SpaceNotes.IsNote(item) && SpaceHead.Read(item).IsValid,
         SpacePart.Lease => StoredLease.Read(item).IsValid,
         _ => SpaceVersion.Read(item).IsValid,
     };

@@ -11,6 +11,8 @@ internal readonly struct SpaceView(Block root, long count)
 
     public bool Exists => count > 0;
 
+    public bool HasLeases => AllOf(SpacePart.Lease).Count > 0;
+
     public SpaceHead Head => Exists ? SpaceHead.Read(this[0]) : SpaceHead.Initial;
 
     /// <summary>The ID of the latest version; zero if there is none.</summary>
@@ -35,6 +37,12 @@ internal readonly struct SpaceView(Block root, long count)
     public ItemCursor From(long index, int step = 1) => new(root, count, index, step);
 
     public ItemRange AllOf(SpacePart part) => new(Seek([(byte)part]), Seek([(byte)(part + 1)]));
+
+    public ItemRange AllOf(SpaceNote kind) =>
+        new(Seek([(byte)SpacePart.Head, (byte)kind]), Seek([(byte)SpacePart.Head, (byte)(kind + 1)]));
+
+    /// <summary>The only note of a kind; empty if there is none.</summary>
+    public ReadOnlySpan<byte> NoteOf(SpaceNote kind) => BlockTree.ItemNamed(root, [(byte)SpacePart.Head, (byte)kind]);
 
     /// <summary>The <see cref="SpacePart.Key"/> or <see cref="SpacePart.Past"/> items of some keys.</summary>
     public ItemRange RangeOf(SpacePart part, SpaceKeys keys)
@@ -146,5 +154,6 @@ internal readonly struct SpaceView(Block root, long count)
         return low > first ? VersionAt(low - 1).Id.Revision : 0;
     }
 
-    private long Seek(scoped ReadOnlySpan<byte> name) => BlockTree.Find(root, name, isBeginning: false, out _);
+    /// <summary>The index of the first item that is not below some bytes.</summary>
+    public long Seek(scoped ReadOnlySpan<byte> name) => BlockTree.Find(root, name, isBeginning: false, out _);
 }

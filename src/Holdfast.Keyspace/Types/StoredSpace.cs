@@ -16,7 +16,9 @@ internal sealed class StoredSpace() : StoredType<SpaceEdit>(KeyType.Space)
     }
 
     public override long? EndOfDerived(Record record, ReadOnlySpan<byte> name) =>
-        SpaceItems.IsDerived(name) ? SpaceView.Of(record).AllOf(SpacePart.Version).Start : null;
+        SpaceItems.IsDerived(name) ? SpaceView.Of(record).AllOf(SpacePart.Version).Start
+        : SpaceNotes.IsNote(name) ? SpaceView.Of(record).AllOf(SpacePart.Lease).Start
+        : null;
 
     public override bool IsValid(in EditItem step, long count, bool isAtLevel15) =>
         step.Step is EditStep.Add or EditStep.Put or EditStep.Take or EditStep.Trim && SpaceLog.IsValid(step);

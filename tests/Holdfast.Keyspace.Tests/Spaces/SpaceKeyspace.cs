@@ -106,6 +106,22 @@ internal sealed class SpaceKeyspace : IDisposable
         return entries;
     }
 
+    /// <summary>Lets time pass under a leader that runs without a break. Returns the number of ticks of the lease clock.</summary>
+    public int Serve(long ms)
+    {
+        List<byte[]> ticks = [];
+        for (long endMs = NowMs + ms; NowMs < endMs;)
+        {
+            NowMs += 10;
+            Advance();
+            int applied = ticks.Count;
+            LeaseClock.FindDue(State, NowMs, ticks);
+            ticks.Skip(applied).ToList().ForEach(tick => Assert.Equal(ApplyStatus.Applied, Apply(tick, out _)));
+        }
+
+        return ticks.Count;
+    }
+
     /// <summary>The logs of the edits after a revision of the partition.</summary>
     public List<byte[]> LogsAfter(Revision revision)
     {

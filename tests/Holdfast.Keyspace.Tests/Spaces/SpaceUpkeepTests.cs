@@ -12,7 +12,7 @@ public sealed class SpaceUpkeepTests : IDisposable
     [Theory]
     [InlineData(3, 3_000)]
     [InlineData(60, 10_000)]
-    public void After_a_break_an_overdue_lease_lasts_for_its_ttl_or_ten_seconds(long seconds, long graceMs)
+    public void Without_a_lease_clock_an_overdue_lease_lasts_for_its_ttl_or_ten_seconds_after_a_break(long seconds, long graceMs)
     {
         _space.Run(SpaceCalls.Grant(Name, 1, seconds));
         _space.Run(Txn(Put("a", lease: 1)));

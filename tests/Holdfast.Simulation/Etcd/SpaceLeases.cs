@@ -14,6 +14,12 @@ internal sealed class SpaceLeases(World world, SpaceHistory history, SpaceArchiv
     /// <summary>Above the half second that an engine takes for a pause.</summary>
     private const long PauseMicros = 700 * VirtualTime.Millisecond;
 
+    /// <summary>A lease clock counts 100 ms of each break, because it doesn't know when that began. Sampling adds an error.</summary>
+    private const long CountedOfBreakMicros = (100 * VirtualTime.Millisecond) + SampleMicros;
+
+    /// <summary>A change of leader that takes less is no break for a lease clock.</summary>
+    private const long MinBreakMicros = 400 * VirtualTime.Millisecond;
+
     /// <summary>How far the time of the cluster may step while all clocks are right, and the error of sampling.</summary>
     private const long RightClocksMicros = SimClock.SpreadMicros;
 
@@ -95,11 +101,24 @@ internal sealed class SpaceLeases(World world, SpaceHistory history, SpaceArchiv
             long ttl = lease.Seconds * VirtualTime.Second;
             long least = ttl - (ttl / 10) - (_wasClockSet ? DeadlineBound.ToleranceMicros : RightClocksMicros);
 
-            // Some leader must have run for the whole TTL after the last renewal. The TTLs here are below the longest grace period.
-            bool isDue = _tenures.Exists(tenure =>
-                Math.Min(tenure.Until, lease.EndedBy) - Math.Max(tenure.From, lease.RenewedAt) >= least);
+            bool isDue = MeasureLeadership(lease.RenewedAt, lease.EndedBy) >= least;
             world.Expect(EarlyRule, isDue || least <= 0 ? null : $"{lease}; leaders: {string.Join(", ", _tenures)}");
         }
+    }
+
+    /// <summary>For how long leaders have run in a period. They must add up to a lease's whole TTL after its last renewal.</summary>
+    private long MeasureLeadership(long from, long until)
+    {
+        (long led, long reached) = (0, from);
+        foreach (Tenure tenure in _tenures.Where(tenure => tenure.Until > from && tenure.From < until))
+        {
+            long gap = Math.Max(0, tenure.From - reached);
+            long end = Math.Max(reached, Math.Min(tenure.Until, until));
+            led += end - reached - (gap > MinBreakMicros + (2 * SampleMicros) ? gap - CountedOfBreakMicros : 0);
+            reached = end;
+        }
+
+        return led;
     }
 
     private void Renew(Lease lease) => world.After(random.Next(100_000, 900_000), () =>

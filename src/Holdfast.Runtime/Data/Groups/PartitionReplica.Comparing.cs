@@ -33,6 +33,7 @@ internal sealed partial class PartitionReplica
         Reads.TakeStranded(reads);
         HasLeaderRequests = false;
         ReplicaReads.Reset(reads);
+        SpaceReads.TakeAll(reads);
         LongWork.Abort();
         _changeWaiters.TakeAll(reads);
         Elements.TakeAll(reads);

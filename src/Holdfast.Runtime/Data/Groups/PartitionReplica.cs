@@ -37,6 +37,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         LongWork = new LongWork(this);
         Elements = new ElementWaiters(Machine, _self, clock);
         Expiry = new ExpiryOnAccess(this, clock);
+        SpaceReads = new SpaceReads(this);
         _clock = clock;
     }
 
@@ -87,6 +88,12 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
     /// <summary>The same for spaces, and when this replica was last seen unable to renew their leases.</summary>
     public (EntryId LastAdvance, long BlockedMicros) Spaces { get; set; }
+
+    /// <summary>The last tick that was proposed for a <see cref="LeaseClock"/>, and its time.</summary>
+    public (EntryId Entry, long TimeMs) LastLeaseTick { get; set; }
+
+    /// <summary>The stale reads of spaces that wait for entries.</summary>
+    public SpaceReads SpaceReads { get; }
 
     /// <summary>The settings of its spaces, and the memory that they are about to take or free.</summary>
     public SpaceMemory SpaceMemory { get; } = new();
@@ -251,6 +258,11 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     {
         Reply reply = Machine.Apply(entry.Data.Span, write.Operation, write.Flags);
         reply.Id = write.Id;
+        if (write.IsOnSpace)
+        {
+            SpaceReads.Stamp(ref reply, entry.Id);
+        }
+
         if (Machine.WasRepeated && write.Session.IsForwarder && !write.Operation.Row().IsStep)
         {
             reply.Flags |= ReplyFlags.Repeated;
@@ -388,7 +400,11 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             }
             : GuardedRead.Run(Machine, request, slot, session.Incidents, out rest, notesUses: true);
         Machine.NoteUses(request, ref reply);
-        if (request.Operation == Operation.EndCut)
+        if (request.IsOnSpace())
+        {
+            SpaceReads.Stamp(ref reply, new EntryId(AppliedTerm, StateIndex));
+        }
+        else if (request.Operation == Operation.EndCut)
         {
             Cuts.End(request.Cut);
         }

@@ -12,6 +12,8 @@ internal readonly record struct PendingWrite(
 {
     /// <summary>Its <see cref="Request.Messages"/>, which the log doesn't hold; null if it has none.</summary>
     public byte[]? Messages { get; init; }
+
+    public bool IsOnSpace { get; init; }
 }
 
 /// <summary>

@@ -11,10 +11,18 @@ namespace Holdfast.Runtime.Data.Replication;
 /// <summary>
 /// Proposes the entries that end leases, compact and sweep in the spaces that are led here (<see cref="SpaceAdvance"/>), one at a time for
 /// each partition. They go straight into the log, so a deposed leader's decision is never forwarded to its successor.
+/// It also keeps their <see cref="LeaseClock"/>s ticking.
 /// </summary>
 internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, EngineClock clock, MemoryBudget memory, long historyMs)
 {
+    /// <summary>While a tick is in flight, further ones follow at this pace, so that slow commits don't slow the lease clock.</summary>
+    private const long TickRepeatMs = 150;
+
+    /// <summary>A commit that takes longer is a break: renewals are stuck too.</summary>
+    private const long MaxCommitMs = 1_000;
+
     private readonly ArrayBufferWriter<byte> _command = new();
+    private readonly List<byte[]> _ticks = [];
 
     /// <summary>Proposes an entry if one is due. Returns when the next one is, in ms of cluster time.</summary>
     public ulong Tick(PartitionReplica replica)
@@ -40,7 +48,26 @@ internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, Engin
             replica.Spaces = replica.Spaces with { LastAdvance = proposed };
         }
 
-        return (ulong)dueMs;
+        return (ulong)Math.Min(dueMs, TickLeaseClocks(replica, nowMs));
+    }
+
+    private long TickLeaseClocks(PartitionReplica replica, long nowMs)
+    {
+        long dueMs = LeaseClock.FindDue(replica.Machine.State, nowMs);
+        (EntryId last, long lastMs) = replica.LastLeaseTick;
+        bool isInFlight = last.Term == replica.Raft.Term && last.Index > replica.StateIndex;
+        if (dueMs <= nowMs && (!isInFlight || (nowMs - lastMs >= TickRepeatMs && nowMs - dueMs <= MaxCommitMs)))
+        {
+            LeaseClock.FindDue(replica.Machine.State, nowMs, _ticks);
+            foreach (byte[] tick in _ticks)
+            {
+                replica.LastLeaseTick = (groups.ProposeOnce(replica, default, tick), nowMs);
+            }
+
+            _ticks.Clear();
+        }
+
+        return dueMs;
     }
 
     private SpaceAdvance.Planner PlannerFor(PartitionReplica replica, long nowMs, long sinceMs)

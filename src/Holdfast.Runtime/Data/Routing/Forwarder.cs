@@ -163,6 +163,12 @@ internal sealed partial class Forwarder(
         WriteEffect effect = WriteEffect.None;
         reply.Id = request.Request.Id;
         request.Request.Session.Handover = new Handover(request.SentMicros, request.Request.Operation);
+        if (reply.SpaceTerm() != 0 && request.Request.Decode().IsOnSpace()
+            && table.LocalReplica(request.Lane.Partition) is { } replica && replica.SpaceReads.Observe(reply))
+        {
+            table.MarkDirty(replica);
+        }
+
         if (request.IsWrite)
         {
             effect = reply.Outcome == Outcome.Unknown || (reply.Flags & ReplyFlags.Repeated) != ReplyFlags.None ? WriteEffect.AppliedEarlier

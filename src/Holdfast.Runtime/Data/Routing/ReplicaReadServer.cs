@@ -16,6 +16,7 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
     private const uint ReadIndexTimeoutMs = 1_000;
 
     private readonly List<PartitionReplica> _reading = [];
+    private readonly List<PartitionReplica> _behind = [];
     private readonly List<PendingRequest> _ready = [];
     private readonly List<PendingRequest> _late = [];
     private readonly ArrayBufferWriter<byte> _request = new(Request.HeaderBytes);
@@ -54,9 +55,7 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
 
         if (replica is not { IsSound: true } || (replica.IsFilling && !IsPoll(request)))
         {
-            return !session.IsForwarder
-                && !IsPoll(request)
-                && router.Forwarder.TryForwardToReplica(partition, session, encoded, request, deadlineMicros);
+            return !session.IsForwarder && !IsPoll(request) && TryForward(partition, session, encoded, request, deadlineMicros);
         }
 
         if (IsPoll(request))
@@ -79,6 +78,15 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
 
             replica.ReplicaReads.Add(PendingRequest.Keep(session, encoded, request, deadlineMicros));
         }
+        else if (replica.SpaceReads.IsBehind && ReadsSpaceKeys(request))
+        {
+            if (!_behind.Contains(replica))
+            {
+                _behind.Add(replica);
+            }
+
+            replica.SpaceReads.Add(PendingRequest.Keep(session, encoded, request, deadlineMicros), clock.Micros);
+        }
         else if (session.MayAnswer)
         {
             replica.Answer(session, request, slot);
@@ -98,6 +106,7 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
     public void ServeWaiting()
     {
         HasReplies = false;
+        ServeSpaceReads();
         for (int i = _reading.Count - 1; i >= 0; i--)
         {
             PartitionReplica replica = _reading[i];
@@ -153,6 +162,9 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
     private static bool ReadsChanges(in Request request) => request.Operation == Operation.Changes
         || (request.Operation == Operation.Query && CallBody.FunctionOf(request.Value) == Function.SpaceChanges);
 
+    private static bool ReadsSpaceKeys(in Request request) =>
+        request.Operation == Operation.Query && CallBody.FunctionOf(request.Value) == Function.SpaceRead;
+
     /// <summary>Whether any replica may serve a request from what it has.</summary>
     private static bool IsStale(in Request request) =>
         (request.Flags & RequestFlags.Stale) != RequestFlags.None && !request.Operation.IsWrite();
@@ -163,6 +175,74 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
     /// </summary>
     private static bool ServesChanges(PartitionReplica replica, in Request request) =>
         replica.FollowsItsGroup || (replica.IsCurrent && (request.Flags & RequestFlags.FromNow) != RequestFlags.None);
+
+    private bool TryForward(
+        PartitionId partition, EngineSession session, ReadOnlySpan<byte> encoded, in Request request, long deadlineMicros)
+    {
+        if (!ReadsSpaceKeys(request) || request.MaxStalenessMs is not null)
+        {
+            return router.Forwarder.TryForwardToReplica(partition, session, encoded, request, deadlineMicros);
+        }
+
+        // The other replica doesn't know what this node's clients have seen, so it catches up with the leader if there is one.
+        Request fresh = request with { MaxStalenessMs = 0 };
+        var bytes = new ArrayBufferWriter<byte>(fresh.EncodedBytes);
+        fresh.Write(bytes);
+        return router.Forwarder.TryForwardToReplica(partition, session, bytes.WrittenSpan, fresh, deadlineMicros);
+    }
+
+    private void ServeSpaceReads()
+    {
+        for (int i = _behind.Count - 1; i >= 0; i--)
+        {
+            PartitionReplica replica = _behind[i];
+            if (!replica.IsGone && replica.SpaceReads.Commit())
+            {
+                table.MarkDirty(replica);
+                HasReplies = true;
+            }
+
+            replica.SpaceReads.Take(clock.Micros, _ready, _late);
+            if (replica.SpaceReads.Count == 0)
+            {
+                _behind.RemoveAt(i);
+            }
+
+            foreach (PendingRequest read in _ready)
+            {
+                read.Session.Answer(replica, read);
+            }
+
+            foreach (PendingRequest read in _late)
+            {
+                StopWaiting(replica, read);
+            }
+
+            _ready.Clear();
+            _late.Clear();
+        }
+    }
+
+    /// <summary>The leader reads for a replica that lags. Without a leader, what the replica has is all that can be read.</summary>
+    private void StopWaiting(PartitionReplica replica, in PendingRequest read)
+    {
+        if (clock.Micros >= read.DeadlineMicros)
+        {
+            read.Session.Refuse(options.Self, read.Id, FaultCode.Timeout, Outcome.NotApplied, "the replica did not catch up in time");
+            read.Release();
+        }
+        else if (replica.Raft.Leader is null)
+        {
+            read.Session.Answer(replica, read);
+        }
+        else
+        {
+            var forLeader = PendingRequest.Of(read.Session, read.Decode() with { Flags = RequestFlags.None }, read.DeadlineMicros);
+            router.RouteOne(read.Session, forLeader.Bytes, forLeader.Decode(), read.DeadlineMicros);
+            forLeader.Release();
+            read.Release();
+        }
+    }
 
     private void ApplyReadIndex(PartitionReplica replica, in Reply reply)
     {

@@ -14,6 +14,8 @@ public sealed class SpaceUpkeepTests : IDisposable
     private readonly List<IRequestSession> _sessions = [];
     private TestCluster _cluster = null!;
     private ulong _id;
+    private uint? _through;
+    private Func<IReplySink, IRequestSession>? _open;
 
     private uint Leader => _cluster.LeaderOf(0)!.Value;
 
@@ -39,20 +41,80 @@ public sealed class SpaceUpkeepTests : IDisposable
         Assert.InRange(_cluster.NowMs - renewedMs, 2_000, 2_200);
     }
 
-    [Fact]
-    public void A_new_leader_gives_clients_time_to_renew()
+    [Theory]
+    [InlineData(3)]
+    [InlineData(20)]
+    public void An_election_extends_a_lease_by_the_time_without_a_leader(int seconds)
     {
         Begin(static options => options);
-        Succeed(SpaceCalls.Grant(Name, 1, 3));
+        Succeed(SpaceCalls.Grant(Name, 1, seconds));
+        long grantedMs = _cluster.NowMs;
         Succeed(Put(lease: 1));
-        _cluster.Steps(2_800);
-        uint former = Leader;
-        _cluster.Crash(former);
-        _cluster.Until(() => _cluster.LeaderOf(0) is { } leader && leader != former);
-        long electedMs = _cluster.NowMs;
+        _cluster.Steps(2_000);
+        (uint leader, uint follower, long crashedMs) = (Leader, Follower, _cluster.NowMs);
+        _cluster.Crash(leader);
+        _cluster.Crash(follower);
+        _cluster.Steps(3_000);
+        _cluster.Restart(follower);
+        _cluster.Until(() => _cluster.LeaderOf(0) is not null);
+        long breakMs = _cluster.NowMs - crashedMs;
 
+        _cluster.Steps((seconds * 1_000) - 2_500);
         _cluster.Until(() => SpaceAt(Leader).Size.Keys == 0);
-        Assert.InRange(_cluster.NowMs - electedMs, 2_900, 4_000);
+        Assert.InRange(_cluster.NowMs - grantedMs - breakMs, (seconds * 1_000) - 300, (seconds * 1_000) + 500);
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    public void A_stale_read_at_a_follower_sees_the_writes_that_went_through_it(uint distance, bool losesQuorum)
+    {
+        Begin(static options => options);
+        uint leader = Leader;
+        _through = (leader + distance) % 3;
+        for (int i = 1; i <= 20; i++)
+        {
+            Succeed(Put(bytes: i == 20 ? 3_000_000 : 1));
+            if (i == 20 && losesQuorum)
+            {
+                _cluster.Crash(leader);
+                _cluster.Crash(3 - leader - _through.Value);
+            }
+
+            // A replica that lacks the revision refuses the read.
+            KeptReply read = ReadStale(revision: i + 1);
+            Assert.Equal((FaultCode.None, _through.Value), (read.Fault, read.ServedBy));
+        }
+    }
+
+    [Fact]
+    public void A_stale_read_through_a_proxy_sees_the_last_write()
+    {
+        Begin(static options => options);
+        TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);
+        _cluster.Steps(2_000);
+        _open = sink => proxy.Engine.Open(sink);
+        for (int i = 1; i <= 9; i++)
+        {
+            Succeed(Put());
+            Assert.Equal(FaultCode.None, ReadStale(revision: i + 1).Fault);
+        }
+    }
+
+    [Fact]
+    public void The_first_reply_after_a_failover_has_the_new_term()
+    {
+        Begin(static options => options);
+        (uint former, ulong before) = (Leader, Run(Put()).TimeToLiveMs);
+        _through = Follower;
+        _cluster.Crash(former);
+        ulong after = Run(Put()).TimeToLiveMs;
+        Assert.InRange(before, 1UL, after - 1);
+
+        _through = 3 - former - _through;
+        Assert.Equal((after, after), (ReadStale(revision: 0).TimeToLiveMs, Run(SpaceCalls.Size(Name)).TimeToLiveMs));
     }
 
     [Fact]
@@ -135,14 +197,17 @@ public sealed class SpaceUpkeepTests : IDisposable
 
     private ulong Submit(Request request)
     {
-        _sessions.Add(_cluster[Follower].Engine.Open(_sink));
+        _sessions.Add(_open?.Invoke(_sink) ?? _cluster[_through ?? Follower].Engine.Open(_sink));
         _sessions[^1].Submit(Fakes.Requests.Encode(request with { Id = ++_id }));
         return _id;
     }
 
-    private KeptReply Run<T>(SpaceCall<T> call)
+    private KeptReply ReadStale(long revision) =>
+        Run(SpaceCalls.Txn(Name, SpaceTxn.Of(new SpaceRange(SpaceKeys.All) { Revision = revision, KeysOnly = true })), RequestFlags.Stale);
+
+    private KeptReply Run<T>(SpaceCall<T> call, RequestFlags flags = RequestFlags.None)
     {
-        ulong id = Submit(call.ToRequest());
+        ulong id = Submit(call.ToRequest() with { Flags = flags });
         _cluster.Until(() => _sink.Find(id) is not null);
         return _sink.Find(id)!;
     }

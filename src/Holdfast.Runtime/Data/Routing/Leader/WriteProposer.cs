@@ -142,10 +142,18 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             setup.Admission.Proposed(request);
             session.Proposed(write.Partition, id, setup.Table.Ranges!.Partitions);
             replica.LongWork.Early.Proposed(session, request.Id, id);
+            bool isOnSpace = request.IsOnSpace();
             replica.Writes.Add(new PendingWrite(id, session, request.Id, request.Operation, request.Flags, write.DeadlineMicros, nowMicros)
             {
                 Messages = request.Messages.IsEmpty ? null : KeepMessages(replica, id, request.Messages),
+                IsOnSpace = isOnSpace,
             });
+            if (isOnSpace && session.IsForwarder)
+            {
+                // The forwarding node needs the entry before the reply, for its SpaceReads.
+                replica.Raft.SendToAll();
+            }
+
             setup.Table.MarkDirty(replica);
         }
 

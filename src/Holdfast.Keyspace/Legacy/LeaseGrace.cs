@@ -1,0 +1,13 @@
+using Holdfast.Primitives;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>How leases survive a break below <see cref="FeatureLevels.SpaceNotes"/>, where there is no <see cref="LeaseClock"/>.</summary>
+/// <remarks>Delete it once log entries of 0.3.0 are no longer replayed.</remarks>
+internal static class LeaseGrace
+{
+    private const long MaxGraceMs = 10_000;
+
+    /// <summary>After a break, a lease lasts for its TTL or ten seconds, whichever is less.</summary>
+    public static long EndMsOf(StoredLease lease, long servingSinceMs) => servingSinceMs + Math.Min(lease.Seconds * 1000, MaxGraceMs);
+}
