@@ -3,10 +3,10 @@ using Holdfast.Api;
 namespace Holdfast.EtcdWatch;
 
 /// <summary>
-/// Reads the history for lagging watchers until they can join the feed. Streams take turns, and so do the watchers of a stream. A stream
+/// Reads the history for single watchers until they can join the feed. Streams take turns, and so do the watchers of a stream. A stream
 /// has at most one read, which starts only while there is room for its page.
 /// </summary>
-internal sealed class CatchUp(SpaceName space, WatchOptions options, WatcherSet watchers, WatchMemory memory, Feed feed)
+internal sealed class CatchUp(SpaceName space, WatchOptions options, WatcherSet watchers, WatchMemory memory)
 {
     private const int WaitMs = 1000;
 
@@ -77,6 +77,11 @@ internal sealed class CatchUp(SpaceName space, WatchOptions options, WatcherSet 
         {
             Deliver(watcher, reply.Result);
         }
+        else if (watcher.IsLagging && call.From.Revision < reply.Header.Compacted && call.From.Index == 0)
+        {
+            watchers.Rewind(watcher, call.From.Revision);
+            watchers.Compacted.Enqueue(watcher);
+        }
         else if (watcher.IsLagging && call.From.Revision < reply.Header.Compacted)
         {
             watchers.Cancel(watcher, reply.Header.Compacted);
@@ -108,7 +113,7 @@ internal sealed class CatchUp(SpaceName space, WatchOptions options, WatcherSet 
         watcher.Flush(page.Next.Revision - 1);
         if (page.Next.Index == 0)
         {
-            if (!watchers.TryJoin(watcher, feed.Position))
+            if (!watchers.TryJoinFeed(watcher))
             {
                 watcher.Stream.Lagging.Remove(watcher.LaggingNode);
                 watcher.Stream.Lagging.AddLast(watcher.LaggingNode);
@@ -133,7 +138,7 @@ internal sealed class CatchUp(SpaceName space, WatchOptions options, WatcherSet 
     private Watcher? FirstLagging(WatchStream stream)
     {
         Watcher? watcher = stream.Lagging.First?.Value;
-        while (watcher is not null && watchers.TryJoin(watcher, feed.Position))
+        while (watcher is not null && watchers.TryJoinFeed(watcher))
         {
             watcher = stream.Lagging.First?.Value;
         }

@@ -4,7 +4,7 @@ namespace Holdfast.EtcdWatch;
 /// Answers progress requests and notifies quiet watchers. Clients resume from a reported revision, so it is never ahead of an unsent event,
 /// below a watcher's start, or below an earlier response.
 /// </summary>
-internal sealed class ProgressReporter(WatchOptions options, Feed feed)
+internal sealed class ProgressReporter(WatchOptions options, WatcherSet watchers, Feed feed)
 {
     /// <summary>The streams with open requests, and the revisions that were current at the first and the last of them.</summary>
     private readonly Dictionary<WatchStream, (long First, long Last)> _requests = [];
@@ -65,7 +65,7 @@ internal sealed class ProgressReporter(WatchOptions options, Feed feed)
         long revision = Math.Max(requested, stream.Outbox.HighestRevision);
         if (stream.Watchers.Count > 0 && !options.Bugs.ReportsProgressEarly)
         {
-            if (stream.Lagging.Count > 0 || feed.CompleteRevision < revision || feed.CompleteRevision < stream.HighestStart)
+            if (stream.LiveCount < stream.Watchers.Count || feed.CompleteRevision < Math.Max(revision, stream.HighestStart))
             {
                 return false;
             }
@@ -84,13 +84,13 @@ internal sealed class ProgressReporter(WatchOptions options, Feed feed)
         foreach ((Watcher watcher, long sinceMs) in _quietSinceMs)
         {
             Outbox outbox = watcher.Stream.Outbox;
-            if (!watcher.IsInFeed && !watcher.IsLagging)
+            if (watcher.HasEnded)
             {
                 _quietSinceMs.Remove(watcher);
             }
             else if (watcher.WasActive
-                || (nowMs - sinceMs >= options.ProgressIntervalMs && watcher.IsInFeed && outbox.Bytes < options.ResponseBytes
-                    && revision >= Math.Max(watcher.Spec.StartRevision, outbox.HighestRevision)))
+                || (nowMs - sinceMs >= options.ProgressIntervalMs && watcher.Group == watchers.Live
+                    && outbox.Bytes < options.ResponseBytes && revision >= Math.Max(watcher.Spec.StartRevision, outbox.HighestRevision)))
             {
                 restarted.Add(watcher);
             }

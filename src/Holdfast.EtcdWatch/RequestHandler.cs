@@ -61,14 +61,16 @@ internal sealed class RequestHandler(WatchOptions options, HeaderReader header, 
         spec = spec.Id == 0 ? spec with { Id = stream.NextFreeId() } : spec;
         Watcher watcher = watchers.Add(stream, spec, spec.StartRevision == 0 ? known.Revision + 1 : spec.StartRevision);
         stream.Outbox.Add(new WatchResponse(spec.Id, known.Revision) { IsCreated = true });
+        feed.Start(known.Revision);
         if (watcher.Position.Revision < known.Compacted)
         {
-            watchers.Cancel(watcher, known.Compacted);
-            return;
+            watchers.Compacted.Enqueue(watcher);
+        }
+        else
+        {
+            watchers.Resume(watcher);
         }
 
-        feed.Start(known.Revision);
-        watchers.TryJoin(watcher, feed.Position);
         if (spec.NotifiesProgress)
         {
             progress.NotifyWhenQuiet(watcher, nowMs);

@@ -7,6 +7,9 @@ public sealed class WatchCall
 {
     private const uint ReplyMs = 2000;
 
+    /// <summary>The timeout of a read that visits all keys of a range.</summary>
+    private const uint WalkMs = 10_000;
+
     /// <summary>A linearizable read of the header.</summary>
     internal WatchCall(SpaceName space, long nowMs) => (Header, SentMs) = (SpaceCalls.Size(space), nowMs);
 
@@ -17,7 +20,13 @@ public sealed class WatchCall
         Changes = SpaceCalls.Changes(space, from, keys, withPrevious);
     }
 
+    /// <summary>A linearizable read of when some keys last changed in the compacted history.</summary>
+    internal WatchCall(SpaceName space, long nowMs, IReadOnlyList<SpaceKeys> ranges) =>
+        (Unchanged, SentMs) = (SpaceCalls.Unchanged(space, ranges), nowMs);
+
     internal SpaceCall<SpaceSize>? Header { get; }
+
+    internal SpaceCall<IReadOnlyList<long>>? Unchanged { get; }
 
     internal SpaceCall<SpaceChanges>? Changes { get; }
 
@@ -32,8 +41,8 @@ public sealed class WatchCall
     /// <summary>The request with its flags and timeout, but without an ID.</summary>
     public Request ToRequest()
     {
-        Request request = Changes is null ? Header!.ToRequest() : Changes.ToRequest();
-        request.TimeoutMs = (uint)WaitMs + ReplyMs;
+        Request request = Changes is not null ? Changes.ToRequest() : Header is not null ? Header.ToRequest() : Unchanged!.ToRequest();
+        request.TimeoutMs = Unchanged is null ? (uint)WaitMs + ReplyMs : WalkMs;
         if (Changes is not null)
         {
             request.Flags |= RequestFlags.Stale;

@@ -21,6 +21,8 @@ public sealed class WatchHub
     private readonly WatcherSet _watchers;
     private readonly Feed _feed;
     private readonly CatchUp _catchUp;
+    private readonly SharedCatchUp _shared;
+    private readonly CompactionCheck _compaction;
     private readonly ProgressReporter _progress;
     private readonly RequestHandler _requests;
     private readonly Queue<WatchCall> _calls = new();
@@ -35,15 +37,18 @@ public sealed class WatchHub
         _options = options;
         _memory = new WatchMemory(options.TotalBytes);
         _header = new HeaderReader(space);
-        _watchers = new WatcherSet(options, _header, stream => _catchUp!.Enqueue(stream));
-        _feed = new Feed(space, options, _watchers, _memory);
-        _catchUp = new CatchUp(space, options, _watchers, _memory, _feed);
-        _progress = new ProgressReporter(options, _feed);
+        _watchers = new WatcherSet(options, _header, _memory, stream => _catchUp!.Enqueue(stream));
+        _feed = new Feed(space, _watchers);
+        _catchUp = new CatchUp(space, options, _watchers, _memory);
+        _shared = new SharedCatchUp(space, options, _watchers, _memory);
+        _compaction = new CompactionCheck(space, _watchers, _header);
+        _progress = new ProgressReporter(options, _watchers, _feed);
         _requests = new RequestHandler(options, _header, _watchers, _feed, _progress);
     }
 
     /// <summary>The current counts.</summary>
-    public WatchCounts Counts => new(_streams.Count, _watchers.All.Count, _watchers.LaggingCount, _memory.Bytes, _eventsSent);
+    public WatchCounts Counts =>
+        new(_streams.Count, _watchers.All.Count, _watchers.All.Count - _watchers.Live.Members.Count, _memory.Bytes, _eventsSent);
 
     /// <summary>The newest header that the hub has seen.</summary>
     public SpaceHeader Header => _header.Known;
@@ -51,7 +56,7 @@ public sealed class WatchHub
     /// <summary>When to call <see cref="Advance"/> without input. It may be past, or <see cref="long.MaxValue"/>.</summary>
     public long NextDeadlineMs => Math.Min(
         Math.Min(Math.Min(_header.NextDeadlineMs, _feed.NextDeadlineMs), Math.Min(_catchUp.NextDeadlineMs, _progress.NextDeadlineMs)),
-        _memory.Bytes > 0 ? _nextStallCheckMs : long.MaxValue);
+        Math.Min(Math.Min(_shared.NextDeadlineMs, _compaction.NextDeadlineMs), _memory.Bytes > 0 ? _nextStallCheckMs : long.MaxValue));
 
     /// <summary>Opens a stream.</summary>
     /// <param name="requiresLeader">Whether the stream fails when the node has had no leader for a while.</param>
@@ -73,6 +78,8 @@ public sealed class WatchHub
         }
 
         _header.Advance(nowMs, _calls);
+        _compaction.Advance(nowMs, _calls);
+        _shared.Advance(nowMs, _calls);
         _catchUp.Advance(nowMs, _calls);
         _feed.Advance(nowMs, _calls);
         _progress.Advance(nowMs);
@@ -84,13 +91,17 @@ public sealed class WatchHub
     /// <summary>Takes the payload of a successful reply, and its <see cref="Reply.RetryAfterMs"/>. The hub copies what it keeps.</summary>
     public void Complete(WatchCall call, ReadOnlyMemory<byte> payload, uint retryAfterMs, long nowMs)
     {
-        if (call.Changes is null)
+        if (call.Header is not null)
         {
-            CompleteHeader(call.Header!.Read(payload).Header, nowMs);
+            CompleteHeader(call.Header.Read(payload).Header, nowMs);
+        }
+        else if (call.Changes is not null)
+        {
+            CompleteChanges(call, call.Changes.Read(payload), retryAfterMs, nowMs);
         }
         else
         {
-            CompleteChanges(call, call.Changes.Read(payload), retryAfterMs, nowMs);
+            CompleteCheck(call.Unchanged!.Read(payload));
         }
     }
 
@@ -105,6 +116,22 @@ public sealed class WatchHub
             {
                 Close(watcher.Stream, fault);
             }
+        }
+        else if (call == _shared.Call)
+        {
+            _shared.Complete(reply: null, nowMs, fault.RetryAfterMs);
+            if (!isTemporary)
+            {
+                _shared.Disband();
+            }
+        }
+        else if (call == _compaction.Call && isTemporary)
+        {
+            _compaction.Retry(nowMs, fault.RetryAfterMs);
+        }
+        else if (call == _compaction.Call)
+        {
+            _compaction.CancelAll();
         }
         else if (call == _feed.Call || call == _header.Call)
         {
@@ -143,6 +170,10 @@ public sealed class WatchHub
         {
             _feed.Complete(_header.Accept(reply.Header, call.From) ? reply : null, nowMs, retryAfterMs);
         }
+        else if (call == _shared.Call)
+        {
+            _shared.Complete(_header.Accept(reply.Header, call.From) ? reply : null, nowMs, retryAfterMs);
+        }
         else if (_catchUp.WatcherOf(call) is { } watcher)
         {
             // The read of a watcher that has ended may be from before the space was replaced, so its header must not count.
@@ -156,6 +187,8 @@ public sealed class WatchHub
             }
         }
     }
+
+    internal void CompleteCheck(SpaceReply<IReadOnlyList<long>> reply) => _compaction.Complete(reply);
 
     internal void Submit(WatchStream stream, StreamRequest request)
     {

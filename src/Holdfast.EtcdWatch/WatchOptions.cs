@@ -23,6 +23,12 @@ public sealed record WatchOptions
     /// <summary>The most concurrent reads of the history.</summary>
     public int MaxReads { get; init; } = 8;
 
+    /// <summary>The fewest watchers that read the history together.</summary>
+    public int MinSharedWatchers { get; init; } = 8;
+
+    /// <summary>How often watchers start to read the history. Those that arrive in between can share their reads.</summary>
+    public int AdmissionIntervalMs { get; init; } = 100;
+
     /// <summary>How long a client may take no response before its stream is ended, if other streams need the memory.</summary>
     public int StallMs { get; init; } = 5000;
 

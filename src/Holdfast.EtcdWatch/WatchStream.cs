@@ -32,10 +32,13 @@ public sealed class WatchStream
 
     internal Dictionary<long, Watcher> Watchers { get; } = [];
 
-    /// <summary>The watchers that read the history, in the order of their turns.</summary>
+    /// <summary>The watchers that read the history alone, in the order of their turns.</summary>
     internal LinkedList<Watcher> Lagging { get; } = new();
 
-    /// <summary>The number of the feed's last event that one of its watchers took.</summary>
+    /// <summary>How many of its watchers are in the feed.</summary>
+    internal int LiveCount { get; set; }
+
+    /// <summary>The number of a group's last event that one of its watchers took.</summary>
     internal long LastEventNumber { get; set; }
 
     /// <summary>The highest revision at which a watcher asked to start.</summary>

@@ -26,13 +26,16 @@ internal sealed class Watcher
     /// <summary>The exclusive end of its keys; null if there is none.</summary>
     public byte[]? End { get; }
 
-    /// <summary>While it lags, where it reads next. In the feed, the first revision that it takes from there.</summary>
+    /// <summary>Where it reads next. In a group, the first revision that it takes from there.</summary>
     public SpacePosition Position { get; set; }
 
-    public bool IsInFeed { get; set; }
+    public WatcherGroup? Group { get; set; }
+
+    public bool HasEnded { get; set; }
 
     public LinkedListNode<Watcher> LaggingNode { get; }
 
+    /// <summary>Whether it reads the history alone.</summary>
     public bool IsLagging => LaggingNode.List is not null;
 
     /// <summary>Whether it has had events since its last progress check.</summary>

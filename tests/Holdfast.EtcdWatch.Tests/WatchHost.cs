@@ -19,7 +19,7 @@ internal sealed class WatchHost : IDisposable
         Hub = new WatchHub(SpaceName.Default, options ?? new WatchOptions());
         _state = new KeyspaceState(_arena, new KeyspaceOptions { HashSeed = 42 });
         ApplyResult result = default;
-        _state.Apply(Command.Level(FeatureLevels.Spaces), ref result);
+        _state.Apply(Command.Level(FeatureLevels.Newest), ref result);
     }
 
     public WatchHub Hub { get; }
@@ -27,6 +27,9 @@ internal sealed class WatchHost : IDisposable
     public FaultCode Outage { get; set; }
 
     public int Calls { get; private set; }
+
+    /// <summary>The revisions that all reads of events have gone through.</summary>
+    public long ScannedRevisions { get; private set; }
 
     /// <summary>The most events of a page, so that small revisions are split too.</summary>
     public int PageEvents { get; set; } = int.MaxValue;
@@ -69,10 +72,10 @@ internal sealed class WatchHost : IDisposable
         return call.Read(query.Result.ToArray());
     }
 
-    /// <summary>Frees all compacted history.</summary>
-    public void Sweep()
+    /// <summary>Frees all compacted history. With a limit for the history, it first compacts automatically.</summary>
+    public void Sweep(long historyMs = 0)
     {
-        var advance = new SpaceAdvance(_nowMs += 6000, ServingSinceMs: 0, HistoryMs: 0, IsMemoryShort: false);
+        var advance = new SpaceAdvance(_nowMs += 6000, ServingSinceMs: 0, historyMs, IsMemoryShort: false);
         while (SpaceAdvance.FindDue(_state, (_, _) => advance, out _, out Slot slot, out ReadOnlySpan<byte> key) <= _nowMs)
         {
             var command = new ArrayBufferWriter<byte>();
@@ -111,13 +114,13 @@ internal sealed class WatchHost : IDisposable
         }
     }
 
-    /// <summary>Takes responses until no more come.</summary>
+    /// <summary>Takes responses until no more come, not even for the watchers that wait for their turn.</summary>
     public List<WatchResponse> Drain(WatchStream stream)
     {
         List<WatchResponse> all = [];
-        for (int empty = 0; empty < 2;)
+        for (int empty = 0; empty < 3;)
         {
-            Settle();
+            Settle(Hub.Counts.LaggingWatchers > 0 ? 100 : 0);
             IReadOnlyList<WatchResponse> taken = stream.Take();
             all.AddRange(taken);
             empty = taken.Count == 0 ? empty + 1 : 0;
@@ -158,6 +161,10 @@ internal sealed class WatchHost : IDisposable
         {
             Hub.Fail(call, new Fault(Outage, Outcome.NotApplied, "outage"), _nowMs);
         }
+        else if (call.Unchanged is not null)
+        {
+            Hub.CompleteCheck(Run(call.Unchanged));
+        }
         else if (call.Changes is null)
         {
             Hub.CompleteHeader(Run(call.Header!).Header, _nowMs);
@@ -165,6 +172,7 @@ internal sealed class WatchHost : IDisposable
         else
         {
             SpaceReply<SpaceChanges> reply = Run(call.Changes);
+            ScannedRevisions += reply.Result.Next.Revision - call.From.Revision;
             Hub.CompleteChanges(call, PageEvents == int.MaxValue ? reply : reply with { Result = Shorten(call, reply.Result) }, 0, _nowMs);
         }
     }

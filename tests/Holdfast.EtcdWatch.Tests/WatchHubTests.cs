@@ -35,7 +35,7 @@ public sealed class WatchHubTests
         WatchStream stream = host.Open();
         stream.Create(All with { StartRevision = 2 });
         stream.Create(All with { StartRevision = 3, WithPrevious = true });
-        Assert.Equal("0: created 3; 0: canceled 3; 1: created 3; 1: -a3<2", host.Read(stream));
+        Assert.Equal("0: created 3; 1: created 3; 0: canceled 3; 1: -a3<2", host.Read(stream));
     }
 
     [Fact]
@@ -160,7 +160,9 @@ public sealed class WatchHubTests
     [Fact]
     public void Random_watchers_get_exactly_their_events_with_little_memory() => Seeds.Each(40, random =>
     {
-        using var host = new WatchHost(new WatchOptions { ResponseBytes = 600, StreamBytes = 1500, TotalBytes = 4000, MaxReads = 2 });
+        // Time passes while one client is drained, and the others must not count as stalled.
+        var options = new WatchOptions { ResponseBytes = 600, StreamBytes = 1500, TotalBytes = 4000, MaxReads = 2, StallMs = int.MaxValue };
+        using var host = new WatchHost(options with { MinSharedWatchers = random.Next(1, 5), AdmissionIntervalMs = random.Next(2) * 100 });
         List<(WatchStream Stream, List<WatchSpec> Specs, List<WatchResponse> Got)> clients =
             [.. Enumerable.Range(0, 4).Select(_ => (host.Open(), new List<WatchSpec>(), new List<WatchResponse>()))];
         for (int i = 0; i < 300; i++)

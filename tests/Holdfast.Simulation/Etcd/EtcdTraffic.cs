@@ -109,6 +109,8 @@ internal sealed class EtcdTraffic : ISideWork
             StreamBytes = (int)_random.Spread(1000, 4),
             TotalBytes = _random.Spread(4000, 4),
             MaxReads = 2,
+            MinSharedWatchers = 2,
+            AdmissionIntervalMs = 20,
             StallMs = 500,
             ProgressIntervalMs = 200,
             Bugs = EngineFactory.BugsOf(_world.Options.Bug),
