@@ -40,6 +40,9 @@ internal abstract class EtcdMethod(string service, string name, string[] routes)
 
     public bool NeedsLogin { get; init; } = true;
 
+    /// <summary>Whether it is about the cluster or its users, and so doesn't learn its header from a current read of the space.</summary>
+    protected bool NeedsHeaderRefresh { get; } = service is "etcdserverpb.Cluster" or "etcdserverpb.Maintenance" or "etcdserverpb.Auth";
+
     public long Calls => Interlocked.Read(ref _calls);
 
     /// <summary>The calls that ended with an error, apart from those that their clients canceled.</summary>
@@ -91,6 +94,11 @@ internal sealed class UnaryMethod<TRequest, TResponse>(
     {
         try
         {
+            if (NeedsHeaderRefresh)
+            {
+                await call.Space.RefreshHeadersAsync(call.Cancellation);
+            }
+
             return await handler(call, request);
         }
         catch (Exception failure)

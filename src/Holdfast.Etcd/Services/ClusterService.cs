@@ -54,9 +54,9 @@ internal static class ClusterService
             DbSizeInUse = bytes,
             Leader = partition?.Leader is { } leader ? ResponseHeaders.MemberIdOf(leader) : 0,
             RaftIndex = partition?.Commit ?? 0,
-            RaftTerm = partition?.Term ?? 0,
             RaftAppliedIndex = partition?.Replicas.FirstOrDefault(replica => replica.Node == self)?.Applied ?? partition?.Commit ?? 0,
         };
+        response.RaftTerm = response.Header.RaftTerm;
         if (response.Leader == 0)
         {
             response.Errors.Add(EtcdErrors.NoLeader.Status.Detail);

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Holdfast.Api;
 
 namespace Holdfast.Etcd;
@@ -28,9 +29,18 @@ internal sealed class RangePages(EtcdCall call, SpaceRange range, bool isStale)
     /// <summary>Adds the keys of the next page to a response. The last page also sets the response's other fields.</summary>
     public async ValueTask ReadAsync(RangeResponse response)
     {
-        // A stale read of a later page could reach a replica that doesn't have the first page's revision yet.
-        bool isPageStale = isStale && _header is null;
-        SpaceReply<SpaceTxnResult> reply = await call.SendAsync(SpaceCalls.Txn(call.Space.Name, SpaceTxn.Of(_next!)), isPageStale);
+        SpaceCall<SpaceTxnResult> read = SpaceCalls.Txn(call.Space.Name, SpaceTxn.Of(_next!));
+        SpaceReply<SpaceTxnResult> reply;
+        try
+        {
+            reply = await call.SendAsync(read, isStale);
+        }
+        catch (RpcException failure) when (isStale && _header is not null && failure.Is(SpaceError.FutureRevision))
+        {
+            // Another replica served the first page, and this one doesn't have its revision yet.
+            reply = await call.SendAsync(read);
+        }
+
         var page = (SpaceRangeResult)reply.Result.Results[0];
         if (_header is null)
         {

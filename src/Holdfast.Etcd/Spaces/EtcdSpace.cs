@@ -11,6 +11,7 @@ internal sealed class EtcdSpace
     public const uint DefaultTimeoutMs = 7000;
 
     private const int StartupRetryMs = 50;
+    private const uint RefreshTimeoutMs = 500;
 
     private volatile bool _hasSeenLeader;
 
@@ -18,7 +19,7 @@ internal sealed class EtcdSpace
     {
         (Name, Port, Node) = (name, port, node);
         Headers = new ResponseHeaders(name, node);
-        Watches = new WatchHost(name, node);
+        Watches = new WatchHost(name, node, Headers);
         Renewals = new LeaseRenewals(this);
     }
 
@@ -44,6 +45,19 @@ internal sealed class EtcdSpace
         }
 
         return _hasSeenLeader;
+    }
+
+    /// <summary>Brings the <see cref="Headers"/> up to date with the leader, or else with any replica that answers soon.</summary>
+    public async ValueTask RefreshHeadersAsync(CancellationToken cancellation)
+    {
+        SpaceCall<SpaceSize> call = SpaceCalls.Size(Name);
+        using GateCall gate = Node.Calls.RentForFrontEnd();
+        await gate.SendAsync(
+            call.ToRequest() with { TimeoutMs = RefreshTimeoutMs, Flags = RequestFlags.Stale, MaxStalenessMs = 0 }, cancellation);
+        if (gate.Reply.Fault == FaultCode.None)
+        {
+            Headers.Remember(call.Read(gate.Payload).Header.Restores, gate.Reply.SpaceTerm());
+        }
     }
 
     /// <summary>Sends a call to the engine. The result owns its memory, which counts against <paramref name="client"/>.</summary>
@@ -72,7 +86,7 @@ internal sealed class EtcdSpace
 
         SpaceReply<T> reply = gate.Reply.Fault == FaultCode.None ? call.Read(gate.Payload.ToArray()) : throw EtcdErrors.Of(gate.Reply);
         gate.KeepReplyCounted();
-        Headers.Remember(reply.Header);
+        Headers.Remember(reply.Header.Restores, gate.Reply.SpaceTerm());
         return reply;
     }
 }

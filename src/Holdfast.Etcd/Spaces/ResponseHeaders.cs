@@ -8,7 +8,7 @@ namespace Holdfast.Etcd;
 /// <summary>Presents the partition of a space as an etcd cluster. Thread-safe.</summary>
 internal sealed class ResponseHeaders(SpaceName space, NodeServices node)
 {
-    private volatile Identity? _identity;
+    private Identity? _identity;
 
     /// <summary>The space's partition, as this node last saw it; null while the node starts.</summary>
     public PartitionView? Partition => PartitionIn(node.Cluster.Current);
@@ -19,37 +19,50 @@ internal sealed class ResponseHeaders(SpaceName space, NodeServices node)
     /// <summary>The header for a reply of the space.</summary>
     public ResponseHeader Of(SpaceHeader header) => Create(header.Revision, header.Restores);
 
-    /// <summary>The header for a call that does not read the space.</summary>
-    public ResponseHeader WithoutRevision() => Create(revision: 0, _identity?.Restores ?? 0);
+    /// <summary>The header for a call that does not read the space. <see cref="EtcdSpace.RefreshHeadersAsync"/> makes it current.</summary>
+    public ResponseHeader WithoutRevision() => Create(revision: 0, restores: 0);
 
-    /// <summary>Keeps <see cref="WithoutRevision"/> up to date.</summary>
-    public void Remember(SpaceHeader header) => IdentityOf(node.Cluster.Current, header.Restores);
+    /// <summary>Takes what a reply has shown. The node's view of the cluster can be a second older.</summary>
+    public void Remember(long restores, ulong term) => Update(node.Cluster.Current, restores, term);
 
     private static ulong Hash(string text) => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
     private ResponseHeader Create(long revision, long restores)
     {
         ClusterView view = node.Cluster.Current;
+        Identity identity = Update(view, restores, PartitionIn(view)?.Term ?? 0);
         return new ResponseHeader
         {
-            ClusterId = IdentityOf(view, restores).ClusterId,
+            ClusterId = identity.ClusterId,
             MemberId = MemberIdOf(view.Self ?? 0),
             Revision = revision,
-            RaftTerm = PartitionIn(view)?.Term ?? 0,
+            RaftTerm = identity.Term,
         };
     }
 
     // Patroni leaves a node whose term goes back, unless the cluster ID has changed. So the ID changes whenever terms may start again.
-    private Identity IdentityOf(ClusterView view, long restores) =>
-        _identity is { } known && known.Restores == restores && known.Epoch == view.Epoch
-            && string.Equals(known.Cluster, view.Id, StringComparison.Ordinal)
-            ? known
-            : _identity = new Identity(view.Id, view.Epoch, restores, Hash($"{view.Id}/{view.Epoch}/{space}/{restores}"));
+    // Within an epoch, neither number goes back for a reply that is older than others.
+    private Identity Update(ClusterView view, long restores, ulong term)
+    {
+        while (true)
+        {
+            Identity? known = Volatile.Read(ref _identity);
+            Identity? same = known?.Epoch == view.Epoch && string.Equals(known.Cluster, view.Id, StringComparison.Ordinal) ? known : null;
+            if (same?.Restores >= restores && same.Term >= term)
+            {
+                return same;
+            }
+
+            long newest = Math.Max(restores, same?.Restores ?? 0);
+            ulong clusterId = Hash($"{view.Id}/{view.Epoch}/{space}/{newest}");
+            Interlocked.CompareExchange(ref _identity, new(view.Id, view.Epoch, newest, clusterId, Math.Max(term, same?.Term ?? 0)), known);
+        }
+    }
 
     private PartitionView? PartitionIn(ClusterView view) =>
         node.HasStarted && (int)node.Routes.PartitionOf(node.Routes.SlotOf(space.Key.Span)).Value is var id && id < view.Partitions.Count
             ? view.Partitions[id]
             : null;
 
-    private sealed record Identity(string? Cluster, ulong Epoch, long Restores, ulong ClusterId);
+    private sealed record Identity(string? Cluster, ulong Epoch, long Restores, ulong ClusterId, ulong Term);
 }

@@ -15,12 +15,13 @@ internal sealed class WatchHost
 
     private readonly SpaceName _space;
     private readonly NodeServices _node;
+    private readonly ResponseHeaders _headers;
     private readonly Timer _timer;
     private long _timerDueMs = long.MaxValue;
 
-    public WatchHost(SpaceName space, NodeServices node)
+    public WatchHost(SpaceName space, NodeServices node, ResponseHeaders headers)
     {
-        (_space, _node) = (space, node);
+        (_space, _node, _headers) = (space, node, headers);
         Hub = new WatchHub(space, OptionsWithin(node.Budget.Node));
         _timer = new Timer(_ => OnTimer());
     }
@@ -87,6 +88,7 @@ internal sealed class WatchHost
             // The reply must not be handled within the Advance that sent the call.
             await gate.SendAsync(call.ToRequest(), CancellationToken.None).AsTask().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             fault = gate.Reply.Fault == FaultCode.None ? null : gate.Reply.ToFault();
+            _headers.Remember(restores: 0, gate.Reply.SpaceTerm());
         }
         catch (Exception failure)
         {
