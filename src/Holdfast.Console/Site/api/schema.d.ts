@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: b89d113097669a43c50f00ee5f31b9db819a755e1d519379c934dd94ff99d935
+// Checksum: e7cbd7398e47ee733ec3c5b519dda9179f8905fbcdda6ebb6ee72f20604a6549
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
