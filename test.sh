@@ -201,6 +201,9 @@ list_jobs() {
     is_in "$project" "$end_to_end" "${background[@]}" ||
       echo "$(stat -c %s "$(assembly_of "$project")" 2>/dev/null || echo 0) $project $project - $(filter_of "$project")"
   done | sort -rn | cut -d' ' -f2-
+  for project in Holdfast.Net.Tests Holdfast.Disk.Tests; do
+    [ "$tier" = extended ] || ! is_in "$project" "${projects[@]}" || echo "$project.portable $project - $(filter_of "$project")"
+  done
   [ "$tier" != all ] || native='Tier!=Smoke'
   ! includes_extended || list_end_to_end_jobs "$end_to_end.Extended" packages "$native" \
     Tools WebConsole Failures,Backups Libraries,RedisCluster Upgrades,Collections Durability Etcd Packages,Tls,Users
@@ -226,6 +229,7 @@ run_job() {
   (
     # The tests run in the foreground, or they would inherit an ignored SIGINT.
     runner=$BASHPID
+    [[ $1 != *.portable ]] || export HOLDFAST_BACKEND=portable
     stop_if_hung "$runner" "$log" &
     # Given the project instead of its assembly, MSBuild would evaluate all references again. The session's timeout ends a hung fixture.
     exec dotnet test "$(assembly_of "$2")" --filter "($3)$without_long" --results-directory "$results" \

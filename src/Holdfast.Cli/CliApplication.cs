@@ -5,6 +5,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Cli.Settings.RedisServer;
 using Holdfast.Client;
+using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Transfer;
 using Holdfast.Workbench;
@@ -79,6 +80,11 @@ internal static class CliApplication
     private static Task<int> InvokeAsync(
         RootCommand root, IReadOnlyList<string> arguments, CliHost host, Voice voice, CancellationToken cancellationToken)
     {
+        if (Backend.Check(host.Variable(Backend.Variable)) is { } problem)
+        {
+            throw new UsageException(problem);
+        }
+
         ParseResult parsed = Parse(root, arguments is ["help", ..] ? [.. arguments.Skip(1), "--help"] : RedisFlags.Pack(arguments));
         if (MistypedFlag(parsed) is { } flag)
         {

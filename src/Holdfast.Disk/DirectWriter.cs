@@ -21,10 +21,10 @@ internal sealed class DirectWriter(SafeFileHandle file, SafeFileHandle direct) :
     private long _end = -1;
     private long _length = -1;
 
-    /// <summary>A writer for an open file; null where the file system has no such writes.</summary>
+    /// <summary>A writer for an open file; null where the back end or file system has no such writes.</summary>
     public static DirectWriter? TryOpen(SafeFileHandle file, string path)
     {
-        if (!OperatingSystem.IsLinux())
+        if (Backend.IsPortable)
         {
             return null;
         }

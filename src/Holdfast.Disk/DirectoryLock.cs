@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Disk.Portable;
 using Holdfast.Primitives;
 using Microsoft.Win32.SafeHandles;
 
@@ -18,9 +19,9 @@ internal static class DirectoryLock
     public static SafeFileHandle Take(string directory)
     {
         string path = Path.Combine(directory, FileName);
-        if (!OperatingSystem.IsLinux())
+        if (Backend.IsPortable)
         {
-            return TakeElsewhere(directory, path);
+            return TakePortably(directory, path);
         }
 
         // Over NFS only who may write can lock.
@@ -42,23 +43,36 @@ internal static class DirectoryLock
     }
 
     /// <summary>What a lock that was not granted means.</summary>
-    internal static DiskException Refusal(int error, string directory) => error == NativeMethods.WouldBlock
+    internal static DiskException Refusal(int error, string directory) => error == PosixFiles.WouldBlock
         ? InUse(directory)
         : new DiskException(
             DiskFault.Failed,
             $"the data directory {directory} can't be locked ({Marshal.GetPInvokeErrorMessage(error)}); "
             + "the lock keeps two nodes from sharing the directory, so use a file system that supports locks, such as a local disk");
 
-    private static SafeFileHandle TakeElsewhere(string directory, string path)
+    private static SafeFileHandle TakePortably(string directory, string path)
     {
+        SafeFileHandle file;
         try
         {
-            return File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            file = PrivateFiles.OpenExclusively(path);
         }
-        catch (IOException error)
+        catch (Exception failure) when (DiskFailure.IsDisk(failure))
         {
-            throw InUse(directory, error);
+            throw failure.HResult == WindowsFiles.SharingViolation || failure.HResult == PosixFiles.WouldBlock
+                ? InUse(directory, failure)
+                : DiskFailure.From(failure, "open", path);
         }
+
+        // On Windows, the sharing mode is the lock.
+        int error = OperatingSystem.IsWindows() ? 0 : PosixFiles.Lock(file);
+        if (error != 0)
+        {
+            file.Dispose();
+            throw Refusal(error, directory);
+        }
+
+        return file;
     }
 
     private static DiskException InUse(string directory, Exception? inner = null) =>

@@ -1,3 +1,5 @@
+using Holdfast.Disk.Portable;
+
 namespace Holdfast.Disk;
 
 /// <summary>
@@ -10,7 +12,7 @@ public static class ExclusiveMove
     /// <exception cref="IOException">The name exists, or the move failed.</exception>
     public static void Run(string from, string to)
     {
-        if (!OperatingSystem.IsWindows() && NativeMethods.Link(from, to) == 0)
+        if (!OperatingSystem.IsWindows() && PosixFiles.Link(from, to) == 0)
         {
             File.Delete(from);
             return;

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Disk;
 
-/// <summary>What the base library does not offer: its flush is fsync, its preallocation leaves the size, and it opens no folders.</summary>
+/// <summary>The Linux back end's calls. .NET's flush is fsync, its preallocation leaves the size, and it opens no folders.</summary>
 internal static unsafe partial class NativeMethods
 {
     public const int NoEntry = 2;
@@ -41,10 +41,6 @@ internal static unsafe partial class NativeMethods
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     public static partial SafeFileHandle Open(string path, int flags, int mode);
-
-    [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    public static partial int Link(string existing, string added);
 
     [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

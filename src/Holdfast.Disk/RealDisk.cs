@@ -1,5 +1,7 @@
+using Holdfast.Disk.Portable;
 using Holdfast.Primitives;
 using Microsoft.Win32.SafeHandles;
+using static Holdfast.Disk.DiskFailure;
 
 namespace Holdfast.Disk;
 
@@ -18,21 +20,28 @@ public sealed class RealDisk : IDisk, IDisposable
         _sync = sync;
         EnsureFolder(_root);
         _lock = DirectoryLock.Take(_root);
+        if (OperatingSystem.IsWindows())
+        {
+            Guard("list", _root, () => WindowsFiles.FinishDeletions(_root));
+        }
     }
 
     /// <inheritdoc/>
-    public long FreeBytes => Guard("free space of", _root, () => new DriveInfo(_root).AvailableFreeSpace);
+    public long FreeBytes => Guard("free space of", _root, () => ReadSpace().Free);
 
     /// <summary>The size of the file system that the directory is on, in bytes.</summary>
     /// <exception cref="DiskException">It can't be told.</exception>
-    public long TotalBytes => Guard("size of", _root, () => new DriveInfo(_root).TotalSize);
+    public long TotalBytes => Guard("size of", _root, () => ReadSpace().Total);
 
     /// <inheritdoc/>
     public IDiskFile Create(string name, long allocate = 0)
     {
         string path = PathOf(name);
         EnsureFolder(Path.GetDirectoryName(path)!);
-        RealFile file = Guard("create", path, () => new RealFile(PrivateFiles.CreateFile(path), path, _sync));
+
+        // The portable back end can reserve space only while it creates the file.
+        long reserved = Backend.IsPortable ? allocate : 0;
+        RealFile file = Guard("create", path, () => new RealFile(PrivateFiles.CreateFile(path, reserved), path, _sync));
         if (allocate > 0)
         {
             try
@@ -66,7 +75,8 @@ public sealed class RealDisk : IDisk, IDisposable
     {
         string path = PathOf(folder);
         return Guard<IReadOnlyList<string>>("list", path, () => Directory.Exists(path)
-            ? [.. Directory.EnumerateFiles(path).Select(file => Path.GetFileName(file)).Where(name => folder.Length > 0 || name != DirectoryLock.FileName).Order(StringComparer.Ordinal)]
+            ? [.. Directory.EnumerateFiles(path).Select(file => Path.GetFileName(file)).Where(name => IsListed(folder, name))
+                .Order(StringComparer.Ordinal)]
             : []);
     }
 
@@ -75,7 +85,16 @@ public sealed class RealDisk : IDisk, IDisposable
     {
         string path = PathOf(to);
         EnsureFolder(Path.GetDirectoryName(path)!);
-        Guard("rename", PathOf(from), () => File.Move(PathOf(from), path, overwrite: true));
+        Guard("rename", PathOf(from), () =>
+        {
+            if (OperatingSystem.IsWindows())
+            {
+                WindowsFiles.Rename(PathOf(from), path);
+                return;
+            }
+
+            File.Move(PathOf(from), path, overwrite: true);
+        });
     }
 
     /// <inheritdoc/>
@@ -84,6 +103,12 @@ public sealed class RealDisk : IDisk, IDisposable
         string path = PathOf(name);
         Guard("delete", path, () =>
         {
+            if (OperatingSystem.IsWindows())
+            {
+                WindowsFiles.Delete(path);
+                return;
+            }
+
             try
             {
                 File.Delete(path);
@@ -100,7 +125,7 @@ public sealed class RealDisk : IDisk, IDisposable
     {
         if (_sync)
         {
-            SyncFolderAt(PathOf(folder));
+            Durability.SyncFolder(PathOf(folder));
         }
     }
 
@@ -121,56 +146,24 @@ public sealed class RealDisk : IDisk, IDisposable
             Guard("create folder", path, () => PrivateFiles.CreateFolder(path));
             if (_sync)
             {
-                SyncFolderAt(parent);
+                Durability.SyncFolder(parent);
             }
         }
     }
 
-    private static void SyncFolderAt(string path)
+    private static bool IsListed(string folder, string name) =>
+        (folder.Length > 0 || name != DirectoryLock.FileName) && !WindowsFiles.IsDeleted(name);
+
+    private (long Total, long Free) ReadSpace()
     {
-        if (!OperatingSystem.IsLinux())
+        if (OperatingSystem.IsWindows())
         {
-            return;
+            return WindowsFiles.SpaceOf(_root);
         }
 
-        int opened = SystemCall.Open(path, NativeMethods.ReadOnly, out SafeFileHandle folder);
-        using (folder)
-        {
-            if (opened == NativeMethods.NoEntry)
-            {
-                return;
-            }
-
-            if (opened != 0)
-            {
-                throw DiskFailure.From(opened, "open folder", path);
-            }
-
-            int error = SystemCall.SyncFolder(NativeMethods.FSync, folder);
-            if (error != 0)
-            {
-                throw DiskFailure.From(error, "sync folder", path);
-            }
-        }
+        var drive = new DriveInfo(_root);
+        return (drive.TotalSize, drive.AvailableFreeSpace);
     }
 
     private string PathOf(string name) => name.Length == 0 ? _root : Path.Combine(_root, name);
-
-    private static void Guard(string operation, string path, Action action) => Guard(operation, path, () =>
-    {
-        action();
-        return true;
-    });
-
-    private static T Guard<T>(string operation, string path, Func<T> action)
-    {
-        try
-        {
-            return action();
-        }
-        catch (Exception error) when (DiskFailure.IsDisk(error))
-        {
-            throw DiskFailure.From(error, operation, path);
-        }
-    }
 }

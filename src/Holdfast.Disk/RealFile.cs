@@ -114,36 +114,16 @@ internal sealed class RealFile(SafeFileHandle handle, string path, bool sync) : 
     /// <inheritdoc/>
     public void Sync()
     {
-        if (!sync)
+        if (sync)
         {
-            return;
-        }
-
-        if (OperatingSystem.IsLinux())
-        {
-            int error = SystemCall.Run(NativeMethods.FDataSync, handle);
-            if (error != 0)
-            {
-                throw DiskFailure.From(error, "sync", path);
-            }
-
-            return;
-        }
-
-        try
-        {
-            RandomAccess.FlushToDisk(handle);
-        }
-        catch (Exception error) when (DiskFailure.IsDisk(error))
-        {
-            throw DiskFailure.From(error, "sync", path);
+            Durability.SyncFile(handle, path);
         }
     }
 
     /// <summary>Gives a new file that many bytes of zeros, with their space on the disk where the file system can promise it.</summary>
     public void Allocate(long bytes)
     {
-        if (!OperatingSystem.IsLinux())
+        if (Backend.IsPortable)
         {
             SetLength(bytes);
             return;

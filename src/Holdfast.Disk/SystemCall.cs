@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Disk.Portable;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Disk;
@@ -40,6 +41,9 @@ internal static class SystemCall
     /// <summary>
     /// Syncs an open folder. Some file systems can't, and say so: then names are as durable as they make them, and nothing was lost.
     /// </summary>
-    public static int SyncFolder(Func<SafeFileHandle, int> sync, SafeFileHandle folder) =>
-        Run(sync, folder) is var error && error is NativeMethods.InvalidArgument or NativeMethods.NotSupported or NativeMethods.BadDescriptor ? 0 : error;
+    public static int SyncFolder(Func<SafeFileHandle, int> sync, SafeFileHandle folder)
+    {
+        int error = Run(sync, folder);
+        return error is NativeMethods.InvalidArgument or NativeMethods.BadDescriptor || error == PosixFiles.NotSupported ? 0 : error;
+    }
 }

@@ -1,21 +1,19 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using Holdfast.Primitives;
-using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Disk;
 
 /// <summary>
-/// Work for one thread, which sleeps in an eventfd while there is none. A monitor costs several system calls for each hand-over;
-/// this costs one on either side, and none while the thread is busy, or awake because it <see cref="MayPoll"/>. Any thread may add.
+/// Work for one thread, which sleeps while there is none. A hand-over costs no system call
+/// while the thread is busy, or awake because it <see cref="MayPoll"/>. Any thread may add.
 /// </summary>
 /// <param name="polling">Says how long the thread looks for work before it sleeps.</param>
 /// <param name="yield">Lets others have the core between two looks.</param>
-internal sealed unsafe class WorkQueue(IdlePolling polling, Action yield) : IDisposable
+internal sealed class WorkQueue(IdlePolling polling, Action yield) : IDisposable
 {
     private readonly ConcurrentQueue<DiskWork> _queue = new();
-    private readonly SafeFileHandle _bell = OpenBell();
+    private readonly Bell _bell = new();
     private int _sleeping;
     private volatile bool _ended;
     private volatile bool _mayPoll;
@@ -81,7 +79,7 @@ internal sealed unsafe class WorkQueue(IdlePolling polling, Action yield) : IDis
         Interlocked.MemoryBarrier();
         if (IsAsleep && Interlocked.Exchange(ref _sleeping, 0) != 0)
         {
-            SystemCall.Run(Ring, _bell);
+            _bell.Ring();
         }
     }
 
@@ -116,36 +114,11 @@ internal sealed unsafe class WorkQueue(IdlePolling polling, Action yield) : IDis
         bool sleeps = !HasCome;
         if (sleeps)
         {
-            AwaitBell();
+            _bell.Wait();
         }
 
         Volatile.Write(ref _sleeping, 0);
         return sleeps;
-    }
-
-    private void AwaitBell()
-    {
-        int error = SystemCall.Run(Hear, _bell);
-        Invariant.Require(error == 0, $"a disk thread can sleep; reading its eventfd gave {error}");
-    }
-
-    private static int Ring(SafeFileHandle bell)
-    {
-        ulong one = 1;
-        return NativeMethods.Write(bell, &one, sizeof(ulong)) < 0 ? -1 : 0;
-    }
-
-    private static int Hear(SafeFileHandle bell)
-    {
-        ulong count;
-        return NativeMethods.Read(bell, &count, sizeof(ulong)) < 0 ? -1 : 0;
-    }
-
-    private static SafeFileHandle OpenBell()
-    {
-        SafeFileHandle bell = NativeMethods.EventFd(0, NativeMethods.CloseOnExec);
-        Invariant.Require(!bell.IsInvalid, $"there is a descriptor for a disk thread's queue; eventfd gave {Marshal.GetLastPInvokeError()}");
-        return bell;
     }
 
     private static long ReadClock() => Stopwatch.GetTimestamp() / (Stopwatch.Frequency / 1_000_000);

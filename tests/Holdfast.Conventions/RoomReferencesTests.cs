@@ -18,7 +18,7 @@ public sealed class RoomReferencesTests
         ["Storage"] = ["Buffers", "Primitives"],
         ["Api"] = ["Primitives"],
         ["Access"] = ["Api", "Primitives"],
-        ["Backup"] = ["Api", "Placement", "Primitives", "Redis"],
+        ["Backup"] = ["Api", "Disk", "Placement", "Primitives", "Redis"],
         ["Verify"] = ["Api", "Primitives"],
         ["Redis"] = ["Api", "Primitives"],
         ["EtcdWatch"] = ["Api", "Primitives"],
@@ -38,7 +38,7 @@ public sealed class RoomReferencesTests
         ["Extensions"] = ["Client", "Primitives"],
         ["Aspire"] = [],
         ["Server"] = [.. BelowRuntime, "Runtime", "Backup", "Buffers", "Net", "Disk", "Resp", "Rest", "Etcd", "Console"],
-        ["Cli"] = ["Client", "Api", "Backup", "Primitives", "Redis", "RedisClient", "Rest", "Server", "Transfer", "Workbench"],
+        ["Cli"] = ["Client", "Api", "Backup", "Disk", "Primitives", "Redis", "RedisClient", "Rest", "Server", "Transfer", "Workbench"],
     };
 
     private static readonly string[] PureRooms = [.. BelowRuntime, "Lua", "Redis", "Verify", "EtcdWatch", "Runtime"];

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Disk;
 
 namespace Holdfast.Backup.Stores;
 
@@ -21,7 +22,7 @@ internal sealed class FolderStore(string root, StoreTimeouts timeouts) : IBackup
         string folder = Path.GetDirectoryName(path)!;
         CreateFolder(folder);
         WriteAndRename(path, content.Span);
-        DirectorySync.Run(folder);
+        Durability.SyncFolder(folder);
         return true;
     }, cancellation);
 
@@ -90,7 +91,7 @@ internal sealed class FolderStore(string root, StoreTimeouts timeouts) : IBackup
             using (var file = new FileStream(unfinished, options))
             {
                 file.Write(content);
-                file.Flush(flushToDisk: true);
+                Durability.Sync(file);
             }
 
             File.Move(unfinished, path);
@@ -120,7 +121,7 @@ internal sealed class FolderStore(string root, StoreTimeouts timeouts) : IBackup
             Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
         }
 
-        DirectorySync.Run(parent);
+        Durability.SyncFolder(parent);
     }
 
     private static void DeleteIfEmpty(string folder)

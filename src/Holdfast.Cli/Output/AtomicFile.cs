@@ -1,3 +1,5 @@
+using Holdfast.Disk;
+
 namespace Holdfast.Cli.Output;
 
 /// <summary>
@@ -49,7 +51,12 @@ internal sealed class AtomicFile : IAsyncDisposable
     /// <summary>Puts the file in its place.</summary>
     public void Commit()
     {
-        Stream.Flush(flushToDisk: true);
+        // A pipe or a device can't be synced.
+        if (_temporary is not null)
+        {
+            Durability.Sync(Stream);
+        }
+
         Stream.Dispose();
         if (_temporary is not null)
         {

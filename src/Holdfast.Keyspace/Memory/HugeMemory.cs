@@ -10,7 +10,8 @@ namespace Holdfast.Keyspace;
 /// </summary>
 /// <remarks>
 /// A process may have only <c>vm.max_map_count</c> mappings, 65,530 by default. So blocks are cut from large regions that stay mapped: a
-/// returned block gives up its pages but keeps its addresses, since each hole would cost a mapping. Thread-safe.
+/// returned block gives up its pages but keeps its addresses, since each hole would cost a mapping. The portable back end takes each
+/// block from the C allocator. Thread-safe.
 /// </remarks>
 internal static unsafe partial class HugeMemory
 {
@@ -30,11 +31,17 @@ internal static unsafe partial class HugeMemory
 
     /// <summary>Takes a block, all zero.</summary>
     /// <exception cref="OutOfMemoryException">The system has none.</exception>
-    public static byte* Take() => (byte*)(Free.TryDequeue(out nint block) ? block : MapRegion());
+    public static byte* Take() => (byte*)(Backend.IsPortable ? Allocate() : Free.TryDequeue(out nint block) ? block : MapRegion());
 
-    /// <summary>Gives a block's memory back to the system. It reads as zero afterwards.</summary>
+    /// <summary>Gives a block's memory back to the system.</summary>
     public static void Return(byte* block)
     {
+        if (Backend.IsPortable)
+        {
+            NativeMemory.AlignedFree(block);
+            return;
+        }
+
         Invariant.Require(Advise((nint)block, BlockSize, AdviseDontNeed) == 0, "memory that was mapped can be released");
         Free.Enqueue((nint)block);
     }
@@ -45,8 +52,20 @@ internal static unsafe partial class HugeMemory
     /// <summary>The opposite, for memory of which little is used: the first write to a huge page clears all of it.</summary>
     public static void PreferSmallPages(byte* start, nuint length) => AdviseBlocks(start, length, AdviseNoHugePage);
 
+    private static nint Allocate()
+    {
+        void* block = NativeMemory.AlignedAlloc(BlockSize, BlockSize);
+        NativeMemory.Clear(block, BlockSize);
+        return (nint)block;
+    }
+
     private static void AdviseBlocks(byte* start, nuint length, int advice)
     {
+        if (Backend.IsPortable)
+        {
+            return;
+        }
+
         nint first = ((nint)start + BlockSize - 1) & ~(nint)(BlockSize - 1);
         nint end = (nint)(start + length) & ~(nint)(BlockSize - 1);
         _ = Advise(first, Math.Max(0, end - first), advice);

@@ -1,11 +1,9 @@
 using System.Net;
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using Holdfast.Buffers;
 using Holdfast.Net.Linux;
 using Holdfast.Net.Loop;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Net.Kestrel;
 
@@ -26,7 +24,7 @@ internal sealed class PolledStream : Stream, IPollSource, ILoopWork, ITransferCo
     private readonly PollHandle _registration;
 
     // Counts who is in a system call, so that the number is not reused meanwhile.
-    private readonly SafeFileHandle _socket;
+    private readonly DescriptorHandle _socket;
     private readonly Readiness _readable = new();
     private readonly Readiness _writable = new();
     private readonly CancellationTokenSource _inputEnded = new();
@@ -42,7 +40,7 @@ internal sealed class PolledStream : Stream, IPollSource, ILoopWork, ITransferCo
     internal PolledStream(EventLoop loop, int fd)
     {
         _loop = loop;
-        _socket = new SafeFileHandle(fd, ownsHandle: true);
+        _socket = new DescriptorHandle(fd);
         LocalEndPoint = TcpSocket.LocalEndPoint(fd);
         RemoteEndPoint = TcpSocket.RemoteEndPoint(fd);
         _registration = loop.Poller.Register(fd, PollEvents.Readable | PollEvents.Writable | PollEvents.PeerClosed | PollEvents.EdgeTriggered, this);
@@ -263,7 +261,7 @@ internal sealed class PolledStream : Stream, IPollSource, ILoopWork, ITransferCo
         bool hasFailed = result < 0 && !Errno.IsRetry(-result);
         if (hasFailed)
         {
-            End(new ConnectionResetException(Marshal.GetPInvokeErrorMessage(-result)));
+            End(new ConnectionResetException(Errno.Describe(-result)));
         }
 
         return hasFailed;

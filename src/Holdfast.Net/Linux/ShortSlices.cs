@@ -1,10 +1,12 @@
 using System.Runtime.InteropServices;
+using Holdfast.Primitives;
 
 namespace Holdfast.Net.Linux;
 
 /// <summary>
 /// Requests short time slices for some threads. Since Linux 6.12, a thread with a shorter slice may preempt others when it wakes, instead
-/// of waiting for the end of their slices. Its share of CPU time stays the same. Older kernels ignore the request. Thread-safe.
+/// of waiting for the end of their slices. Its share of CPU time stays the same. Older kernels ignore the request, and the
+/// portable back end makes none. Thread-safe.
 /// </summary>
 public sealed unsafe partial class ShortSlices
 {
@@ -28,6 +30,11 @@ public sealed unsafe partial class ShortSlices
     /// <summary>Adds the calling thread, which must outlive the last call of <see cref="Switch"/>.</summary>
     public void AddCallingThread()
     {
+        if (Backend.IsPortable)
+        {
+            return;
+        }
+
         lock (_lock)
         {
             _threads.Add(Call(Calls.GetThreadId, 0, null, 0, 0));

@@ -1,12 +1,15 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Holdfast.Net.Portable;
+using Holdfast.Primitives;
 
 namespace Holdfast.Net.Linux;
 
 /// <summary>
 /// Non-blocking TCP over raw descriptors. Calls that may fail in ordinary operation return the negated error number; setting up
-/// a listener throws <see cref="SocketException"/>.
+/// a listener throws <see cref="SocketException"/>. The portable back end passes each call to <see cref="PortableSockets"/>, or skips
+/// it if it is only tuning.
 /// </summary>
 internal static unsafe class TcpSocket
 {
@@ -39,6 +42,11 @@ internal static unsafe class TcpSocket
     /// <summary>Binds and listens. <paramref name="isDual"/>: an address of IPv6 takes IPv4 too, for which it stands.</summary>
     internal static int Listen(IPEndPoint local, bool isDual, int backlog, out IPEndPoint bound)
     {
+        if (Backend.IsPortable)
+        {
+            return PortableSockets.Listen(local, isDual, backlog, out bound);
+        }
+
         int fd = Require(Libc.Socket(Family(local), Stream | Libc.NonBlocking | Libc.CloseOnExec, 0), "socket", local);
         try
         {
@@ -68,9 +76,28 @@ internal static unsafe class TcpSocket
         }
     }
 
+    /// <summary>Makes a socket non-blocking, and returns its descriptor. The caller must not use the object any more.</summary>
+    internal static int TakeOver(Socket socket)
+    {
+        socket.Blocking = false;
+        if (Backend.IsPortable)
+        {
+            return PortableSockets.Add(socket);
+        }
+
+        int fd = (int)socket.Handle;
+        socket.SafeHandle.SetHandleAsInvalid();
+        return fd;
+    }
+
     /// <summary>Starts to connect. A descriptor that becomes writable, or a negated error number.</summary>
     internal static int StartConnect(IPEndPoint remote)
     {
+        if (Backend.IsPortable)
+        {
+            return PortableSockets.StartConnect(remote);
+        }
+
         int fd = Libc.Socket(Family(remote), Stream | Libc.NonBlocking | Libc.CloseOnExec, 0);
         if (fd < 0)
         {
@@ -93,6 +120,11 @@ internal static unsafe class TcpSocket
 
     internal static int Accept(int listener, out IPEndPoint? remote)
     {
+        if (Backend.IsPortable)
+        {
+            return PortableSockets.Accept(listener, out remote);
+        }
+
         byte* address = stackalloc byte[MaxAddressBytes];
         uint length = MaxAddressBytes;
         int fd = Libc.Accept(listener, address, &length, Libc.NonBlocking | Libc.CloseOnExec);
@@ -107,17 +139,12 @@ internal static unsafe class TcpSocket
     }
 
     /// <summary>Sends small messages at once, and notices a client whose machine is gone within two minutes.</summary>
-    internal static void TuneAccepted(int fd)
-    {
-        Set(fd, IpProtoTcp, TcpNoDelay, 1);
-        KeepAlive(fd, idleSeconds: 60, intervalSeconds: 15, probes: 4);
-    }
+    internal static void TuneAccepted(int fd) => Tune(fd, idleSeconds: 60, intervalSeconds: 15, probes: 4);
 
     /// <summary>Sends small messages at once, and notices a peer that is gone, or takes nothing, within ten seconds.</summary>
     internal static void TuneOutgoing(int fd)
     {
-        Set(fd, IpProtoTcp, TcpNoDelay, 1);
-        KeepAlive(fd, idleSeconds: 4, intervalSeconds: 2, probes: 3);
+        Tune(fd, idleSeconds: 4, intervalSeconds: 2, probes: 3);
         Set(fd, IpProtoTcp, TcpUserTimeout, 10_000);
     }
 
@@ -127,6 +154,11 @@ internal static unsafe class TcpSocket
     /// </summary>
     internal static void ConnectNoMore(int fd)
     {
+        if (Backend.IsPortable)
+        {
+            return;
+        }
+
         // TCP's flags are its header's byte 13, SYN among them is 2: then 0 bytes of the packet are kept, else all.
         Libc.FilterStep* steps = stackalloc Libc.FilterStep[]
         {
@@ -151,6 +183,11 @@ internal static unsafe class TcpSocket
     /// </summary>
     internal static int UnsentBytes(int fd)
     {
+        if (Backend.IsPortable)
+        {
+            return 0;
+        }
+
         // tcpi_notsent_bytes in struct tcp_info, since Linux 4.6.
         const int Field = 144 / sizeof(int);
         int* info = stackalloc int[Field + 1];
@@ -162,12 +199,22 @@ internal static unsafe class TcpSocket
     /// <summary>Whether the other side has closed, shut down or reset the connection, even if input is still unread.</summary>
     internal static bool IsClosedByRemote(int fd)
     {
+        if (Backend.IsPortable)
+        {
+            return PortableSockets.IsClosedByRemote(fd);
+        }
+
         var request = new Libc.PollRequest { Fd = fd, Events = (short)PollEvents.PeerClosed };
         return Libc.Poll(&request, 1, 0) > 0;
     }
 
     internal static int ConnectError(int fd)
     {
+        if (Backend.IsPortable)
+        {
+            return PortableSockets.ConnectError(fd);
+        }
+
         int errno = 0;
         uint length = sizeof(int);
         return Libc.GetOption(fd, SolSocket, SoError, &errno, &length) < 0 ? Libc.LastError : errno;
@@ -181,6 +228,11 @@ internal static unsafe class TcpSocket
 
     internal static IPEndPoint? LocalEndPoint(int fd)
     {
+        if (Backend.IsPortable)
+        {
+            return PortableSockets.EndPointOf(fd, isRemote: false);
+        }
+
         byte* address = stackalloc byte[MaxAddressBytes];
         uint length = MaxAddressBytes;
         return Libc.LocalName(fd, address, &length) < 0 ? null : ToEndPoint(new ReadOnlySpan<byte>(address, (int)length));
@@ -188,10 +240,19 @@ internal static unsafe class TcpSocket
 
     internal static IPEndPoint? RemoteEndPoint(int fd)
     {
+        if (Backend.IsPortable)
+        {
+            return PortableSockets.EndPointOf(fd, isRemote: true);
+        }
+
         byte* address = stackalloc byte[MaxAddressBytes];
         uint length = MaxAddressBytes;
         return Libc.RemoteName(fd, address, &length) < 0 ? null : ToEndPoint(new ReadOnlySpan<byte>(address, (int)length));
     }
+
+    /// <summary>The IPv4 address that an IPv6 address stands for, if it does.</summary>
+    internal static IPEndPoint Unmapped(IPEndPoint endPoint) =>
+        endPoint.Address.IsIPv4MappedToIPv6 ? new IPEndPoint(endPoint.Address.MapToIPv4(), endPoint.Port) : endPoint;
 
     /// <summary>Bytes received, 0 at the end of the stream, or a negated error number.</summary>
     internal static int Receive(int fd, Span<byte> buffer) => Receive(fd, buffer, flags: 0);
@@ -202,6 +263,11 @@ internal static unsafe class TcpSocket
     /// <summary>Bytes taken by the kernel, or a negated error number. Never raises SIGPIPE.</summary>
     internal static int Send(int fd, byte* buffer, int length)
     {
+        if (Backend.IsPortable)
+        {
+            return PortableSockets.Of(fd).Send(new ReadOnlySpan<byte>(buffer, length));
+        }
+
         nint sent = Libc.Send(fd, buffer, length, NoSignal);
         return sent < 0 ? -Libc.ImmediateError : (int)sent;
     }
@@ -218,27 +284,70 @@ internal static unsafe class TcpSocket
     /// <summary>As above, of several pieces.</summary>
     internal static int Send(int fd, Libc.IoVector* vectors, int count)
     {
+        if (Backend.IsPortable)
+        {
+            return PortableSockets.Send(fd, vectors, count);
+        }
+
         var message = new Libc.MessageHeader { Vectors = vectors, VectorCount = count };
         nint sent = Libc.SendMessage(fd, &message, NoSignal);
         return sent < 0 ? -Libc.ImmediateError : (int)sent;
     }
 
-    internal static void EndOutput(int fd) => _ = Libc.Shutdown(fd, ShutWrite);
+    internal static void EndOutput(int fd)
+    {
+        if (Backend.IsPortable)
+        {
+            PortableSockets.Of(fd).EndOutput();
+            return;
+        }
+
+        _ = Libc.Shutdown(fd, ShutWrite);
+    }
 
     /// <summary>Drops up to so many bytes that came, without copying them (MSG_TRUNC, tcp(7)).</summary>
-    internal static void DropInput(int fd, int bytes) => _ = Libc.Receive(fd, null, bytes, Truncate);
+    internal static void DropInput(int fd, int bytes)
+    {
+        if (Backend.IsPortable)
+        {
+            PortableSockets.DropInput(fd, bytes);
+            return;
+        }
+
+        _ = Libc.Receive(fd, null, bytes, Truncate);
+    }
 
     /// <summary>Makes closing reset the connection and drop what is unsent (SO_LINGER with no time, socket(7)).</summary>
     internal static void ResetOnClose(int fd)
     {
+        if (Backend.IsPortable)
+        {
+            PortableSockets.ResetOnClose(fd);
+            return;
+        }
+
         int* linger = stackalloc int[] { 1, 0 };
         _ = Libc.SetOption(fd, SolSocket, SoLinger, linger, 2 * sizeof(int));
     }
 
-    internal static void Close(int fd) => _ = Libc.Close(fd);
+    internal static void Close(int fd)
+    {
+        if (Backend.IsPortable)
+        {
+            PortableSockets.Close(fd);
+            return;
+        }
+
+        _ = Libc.Close(fd);
+    }
 
     private static int Receive(int fd, Span<byte> buffer, int flags)
     {
+        if (Backend.IsPortable)
+        {
+            return flags == Peek ? PortableSockets.Of(fd).Peek(buffer) : PortableSockets.Of(fd).Receive(buffer);
+        }
+
         fixed (byte* pointer = buffer)
         {
             nint received = Libc.Receive(fd, pointer, buffer.Length, flags);
@@ -246,8 +355,15 @@ internal static unsafe class TcpSocket
         }
     }
 
-    private static void KeepAlive(int fd, int idleSeconds, int intervalSeconds, int probes)
+    private static void Tune(int fd, int idleSeconds, int intervalSeconds, int probes)
     {
+        if (Backend.IsPortable)
+        {
+            PortableSockets.Tune(fd, idleSeconds, intervalSeconds, probes);
+            return;
+        }
+
+        Set(fd, IpProtoTcp, TcpNoDelay, 1);
         Set(fd, SolSocket, SoKeepAlive, 1);
         Set(fd, IpProtoTcp, TcpKeepIdle, idleSeconds);
         Set(fd, IpProtoTcp, TcpKeepInterval, intervalSeconds);
@@ -255,7 +371,15 @@ internal static unsafe class TcpSocket
     }
 
     // Options are tuning: a socket whose other side is already gone may refuse them, and the next read tells.
-    private static void Set(int fd, int level, int name, int value) => _ = Libc.SetOption(fd, level, name, &value, sizeof(int));
+    private static void Set(int fd, int level, int name, int value)
+    {
+        if (Backend.IsPortable)
+        {
+            return;
+        }
+
+        _ = Libc.SetOption(fd, level, name, &value, sizeof(int));
+    }
 
     private static int Family(IPEndPoint endPoint) => endPoint.AddressFamily == AddressFamily.InterNetworkV6 ? AfInet6 : AfInet;
 
@@ -279,8 +403,7 @@ internal static unsafe class TcpSocket
 
         var address = new SocketAddress(any.AddressFamily, native.Length);
         native.CopyTo(address.Buffer.Span);
-        var endPoint = (IPEndPoint)new IPEndPoint(any, 0).Create(address);
-        return endPoint.Address.IsIPv4MappedToIPv6 ? new IPEndPoint(endPoint.Address.MapToIPv4(), endPoint.Port) : endPoint;
+        return Unmapped((IPEndPoint)new IPEndPoint(any, 0).Create(address));
     }
 
     private static int Require(int result, string call, IPEndPoint endPoint)

@@ -1,3 +1,6 @@
+using Holdfast.Net.Portable;
+using Holdfast.Primitives;
+
 namespace Holdfast.Net.Linux;
 
 /// <summary>The CPU time of a thread, which .NET offers only by reading /proc.</summary>
@@ -11,6 +14,11 @@ public static class ThreadClock
     {
         get
         {
+            if (Backend.IsPortable)
+            {
+                return SystemCalls.ThreadCpuMicros;
+            }
+
             // Seconds and nanoseconds.
             long* time = stackalloc long[2];
             return Libc.ClockGetTime(OfCallingThread, time) == 0 ? (time[0] * 1_000_000) + (time[1] / 1_000) : 0;

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Net.Linux;
+using Holdfast.Net.Portable;
+using Holdfast.Primitives;
 
 namespace Holdfast.Net.Listening;
 
@@ -11,13 +13,14 @@ public sealed record UnixSocketFile(string Path, UnixFileMode? Mode)
 {
     private const int AfUnix = 1;
     private const int Stream = 1;
-    private const int NoSuchDevice = 6;
+
+    /// <summary>What opening a socket's file fails with: ERROR_CANT_ACCESS_FILE, EOPNOTSUPP or ENXIO.</summary>
+    private static readonly int OpenError = OperatingSystem.IsWindows() ? unchecked((int)0x80070780) : OperatingSystem.IsMacOS() ? 102 : 6;
 
     /// <summary>Creates the file and listens. Replaces a socket that an ended process has left, but no other file.</summary>
     /// <exception cref="SocketException">The socket can't be created; the message names it.</exception>
-    internal unsafe int Listen(int backlog)
+    internal int Listen(int backlog)
     {
-        int fd = Require(Libc.Socket(AfUnix, Stream | Libc.NonBlocking | Libc.CloseOnExec, 0));
         try
         {
             var endPoint = new UnixDomainSocketEndPoint(Path);
@@ -26,24 +29,10 @@ public sealed record UnixSocketFile(string Path, UnixFileMode? Mode)
                 File.Delete(Path);
             }
 
-            SocketAddress address = endPoint.Serialize();
-            fixed (byte* pointer = address.Buffer.Span)
-            {
-                Require(Libc.Bind(fd, pointer, (uint)address.Size));
-            }
-
-            // Nobody can connect before the call of listen, so the permissions apply to the first client too.
-            if (Mode is { } mode && !OperatingSystem.IsWindows())
-            {
-                File.SetUnixFileMode(Path, mode);
-            }
-
-            Require(Libc.Listen(fd, backlog));
-            return fd;
+            return Backend.IsPortable ? ListenPortably(endPoint, backlog) : ListenOnLinux(endPoint, backlog);
         }
         catch (Exception failure) when (failure is SocketException or IOException or UnauthorizedAccessException or ArgumentException)
         {
-            TcpSocket.Close(fd);
             throw new SocketException((int)SocketError.SocketError, $"can't listen on the Unix socket {Path}: {failure.Message}");
         }
     }
@@ -61,11 +50,63 @@ public sealed record UnixSocketFile(string Path, UnixFileMode? Mode)
         }
     }
 
+    private unsafe int ListenOnLinux(UnixDomainSocketEndPoint endPoint, int backlog)
+    {
+        int fd = Require(Libc.Socket(AfUnix, Stream | Libc.NonBlocking | Libc.CloseOnExec, 0));
+        try
+        {
+            SocketAddress address = endPoint.Serialize();
+            fixed (byte* pointer = address.Buffer.Span)
+            {
+                Require(Libc.Bind(fd, pointer, (uint)address.Size));
+            }
+
+            ApplyMode();
+            Require(Libc.Listen(fd, backlog));
+            return fd;
+        }
+        catch
+        {
+            TcpSocket.Close(fd);
+            throw;
+        }
+    }
+
+    private int ListenPortably(UnixDomainSocketEndPoint endPoint, int backlog)
+    {
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { Blocking = false };
+        try
+        {
+            socket.Bind(endPoint);
+            ApplyMode();
+            socket.Listen(backlog);
+            return PortableSockets.Add(socket, isListening: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    // Nobody can connect before the call of listen, so the permissions apply to the first client too.
+    private void ApplyMode()
+    {
+        if (Mode is { } mode && !OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(Path, mode);
+        }
+    }
+
     private static int Require(int result) => result >= 0 ? result : throw Errno.ToException(Libc.LastError, "socket");
 
     private static bool IsInUse(UnixDomainSocketEndPoint endPoint)
     {
-        using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { Blocking = false };
+        using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
+        {
+            // Windows would only begin to connect. Elsewhere, a full queue would block.
+            Blocking = OperatingSystem.IsWindows(),
+        };
         try
         {
             probe.Connect(endPoint);
@@ -77,7 +118,7 @@ public sealed record UnixSocketFile(string Path, UnixFileMode? Mode)
         }
     }
 
-    // .NET doesn't report a file's type, but opening a socket fails with ENXIO (open(2)).
+    // .NET doesn't report a file's type, but opening a socket fails with an error of its own.
     private bool IsSocket()
     {
         try
@@ -87,7 +128,7 @@ public sealed record UnixSocketFile(string Path, UnixFileMode? Mode)
         }
         catch (IOException failure)
         {
-            return failure.HResult == NoSuchDevice;
+            return failure.HResult == OpenError;
         }
     }
 }

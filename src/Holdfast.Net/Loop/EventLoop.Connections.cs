@@ -32,9 +32,7 @@ public sealed partial class EventLoop
     public LoopConnection Attach(Socket socket, IConnectionHandler handler)
     {
         RequireOwnThread();
-        socket.Blocking = false;
-        int fd = (int)socket.Handle;
-        socket.SafeHandle.SetHandleAsInvalid();
+        int fd = TcpSocket.TakeOver(socket);
         TcpSocket.TuneAccepted(fd);
         return Adopt(fd, TcpSocket.RemoteEndPoint(fd), handler, onGone: null);
     }

@@ -6,7 +6,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Net.Loop;
 
 /// <summary>
-/// One thread over epoll. An iteration waits for readiness, reads what is ready into handlers, runs posted work and due timers,
+/// One thread over a poller. An iteration waits for readiness, reads what is ready into handlers, runs posted work and due timers,
 /// runs the task, writes what became output, each connection with one system call, and lets the task end. Nothing is allocated per read, write or
 /// post once buffers have grown to the load. Unless said otherwise members are for the loop's thread, or, before it runs, for
 /// the thread that builds it.
@@ -20,7 +20,6 @@ public sealed partial class EventLoop : IDisposable
     // Bounds how long output waits for input that keeps coming.
     private const int MaxRounds = 4;
 
-    private readonly WakeUp _wakeUp;
     private readonly PostedWork _posted;
     private readonly TimerQueue _timers = new();
     private readonly IdlePolling _polling;
@@ -39,9 +38,8 @@ public sealed partial class EventLoop : IDisposable
         Options = options;
         Chunks = new OutputChunkPool(options.IdleChunkBytes);
         _sharedInput = GC.AllocateUninitializedArray<byte>(SharedInputHeadroom + options.ReadBytes, pinned: true);
-        Poller = new Poller();
-        _wakeUp = new WakeUp(Poller);
-        _posted = new PostedWork(_wakeUp);
+        Poller = Poller.Create();
+        _posted = new PostedWork(Poller);
         _polling = new IdlePolling(options.MaxPollMicros);
         NowMicros = ReadClock();
     }
@@ -116,7 +114,7 @@ public sealed partial class EventLoop : IDisposable
     public void Stop()
     {
         _isStopping = true;
-        _wakeUp.Signal();
+        Poller.Wake();
     }
 
     /// <summary>Stops the loop, waits for its thread, and frees what it holds. Any thread but the loop's may call.</summary>
@@ -132,7 +130,6 @@ public sealed partial class EventLoop : IDisposable
 
         _finished.Wait();
 
-        _wakeUp.Dispose();
         Poller.Dispose();
     }
 

@@ -8,7 +8,7 @@ namespace Holdfast.Net.Loop;
 /// first and looks at the queue after, a poster queues first and looks for the announcement after, and full fences keep either
 /// order, so one of the two always sees the other (Dekker) and no wake-up is lost.
 /// </summary>
-internal sealed class PostedWork(WakeUp wakeUp)
+internal sealed class PostedWork(Poller poller)
 {
     // A flood of posts must not keep the loop from its sockets.
     private const int MaxPerIteration = 4096;
@@ -24,7 +24,7 @@ internal sealed class PostedWork(WakeUp wakeUp)
         Interlocked.MemoryBarrier();
         if (Volatile.Read(ref _sleeping) != 0 && Interlocked.Exchange(ref _sleeping, 0) != 0)
         {
-            wakeUp.Signal();
+            poller.Wake();
         }
     }
 

@@ -16,6 +16,9 @@ public sealed class TlsIdentity
     /// </summary>
     private static readonly byte[] PeerProtocol = "holdfast-peer"u8.ToArray();
 
+    /// <summary>Windows can name the accepted authorities in a handshake only if they are in one of the machine's stores.</summary>
+    private static readonly bool SendsAuthorities = !OperatingSystem.IsWindows();
+
     private readonly SslServerAuthenticationOptions _server;
     private readonly SslStreamCertificateContext _shown;
     private readonly X509ChainPolicy _authorities;
@@ -33,10 +36,10 @@ public sealed class TlsIdentity
 
         // Offline: nothing is fetched from the network, neither now nor in a handshake.
         _shown = SslStreamCertificateContext.Create(
-            certificate,
+            WithUsableKey(certificate),
             intermediates,
             offline: true,
-            authorities is null ? null : SslCertificateTrust.CreateForX509Collection(authorities, sendTrustInHandshake: true));
+            authorities is null ? null : SslCertificateTrust.CreateForX509Collection(authorities, sendTrustInHandshake: SendsAuthorities));
         _server = new SslServerAuthenticationOptions
         {
             ServerCertificateContext = _shown,
@@ -92,6 +95,11 @@ public sealed class TlsIdentity
         AllowRenegotiation = false,
         AllowTlsResume = false,
     }));
+
+    /// <summary>Windows does handshakes in another process, which can't reach a key that exists only in this one's memory.</summary>
+    private static X509Certificate2 WithUsableKey(X509Certificate2 certificate) => OperatingSystem.IsWindows()
+        ? X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null)
+        : certificate;
 
     private static X509ChainPolicy PolicyOf(X509Certificate2Collection authorities)
     {

@@ -74,7 +74,7 @@ internal static class SecretFile
         {
             file.WriteLine(Prefix + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(SecretBytes)));
             file.Flush();
-            ((FileStream)file.BaseStream).Flush(flushToDisk: true);
+            Durability.Sync((FileStream)file.BaseStream);
         }
 
         try

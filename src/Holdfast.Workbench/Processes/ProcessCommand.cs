@@ -18,7 +18,7 @@ public sealed record ProcessCommand(string Program, IReadOnlyList<string> Argume
     /// <summary>The same command with more arguments.</summary>
     public ProcessCommand Append(params IEnumerable<string> arguments) => this with { Arguments = [.. Arguments, .. arguments] };
 
-    /// <summary>Redirects all three streams, and drops the environment variables that would configure a server, except the back end.</summary>
+    /// <summary>Redirects all three streams, and drops the environment's server settings, except the back end.</summary>
     public ProcessStartInfo StartInfo()
     {
         var start = new ProcessStartInfo(Program, Arguments)

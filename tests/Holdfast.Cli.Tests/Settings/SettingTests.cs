@@ -28,6 +28,17 @@ public sealed class SettingTests : IDisposable
     }
 
     [Fact]
+    public async Task An_unknown_back_end_starts_no_server()
+    {
+        _cli.Variables["HOLDFAST_BACKEND"] = "protable";
+
+        await _cli.RunAsync("server");
+
+        Assert.Null(_cli.Server);
+        Assert.Contains("HOLDFAST_BACKEND must be 'linux' or 'portable'", _cli.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Without_any_setting_a_server_is_a_cluster_of_one_on_loopback()
     {
         Assert.Equal(0, await _cli.RunAsync("server"));

@@ -25,6 +25,9 @@ public sealed partial class SettingsPageTests
         - A list is separated by commas. You can also repeat its flag, or use a JSON array in the file.
         - A switch needs no value as a flag. As a variable or in the file, it is `true` or `false`.
 
+        `HOLDFAST_BACKEND=portable` makes a process on Linux use the slower network, disk and memory code of Windows and macOS.
+        It has no flag, and `holdfast verify` passes it on to its nodes. The default on Linux is `linux`.
+
         ## Configuration file
 
         `--config FILE` or `HOLDFAST_CONFIG` names a JSON file:

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Holdfast.Net.Linux;
+using Holdfast.Primitives;
 
 namespace Holdfast.Net.Tests.Linux;
 
@@ -13,7 +14,7 @@ public sealed class PollerTests
     [InlineData(false, 2_500)]
     public void A_wait_is_not_shorter_than_asked_whether_the_kernel_counts_in_micro_or_milliseconds(bool isPrecise, long micros)
     {
-        using var poller = new Poller(isPrecise);
+        using Poller poller = isPrecise || Backend.IsPortable ? Poller.Create() : new EpollPoller(isPrecise: false);
 
         // A signal of the runtime ends a wait early: the longest of some is one that was left alone.
         TimeSpan longest = Enumerable.Range(0, 5).Max(_ => TimeOfWait(poller, micros));
@@ -23,7 +24,7 @@ public sealed class PollerTests
     [Fact]
     public void A_poll_comes_back_at_once_with_nothing()
     {
-        using var poller = new Poller();
+        using Poller poller = Poller.Create();
         Assert.Equal(0, poller.Wait(0));
     }
 

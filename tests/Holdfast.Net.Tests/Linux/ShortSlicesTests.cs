@@ -1,4 +1,5 @@
 using Holdfast.Net.Linux;
+using Holdfast.Primitives;
 
 namespace Holdfast.Net.Tests.Linux;
 
@@ -21,7 +22,8 @@ public sealed class ShortSlicesTests
         });
 
         // A kernel before 6.12 reports zero throughout.
-        Assert.Equal((before == 0 ? 0 : ShortSlices.SliceNanoseconds, before, before), (on, ofChild, off));
+        ulong expected = before == 0 || Backend.IsPortable ? before : ShortSlices.SliceNanoseconds;
+        Assert.Equal((expected, before, before), (on, ofChild, off));
     }
 
     private static void RunOnNewThread(ThreadStart work)

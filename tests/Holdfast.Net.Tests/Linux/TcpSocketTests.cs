@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Net.Linux;
+using Holdfast.Net.Portable;
 using Holdfast.Net.Tests.Support;
+using Holdfast.Primitives;
 
 namespace Holdfast.Net.Tests.Linux;
 
@@ -16,7 +18,9 @@ public sealed class TcpSocketTests
         using Socket client = TestClient.Connect(bound);
         int fd = TcpSocket.Accept(listener, out IPEndPoint? remote);
         TcpSocket.Close(listener);
-        using var accepted = new Socket(new SafeSocketHandle(fd, ownsHandle: true));
+        using Socket accepted = Backend.IsPortable
+            ? PortableSockets.Of(fd).Socket
+            : new Socket(new SafeSocketHandle(fd, ownsHandle: true));
         Assert.True(accepted.NoDelay);
         Assert.NotEqual(0, accepted.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive));
         Assert.Equal(client.LocalEndPoint, remote);
@@ -25,18 +29,26 @@ public sealed class TcpSocketTests
     [Fact]
     public void A_socket_that_reached_itself_is_recognized()
     {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         socket.Connect(socket.LocalEndPoint!);
-        Assert.True(TcpSocket.IsSelfConnected((int)socket.Handle));
+        Assert.True(IsSelfConnected(socket));
     }
 
     [Fact]
     public void Two_ends_of_a_connection_are_not_taken_for_one()
     {
         int listener = TcpSocket.Listen(new IPEndPoint(IPAddress.Loopback, 0), isDual: false, backlog: 1, out IPEndPoint bound);
-        using Socket client = TestClient.Connect(bound);
+        Socket client = TestClient.Connect(bound);
         TcpSocket.Close(listener);
-        Assert.False(TcpSocket.IsSelfConnected((int)client.Handle));
+        Assert.False(IsSelfConnected(client));
+    }
+
+    private static bool IsSelfConnected(Socket socket)
+    {
+        int fd = TcpSocket.TakeOver(socket);
+        bool isSelfConnected = TcpSocket.IsSelfConnected(fd);
+        TcpSocket.Close(fd);
+        return isSelfConnected;
     }
 }

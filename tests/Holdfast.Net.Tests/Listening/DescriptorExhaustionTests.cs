@@ -9,7 +9,9 @@ public sealed partial class DescriptorExhaustionTests
 {
     private const int OpenFiles = 7;
     private const int TooManyOpen = 24;
-    private const int UsedByAnyProcess = 3;
+
+    // Not lower: poll(2) refuses to watch more descriptors than the limit.
+    private const int UsedByTheRuntime = 8;
 
     [Fact]
     public void Without_a_free_descriptor_others_are_served_and_the_new_client_as_soon_as_there_is_one()
@@ -21,7 +23,7 @@ public sealed partial class DescriptorExhaustionTests
         using Socket waiting = TestClient.Create(listener.EndPoints[0]);
 
         Assert.Equal(0, GetLimit(OpenFiles, out Limit usual));
-        Limit none = usual with { Soft = UsedByAnyProcess };
+        Limit none = usual with { Soft = UsedByTheRuntime };
         Assert.Equal(0, SetLimit(OpenFiles, in none));
         try
         {

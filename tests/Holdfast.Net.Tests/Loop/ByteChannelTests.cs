@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using Holdfast.Net.Linux;
 using Holdfast.Net.Loop;
 using Holdfast.Net.Tests.Support;
 using Holdfast.Primitives;
@@ -94,10 +95,7 @@ public sealed class ByteChannelTests : IDisposable
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         Socket client = TestClient.Connect((IPEndPoint)listener.LocalEndpoint);
-        Socket accepted = listener.AcceptSocket();
-        accepted.Blocking = false;
-        int fd = (int)accepted.Handle;
-        accepted.SafeHandle.SetHandleAsInvalid();
+        int fd = TcpSocket.TakeOver(listener.AcceptSocket());
         _test.OnLoop(() => _test.Loop.Adopt(fd, remote: null, handler, onGone: null, _channel));
         return client;
     }
