@@ -144,7 +144,7 @@ public sealed class BackPressureTests
         byte[] all = new byte[requests];
         all.AsSpan().Fill((byte)'*');
         client.Send(all);
-        Eventually.True(() => handler.Connection is { IsOutputHigh: true }, "the output is high");
+        Eventually.True(() => handler.Connection is { IsPaused: true }, "high output pauses the input");
         Assert.Equal(requests * ReplyBytes, client.ReceiveExactly(requests * ReplyBytes).Length);
         Eventually.True(() => handler.DrainedCalls > 0, "the handler learns that its output has drained");
         Assert.True(highest <= (1024 * 1024) + ReplyBytes, $"{highest} bytes waited");
