@@ -10,12 +10,18 @@ namespace Holdfast.Disk;
 /// </summary>
 public static class Durability
 {
-    /// <summary>Syncs what was written to a stream.</summary>
+    /// <summary>Syncs what was written to a stream, unless its file system has no syncs.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public static void Sync(FileStream file)
     {
         file.Flush();
-        SyncFile(file.SafeFileHandle, file.Name);
+        if (OperatingSystem.IsWindows())
+        {
+            FlushOnWindows(file.SafeFileHandle, file.Name);
+            return;
+        }
+
+        DiskFailure.Check(PosixFiles.SyncIfSupported(file.SafeFileHandle), "sync", file.Name);
     }
 
     /// <summary>Syncs the entries of a folder, which the sync of a file doesn't cover. A missing folder has none.</summary>
@@ -36,6 +42,7 @@ public static class Durability
         }
     }
 
+    /// <summary>Syncs a file of a data directory, for which a file system without syncs is a failure too.</summary>
     internal static void SyncFile(SafeFileHandle handle, string path)
     {
         if (OperatingSystem.IsWindows())

@@ -51,7 +51,7 @@ internal sealed class AtomicFile : IAsyncDisposable
     /// <summary>Puts the file in its place.</summary>
     public void Commit()
     {
-        // A pipe or a device can't be synced.
+        // A console or a pipe can't be synced.
         if (_temporary is not null)
         {
             Durability.Sync(Stream);

@@ -20,6 +20,9 @@ internal static partial class PosixFiles
 
     public static int Sync(SafeFileHandle file) => SystemCall.Run(SyncOnce, file);
 
+    public static int SyncIfSupported(SafeFileHandle file) =>
+        Sync(file) is var error && error != NativeMethods.InvalidArgument && error != NotSupported ? error : 0;
+
     public static int SyncFolder(string path)
     {
         while (true)
